@@ -1,30 +1,55 @@
-/**
- * How long it takes to judge long histories, and with how much memory: `histories.js` prints JSON.
- * The memory is that of the whole process beyond what it has when the history is there, so that it
- * includes garbage that nobody had to collect yet.
- */
-import type { ObjectKind } from "../checks/histories/history.ts";
-import { judge } from "../checks/histories/judge.ts";
-import { simulated } from "../test/histories/simulated.ts";
-import { peakMemory } from "./peak-memory.ts";
+/** Measures `strategos linearize` on long histories: the whole process, from start to exit. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { OBJECTS, type ObjectKind } from "../checks/histories/history.ts";
+import { jsonLinesOf, simulated } from "../test/histories/simulated.ts";
+import { run } from "./command.ts";
 
 export interface HistoryJudged {
   readonly object: ObjectKind;
   readonly calls: number;
   readonly clients: number;
   readonly seconds: number;
+  /** The most resident memory. */
   readonly bytes: number;
 }
 
-const [object = "register"] = process.argv.slice(2) as ObjectKind[];
-const size = { clients: 8, calls: 10_000 };
-const operations = simulated(1, { keys: object === "store" ? 10 : 0, ...size });
-globalThis.gc?.();
-const before = process.memoryUsage.rss();
-const since = performance.now();
-const { verdict } = await judge(operations, { object });
-if (verdict !== "yes")
-  throw new Error(`expected a history that is linearizable, actual ${verdict}`);
-const seconds = (performance.now() - since) / 1_000;
-const judged: HistoryJudged = { object, ...size, seconds, bytes: peakMemory() - before };
-console.log(JSON.stringify(judged));
+const SIZE = { clients: 8, calls: 10_000 };
+
+/**
+ * @param root of the repository, which has been built.
+ * @param compiled the folder of the compiled benchmarks.
+ */
+export const measureHistories = async (
+  root: string,
+  compiled: string,
+): Promise<readonly HistoryJudged[]> => {
+  const folder = mkdtempSync(join(tmpdir(), "strategos-histories-"));
+  const [file, probe] = [join(folder, "history.jsonl"), join(folder, "probe.mjs")];
+  const program = ["--import", probe, join(root, "dist/checks/cli/main.js")];
+  const judged: HistoryJudged[] = [];
+  try {
+    writeFileSync(
+      probe,
+      `import { peakMemory } from "${pathToFileURL(join(compiled, "peak-memory.js")).href}";\n` +
+        'process.on("exit", () => process.stderr.write(String(peakMemory())));\n',
+    );
+    for (const object of OBJECTS) {
+      writeFileSync(file, jsonLinesOf(simulated(1, { object, ...SIZE })));
+      const since = performance.now();
+      const { status, stdout, stderr } = await run(process.execPath, [
+        ...program,
+        "linearize",
+        file,
+      ]);
+      if (status !== 0) throw new Error(`expected a linearizable ${object}:\n${stdout}${stderr}`);
+      const seconds = (performance.now() - since) / 1_000;
+      judged.push({ object, ...SIZE, seconds, bytes: Number(stderr) });
+    }
+    return judged;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+};

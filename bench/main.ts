@@ -35,7 +35,7 @@ import { LARGE, MIDDLE } from "./cases.ts";
 import type { EdgesRead } from "./edges.ts";
 import type { Phases } from "./phases.ts";
 import type { PromisesJudged } from "./promises.ts";
-import type { HistoryJudged } from "./histories.ts";
+import { type HistoryJudged, measureHistories } from "./histories.ts";
 import { inRounds, type Options } from "./rounds.ts";
 import { catchesOf, catchTexts } from "./simulate.ts";
 import { measureStarts, startTexts } from "./start.ts";
@@ -105,11 +105,8 @@ const promisesOf = async ({ quick, only }: Options): Promise<readonly PromisesJu
   return (await answerOf(`${COMPILED}/promises.js`, [])) as readonly PromisesJudged[];
 };
 
-const historiesOf = async ({ only }: Options): Promise<readonly HistoryJudged[]> => {
-  if (!"histories".includes(only.toLowerCase())) return [];
-  const judged = (object: string) => answerOf(`${COMPILED}/histories.js`, [object]);
-  return [await judged("register"), await judged("store")] as readonly HistoryJudged[];
-};
+const historiesOf = async ({ only }: Options): Promise<readonly HistoryJudged[]> =>
+  "histories".includes(only.toLowerCase()) ? measureHistories(ROOT, COMPILED) : [];
 
 const textOf = ({
   read,

@@ -2,7 +2,7 @@
 import { groupedBy } from "../common/grouped.ts";
 import { isObservation, isPersonal } from "./calls.ts";
 import type { Operation } from "./history.ts";
-import { textOf } from "./machine.ts";
+import { textOf } from "./values.ts";
 
 /**
  * Operations are given by their index in the history. Those with an answer lie in lanes, each in
@@ -12,16 +12,15 @@ export interface Course {
   readonly lanes: readonly (readonly number[])[];
   /** Whether it never changes the object. */
   readonly observes: readonly boolean[];
+  /** Whether it may be left out, although it has an answer. */
+  readonly optional: readonly boolean[];
   /**
    * No operation that starts after the end of another takes effect before it. Where real time does
    * not matter, none ends.
    */
   readonly starts: readonly number[];
   readonly ends: readonly number[];
-  /**
-   * Operations that need not take effect: those without an answer, and those that may be left out.
-   * The equal ones are together, since the first of them will do.
-   */
+  /** Operations without an answer. Equal ones are together, since the first of them will do. */
   readonly open: readonly (readonly Open[])[];
 }
 
@@ -30,24 +29,16 @@ interface Open {
   /** It cannot take effect before this many operations of this lane have. */
   readonly lane: number;
   readonly place: number;
-  /** It cannot take effect after an operation that starts later than this. */
-  readonly end: number;
 }
 
 /** The most equal operations without an answer that are counted together: a byte holds it. */
 const MOST_EQUAL = 255;
 
-const isNever = (): boolean => false;
+export type IsOptional = (operation: Operation) => boolean;
 
-/**
- * Operations in real time: what has ended comes before what starts later.
- * @param isOptional whether an operation may be left out. No observation may be one.
- */
-export const byTime = (
-  operations: readonly Operation[],
-  isOptional: (operation: Operation) => boolean = isNever,
-): Course => {
-  const { answered, unanswered } = partsOf(operations, isOptional);
+/** Operations in real time: what has ended comes before what starts later. */
+export const byTime = (operations: readonly Operation[], isOptional: IsOptional): Course => {
+  const { answered, unanswered } = partsOf(operations);
   const lanes: number[][] = [];
   const ends: number[] = [];
   for (const index of answered) {
@@ -60,26 +51,20 @@ export const byTime = (
   return {
     lanes,
     observes: operations.map(isObservation),
+    optional: operations.map(isOptional),
     starts: operations.map(({ start }) => start),
     ends: operations.map(({ end }) => end ?? Infinity),
     open: equalOnes(unanswered, (index) => {
       const operation = operations[index]!;
-      const { client, call, end } = operation;
-      return textOf([isPersonal(operation) ? client : null, call, end]);
-    }).map((equal) =>
-      equal.map((operation) => ({
-        operation,
-        lane: 0,
-        place: 0,
-        end: operations[operation]!.end ?? Infinity,
-      })),
-    ),
+      const { client, call } = operation;
+      return textOf([isPersonal(operation) ? client : null, call]);
+    }).map((equal) => equal.map((operation) => ({ operation, lane: 0, place: 0 }))),
   };
 };
 
 /** Operations in the order of each client, whenever they took place. */
-export const byClient = (operations: readonly Operation[]): Course => {
-  const { answered, unanswered } = partsOf(operations, isNever);
+export const byClient = (operations: readonly Operation[], isOptional: IsOptional): Course => {
+  const { answered, unanswered } = partsOf(operations);
   const clients = [...new Set(operations.map(({ client }) => client))];
   const lanes = clients.map((client) =>
     answered.filter((index) => operations[index]!.client === client),
@@ -89,11 +74,12 @@ export const byClient = (operations: readonly Operation[]): Course => {
     const lane = clients.indexOf(client);
     const later = lanes[lane]!.findIndex((index) => operations[index]!.start > start);
     const place = later === -1 ? lanes[lane]!.length : later;
-    return { operation, lane, place, end: Infinity };
+    return { operation, lane, place };
   };
   return {
     lanes,
     observes: operations.map(isObservation),
+    optional: operations.map(isOptional),
     starts: operations.map(() => 0),
     ends: operations.map(() => Infinity),
     open: equalOnes(unanswered, (index) => {
@@ -104,16 +90,12 @@ export const byClient = (operations: readonly Operation[]): Course => {
 };
 
 /** In the order of their calls. */
-const partsOf = (
-  operations: readonly Operation[],
-  isOptional: (operation: Operation) => boolean,
-) => {
+const partsOf = (operations: readonly Operation[]) => {
   const indexes = operations.map((_, index) => index);
   const ordered = indexes.toSorted(
     (one, other) => operations[one]!.start - operations[other]!.start,
   );
-  const isOpen = (index: number): boolean =>
-    operations[index]!.end === null || isOptional(operations[index]!);
+  const isOpen = (index: number): boolean => operations[index]!.end === null;
   return {
     answered: ordered.filter((index) => !isOpen(index)),
     unanswered: ordered.filter(isOpen),
@@ -121,9 +103,8 @@ const partsOf = (
 };
 
 const equalOnes = (indexes: readonly number[], textOfCall: (index: number) => string): number[][] =>
-  [...groupedBy(indexes.map(String), (index) => textOfCall(Number(index))).values()].flatMap(
-    (equal) =>
-      Array.from({ length: Math.ceil(equal.length / MOST_EQUAL) }, (_, part) =>
-        equal.slice(part * MOST_EQUAL, (part + 1) * MOST_EQUAL).map(Number),
-      ),
+  [...groupedBy(indexes, textOfCall).values()].flatMap((equal) =>
+    Array.from({ length: Math.ceil(equal.length / MOST_EQUAL) }, (_, part) =>
+      equal.slice(part * MOST_EQUAL, (part + 1) * MOST_EQUAL),
+    ),
   );

@@ -14,44 +14,54 @@ export interface Search {
   readonly reached: number;
 }
 
-export interface Decision {
-  readonly verdict: "yes" | "no" | "unknown";
-  /** The part that cannot be ordered, or the first that is not known; -1 for a "yes". */
+/** The part that cannot be ordered, and how far its search came. */
+export interface Refuted extends Pick<Search, "reached"> {
+  readonly verdict: "no";
   readonly part: number;
-  /** The limit that was reached, for an "unknown". */
-  readonly stopped: "time" | "memory" | "interrupt" | null;
 }
+
+export interface Limits {
+  readonly pacer: Pacer;
+  /** The most memory for all searches together. */
+  readonly bytes: number;
+}
+
+type Limit = "time" | "memory" | "interrupt";
+
+type Decision =
+  | { readonly verdict: "yes" }
+  | Refuted
+  | { readonly verdict: "unknown"; readonly part: number; readonly stopped: Limit };
 
 /** The steps of the first turn. Each further one is twice as long. */
 const FIRST_TURN = 1 << 10;
 /** Steps between two looks at clock and memory. */
 const STEPS_APART = 1 << 6;
 
-/** @param bytes the most memory for all searches together. */
+/** @param starts begin the search of each part. It is kept from its first turn to its last. */
 export const decide = async (
-  searches: readonly Search[],
-  pacer: Pacer,
-  bytes: number,
+  starts: readonly (() => Search)[],
+  { pacer, bytes }: Limits,
 ): Promise<Decision> => {
-  const left = new Map(searches.map((search, part) => [part, search]));
+  const left = new Map<number, Search | null>(starts.map((_, part) => [part, null]));
   let full: number | null = null;
+  let taken = 0;
   for (let turn = FIRST_TURN; left.size > 0; turn *= 2) {
-    for (const [part, search] of left) {
-      const others = [...left.values()].reduce(
-        (sum, { bytes: taken }) => sum + taken,
-        -search.bytes,
-      );
-      const found = await takeTurn(search, turn, pacer, bytes - others);
-      if (found === false) return { verdict: "no", part, stopped: null };
+    for (const [part, begun] of left) {
+      const search = begun ?? starts[part]!();
+      taken -= begun?.bytes ?? 0;
+      const found = await takeTurn(search, turn, pacer, bytes - taken);
+      if (found === false) return { verdict: "no", part, reached: search.reached };
       if (found === "time" || found === "interrupt")
         return { verdict: "unknown", part, stopped: found };
-      if (found !== null) left.delete(part);
       if (found === "memory") full ??= part;
+      if (found === null) {
+        left.set(part, search);
+        taken += search.bytes;
+      } else left.delete(part);
     }
   }
-  return full === null
-    ? { verdict: "yes", part: -1, stopped: null }
-    : { verdict: "unknown", part: full, stopped: "memory" };
+  return full === null ? { verdict: "yes" } : { verdict: "unknown", part: full, stopped: "memory" };
 };
 
 /** Returns whether there is an order, or what has run out; null if the turn ended before. */
@@ -60,7 +70,7 @@ export const takeTurn = async (
   steps: number,
   pacer: Pacer,
   bytes: number,
-): Promise<boolean | "time" | "memory" | "interrupt" | null> => {
+): Promise<boolean | Limit | null> => {
   try {
     for (let step = 0; step < steps; step += STEPS_APART) {
       const found = search.goOn(STEPS_APART);

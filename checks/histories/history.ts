@@ -60,6 +60,9 @@ export interface JudgeOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The options that decide the verdict, with their defaults filled in. */
+export type Question = Required<Pick<JudgeOptions, "object" | "guarantee" | "initial">>;
+
 export interface Judgement {
   readonly verdict: "yes" | "no" | "unknown";
   /**

@@ -4,25 +4,26 @@ import { host } from "../common/host.ts";
 import { Pacer } from "../common/pacer.ts";
 import type { Json } from "../results/trace.ts";
 import { expectCalls, isRead } from "./calls.ts";
-import { decide, takeTurn } from "./decide.ts";
+import { smallestConflict } from "./conflicts/smallest.ts";
+import { decide, type Limits, takeTurn } from "./decide.ts";
 import {
   GUARANTEES,
   type Judgement,
   type JudgeOptions,
   OBJECTS,
   type Operation,
+  type Question,
 } from "./history.ts";
-import { isOfSession, type Question, searchFor, SOON_BYTES } from "./question.ts";
+import { isOfSession, searchFor } from "./question.ts";
 import { riddleOf } from "./sessions.ts";
-import { smallestConflict } from "./smallest.ts";
-import { inventedIn } from "./sources.ts";
-import { byKey } from "./support.ts";
+import { byKey, inventedIn } from "./values.ts";
 
 /** The limits unless the caller sets others: seconds, and MiB. */
 const SECONDS = 60;
 const MEMORY = 512;
-/** The most steps for each operation to find out that a history is linearizable. */
-const STEPS_EACH = 4;
+/** The most steps to find out that a key is linearizable, and more for each operation. */
+const STEPS = 2 ** 18;
+const STEPS_EACH = 16;
 
 /**
  * Whether clients saw what a guarantee allows.
@@ -52,30 +53,32 @@ const judgementOf = async (
   operations: readonly Operation[],
   options: JudgeOptions & Question,
 ): Promise<Judgement> => {
-  const { guarantee, initial, signal, seconds = SECONDS, memory = MEMORY } = options;
+  const { object, guarantee, initial, signal, seconds = SECONDS, memory = MEMORY } = options;
   const riddle = isOfSession(guarantee) ? riddleOf(operations, initial) : null;
   if (riddle !== null) return { verdict: "unknown", conflict: null, reason: riddle };
-  const invented = isOfSession(guarantee) ? null : inventedIn(operations, initial);
-  if (invented !== null)
+  const keys = byKey(operations);
+  const [invented] =
+    object === "counter" ? [] : keys.flatMap((part) => inventedIn(part, initial) ?? []);
+  if (invented !== undefined)
     return { verdict: "no", conflict: [invented], isFewest: true, reason: null };
-  const inTime = guarantee === "linearizable";
-  // What concerns a single key may be judged by itself only in real time.
-  const parts = inTime ? [...byKey(operations).values()] : [operations];
-  const pacer = new Pacer(host, { timeout: seconds, signal });
-  if (guarantee === "sequential" && (await isSoonLinearizable(operations, options, pacer)))
+  const limits = { pacer: new Pacer(host, { timeout: seconds, signal }), bytes: memory * 2 ** 20 };
+  if (guarantee === "sequential" && (await isSoonLinearizable(keys, options, limits)))
     return { verdict: "yes", conflict: null, reason: null };
-  const searches = parts.map((part) => searchFor(part, options));
-  const { verdict, part, stopped } = await decide(searches, pacer, memory * 2 ** 20);
+  // What concerns a single key may be judged by itself only in real time.
+  const parts = guarantee === "linearizable" ? keys : [operations];
+  const starts = parts.map((part) => () => searchFor(part, options));
+  const decision = await decide(starts, limits);
+  const { verdict } = decision;
   if (verdict === "yes") return { verdict, conflict: null, reason: null };
-  const all = parts[part]!;
-  if (verdict === "unknown") {
-    const where = parts.length > 1 ? ` for key ${JSON.stringify(all[0]!.key)}` : "";
-    const limits = { time: `${seconds} seconds`, memory: `${memory} MiB`, interrupt: "" };
-    const reason = stopped === "interrupt" ? "interrupted" : `${limits[stopped!]} were not enough`;
-    return { verdict, conflict: null, reason: reason + where };
-  }
-  const found = await smallestConflict(all, searches[part]!, { ...options, seconds });
-  return { verdict, ...found, reason: null };
+  if (verdict === "no")
+    return { verdict, ...(await smallestConflict(parts, decision, options, limits)), reason: null };
+  const where = parts.length > 1 ? ` for key ${JSON.stringify(parts[decision.part]![0]!.key)}` : "";
+  const reasons = {
+    time: `${seconds} seconds were not enough`,
+    memory: `${memory} MiB were not enough`,
+    interrupt: "interrupted",
+  };
+  return { verdict, conflict: null, reason: reasons[decision.stopped] + where };
 };
 
 /**
@@ -83,14 +86,14 @@ const judgementOf = async (
  * key can be judged by itself.
  */
 const isSoonLinearizable = async (
-  operations: readonly Operation[],
+  keys: readonly (readonly Operation[])[],
   { object, initial }: Question,
-  pacer: Pacer,
+  { pacer, bytes }: Limits,
 ): Promise<boolean> => {
-  for (const part of byKey(operations).values()) {
+  for (const part of keys) {
     const search = searchFor(part, { object, guarantee: "linearizable", initial });
-    const steps = STEPS_EACH * part.length;
-    if ((await takeTurn(search, steps, pacer, SOON_BYTES)) !== true) return false;
+    const steps = STEPS + STEPS_EACH * part.length;
+    if ((await takeTurn(search, steps, pacer, bytes)) !== true) return false;
   }
   return true;
 };

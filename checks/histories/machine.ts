@@ -2,10 +2,10 @@
  * An object as a machine with numbered states: what it does in each of them for the operations of a
  * history, and whether that agrees with what clients were answered.
  */
-import { isRecord } from "../common/records.ts";
 import type { Json } from "../results/trace.ts";
-import type { ObjectKind, Operation } from "./history.ts";
-import { objectOf, type AnyObject, type Told } from "./objects.ts";
+import type { Operation, Question } from "./history.ts";
+import { objectOf, type AnyObject } from "./objects.ts";
+import { isCompound, textOf } from "./values.ts";
 
 /** No state: the operation cannot take effect, or would have been answered otherwise. */
 export const IMPOSSIBLE = -1;
@@ -17,29 +17,23 @@ export class Machine {
   /** Bytes that the states take, about. */
   bytes = 0;
   readonly #object: AnyObject;
-  readonly #told: readonly Told[];
+  readonly #operations: readonly Operation[];
   readonly #states: unknown[] = [];
   readonly #ids = new Map<unknown, number>();
 
-  /** @param initial the value of a register, and of each key of a store, before the first write. */
-  constructor(kind: ObjectKind, initial: Json, operations: readonly Operation[]) {
+  constructor(operations: readonly Operation[], question: Question) {
     const one = unifier();
-    const keys = [...new Set(operations.map(({ key }) => key))];
-    const numbers = new Map(keys.map((key, number) => [key, number]));
-    this.#told = operations.map(({ client, key, call, answer }) => ({
-      call: { ...withEach(call, one), do: call.do, key: numbers.get(key)!, client },
-      answer: answer === undefined ? undefined : one(answer),
-    }));
-    const parts = keys.map((_, key) => this.#told.filter(({ call }) => call.key === key));
-    this.#object = objectOf(kind, one(initial), parts);
+    this.#operations = operations.map((operation) => unified(operation, one));
+    this.#object = objectOf(this.#operations, { ...question, initial: one(question.initial) });
     this.#idOf(this.#object.initial);
   }
 
   /** The state after an operation in another state, or `IMPOSSIBLE`. The first state is 0. */
-  next(state: number, operation: number): number {
-    const { call, answer } = this.#told[operation]!;
+  next(state: number, index: number): number {
+    const operation = this.#operations[index]!;
+    const { answer } = operation;
     const before = this.#states[state];
-    const effect = this.#object.apply(before, call);
+    const effect = this.#object.apply(before, operation);
     if (effect === null || (answer !== undefined && effect.answer !== answer)) return IMPOSSIBLE;
     return effect.state === before ? state : this.#idOf(effect.state);
   }
@@ -49,33 +43,36 @@ export class Machine {
     const known = this.#ids.get(key);
     if (known !== undefined) return known;
     this.#ids.set(key, this.#states.length);
-    this.bytes += STATE_BYTES + (typeof key === "string" ? key.length : 0);
+    this.bytes += STATE_BYTES + bytesOf(key) + (key === state ? 0 : bytesOf(state));
     return this.#states.push(state) - 1;
   }
 }
 
-const withEach = (call: object, change: (value: Json) => Json): object =>
-  Object.fromEntries(Object.entries(call).map(([name, value]) => [name, change(value as Json)]));
+/** Two bytes a character; eight an item, and half as much again for a list to grow. */
+const bytesOf = (value: unknown): number => {
+  if (typeof value === "string") return 2 * value.length;
+  return Array.isArray(value) ? STATE_BYTES + 12 * value.length : 0;
+};
+
+/** Copies an operation only if it has a list or a record. */
+const unified = (operation: Operation, one: (value: Json) => Json): Operation => {
+  const { call, answer } = operation;
+  if (![answer, call["value"], call["from"], call["to"]].some(isCompound)) return operation;
+  const fields = Object.entries(call).map(([name, value]) => [name, one(value)]);
+  return {
+    ...operation,
+    call: Object.fromEntries(fields),
+    answer: answer === undefined ? undefined : one(answer),
+  };
+};
 
 /** Returns the same list or record for equal ones, so that `===` compares values. */
 const unifier = (): ((value: Json) => Json) => {
   const known = new Map<string, Json>();
   return (value) => {
-    if (typeof value !== "object" || value === null) return value;
+    if (!isCompound(value)) return value;
     const text = textOf(value);
     if (!known.has(text)) known.set(text, value);
     return known.get(text)!;
   };
 };
-
-/** JSON with the fields of records in one order. */
-export const textOf = (value: Json): string =>
-  JSON.stringify(value, (_, part: unknown) =>
-    isRecord(part)
-      ? Object.fromEntries(
-          Object.keys(part)
-            .toSorted()
-            .map((name) => [name, part[name]]),
-        )
-      : part,
-  );

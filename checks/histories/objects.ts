@@ -1,44 +1,34 @@
 /** The objects whose histories are judged: those of the model language, a store, and a lock. */
-import { counter, queue, register, type SharedObject } from "../../models/language/protocol.ts";
-import type { ObjectKind } from "./history.ts";
+import { counter, queue, register, type SharedObject } from "../../models/language/objects.ts";
+import type { Call, Operation, Question } from "./history.ts";
+import { partlyOrderedQueue } from "./partly-ordered-queue.ts";
+import { byKey, observedBy } from "./values.ts";
 
-interface AnyCall {
-  readonly do: string;
-  /** The number of the key that it concerns. */
-  readonly key: number;
-  readonly client: string;
-  readonly [field: string]: unknown;
-}
-
-/** An operation in which equal values are the same. */
-export interface Told {
-  readonly call: AnyCall;
-  /** Undefined: nobody knows. */
-  readonly answer: unknown;
-}
-
-export interface AnyObject extends SharedObject<unknown, AnyCall, unknown> {
+export interface AnyObject extends SharedObject<unknown, Operation, unknown> {
   /** Whether states are lists, which are compared by their items. */
   readonly isList: boolean;
 }
 
-/**
- * @param initial the value of a register, and of each key of a store, before the first write.
- * @param parts the operations of each key.
- */
-export const objectOf = (
-  kind: ObjectKind,
-  initial: unknown,
-  parts: readonly (readonly Told[])[],
-): AnyObject => {
-  const objects = parts.map((part) => objectOfKey(kind, initial, part));
-  return objects.length === 1 ? objects[0]! : storeOf(objects);
+/** @param operations in which equal values are identical. */
+export const objectOf = (operations: readonly Operation[], question: Question): AnyObject => {
+  const parts = byKey(operations);
+  if (parts.length !== 1) return storeOf(parts, question);
+  const object = objectOfKey(operations, question);
+  return operations.some(({ call }) => call === ANYTHING) ? withAnything(object) : object;
 };
 
-const objectOfKey = (kind: ObjectKind, initial: unknown, part: readonly Told[]): AnyObject => {
-  if (kind === "queue") return anyOf(queue(), true);
-  if (kind === "lock") return lock;
-  return kind === "counter" ? anyOf(counter) : cellOf(initial, visibleIn(part));
+const objectOfKey = (part: readonly Operation[], question: Question): AnyObject => {
+  const { object, initial } = question;
+  if (object === "queue") return queueOf(part, question);
+  if (object === "lock") return lock;
+  return object === "counter" ? anyOf(counter) : cellOf(initial, visibleIn(part));
+};
+
+const queueOf = (part: readonly Operation[], { guarantee }: Question): AnyObject => {
+  const isAnswered = part.every(({ call, end }) => call.do !== "dequeue" || end !== null);
+  if (guarantee !== "linearizable" || !isAnswered) return anyOf(queue(), true);
+  const { initial, apply } = partlyOrderedQueue(part);
+  return { initial, apply: (state, operation) => apply(state as string, operation), isList: false };
 };
 
 /** Calls are checked before they are judged (`calls.ts`), so the object knows all that it gets. */
@@ -47,7 +37,7 @@ const anyOf = <State, Call, Answer>(
   isList = false,
 ): AnyObject => ({
   initial,
-  apply: (state, call) => apply(state as State, call as Call),
+  apply: (state, { call }) => apply(state as State, call as Call),
   isList,
 });
 
@@ -57,14 +47,12 @@ const anyOf = <State, Call, Answer>(
  */
 const lock: AnyObject = {
   initial: null,
-  apply: (holder, { do: name, client }) => {
-    const [before, after] = name === "acquire" ? [null, client] : [client, null];
+  apply: (holder, { call, client }) => {
+    const [before, after] = call.do === "acquire" ? [null, client] : [client, null];
     return holder === before ? { state: after, answer: null } : null;
   },
   isList: false,
 };
-
-const AS_REGISTER: Readonly<Record<string, string>> = { get: "read", put: "write" };
 
 /** Any text that no client could tell from others: the search need not tell them apart either. */
 const UNSEEN_TEXT = { seen: "by nobody" };
@@ -77,16 +65,18 @@ export const isAppendable = (value: unknown): value is string | null =>
 
 /** A register, or one key of a store, which can also be appended to. */
 const cellOf = (initial: unknown, isVisible: (value: unknown) => boolean): AnyObject => {
-  const { apply } = anyOf(register(initial));
-  const effectOf = (value: unknown, call: AnyCall): ReturnType<typeof apply> => {
-    if (call.do !== "append") return apply(value, { ...call, do: AS_REGISTER[call.do] ?? call.do });
+  const { apply } = register(initial);
+  const effectOf = (value: unknown, call: Call): ReturnType<typeof apply> => {
+    if (call.do === "get") return apply(value, { do: "read" });
+    if (call.do === "put") return apply(value, { do: "write", value: call["value"] });
+    if (call.do !== "append") return apply(value, call as Parameters<typeof apply>[1]);
     if (value === UNSEEN_TEXT) return { state: value, answer: null };
     if (!isAppendable(value)) return null;
-    return { state: (value ?? "") + String(call["value"]), answer: null };
+    return { state: (value ?? "") + (call["value"] as string), answer: null };
   };
   return {
     initial,
-    apply: (value, call) => {
+    apply: (value, { call }) => {
       const effect = effectOf(value, call);
       if (effect === null || effect.state === value || isVisible(effect.state)) return effect;
       return { ...effect, state: isAppendable(effect.state) ? UNSEEN_TEXT : UNSEEN_OTHER };
@@ -99,12 +89,11 @@ const cellOf = (initial: unknown, isVisible: (value: unknown) => boolean): AnyOb
  * Returns whether some client could tell a value from others: it was read or expected, or can be
  * appended to until it is.
  */
-const visibleIn = (operations: readonly Told[]): ((value: unknown) => boolean) => {
-  const seen = operations.flatMap(({ call, answer = null }) =>
-    call.do === "compare-and-set" ? [call["from"]] : [answer],
-  );
-  const values = new Set<unknown>(seen);
-  const texts = seen.filter((value) => typeof value === "string").toSorted();
+const visibleIn = (operations: readonly Operation[]): ((value: unknown) => boolean) => {
+  const values = new Set<unknown>();
+  for (const { call, answer = null } of operations)
+    values.add(call.do === "compare-and-set" ? call["from"] : answer);
+  const texts = [...values].filter((value) => typeof value === "string").toSorted();
   return (value) => values.has(value) || (typeof value === "string" && isBegun(texts, value));
 };
 
@@ -120,14 +109,40 @@ const isBegun = (texts: readonly string[], start: string): boolean => {
 };
 
 /** An object for each key, of any kind. */
-const storeOf = (objects: readonly AnyObject[]): AnyObject => ({
-  initial: objects.map(({ initial }) => initial),
-  apply: (state, call) => {
-    const values = state as readonly unknown[];
-    const value = values[call.key];
-    const effect = objects[call.key]!.apply(value, call);
-    if (effect === null || effect.state === value) return effect && { ...effect, state };
-    return { ...effect, state: values.with(call.key, effect.state) };
+const storeOf = (parts: readonly (readonly Operation[])[], question: Question): AnyObject => {
+  const objects = parts.map((part) => objectOfKey(part, question));
+  const places = new Map(parts.map((part, place) => [part[0]!.key, place]));
+  return {
+    initial: objects.map(({ initial }) => initial),
+    apply: (state, operation) => {
+      const [values, place] = [state as readonly unknown[], places.get(operation.key)!];
+      const effect = objects[place]!.apply(values[place], operation);
+      if (effect === null || effect.state === values[place]) return effect && { ...effect, state };
+      return { ...effect, state: values.with(place, effect.state) };
+    },
+    isList: true,
+  };
+};
+
+/** A call that leaves an object of one key in any state. No client makes it. */
+export const ANYTHING: Call = { do: "anything" };
+const ANY_STATE = { is: "any" };
+
+/** Adds `ANYTHING` to an object. All answers are allowed after it, until one tells the state. */
+const withAnything = (object: AnyObject): AnyObject => ({
+  ...object,
+  apply: (state, operation) => {
+    const { call, answer } = operation;
+    if (call === ANYTHING) return { state: ANY_STATE, answer };
+    const before = state === ANY_STATE ? stateBefore(operation) : state;
+    return before === undefined ? { state, answer } : object.apply(before, operation);
   },
-  isList: true,
 });
+
+/** A state in which an operation gets its answer; undefined unless all such lead to one state. */
+const stateBefore = (operation: Operation): unknown => {
+  const { call, client } = operation;
+  if (call.do === "write" || call.do === "put" || call.do === "acquire") return null;
+  if (call.do === "release") return client;
+  return call.do === "dequeue" ? undefined : observedBy(operation);
+};

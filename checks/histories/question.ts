@@ -1,39 +1,39 @@
 /** The search that answers a question about some operations of a history. */
-import type { Json } from "../results/trace.ts";
-import { byClient, byTime } from "./course.ts";
+import { byClient, byTime, type IsOptional } from "./course.ts";
 import type { Search } from "./decide.ts";
 import { isOrderedByElements } from "./elements.ts";
-import type { Guarantee, JudgeOptions, ObjectKind, Operation } from "./history.ts";
+import type { Guarantee, Operation, Question } from "./history.ts";
 import { Machine } from "./machine.ts";
 import { OrderSearch } from "./search.ts";
 import { sessionSearch } from "./sessions.ts";
 import { isOrderedByZones } from "./zones.ts";
 
-export type Question = Required<Pick<JudgeOptions, "object" | "guarantee" | "initial">>;
-
-/** The most bytes for an answer that should come soon. */
-export const SOON_BYTES = 2 ** 26;
-
 export const isOfSession = (guarantee: Guarantee): boolean =>
   guarantee !== "linearizable" && guarantee !== "sequential";
 
-export const searchFor = (
-  part: readonly Operation[],
-  { object, guarantee, initial }: Question,
-): Search => {
+export const searchFor = (part: readonly Operation[], question: Question): Search => {
+  const { guarantee, initial } = question;
   if (isOfSession(guarantee)) return sessionSearch(part, initial, guarantee);
-  const inTime = guarantee === "linearizable";
-  const isOrdered = inTime ? isOrderedAtOnce(part, object, initial) : null;
-  if (isOrdered !== null) return atOnce(isOrdered);
-  return new OrderSearch((inTime ? byTime : byClient)(part), new Machine(object, initial, part));
+  const isOrdered = isOrderedAtOnce(part, question);
+  return isOrdered === null ? orderSearch(part, question) : atOnce(isOrdered);
 };
 
-/** Whether operations are linearizable; null if that takes a search. */
-const isOrderedAtOnce = (
+/** The general search, for linearizability and sequential consistency. */
+export const orderSearch = (
   part: readonly Operation[],
-  object: ObjectKind,
-  initial: Json,
+  question: Question,
+  isOptional: IsOptional = () => false,
+): Search => {
+  const course = (question.guarantee === "linearizable" ? byTime : byClient)(part, isOptional);
+  return new OrderSearch(course, new Machine(part, question));
+};
+
+/** Whether operations can be ordered; null if that takes a search. */
+export const isOrderedAtOnce = (
+  part: readonly Operation[],
+  { object, guarantee, initial }: Question,
 ): boolean | null => {
+  if (guarantee !== "linearizable") return null;
   if (object === "queue") return isOrderedByElements(part);
   return object === "register" || object === "store" ? isOrderedByZones(part, initial) : null;
 };

@@ -27,8 +27,6 @@ export class OrderSearch implements Search {
   /** The place in hand: a row as above. */
   readonly #row: Int32Array;
   readonly #used: Int32Array;
-  /** Kinds of open operations that end, and when. */
-  readonly #ending: readonly (readonly [kind: number, end: number])[];
   readonly #state: number;
   readonly #before: number;
   readonly #key: Uint8Array;
@@ -45,9 +43,6 @@ export class OrderSearch implements Search {
     this.#row = new Int32Array(this.#state + 2);
     this.#row[this.#before] = IMPOSSIBLE;
     this.#used = this.#row.subarray(lanes.length, this.#state);
-    this.#ending = open.flatMap(([{ end } = { end: Infinity }], kind) =>
-      end === Infinity ? [] : [[kind, end] as const],
-    );
     this.#key = new Uint8Array(VARINT * (lanes.length + 2));
     this.#stack = new Int32Array(64 * this.#row.length);
     this.#push(this.#row);
@@ -76,16 +71,17 @@ export class OrderSearch implements Search {
     const { length } = this.#row;
     this.#size--;
     this.#row.set(this.#stack.subarray(this.#size * length, (this.#size + 1) * length));
-    this.#closeEnded();
     const deadline = this.#settle();
     if (deadline === DONE) return true;
     if (this.#seen.skips(this.#keyOf(deadline), this.#used)) return false;
     const { ends } = this.#course;
     this.#reached = Math.max(this.#reached, ends[deadline]!);
     this.#pushOpen(ends[deadline]!);
+    this.#pushSkipped(ends[deadline]!);
     this.#pushAnswered(deadline);
     return false;
   }
+
   /**
    * Lets all take effect that only observe, and may do so here: no later moment is better for them.
    * Returns the operation that ends first of those that are left.
@@ -105,37 +101,13 @@ export class OrderSearch implements Search {
       for (let lane = 0; lane < lanes.length; lane++) {
         const next = lanes[lane]![row[lane]!];
         if (next === undefined || !observes[next] || starts[next]! > ends[deadline]!) continue;
-        if (this.#isLastChance(starts[next]!)) continue;
-        if (this.#machine.next(row[this.#state]!, next) === IMPOSSIBLE) continue;
+        if (this.#machine.next(row[this.#state]!, next) !== row[this.#state]) continue;
         row[lane]!++;
         isSettled = false;
       }
       if (isSettled) return deadline;
       row[this.#before] = IMPOSSIBLE;
     }
-  }
-
-  /** Whether an open operation could still take effect, but not after one that starts then. */
-  #isLastChance(start: number): boolean {
-    return this.#ending.some(([kind, end]) => end < start && this.#used[kind] === 0);
-  }
-
-  /** Counts open operations that have ended as used, so that places differ only by the others. */
-  #closeEnded(): void {
-    if (this.#ending.length === 0) return;
-    const latest = this.#latestStart();
-    for (const [kind, end] of this.#ending) if (end < latest) this.#used[kind] = 1;
-  }
-
-  /** The latest start of the answered operations that have taken effect. */
-  #latestStart(): number {
-    const { lanes, starts } = this.#course;
-    let latest = -1;
-    for (let lane = 0; lane < lanes.length; lane++) {
-      const last = lanes[lane]![this.#row[lane]! - 1];
-      if (last !== undefined) latest = Math.max(latest, starts[last]!);
-    }
-    return latest;
   }
 
   /**
@@ -173,23 +145,23 @@ export class OrderSearch implements Search {
     const { open, starts, lanes } = this.#course;
     const row = this.#row;
     const state = row[this.#state]!;
-    const latest = this.#ending.length === 0 ? -1 : this.#latestUsed();
     for (let kind = 0; kind < open.length; kind++) {
       const first = open[kind]![this.#used[kind]!];
-      if (first === undefined || starts[first.operation]! > end || first.end < latest) continue;
+      if (first === undefined || starts[first.operation]! > end) continue;
       if (lanes.length > 0 && row[first.lane]! < first.place) continue;
       const next = this.#nextOf(first.operation);
       if (next !== state) this.#pushStep(lanes.length + kind, next, state);
     }
   }
 
-  /** The latest start of all operations that have taken effect. */
-  #latestUsed(): number {
-    const { open, starts } = this.#course;
-    return open.reduce((latest, equal, kind) => {
-      const last = equal[this.#used[kind]! - 1];
-      return last === undefined ? latest : Math.max(latest, starts[last.operation]!);
-    }, this.#latestStart());
+  /** Leaves out an optional operation, but only once it holds up others. */
+  #pushSkipped(end: number): void {
+    const { lanes, ends, optional } = this.#course;
+    for (let lane = 0; lane < lanes.length; lane++) {
+      const next = lanes[lane]![this.#row[lane]!];
+      if (next !== undefined && optional[next] && ends[next] === end)
+        this.#pushStep(lane, this.#row[this.#state]!, IMPOSSIBLE);
+    }
   }
 
   /** The most urgent one comes last, and so is tried first. */

@@ -13,7 +13,7 @@ import type { Json } from "../results/trace.ts";
 import { isRead } from "./calls.ts";
 import type { Search } from "./decide.ts";
 import type { Guarantee, Operation } from "./history.ts";
-import { textOf } from "./machine.ts";
+import { textOf } from "./values.ts";
 
 /** By key: writes that are to be seen. Those that others of them follow are left out. */
 type Writes = Map<string | null, ReadonlySet<Operation>>;

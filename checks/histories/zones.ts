@@ -6,7 +6,7 @@
 import type { Json } from "../results/trace.ts";
 import { isRead } from "./calls.ts";
 import type { Operation } from "./history.ts";
-import { textOf } from "./machine.ts";
+import { textOf } from "./values.ts";
 
 /** The time of a value: all its operations have to take place between them, or at each of both. */
 interface Zone {
@@ -22,6 +22,8 @@ export const isOrderedByZones = (
   operations: readonly Operation[],
   initial: Json,
 ): boolean | null => {
+  if (operations.some(({ call }) => call.do === "append" || call.do === "compare-and-set"))
+    return null;
   const zones = new Map<string, Zone>([
     [textOf(initial), { end: -Infinity, start: -Infinity, written: -Infinity }],
   ]);
@@ -29,7 +31,6 @@ export const isOrderedByZones = (
   const read = new Set([textOf(initial), ...reads.map(({ answer }) => textOf(answer!))]);
   for (const { call, start, end } of operations) {
     if (isRead(call.do)) continue;
-    if (call.do !== "write" && call.do !== "put") return null;
     const text = textOf(call["value"]!);
     if (zones.has(text)) return null;
     // Without an answer and unread it need not have taken effect.

@@ -3,15 +3,14 @@ import { describe, expect, it } from "vitest";
 import { isOrderedByElements } from "../../checks/histories/elements.ts";
 import { type Call, GUARANTEES, type Operation } from "../../checks/histories/history.ts";
 import { judge } from "../../checks/histories/judge.ts";
+import { orderSearch } from "../../checks/histories/question.ts";
 import { isOrderedByZones } from "../../checks/histories/zones.ts";
 import type { Json } from "../../checks/results/trace.ts";
 import { sized } from "../night.ts";
-import { isLinearizable, STEPS } from "./orders.ts";
-import { historyOf } from "./random.ts";
+import { isKept, isLinearizable, questionOf, STEPS } from "./orders.ts";
+import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
 import { isKeptByDefinition } from "./sessions.ts";
-
-const onlyReadsAndWrites = (operations: readonly Operation[]): readonly Operation[] =>
-  operations.filter(({ call }) => call.do !== "compare-and-set");
+import { simulated } from "./simulated.ts";
 
 describe("a register whose values are written once", () => {
   it("is judged by zones as by all orders", () => {
@@ -31,12 +30,11 @@ describe("a register whose values are written once", () => {
 
 describe("a queue whose values are put in once", () => {
   it("is judged by its elements as by all orders", () => {
-    const verdicts = { true: 0, false: 0, null: 0 };
+    const verdicts = { true: 0, false: 0 };
     fc.assert(
       fc.property(historyOf("queue", { most: 8, clients: 4, isDistinct: true }), (all) => {
         const isOrdered = isOrderedByElements(all);
-        verdicts[`${isOrdered}`]++;
-        if (isOrdered === null) return;
+        verdicts[`${isOrdered!}`]++;
         expect(isOrdered).toBe(isLinearizable(all, [], STEPS["queue"]!));
       }),
       { numRuns: sized(4_000, 100_000) },
@@ -45,17 +43,44 @@ describe("a queue whose values are put in once", () => {
   });
 });
 
-/** Two keys: each value belongs to one of them. */
-const inStore = (operations: readonly Operation[]): readonly Operation[] =>
-  operations.map((operation) => {
-    const { call, answer, line } = operation;
-    const value = Number(call["value"] ?? answer ?? 0);
-    return {
-      ...operation,
-      key: `k${(value === 0 ? line : value) % 2}`,
-      call: call.do === "read" ? { do: "get" } : { ...call, do: "put" },
-    };
+describe("a real queue of which two answers are exchanged", () => {
+  const question = questionOf("queue", "linearizable");
+  const exchanged = (seed: number, calls: number): readonly Operation[] => {
+    const all = simulated(seed, { object: "queue", clients: 4, calls });
+    const taken = all.filter(({ call }) => call.do === "dequeue");
+    const pair = [taken[seed % taken.length], taken[(seed + 2) % taken.length]];
+    return all.map((one) =>
+      pair.includes(one) ? { ...one, answer: pair[1 - pair.indexOf(one)]!.answer } : one,
+    );
+  };
+  const seeds = Array.from({ length: sized(600, 30_000) }, (_, seed) => 7_919 * seed);
+
+  it("is judged by its elements as by the search, with some answers lost", () => {
+    const verdicts = seeds.map((seed) => {
+      const all = exchanged(seed, 16).map((one, at) =>
+        (at + seed) % 7 === 0 ? { ...one, answer: undefined, end: null } : one,
+      );
+      const isOrdered = isOrderedByElements(all);
+      expect(isOrdered, `seed ${seed}`).toBe(orderSearch(all, question).goOn(1e8));
+      return isOrdered;
+    });
+    expect(new Set(verdicts)).toEqual(new Set([true, false]));
   });
+
+  it("is judged by the search as by all orders, with values that repeat", () => {
+    const verdicts = seeds.map((seed) => {
+      const all = exchanged(seed, 11).map(({ call, answer, ...rest }) => ({
+        ...rest,
+        call: call.do === "enqueue" ? { ...call, value: Number(call["value"]) % 3 } : call,
+        answer: answer === null ? null : Number(answer) % 3,
+      }));
+      const isOrdered = orderSearch(all, question).goOn(1e8);
+      expect(isOrdered, `seed ${seed}`).toBe(isKept(all, question));
+      return isOrdered;
+    });
+    expect(new Set(verdicts)).toEqual(new Set([true, false]));
+  });
+});
 
 /** The calls of one client after another. */
 const told = (client: string, call: Call, answer: Json, line: number): Operation => ({

@@ -1,49 +1,61 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { OBJECTS, type Operation } from "../../checks/histories/history.ts";
+import { Subsets } from "../../checks/histories/conflicts/subsets.ts";
+import {
+  GUARANTEES,
+  OBJECTS,
+  type Operation,
+  type Question,
+} from "../../checks/histories/history.ts";
 import { judge } from "../../checks/histories/judge.ts";
-import { sourcesIn } from "../../checks/histories/sources.ts";
 import { sized } from "../night.ts";
-import { INITIAL, isLinearizable, STEPS } from "./orders.ts";
-import { historyOf } from "./random.ts";
+import { isKept, ORDERS, questionOf, subsetsOf } from "./orders.ts";
+import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
 
-/** All parts of a history, as sets of bits. */
-const partsOf = (all: readonly Operation[]): readonly number[] =>
-  Array.from({ length: 1 << all.length }, (_, part) => part);
+type Operations = readonly Operation[];
 
-const chosen = (all: readonly Operation[], part: number): readonly Operation[] =>
-  all.filter((_, index) => (part >> index) % 2 === 1);
+/** The subsets that show their sources, and of which no superset keeps the guarantee. */
+const conflictsOf = (all: Operations, question: Question): readonly Operations[] => {
+  const kept = subsetsOf(all).filter((some) => isKept(some, question));
+  const subsets = new Subsets(all, question);
+  return subsetsOf(all).filter(
+    (some) =>
+      some
+        .flatMap((one) => subsets.sourcesOf(one))
+        .every((group) => group.some((source) => some.includes(source))) &&
+      !kept.some((larger) => some.every((one) => larger.includes(one))),
+  );
+};
 
-describe("the conflict of a history", () => {
-  it.each(OBJECTS)("is the smallest of all parts that nothing can help: %s", async (object) => {
-    let found = 0;
-    await fc.assert(
-      fc.asyncProperty(historyOf(object, { most: 6, clients: 3 }), async (history) => {
-        const initial = object === "store" ? "" : 0;
-        const { conflict, isFewest } = await judge(history, { object, initial });
-        if (conflict === null) return;
-        found++;
-        const all = history.filter(({ key }) => key === conflict[0]!.key);
-        const ordered = partsOf(all).filter((part) =>
-          isLinearizable(chosen(all, part), INITIAL[object], STEPS[object]!),
-        );
-        const sourcesOf = sourcesIn(all, object, initial);
-        const conflicts = partsOf(all).filter((part) => {
-          const some = chosen(all, part);
-          const isClear = some.every((operation) =>
-            sourcesOf(operation).every((set) => set.some((source) => some.includes(source))),
-          );
-          return isClear && ordered.every((larger) => (larger & part) !== part);
-        });
-        const sizes = conflicts.map((part) => chosen(all, part).length);
-        expect(conflicts.map((part) => chosen(all, part))).toContainEqual(conflict);
-        expect({ size: conflict.length, isFewest }).toEqual({
-          size: Math.min(...sizes),
-          isFewest: true,
-        });
-      }),
-      { numRuns: sized(200, 20_000) },
+const expectFewest = async (histories: fc.Arbitrary<Operations>, question: Question) => {
+  let found = 0;
+  await fc.assert(
+    fc.asyncProperty(histories, async (all) => {
+      const { conflict, isFewest } = await judge(all, question);
+      if (conflict === null) return;
+      if (conflict.length > 1) found++;
+      const conflicts = conflictsOf(all, question);
+      expect(conflicts).toContainEqual(conflict);
+      expect({ size: conflict.length, isFewest }).toEqual({
+        size: Math.min(...conflicts.map(({ length }) => length)),
+        isFewest: true,
+      });
+    }),
+    { numRuns: sized(400, 20_000), seed: sized(1, Date.now()) },
+  );
+  expect(found).toBeGreaterThan(0);
+};
+
+describe("the conflict of a history is the smallest of all, whatever their keys", () => {
+  describe.each(ORDERS)("%s", (guarantee) => {
+    it.each(OBJECTS)("%s", (object) =>
+      expectFewest(historyOf(object, { most: 6, clients: 3 }), questionOf(object, guarantee)),
     );
-    expect(found).toBeGreaterThan(30);
+  });
+
+  it.each(GUARANTEES.slice(2))("%s", (guarantee) => {
+    const histories = historyOf("register", { most: 7, clients: 2, isDistinct: true });
+    const question = { object: "store", guarantee, initial: 0 } as const;
+    return expectFewest(histories.map(onlyReadsAndWrites).map(inStore), question);
   });
 });

@@ -93,9 +93,12 @@ const called = (
   };
 };
 
-/** Values that are put into a queue at the same time, and one that comes out too early. */
+/**
+ * Values that are put into a queue at the same time, and one that comes out too early. With a value
+ * that repeats and a dequeue without an answer, it takes the general search.
+ */
 const hard: readonly Operation[] = [
-  ...Array.from({ length: 14 }, (_, index) => called("enqueue", index, [index, 100 + index])),
+  ...Array.from({ length: 14 }, (_, index) => called("enqueue", index % 13, [index, 100 + index])),
   called("dequeue", null, [50]),
   called("dequeue", 99, [200, 201]),
   called("enqueue", 99, [210, 211]),
@@ -133,6 +136,11 @@ describe("a judgement", () => {
     const [known, invented] = [called("read", 7, [70, 71]), called("read", 77, [72, 73])];
     const judged = await judge([...open, known, invented], { object: "register", seconds: 5 });
     expect(judged).toMatchObject({ verdict: "no", conflict: [invented], isFewest: true });
+  });
+
+  it("is yes for a counter that is read as 0 and never added to", async () => {
+    const judged = await judge([called("read", 0, [0, 1])], { object: "counter" });
+    expect(judged).toMatchObject({ verdict: "yes" });
   });
 
   it("is soon sequential if it is linearizable", async () => {

@@ -1,5 +1,6 @@
 /** Tries all orders of a small history: slow, and simple enough to be believed. */
-import type { Operation } from "../../checks/histories/history.ts";
+import type { Guarantee, ObjectKind, Operation, Question } from "../../checks/histories/history.ts";
+import { isKeptByDefinition } from "./sessions.ts";
 
 type Step = (state: unknown, operation: Operation) => { readonly state: unknown } | null;
 
@@ -34,6 +35,26 @@ export const isLinearizable = (operations: readonly Operation[], initial: unknow
 
 export const isSequential = (operations: readonly Operation[], initial: unknown, step: Step) =>
   isOrdered(operations, initial, step, precedesAtClient);
+
+export const ORDERS = ["linearizable", "sequential"] as const;
+
+/** Asks about an object that begins as `INITIAL` has it. */
+export const questionOf = (object: ObjectKind, guarantee: Guarantee): Question => ({
+  object,
+  guarantee,
+  initial: object === "store" ? "" : 0,
+});
+
+export const isKept = (all: readonly Operation[], { object, guarantee }: Question): boolean => {
+  if (guarantee === "linearizable") return isLinearizable(all, INITIAL[object], STEPS[object]!);
+  if (guarantee === "sequential") return isSequential(all, INITIAL[object], STEPS[object]!);
+  return isKeptByDefinition(all, guarantee);
+};
+
+export const subsetsOf = (all: readonly Operation[]): readonly (readonly Operation[])[] =>
+  Array.from({ length: 1 << all.length }, (_, bits) =>
+    all.filter((_, at) => (bits >> at) % 2 === 1),
+  );
 
 /** Several objects, each with a key, of which a single one takes the given steps. */
 export const stepOfKeys =

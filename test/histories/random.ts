@@ -123,3 +123,18 @@ const played = (
   }
   return operations;
 };
+
+export const onlyReadsAndWrites = (operations: readonly Operation[]): readonly Operation[] =>
+  operations.filter(({ call }) => call.do !== "compare-and-set");
+
+/** Two keys: each value belongs to one of them. */
+export const inStore = (operations: readonly Operation[]): readonly Operation[] =>
+  operations.map((operation) => {
+    const { call, answer, line } = operation;
+    const value = Number(call["value"] ?? answer ?? 0);
+    return {
+      ...operation,
+      key: `k${(value === 0 ? line : value) % 2}`,
+      call: call.do === "read" ? { do: "get" } : { ...call, do: "put" },
+    };
+  });

@@ -1,5 +1,5 @@
 /** Histories of clients that really share an object, so that they are linearizable. */
-import type { Call, Operation } from "../../checks/histories/history.ts";
+import type { Call, ObjectKind, Operation } from "../../checks/histories/history.ts";
 import type { Json } from "../../checks/results/trace.ts";
 
 /** Returns whole numbers below a limit, the same ones for each seed. */
@@ -19,30 +19,33 @@ interface Underway {
 }
 
 const VALUES = 5;
+const KEYS = 10;
 
-/**
- * @param keys of a store; none: the object is a register.
- * @param calls that all clients make together.
- */
-export const simulated = (
-  seed: number,
-  { keys, clients, calls }: { readonly [count in "keys" | "clients" | "calls"]: number },
-): readonly Operation[] => {
+interface Size {
+  readonly object: ObjectKind;
+  readonly clients: number;
+  /** Of all clients together. Those who hold a lock in the end still release it. */
+  readonly calls: number;
+}
+
+export const simulated = (seed: number, { object, clients, calls }: Size): readonly Operation[] => {
   const dice = diceOf(seed);
   const values = new Map<string | null, Json>();
   const operations: Operation[] = [];
   const underway = new Map<number, Underway>();
-  for (let moment = 0; operations.length < calls || underway.size > 0; moment++) {
+  const holder = (): Json => (object === "lock" ? (values.get(null) ?? null) : null);
+  const isBusy = (): boolean => underway.size > 0 || holder() !== null;
+  for (let moment = 0; operations.length < calls || isBusy(); moment++) {
     const client = dice(clients);
     const own = underway.get(client);
     if (own === undefined) {
-      if (operations.length === calls) continue;
-      const key = keys === 0 ? null : `k${dice(keys)}`;
+      if (operations.length >= calls && holder() !== client) continue;
+      const key = object === "store" ? `k${dice(KEYS)}` : null;
       underway.set(client, { at: operations.length, isDone: false, answer: null });
       operations.push({
         client: `c${client}`,
         key,
-        call: callOf(dice, key !== null),
+        call: holder() === client ? { do: "release" } : callOf(dice, object, moment),
         answer: undefined,
         start: moment,
         end: null,
@@ -53,7 +56,9 @@ export const simulated = (
       operations[own.at] = { ...operations[own.at]!, answer: own.answer, end: moment };
     } else {
       const { key, call } = operations[own.at]!;
-      const [answer, value] = effectOf(call, values.get(key) ?? null);
+      if (call.do === "acquire" && holder() !== null) continue;
+      const before = values.get(key) ?? (object === "counter" ? 0 : null);
+      const [answer, value] = call.do === "acquire" ? [null, client] : effectOf(call, before);
       values.set(key, value);
       own.answer = answer;
       own.isDone = true;
@@ -62,9 +67,12 @@ export const simulated = (
   return operations;
 };
 
-const callOf = (dice: (limit: number) => number, isStore: boolean): Call => {
-  const kind = dice(4);
+const callOf = (dice: (limit: number) => number, object: ObjectKind, moment: number): Call => {
+  const [kind, isStore] = [dice(4), object === "store"];
+  if (object === "lock") return { do: "acquire" };
+  if (object === "queue") return kind < 2 ? { do: "dequeue" } : { do: "enqueue", value: moment };
   if (kind < 2) return { do: isStore ? "get" : "read" };
+  if (object === "counter") return { do: "add", amount: 1 + dice(VALUES) };
   if (kind === 2) return { do: isStore ? "put" : "write", value: dice(VALUES) };
   return { do: "compare-and-set", from: dice(VALUES), to: dice(VALUES) };
 };
@@ -72,6 +80,31 @@ const callOf = (dice: (limit: number) => number, isStore: boolean): Call => {
 /** Returns the answer to a call, and the value after it. */
 const effectOf = (call: Call, value: Json): readonly [answer: Json, value: Json] => {
   if (call.do === "get" || call.do === "read") return [value, value];
-  if (call.do !== "compare-and-set") return [null, call["value"]!];
+  if (call.do === "add") return [null, Number(value) + Number(call["amount"])];
+  const queued = Array.isArray(value) ? value : [];
+  if (call.do === "enqueue") return [null, [...queued, call["value"]!]];
+  if (call.do === "dequeue") return [queued[0] ?? null, queued.slice(1)];
+  if (call.do !== "compare-and-set") return [null, call["value"] ?? null];
   return call["from"] === value ? [true, call["to"]!] : [false, value];
 };
+
+/** Calls of different clients, each after the answer to the one before. */
+export const inTurn = (
+  calls: readonly (readonly [call: Call, answer?: Json])[],
+  { key, since }: { readonly key: string | null; readonly since: number },
+): readonly Operation[] =>
+  calls.map(([call, answer = null], at) => {
+    const start = since + 2 * at;
+    return { client: `c${at}`, key, call, answer, start, end: start + 1, line: start + 1 };
+  });
+
+/** A history in which all calls have answers, as the text of a file. */
+export const jsonLinesOf = (operations: readonly Operation[]): string =>
+  operations
+    .flatMap(({ client, key, call, answer, start, end }) => [
+      { at: start, event: { client, key, ...call } },
+      { at: end!, event: { client, answer } },
+    ])
+    .toSorted((one, other) => one.at - other.at)
+    .map(({ event }) => `${JSON.stringify(event)}\n`)
+    .join("");

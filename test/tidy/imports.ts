@@ -60,6 +60,8 @@ function forbidden(from: string, to: string, clause: string): string | null {
   if (folder !== "models" && folder !== "checks" && folder !== "impl") return null;
   if (LANGUAGE.test(from)) return LANGUAGE.test(to) ? null : "the language imports nothing of ours";
   if (to === "models/language/protocol.ts") return null;
+  // Histories are judged without the schema library, which the rest of the language loads.
+  if (to === "models/language/objects.ts" && from.startsWith("checks/histories/")) return null;
   if (from === CATALOGUE) return target === "models" ? null : "the catalogue imports models only";
   if (from === GALLERY && SHARED.test(to)) return null;
   if (folder === "models")

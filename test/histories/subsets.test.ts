@@ -1,0 +1,67 @@
+/** The shortcuts by which subsets of a history are judged, against all orders of all supersets. */
+import * as fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { withoutLongGaps } from "../../checks/histories/conflicts/gaps.ts";
+import { Subsets } from "../../checks/histories/conflicts/subsets.ts";
+import { OBJECTS, type ObjectKind, type Operation } from "../../checks/histories/history.ts";
+import { ANYTHING } from "../../checks/histories/objects.ts";
+import { orderSearch } from "../../checks/histories/question.ts";
+import { sized } from "../night.ts";
+import { isKept, ORDERS, questionOf, subsetsOf } from "./orders.ts";
+import { historyOf } from "./random.ts";
+
+type Operations = readonly Operation[];
+
+/** Tries a claim on histories of one key, each with a subset that has all unanswered calls. */
+const forSubsets = (object: ObjectKind, claim: (all: Operations, some: Operations) => void) =>
+  fc.assert(
+    fc.property(
+      historyOf(object, { most: 6, clients: 3 }),
+      fc.array(fc.boolean(), { minLength: 12, maxLength: 12 }),
+      (history, chosen) => {
+        const all = history.map((operation) => ({ ...operation, key: "k" }));
+        claim(
+          all,
+          all.filter(({ end }, index) => chosen[index] || end === null),
+        );
+      },
+    ),
+    { numRuns: sized(1_500, 50_000) },
+  );
+
+describe.each(OBJECTS)("a subset of the history of a %s", (object) => {
+  it.each(ORDERS)("is %s with its helpers if the history is", (guarantee) => {
+    const question = questionOf(object, guarantee);
+    let smaller = 0;
+    forSubsets(object, (all, some) => {
+      if (!isKept(all, question)) return;
+      const helped = new Subsets(all, question).withHelpers(some.filter(({ end }) => end !== null));
+      if (helped.length > 0 && helped.length < all.length) smaller++;
+      expect(isKept(helped, question)).toBe(true);
+    });
+    expect(smaller).toBeGreaterThan(40);
+  });
+
+  it.each(ORDERS)("is %s with optional operations just if a superset is", (guarantee) => {
+    const question = questionOf(object, guarantee);
+    forSubsets(object, (all, some) => {
+      const isOptional = (one: Operation) => !some.includes(one);
+      expect(orderSearch(all, question, isOptional).goOn(1e6)).toBe(
+        subsetsOf(all.filter(isOptional)).some((more) => isKept([...some, ...more], question)),
+      );
+    });
+  });
+
+  it("stays linearizable if anything may happen in its gaps", () => {
+    const question = questionOf(object, "linearizable");
+    let gaps = 0;
+    forSubsets(object, (all, some) => {
+      const isOptional = (one: Operation) => !some.includes(one);
+      if (!orderSearch(all, question, isOptional).goOn(1e6)) return;
+      const few = withoutLongGaps(some, all.filter(isOptional), 0);
+      if (few.some(({ call }) => call === ANYTHING)) gaps++;
+      expect(orderSearch([...some, ...few], question, isOptional).goOn(1e6)).toBe(true);
+    });
+    expect(gaps).toBeGreaterThan(20);
+  });
+});
