@@ -31,9 +31,12 @@ function modulesIn(folder) {
 /** Not bundled: users pass values of these libraries in, so both sides need the same copy. */
 const SHARED = new Set(["fast-check", "jiti", "vitest"]);
 
-/** Folders of `checks` that every search needs: as one file they load faster than as thirty. */
+/**
+ * Folders of `checks` that every search needs: as one file they load faster than as thirty.
+ * `memory` is apart, since `linearize` needs it and nothing else of the engine.
+ */
 const ENGINE =
-  "memory|model|properties|network|adversary|rounds|explanation|exploration|judging|search|" +
+  "model|properties|network|adversary|rounds|explanation|exploration|judging|search|" +
   "counterexamples";
 
 const { output } = await build({
@@ -50,6 +53,7 @@ const { output } = await build({
       includeDependenciesRecursively: false,
       groups: [
         { name: "effect", test: /node_modules.@effect.schema/ },
+        { name: "memory", test: /checks.memory./ },
         { name: "engine", test: new RegExp(`checks.(?:${ENGINE}).`) },
       ],
     },

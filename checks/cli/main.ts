@@ -28,6 +28,9 @@ const flushed = (stream: NodeJS.WriteStream): Promise<void> =>
     stream.write("", () => resolve());
   });
 
+// Not in the command itself, which also runs inside other processes.
+if (process.argv[2] === "linearize") (await import("./small-memory.ts")).preferSmallMemory();
+
 reportUnexpectedExits();
 endWhenNobodyReads(process.stdout);
 endWhenNobodyReads(process.stderr);

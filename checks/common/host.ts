@@ -2,7 +2,6 @@
  * The engine's access to the machine: clock, memory, event loop, digest. No other file of the
  * engine reads them.
  */
-import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { totalmem } from "node:os";
 import { setImmediate } from "node:timers/promises";
@@ -79,5 +78,11 @@ export const host: Host = {
   },
 };
 
+/** Loads `node:crypto` at its first call: that takes 2 MiB, and few commands need it. */
 export const digestOf = (text: string): string =>
-  createHash("sha256").update(text).digest("hex").slice(0, 16);
+  process
+    .getBuiltinModule("node:crypto")
+    .createHash("sha256")
+    .update(text)
+    .digest("hex")
+    .slice(0, 16);

@@ -19,15 +19,25 @@ export type Plain =
   | readonly Plain[]
   | { readonly [key: string]: Plain };
 
-/** Receives each map, and the offset at which it begins. */
-type OnMap = (map: Plain, start: number) => void;
-
 /**
  * Returns all values of a text, in order. A key of a map that is a collection is kept as its text.
  * @throws UsageError that begins with `LINE:COLUMN: `
  */
-export const readEdn = (text: string, onMap: OnMap = () => {}): readonly Plain[] =>
-  new Reader(text, onMap).all();
+export const readEdn = (text: string): readonly Plain[] =>
+  Array.from(new Reader(text).values(0), ({ value }) => value);
+
+/**
+ * Yields the values of a text one by one, and the items of an outermost list in its place, so that
+ * a long text need not be in memory twice.
+ * @throws UsageError that begins with `LINE:COLUMN: `
+ */
+export const itemsOfEdn = (text: string): Iterable<Placed> => new Reader(text).values(1);
+
+/** A value, and the offset at which it begins. */
+interface Placed {
+  readonly value: Plain;
+  readonly start: number;
+}
 
 /** A collection that is not closed yet, or a prefix that waits for one value. */
 interface Open {
@@ -37,29 +47,40 @@ interface Open {
   readonly opening: string;
   /** The bracket that closes it; empty for others. */
   readonly closing: string;
+  /** Counts the lists around its items; infinite inside a map or a discard. */
+  readonly depth: number;
   readonly items: Plain[];
   /** The keys of a map, each before its value comes. */
   readonly keys: string[];
 }
 
+const DEEPER = { text: 0, tag: 0, array: 1, map: Infinity, discard: Infinity } as const;
+
 class Reader {
   readonly #text: string;
-  readonly #onMap: OnMap;
   #at = 0;
+  /** The offset of the last complete value. */
+  #lastStart = 0;
   /** Replaces the stack of calls, so that data may be nested to any depth. */
   readonly #open: Open[] = [];
 
-  constructor(text: string, onMap: OnMap) {
+  constructor(text: string) {
     this.#text = text;
-    this.#onMap = onMap;
   }
 
-  all(): readonly Plain[] {
+  /** @param flattened the depth to which lists are replaced by their items. */
+  *values(flattened: number): Generator<Placed> {
     this.#begin("text", "", "");
-    for (this.#skip(); this.#at < this.#text.length; this.#skip()) this.#next();
-    const { kind, start, opening, closing, items } = this.#open.at(-1)!;
-    if (kind === "text") return items;
-    return this.#fail(start, `${opening} ${closing === "" ? "has no value" : "is never closed"}`);
+    for (this.#skip(); this.#at < this.#text.length; this.#skip()) {
+      this.#next();
+      const { depth, items } = this.#open.at(-1)!;
+      if (depth > flattened || items.length === 0) continue;
+      const value = items.pop()!;
+      if (depth === flattened || !Array.isArray(value)) yield { value, start: this.#lastStart };
+    }
+    const { kind, start, opening, closing } = this.#open.at(-1)!;
+    if (kind !== "text")
+      this.#fail(start, `${opening} ${closing === "" ? "has no value" : "is never closed"}`);
   }
 
   /** Skips spaces, commas and comments. */
@@ -96,7 +117,8 @@ class Reader {
   }
 
   #begin(kind: Open["kind"], opening: string, closing: string): void {
-    this.#open.push({ kind, start: this.#at, opening, closing, items: [], keys: [] });
+    const depth = (this.#open.at(-1)?.depth ?? 0) + DEEPER[kind];
+    this.#open.push({ kind, start: this.#at, opening, closing, depth, items: [], keys: [] });
     this.#at += opening.length;
   }
 
@@ -113,13 +135,12 @@ class Reader {
     if (keys.length > items.length) this.#fail(start, "the last key has no value");
     this.#open.pop();
     this.#at++;
-    const value = kind === "map" ? recordOf(keys, items) : items;
-    if (kind === "map") this.#onMap(value, start);
-    this.#put(value, start);
+    this.#put(kind === "map" ? recordOf(keys, items) : items, start);
   }
 
   /** Adds a value to the innermost collection, unless a prefix discards it. */
   #put(value: Plain, start: number): void {
+    this.#lastStart = start;
     let open = this.#open.at(-1)!;
     while (open.kind === "tag" || open.kind === "discard") {
       this.#open.pop();

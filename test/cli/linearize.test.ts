@@ -6,8 +6,9 @@ import { Schema as S } from "@effect/schema";
 import { LinearizeDocument } from "../../checks/reports/documents/linearize-document.ts";
 import type { HistoriesPage } from "../../checks/reports/page/document.ts";
 import { Project } from "../docs/project.ts";
+import { jsonLinesOf, simulated } from "../histories/simulated.ts";
 import { pageIn } from "../pages/page-in.ts";
-import { strategosHere, temporaryFolder, write } from "./strategos.ts";
+import { strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 const folder = temporaryFolder();
 const run = (...args: readonly string[]) => strategosHere(["linearize", ...args], { cwd: folder });
@@ -101,6 +102,56 @@ describe("linearize", () => {
     expect(out.endsWith("\n\n3 histories: 2 yes, 1 no, 0 unknown\n")).toBe(true);
   });
 
+  it("reads a code page of Windows, and keeps its letters apart", async () => {
+    const lines = [...writes("Zoë", "é"), ...writes("Zoë", "è"), ...reads("bob", "é")];
+    writeFileSync(join(folder, "latin.txt"), lines.join("\r\n"), "latin1");
+    const { status, out } = await run("latin.txt");
+    expect(status).toBe(1);
+    expect(out).toMatch(/Zoë +├ write "é" ┤ ├ write "è" ┤/);
+  });
+
+  it("names in JSON the files that it could not read", async () => {
+    const { out } = await run("good.jsonl", "missing.edn", "--json");
+    expect(S.decodeSync(S.parseJson(LinearizeDocument))(out).unreadable).toEqual(["missing.edn"]);
+  });
+
+  it("names the key of each call where a conflict has several", async () => {
+    const writesAndReads = (client: string, own: string, other: string) => [
+      ...call(client, { do: "put", key: own, value: 1 }, null),
+      ...call(client, { do: "get", key: other }, null),
+    ];
+    write(
+      folder,
+      "keys.jsonl",
+      ...writesAndReads("ann", "x", "y"),
+      ...writesAndReads("bob", "y", "x"),
+    );
+    const { out } = await run("keys.jsonl", "--guarantee", "sequential");
+    expect(out).toContain("ann  ├ [x] put 1 ┤ ├ [y] get: null ┤");
+  });
+
+  it("draws only the end of a long conflict", async () => {
+    const added = Array.from({ length: 45 }, () => call("ann", { do: "add", amount: 1 }, null));
+    write(folder, "sum.jsonl", ...added.flat(), ...reads("bob", 44));
+    const { out } = await run("sum.jsonl");
+    expect(out.replaceAll("\n", " ")).toMatch(/these 46 calls .* Here are the last 40; --json/);
+    expect(out).toMatch(/40 +91 +bob +read: 44\n$/);
+  });
+
+  it("judges 10,000 calls with a heap of 16 MiB", async () => {
+    write(
+      folder,
+      "long.jsonl",
+      jsonLinesOf(simulated(1, { object: "store", clients: 8, calls: 10_000 })),
+    );
+    const env = { NODE_OPTIONS: "--max-old-space-size=16" };
+    expect(await strategos(["linearize", "long.jsonl"], { cwd: folder, env })).toEqual({
+      status: 0,
+      out: "long.jsonl: linearizable (store, 10,000 calls of 8 clients)\n",
+      err: "",
+    });
+  });
+
   it("reads UTF-16 with a byte-order mark, as PowerShell writes it", async () => {
     const text = readFileSync(join(folder, "stale.jsonl"), "utf8").replaceAll("\n", "\r\n");
     writeFileSync(join(folder, "wide.txt"), Buffer.from(`\u{feff}${text}`, "utf16le"));
@@ -126,7 +177,8 @@ describe("linearize", () => {
     write(folder, "cut.edn", "[", " {:process 1");
     const { status, out, err } = await run("good.jsonl", "cut.edn", "stale.jsonl", "lost.edn");
     expect(status).toBe(2);
-    expect(out).toBe((await run("good.jsonl", "stale.jsonl")).out);
+    const { out: ofOthers } = await run("good.jsonl", "stale.jsonl");
+    expect(out).toBe(`${ofOthers.trimEnd()}; 2 files could not be read\n`);
     expect(err).toBe(
       "strategos: cut.edn:2:2: { is never closed\nstrategos: lost.edn: no such file\n",
     );

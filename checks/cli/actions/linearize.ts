@@ -16,7 +16,7 @@ import type { Json } from "../../results/trace.ts";
 import { worstOf, type ExitStatus } from "../exit-status.ts";
 import { onInterrupt } from "../explore.ts";
 import { about, readEach } from "../input/history-file.ts";
-import { readText } from "../input/text-file.ts";
+import { readAnyText } from "../input/text-file.ts";
 import { discardingOnError } from "../output/destination.ts";
 import { historyFolder } from "../output/history-files.ts";
 import { assertForced, type OutFlags } from "../output/page-files.ts";
@@ -47,14 +47,16 @@ export const runLinearize = async (
   if (histories.length === 0) return 2;
   const folder = historyFolder(flags);
   const reports = await discardingOnError(folder, () => judgeAll(histories));
-  const document = { version: 1, histories: reports };
+  const unreadable = files.filter((file) => !histories.some((read) => read.file === file));
+  const document = { version: 1, histories: reports, ...(unreadable.length > 0 && { unreadable }) };
   const command = commandLine("linearize", ...files, ...choiceWords(flags));
   const written = folder === null ? [] : folder.write(document, reports, command);
   const text = (): string =>
-    historiesText(reports) + (written.length === 0 ? "" : writtenText({ files: written }));
+    historiesText(reports, unreadable.length) +
+    (written.length === 0 ? "" : writtenText({ files: written }));
   process.stdout.write(flags.json ? jsonText(document) : text());
   const statuses = reports.map(({ verdict }) => STATUSES[verdict]);
-  return reports.length < files.length ? 2 : worstOf(statuses);
+  return unreadable.length > 0 ? 2 : worstOf(statuses);
 };
 
 /** A history that was read, and what is asked about it. */
@@ -68,7 +70,7 @@ interface History {
 
 const historyIn = (file: string, flags: LinearizeFlags, initial: Json | undefined): History => {
   const { guarantee = "linearizable", timeout, maxMemory } = flags;
-  const text = readText(file);
+  const text = readAnyText(file);
   return about(file, () => {
     const { operations, skipped } = readWithSkipped(text, flags);
     const object = flags.object ?? objectOf(operations);

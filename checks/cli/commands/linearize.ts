@@ -43,7 +43,7 @@ export const addLinearize = (program: Command, done: (status: number) => void): 
     .option(
       "--reads-of-nil <V>",
       "what a read of nil says: observed (there was no value) or skipped (nothing, as for " +
-        "Knossos); default: skipped in history.edn and timeline.html, observed elsewhere",
+        "Knossos); default: skipped in Jepsen's EDN, JSON and timeline, observed elsewhere",
       once("--reads-of-nil", oneOf("--reads-of-nil", VAGUE)),
     )
     .option(

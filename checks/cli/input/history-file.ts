@@ -3,12 +3,13 @@ import { UsageError } from "../../common/errors.ts";
 import { entriesOfJson } from "../../histories/files/json.ts";
 import { readEdn } from "../../text/edn.ts";
 import { harmless } from "../../reports/text/terminal.ts";
-import { readText } from "./text-file.ts";
+import { readAnyText } from "./text-file.ts";
 
 /** The operations of a history. @throws UsageError that names the file, and the line if possible */
 export const readOperations = (file: string): readonly unknown[] => {
-  const text = readText(file);
-  if (isJson(text)) return about(file, () => entriesOfJson(text).map(({ fields }) => fields));
+  const text = readAnyText(file);
+  if (isJson(text))
+    return about(file, () => Array.from(entriesOfJson(text), ({ fields }) => fields));
   const values = about(file, () => readEdn(text));
   // A history is one list, or its operations stand one after the other.
   const [first] = values;

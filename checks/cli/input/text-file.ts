@@ -1,10 +1,23 @@
 /** Reads users' text files, with errors of one line. */
+import { isUtf8 } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { UsageError } from "../../common/errors.ts";
 
 /** The text of a file without its byte-order mark. @throws UsageError that names the file */
-export const readText = (file: string): string => {
+export const readText = (file: string): string => decoded(bytesOf(file), file);
+
+/**
+ * Reads a file whose texts are only compared with each other, in any code page too. That is taken
+ * for Latin-1: letters may look wrong, but those that differ stay different.
+ * @throws UsageError that names the file
+ */
+export const readAnyText = (file: string): string => {
   const bytes = bytesOf(file);
+  const isUnicode = encodingOf(bytes) !== "utf-8" || isUtf8(bytes);
+  return isUnicode ? decoded(bytes, file) : bytes.toString("latin1");
+};
+
+const decoded = (bytes: Uint8Array, file: string): string => {
   const encoding = encodingOf(bytes);
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
@@ -23,7 +36,7 @@ export const encodingOf = ([first, second]: Uint8Array): "utf-8" | "utf-16le" | 
   return "utf-8";
 };
 
-const bytesOf = (file: string): Uint8Array => {
+const bytesOf = (file: string): Buffer => {
   try {
     return readFileSync(file);
   } catch (error) {

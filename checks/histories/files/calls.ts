@@ -79,18 +79,18 @@ const wrong = (line: number, expected: string, actual: Json): UsageError =>
   new UsageError(`${line}: expected ${expected}; actual ${briefly(actual)}`);
 
 /** The names of a register's calls where each key is a register of its own. */
-const OF_STORE: Readonly<Record<string, string>> = { read: "get", write: "put" };
+const OF_STORE: ReadonlyMap<string, string> = new Map([
+  ["read", "get"],
+  ["write", "put"],
+]);
 
-/** The calls as a store has them, unless some are those of another object with keys. */
-export const asOfStore = (operations: readonly Operation[]): readonly Operation[] => {
-  const renamed = operations.map((operation) => {
-    const { key, call } = operation;
-    return key === null
-      ? operation
-      : { ...operation, call: { ...call, do: OF_STORE[call.do] ?? call.do } };
-  });
-  const ofStore = callsOf("store");
-  return renamed.every(({ key, call }) => key === null || ofStore.includes(call.do))
-    ? renamed
-    : operations;
+/**
+ * Names the calls as a store does, unless some are those of another object with keys. It changes
+ * them in place, since a copy would double the memory of a history.
+ */
+export const renameForStore = (operations: readonly Operation[]): void => {
+  const ofStore = new Set([...callsOf("store"), ...OF_STORE.keys()]);
+  if (!operations.every(({ key, call }) => key === null || ofStore.has(call.do))) return;
+  for (const { key, call } of operations)
+    if (key !== null) Object.assign(call, { do: OF_STORE.get(call.do) ?? call.do });
 };

@@ -7,17 +7,18 @@ export interface Entry {
   /** Names of fields are in lower case. */
   readonly fields: { readonly [name: string]: Json };
   /** The record for messages, with the names as its author spells them. */
-  readonly written: { readonly [name: string]: Json };
+  readonly written: Plain;
   readonly line: number;
 }
 
 export const entryOf = (record: { readonly [name: string]: Plain }, line: number): Entry => {
-  const fields = Object.entries(record).map(([name, value]) => [name, jsonOf(value)] as const);
-  return {
-    fields: Object.fromEntries(fields.map(([name, value]) => [name.toLowerCase(), value])),
-    written: Object.fromEntries(fields),
-    line,
-  };
+  const fields: Record<string, Json> = {};
+  for (const name of Object.keys(record)) {
+    const field = name.toLowerCase();
+    // An assignment would set the prototype, and no format has this field.
+    if (field !== "__proto__") fields[field] = jsonOf(record[name]!);
+  }
+  return { fields, written: record, line };
 };
 
 /** Returns strings as they are, and anything else as JSON. */
@@ -33,13 +34,13 @@ export const keyOf = (value: Json): string | null => (value === null ? null : te
 const LONGEST = 80;
 
 /** A value for a message of one line. */
-export const briefly = (value: Json): string => {
-  const text = textOf(value).replaceAll(/\s+/g, " ");
+export const briefly = (value: Plain): string => {
+  const text = textOf(jsonOf(value)).replaceAll(/\s+/g, " ");
   return text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text;
 };
 
 /** Integers beyond 2^53 become strings, so that no two of them are taken for equal. */
-export const jsonOf = (value: Plain): Json => {
+const jsonOf = (value: Plain): Json => {
   if (typeof value === "bigint") return String(value);
   if (isList(value)) return value.map(jsonOf);
   if (!isRecord(value)) return value;

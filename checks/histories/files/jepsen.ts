@@ -11,17 +11,30 @@ const OUTCOMES: ReadonlyMap<Json, Outcome["kind"]> = new Map([
   ["info", "unknown"],
 ]);
 
-/** @param entries with the fields `process`, `type`, `f` and `value`, and perhaps `key`. */
-export const eventsOfJepsen = (entries: readonly Entry[]): readonly Event[] => {
-  // The nemesis, which makes faults, is no client. Some call it with `:invoke`.
-  const ofClients = entries.filter((entry) => wordIn(entry, "process") !== "nemesis");
-  const isKeyed = ofClients.some(callsOneKey);
-  return inOrder(ofClients).map((entry) => eventOf(isKeyed ? withKey(entry) : entry));
-};
+/**
+ * @param entries with the fields `process`, `type`, `f` and `value`, and perhaps `key`. They are
+ * read twice, and kept only if they have to be sorted.
+ */
+export function* eventsOfJepsen(entries: () => Iterable<Entry>): Generator<Event> {
+  let [isKeyed, isSorted, last] = [false, true, -Infinity];
+  for (const entry of ofClients(entries())) {
+    isKeyed ||= callsOneKey(entry);
+    if (indexOf(entry) < last) isSorted = false;
+    last = indexOf(entry);
+  }
+  for (const entry of isSorted ? ofClients(entries()) : inOrder([...ofClients(entries())]))
+    yield eventOf(isKeyed ? withKey(entry) : entry);
+}
+
+/** The nemesis, which makes faults, is no client. Some call it with `:invoke`. */
+function* ofClients(entries: Iterable<Entry>): Generator<Entry> {
+  for (const entry of entries) if (wordIn(entry, "process") !== "nemesis") yield entry;
+}
+
+const indexOf = ({ fields }: Entry): number => Number(fields["index"] ?? Number.NaN);
 
 /** By `index`, if each entry has its own: files of several parts may be joined in any order. */
 const inOrder = (entries: readonly Entry[]): readonly Entry[] => {
-  const indexOf = ({ fields }: Entry): number => Number(fields["index"] ?? Number.NaN);
   const indexes = new Set(entries.map(indexOf));
   if (indexes.has(Number.NaN) || indexes.size < entries.length) return entries;
   return entries.toSorted((one, other) => indexOf(one) - indexOf(other));
@@ -66,8 +79,9 @@ const eventOf = (entry: Entry): Event => {
       `${line}: expected process, type (invoke, ok, fail or info), f and value; ` +
         `actual ${briefly(written)}`,
     );
-  const about = { client: nameOf(process), line };
+  const client = nameOf(process);
   const f = wordIn(entry, "f");
-  if (kind === "call") return { ...about, kind, key: keyOf(key), call: callNamed(f, value, line) };
-  return { ...about, kind, answer: kind === "answered" ? answerTo(f, value, line) : null };
+  if (kind === "call")
+    return { client, line, kind, key: keyOf(key), call: callNamed(f, value, line) };
+  return { client, line, kind, answer: kind === "answered" ? answerTo(f, value, line) : null };
 };

@@ -8,8 +8,7 @@ import { LineCounter } from "./places.ts";
 const TOKEN = /"(?:[^"\\]|\\[^])*"|[{}]|[^\s,[\]{}"]+/g;
 
 /** The outermost objects of a text. @throws UsageError that begins with the line */
-export const entriesOfJson = (text: string): readonly Entry[] => {
-  const entries: Entry[] = [];
+export function* entriesOfJson(text: string): Generator<Entry> {
   const lines = new LineCounter(text);
   let [depth, start] = [0, 0];
   for (const { 0: token, index } of text.matchAll(TOKEN)) {
@@ -19,12 +18,11 @@ export const entriesOfJson = (text: string): readonly Entry[] => {
     if (token === "{") depth++;
     else if (token === "}" && --depth === 0) {
       const line = lines.lineAt(start);
-      entries.push(entryOf(parsed(text.slice(start, index + 1), line), line));
+      yield entryOf(parsed(text.slice(start, index + 1), line), line);
     }
   }
   if (depth > 0) throw new UsageError(`${lines.lineAt(start)}: this object is never closed`);
-  return entries;
-};
+}
 
 const parsed = (object: string, line: number): { readonly [name: string]: Json } => {
   try {

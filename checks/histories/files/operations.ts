@@ -22,11 +22,19 @@ interface Open {
   readonly start: number;
 }
 
-/** The operations in the order of their calls, without those that did not happen or say nothing. */
-export const operationsOf = (events: readonly Event[], taken: Taken): readonly Operation[] => {
+export interface Read {
+  /** In the order of their calls, without those that did not happen or say nothing. */
+  readonly operations: readonly Operation[];
+  /** Counts the vague answers that were skipped. */
+  readonly skipped: number;
+}
+
+export const operationsOf = (events: Iterable<Event>, taken: Taken): Read => {
   const open = new Map<string, Open>();
   const operations: Operation[] = [];
-  for (const [at, event] of events.entries()) {
+  let [at, skipped] = [-1, 0];
+  for (const event of events) {
+    at++;
     const { client, line, kind } = event;
     const begun = open.get(client);
     if (kind === "call") {
@@ -39,26 +47,20 @@ export const operationsOf = (events: readonly Event[], taken: Taken): readonly O
     if (begun === undefined)
       throw new UsageError(`${line}: client ${client} has an answer, but has called nothing`);
     open.delete(client);
-    operations.push(...ended(begun, event, at, taken));
+    const vague = vaguenessOf(begun.event, event);
+    if (vague !== null && taken[vague] === "skipped") skipped++;
+    else if (vague === "failedCas") operations.push(operation(begun, false, at));
+    else if (kind === "answered") operations.push(operation(begun, event.answer, at));
+    else if (kind === "unknown") operations.push(operation(begun, undefined, null));
   }
-  const endless = [...open.values()].map((begun) => operation(begun, undefined, null));
-  return [...operations, ...endless].toSorted((a, b) => a.start - b.start);
+  for (const begun of open.values()) operations.push(operation(begun, undefined, null));
+  return { operations: operations.toSorted((a, b) => a.start - b.start), skipped };
 };
 
-const ended = (
-  begun: Open,
-  { kind, answer }: Outcome,
-  end: number,
-  { failedCas, readsOfNil }: Taken,
-): readonly Operation[] => {
-  const { call } = begun.event;
-  if (kind === "unknown") return [operation(begun, undefined, null)];
-  if (kind === "answered") {
-    const isVague = isRead(call.do) && answer === null;
-    return isVague && readsOfNil === "skipped" ? [] : [operation(begun, answer, end)];
-  }
-  const isObserved = call.do === "compare-and-set" && failedCas === "observed";
-  return isObserved ? [operation(begun, false, end)] : [];
+/** The kind of vague answer that an outcome is; null if it is none. */
+const vaguenessOf = ({ call }: CallEvent, { kind, answer }: Outcome): keyof Taken | null => {
+  if (kind === "failed") return call.do === "compare-and-set" ? "failedCas" : null;
+  return kind === "answered" && isRead(call.do) && answer === null ? "readsOfNil" : null;
 };
 
 const operation = (

@@ -17,21 +17,25 @@ const SAID = ["do", "answer", "outcome"] as const;
 
 export const isOwn = ({ fields }: Entry): boolean => "client" in fields;
 
-export const eventOfOwn = (entry: Entry): Event => {
+export function* eventsOfOwn(entries: Iterable<Entry>): Generator<Event> {
+  for (const entry of entries) yield eventOf(entry);
+}
+
+const eventOf = (entry: Entry): Event => {
   const { fields, line } = entry;
-  const { client = null, key = null, answer, outcome } = fields;
-  if (client === null) throw unreadable(entry);
-  const about = { client: nameOf(client), line };
+  const { client: name = null, key = null, answer, outcome } = fields;
+  if (name === null) throw unreadable(entry);
+  const client = nameOf(name);
   const said = SAID.filter((name) => fields[name] !== undefined);
   if (said.length > 1)
     throw new UsageError(
       `${line}: expected only one of do, answer and outcome on a line; actual ${said.join(", ")}`,
     );
   if (fields["do"] !== undefined)
-    return { ...about, kind: "call", key: keyOf(key), call: callIn(fields) };
-  if (answer !== undefined) return { ...about, kind: "answered", answer };
+    return { client, line, kind: "call", key: keyOf(key), call: callIn(fields) };
+  if (answer !== undefined) return { client, line, kind: "answered", answer };
   if (outcome === "failed" || outcome === "unknown")
-    return { ...about, kind: outcome, answer: null };
+    return { client, line, kind: outcome, answer: null };
   throw unreadable(entry);
 };
 

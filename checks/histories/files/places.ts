@@ -4,19 +4,19 @@ import { UsageError } from "../../common/errors.ts";
 /** Tells the lines of ascending offsets without counting from the start each time. */
 export class LineCounter {
   readonly #text: string;
-  #lineStart = 0;
+  /** The offset at which the current line ends; -1 in the last one. */
+  #end: number;
   #line = 1;
 
   constructor(text: string) {
     this.#text = text;
+    this.#end = text.indexOf("\n");
   }
 
   lineAt(offset: number): number {
-    let end = this.#text.indexOf("\n", this.#lineStart);
-    while (end !== -1 && end < offset) {
+    while (this.#end !== -1 && this.#end < offset) {
       this.#line++;
-      this.#lineStart = end + 1;
-      end = this.#text.indexOf("\n", this.#lineStart);
+      this.#end = this.#text.indexOf("\n", this.#end + 1);
     }
     return this.#line;
   }

@@ -2,14 +2,13 @@
 import { UsageError } from "../../common/errors.ts";
 import type { Operation } from "../history.ts";
 import { entriesOfEdn } from "./edn.ts";
-import { asOfStore } from "./calls.ts";
+import { renameForStore } from "./calls.ts";
 import { briefly, type Entry } from "./entry.ts";
-import type { Event } from "./event.ts";
 import { eventsOfJepsen } from "./jepsen.ts";
 import { entriesOfJson } from "./json.ts";
 import { entriesOfLog } from "./jepsen-log.ts";
-import { operationsOf, type Taken } from "./operations.ts";
-import { eventOfOwn, isOwn } from "./own.ts";
+import { operationsOf, type Read, type Taken } from "./operations.ts";
+import { eventsOfOwn, isOwn } from "./own.ts";
 import { entriesOfTimeline } from "./timeline.ts";
 
 /** The begin of EDN, JSON or HTML, in which a text or comment may look like the line of a log. */
@@ -24,26 +23,22 @@ export const readHistory = (written: string, taken: Partial<Taken> = {}): readon
   readWithSkipped(written, taken).operations;
 
 /** Reads a history, and counts the vague answers that were skipped. */
-export const readWithSkipped = (
-  written: string,
-  taken: Partial<Taken> = {},
-): { readonly operations: readonly Operation[]; readonly skipped: number } => {
+export const readWithSkipped = (written: string, taken: Partial<Taken> = {}): Read => {
   const text = written.replaceAll(/\r\n?/g, "\n");
-  const logged = RECORDS.test(text) ? [] : entriesOfLog(text);
-  const isLog = logged.length > 0;
-  const entries = isLog ? logged : entriesIn(text);
-  if (entries.length === 0) throw noHistory(text);
-  const isOfJepsen = !entries.some(isOwn);
-  const events: readonly Event[] = isOfJepsen ? eventsOfJepsen(entries) : entries.map(eventOfOwn);
+  const isLog = !RECORDS.test(text) && entriesOfLog(text).next().done !== true;
+  const entries = (): Iterable<Entry> => (isLog ? entriesOfLog(text) : entriesIn(text));
+  const [first] = entries();
+  if (first === undefined) throw noHistory(text);
+  const isOfJepsen = !isOwn(first);
+  const events = isOfJepsen ? eventsOfJepsen(entries) : eventsOfOwn(entries());
   const usual = isLog ? "observed" : "skipped";
   const { failedCas = usual, readsOfNil = isOfJepsen ? usual : "observed" } = taken;
-  const operations = operationsOf(events, { failedCas, readsOfNil });
-  const all = operationsOf(events, { failedCas: "observed", readsOfNil: "observed" });
-  const skipped = all.length - operations.length;
-  return { operations: asOfStore(operations), skipped };
+  const read = operationsOf(events, { failedCas, readsOfNil });
+  renameForStore(read.operations);
+  return read;
 };
 
-const entriesIn = (text: string): readonly Entry[] => {
+const entriesIn = (text: string): Iterable<Entry> => {
   if (/^\s*</.test(text)) return entriesOfTimeline(text);
   // The first field of a record has a string as its name in JSON, and a keyword in EDN.
   const [, begin] = /\{\s*(\S)/.exec(text) ?? [];

@@ -43,4 +43,7 @@ export const LinearizeDocument = S.Struct({
       reason: Text.annotations({ description: "Why the verdict is unknown." }),
     }),
   ),
+  unreadable: S.optionalWith(S.Array(S.String), { exact: true }).annotations({
+    description: "Files that could not be read, if there are any. Standard error says why.",
+  }),
 });

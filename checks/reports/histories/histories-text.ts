@@ -1,7 +1,7 @@
 /** Renders what `linearize` has found for the terminal. */
 import { counted } from "../../common/counted.ts";
 import { aligned, harmless, paint, widthMax, wrapped, type Style } from "../text/terminal.ts";
-import { conflictText, subjectText, verdictText, type HistoryReport } from "./history-report.ts";
+import { drawingText, subjectText, verdictText, type HistoryReport } from "./history-report.ts";
 import { timeAxisOf } from "./time-axis.ts";
 import { timeAxisText } from "./time-axis-text.ts";
 
@@ -11,9 +11,12 @@ const STYLES = { yes: "good", no: "bad", unknown: "doubtful" } as const satisfie
 >;
 const INDENT = "  ";
 
-export const historiesText = (reports: readonly HistoryReport[]): string => {
+/** @param unreadable counts the files that have no report. */
+export const historiesText = (reports: readonly HistoryReport[], unreadable: number): string => {
   const lines = reports.flatMap(linesOf).join("\n").trimEnd();
-  return reports.length === 1 ? `${lines}\n` : `${lines}\n\n${summaryText(reports)}\n`;
+  if (reports.length + unreadable === 1) return `${lines}\n`;
+  const others = unreadable === 0 ? "" : `; ${counted(unreadable, "file")} could not be read`;
+  return `${lines}\n\n${summaryText(reports)}${others}\n`;
 };
 
 const linesOf = (report: HistoryReport): readonly string[] => {
@@ -32,7 +35,7 @@ const linesOf = (report: HistoryReport): readonly string[] => {
   return [
     heading,
     "",
-    wrapped("", conflictText(report)),
+    wrapped("", drawingText(report)),
     "",
     ...timeAxisText(axis, widthMax - INDENT.length).map((line) => `${INDENT}${line}`.trimEnd()),
     "",

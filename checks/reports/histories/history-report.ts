@@ -2,6 +2,7 @@
 import type { Guarantee, JudgeOptions, Judgement } from "../../histories/history.ts";
 import { print } from "../../schema/print.ts";
 import { counted } from "../../common/counted.ts";
+import { MOST_DRAWN } from "./time-axis.ts";
 
 export interface HistoryReport extends Judgement, Pick<JudgeOptions, "object"> {
   readonly file: string;
@@ -65,13 +66,19 @@ export const subjectText = ({ object, calls, clients, skipped }: HistoryReport):
   return skipped === 0 ? subject : `${subject}, ${counted(skipped, "vague answer")} skipped`;
 };
 
-/** Introduces the calls of a conflict. */
+/** Introduces the drawing of a conflict. */
+export const drawingText = (report: HistoryReport): string =>
+  (report.conflict ?? []).length > MOST_DRAWN
+    ? `${conflictText(report)}. Here are the last ${MOST_DRAWN}; --json lists all:`
+    : `${conflictText(report)}:`;
+
+/** Says what is wrong with the calls of a conflict. */
 export const conflictText = ({ guarantee, conflict, isFewest }: HistoryReport): string => {
   const calls = conflict ?? [];
   const keys = new Set(calls.map(({ key }) => key));
   const [key = null] = keys;
   const where = key === null || keys.size > 1 ? "" : ` on the key ${print(key)}`;
-  const these = calls.length === 1 ? "this call" : `these ${calls.length} calls`;
+  const these = calls.length === 1 ? "this call" : `these ${counted(calls.length, "call")}`;
   const doubt = isFewest === false ? "; there may be fewer that cannot" : "";
-  return `${these}${where} cannot be ordered so that ${WORDS[guarantee].demand}${doubt}:`;
+  return `${these}${where} cannot be ordered so that ${WORDS[guarantee].demand}${doubt}`;
 };

@@ -17,7 +17,7 @@ const testText = (report: HistoryReport): string => {
   const { file, object, guarantee, initial, conflict } = report;
   const options = { object, guarantee, ...(initial !== undefined && { initial }) };
   return [
-    ...comment(`In ${file}, ${conflictText(report).replace(/:$/, ".")}`),
+    ...comment(`In ${file}, ${conflictText(report)}.`),
     `it(${quoted(`${file} is judged as before: ${verdictText(report)}`)}, async () => {`,
     "  const operations: readonly Operation[] = [",
     ...(conflict ?? []).map((operation) => `    ${literal(operation, 4)},`),

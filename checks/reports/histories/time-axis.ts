@@ -14,7 +14,7 @@ export interface TimeAxis {
 
 export interface PlacedCall {
   readonly client: string;
-  /** `write 3`, `read: 3`. */
+  /** `write 3`, `read: 3`; among calls of several keys, `[x] get: 3`. */
   readonly text: string;
   /** The line of the file on which the call stands. */
   readonly line: number;
@@ -24,17 +24,22 @@ export interface PlacedCall {
   readonly isAnswered: boolean;
 }
 
-/** @param operations in the order of their calls. */
-export const timeAxisOf = (operations: readonly Operation[]): TimeAxis => {
+/** The most calls on an axis. A conflict may have thousands, such as all additions to a sum. */
+export const MOST_DRAWN = 40;
+
+/** @param conflict in the order of its calls, of which the last are placed. */
+export const timeAxisOf = (conflict: readonly Operation[]): TimeAxis => {
+  const operations = conflict.slice(-MOST_DRAWN);
+  const hasKeys = conflict.some(({ key }) => key !== conflict[0]!.key);
   const positions = operations.flatMap(({ start, end }) => (end === null ? [start] : [start, end]));
   const moments = positions.toSorted((a, b) => a - b);
   const calls = operations.map((operation, at): PlacedCall => {
-    const { client, start, end, line } = operation;
+    const { client, key, start, end, line } = operation;
     const next = operations.slice(at + 1).find((later) => later.client === client);
     const until = end ?? next?.start;
     return {
       client: harmless(client),
-      text: callText(operation),
+      text: hasKeys ? `[${print(key)}] ${callText(operation)}` : callText(operation),
       line,
       from: moments.indexOf(start),
       to: until === undefined ? moments.length : moments.indexOf(until),

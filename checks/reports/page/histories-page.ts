@@ -1,7 +1,7 @@
 /** Builds the page of `linearize`: a verdict for each history, and the calls that contradict it. */
 import { counted } from "../../common/counted.ts";
 import {
-  conflictText,
+  drawingText,
   subjectText,
   verdictText,
   type HistoryReport,
@@ -37,6 +37,6 @@ const viewOf = (report: HistoryReport): HistoryView => {
       ...(reason === null ? [] : [reason]),
     ],
     conflict:
-      conflict === null ? null : { sentence: conflictText(report), axis: timeAxisOf(conflict) },
+      conflict === null ? null : { sentence: drawingText(report), axis: timeAxisOf(conflict) },
   };
 };
