@@ -58,6 +58,11 @@ export class Pacer {
     return this.wasSliceOver;
   }
 
+  /** Whether the work was stopped or its time is over, for a loop that cannot yield. */
+  get isLate(): boolean {
+    return this.stopped !== null || this.seconds >= this.#options.timeout;
+  }
+
   /** Whether the slice is over by now. */
   get isDue(): boolean {
     return this.host.now() >= this.#sliceEnds;

@@ -62,7 +62,8 @@ const judgementOf = async (
   if (invented !== undefined)
     return { verdict: "no", conflict: [invented], isFewest: true, reason: null };
   const limits = { pacer: new Pacer(host, { timeout: seconds, signal }), bytes: memory * 2 ** 20 };
-  if (guarantee === "sequential" && (await isSoonLinearizable(keys, options, limits)))
+  const isImplied = guarantee === "sequential" && areOneAtATime(operations);
+  if (isImplied && (await isSoonLinearizable(keys, options, limits)))
     return { verdict: "yes", conflict: null, reason: null };
   // What concerns a single key may be judged by itself only in real time.
   const parts = guarantee === "linearizable" ? keys : [operations];
@@ -74,7 +75,7 @@ const judgementOf = async (
     return { verdict, ...(await smallestConflict(parts, decision, options, limits)), reason: null };
   const where = parts.length > 1 ? ` for key ${JSON.stringify(parts[decision.part]![0]!.key)}` : "";
   const reasons = {
-    time: `${seconds} seconds were not enough`,
+    time: `${seconds} ${seconds === 1 ? "second was" : "seconds were"} not enough`,
     memory: `${memory} MiB were not enough`,
     interrupt: "interrupted",
   };
@@ -94,6 +95,16 @@ const isSoonLinearizable = async (
     const search = searchFor(part, { object, guarantee: "linearizable", initial });
     const steps = STEPS + STEPS_EACH * part.length;
     if ((await takeTurn(search, steps, pacer, bytes)) !== true) return false;
+  }
+  return true;
+};
+
+/** Whether real time orders the calls of each client. With a coarse clock two of them may touch. */
+const areOneAtATime = (operations: readonly Operation[]): boolean => {
+  const ends = new Map<string, number>();
+  for (const { client, start, end } of operations.toSorted((a, b) => a.start - b.start)) {
+    if (start <= (ends.get(client) ?? -Infinity)) return false;
+    if (end !== null) ends.set(client, end);
   }
   return true;
 };

@@ -3,6 +3,7 @@
  * history, and whether that agrees with what clients were answered.
  */
 import type { Json } from "../results/trace.ts";
+import { ANYTHING, withAnything } from "./anything.ts";
 import type { Operation, Question } from "./history.ts";
 import { objectOf, type AnyObject } from "./objects.ts";
 import { isCompound, textOf } from "./values.ts";
@@ -24,7 +25,9 @@ export class Machine {
   constructor(operations: readonly Operation[], question: Question) {
     const one = unifier();
     this.#operations = operations.map((operation) => unified(operation, one));
-    this.#object = objectOf(this.#operations, { ...question, initial: one(question.initial) });
+    const object = objectOf(this.#operations, { ...question, initial: one(question.initial) });
+    const hasGaps = operations.some(({ call }) => call === ANYTHING);
+    this.#object = hasGaps ? withAnything(object, question.object) : object;
     this.#idOf(this.#object.initial);
   }
 

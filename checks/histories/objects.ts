@@ -2,7 +2,7 @@
 import { counter, queue, register, type SharedObject } from "../../models/language/objects.ts";
 import type { Call, Operation, Question } from "./history.ts";
 import { partlyOrderedQueue } from "./partly-ordered-queue.ts";
-import { byKey, observedBy } from "./values.ts";
+import { byKey } from "./values.ts";
 
 export interface AnyObject extends SharedObject<unknown, Operation, unknown> {
   /** Whether states are lists, which are compared by their items. */
@@ -12,9 +12,7 @@ export interface AnyObject extends SharedObject<unknown, Operation, unknown> {
 /** @param operations in which equal values are identical. */
 export const objectOf = (operations: readonly Operation[], question: Question): AnyObject => {
   const parts = byKey(operations);
-  if (parts.length !== 1) return storeOf(parts, question);
-  const object = objectOfKey(operations, question);
-  return operations.some(({ call }) => call === ANYTHING) ? withAnything(object) : object;
+  return parts.length === 1 ? objectOfKey(operations, question) : storeOf(parts, question);
 };
 
 const objectOfKey = (part: readonly Operation[], question: Question): AnyObject => {
@@ -122,27 +120,4 @@ const storeOf = (parts: readonly (readonly Operation[])[], question: Question): 
     },
     isList: true,
   };
-};
-
-/** A call that leaves an object of one key in any state. No client makes it. */
-export const ANYTHING: Call = { do: "anything" };
-const ANY_STATE = { is: "any" };
-
-/** Adds `ANYTHING` to an object. All answers are allowed after it, until one tells the state. */
-const withAnything = (object: AnyObject): AnyObject => ({
-  ...object,
-  apply: (state, operation) => {
-    const { call, answer } = operation;
-    if (call === ANYTHING) return { state: ANY_STATE, answer };
-    const before = state === ANY_STATE ? stateBefore(operation) : state;
-    return before === undefined ? { state, answer } : object.apply(before, operation);
-  },
-});
-
-/** A state in which an operation gets its answer; undefined unless all such lead to one state. */
-const stateBefore = (operation: Operation): unknown => {
-  const { call, client } = operation;
-  if (call.do === "write" || call.do === "put" || call.do === "acquire") return null;
-  if (call.do === "release") return client;
-  return call.do === "dequeue" ? undefined : observedBy(operation);
 };

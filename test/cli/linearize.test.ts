@@ -1,5 +1,5 @@
 /** `strategos linearize`, as a user runs it on files. */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { Schema as S } from "@effect/schema";
@@ -8,30 +8,10 @@ import type { HistoriesPage } from "../../checks/reports/page/document.ts";
 import { Project } from "../docs/project.ts";
 import { jsonLinesOf, simulated } from "../histories/simulated.ts";
 import { pageIn } from "../pages/page-in.ts";
-import { strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
+import { call, folderOfHistories, reads, writes } from "./histories.ts";
+import { strategos, write } from "./strategos.ts";
 
-const folder = temporaryFolder();
-const run = (...args: readonly string[]) => strategosHere(["linearize", ...args], { cwd: folder });
-
-/** A call of a client that is answered at once. */
-const call = (client: string, rest: object, answer: unknown): readonly string[] => [
-  JSON.stringify({ client, ...rest }),
-  JSON.stringify({ client, answer }),
-];
-const writes = (client: string, value: unknown) => call(client, { do: "write", value }, null);
-const reads = (client: string, value: unknown) => call(client, { do: "read" }, value);
-
-write(folder, "good.jsonl", ...writes("ann", 1), ...reads("bob", 1));
-write(
-  folder,
-  "stale.jsonl",
-  ...reads("ann", null),
-  ...writes("ann", 1),
-  ...writes("bob", 2),
-  ...reads("carl", 1),
-  // It comes too late to explain what carl has read.
-  ...writes("ann", 1),
-);
+const { folder, run } = folderOfHistories();
 
 const demand = "cannot be ordered so that each takes effect between its beginning and its end:";
 
@@ -89,7 +69,7 @@ describe("linearize", () => {
     ];
     write(folder, "failed.jsonl", ...writes("ann", 1), ...failed);
     const skipped = "linearizable (register, 1 call of 1 client, 1 vague answer skipped)";
-    expect((await run("failed.jsonl")).out).toBe(`failed.jsonl: ${skipped}\n`);
+    expect((await run("failed.jsonl")).out).toContain(`failed.jsonl: ${skipped}\n`);
     expect(await run("failed.jsonl", "--failed-cas", "observed")).toMatchObject({
       status: 1,
       out: expect.stringContaining("(register, 2 calls of 1 client)"),
@@ -102,12 +82,18 @@ describe("linearize", () => {
     expect(out.endsWith("\n\n3 histories: 2 yes, 1 no, 0 unknown\n")).toBe(true);
   });
 
-  it("reads a code page of Windows, and keeps its letters apart", async () => {
-    const lines = [...writes("Zoë", "é"), ...writes("Zoë", "è"), ...reads("bob", "é")];
-    writeFileSync(join(folder, "latin.txt"), lines.join("\r\n"), "latin1");
-    const { status, out } = await run("latin.txt");
-    expect(status).toBe(1);
-    expect(out).toMatch(/Zoë +├ write "é" ┤ ├ write "è" ┤/);
+  it("names the option or the command that a user may have meant", async () => {
+    write(folder, "zero.jsonl", ...reads("ann", 0));
+    expect((await run("zero.jsonl")).out).toMatch(/no other call has written 0; .* --initial/);
+    write(
+      folder,
+      "nil.edn",
+      "{:process 0 :type :invoke :f :read}",
+      "{:process 0 :type :ok :f :read}",
+    );
+    expect((await run("nil.edn")).out).toContain("--reads-of-nil observed");
+    write(folder, "txn.edn", "{:process 0 :type :invoke :f :txn :value []}");
+    expect((await run("txn.edn")).err).toContain("strategos transactions judges");
   });
 
   it("names in JSON the files that it could not read", async () => {
@@ -130,12 +116,21 @@ describe("linearize", () => {
     expect(out).toContain("ann  ├ [x] put 1 ┤ ├ [y] get: null ┤");
   });
 
-  it("draws only the end of a long conflict", async () => {
+  it("draws of a long conflict the end, and what was read", async () => {
     const added = Array.from({ length: 45 }, () => call("ann", { do: "add", amount: 1 }, null));
     write(folder, "sum.jsonl", ...added.flat(), ...reads("bob", 44));
     const { out } = await run("sum.jsonl");
-    expect(out.replaceAll("\n", " ")).toMatch(/these 46 calls .* Here are the last 40; --json/);
+    expect(out.replaceAll("\n", " ")).toMatch(/these 46 calls .* Here are 40 of them; --json/);
     expect(out).toMatch(/40 +91 +bob +read: 44\n$/);
+    const texts = added.map((_, at) => `<${at}>`);
+    const appends = texts.flatMap((value) => call("ann", { do: "append", key: "k", value }, null));
+    write(
+      folder,
+      "early.jsonl",
+      ...call("bob", { do: "get", key: "k" }, texts.join("")),
+      ...appends,
+    );
+    expect((await run("early.jsonl")).out).toMatch(/^ +1 +1 +bob +get: /m);
   });
 
   it("judges 10,000 calls with a heap of 16 MiB", async () => {
@@ -150,13 +145,6 @@ describe("linearize", () => {
       out: "long.jsonl: linearizable (store, 10,000 calls of 8 clients)\n",
       err: "",
     });
-  });
-
-  it("reads UTF-16 with a byte-order mark, as PowerShell writes it", async () => {
-    const text = readFileSync(join(folder, "stale.jsonl"), "utf8").replaceAll("\n", "\r\n");
-    writeFileSync(join(folder, "wide.txt"), Buffer.from(`\u{feff}${text}`, "utf16le"));
-    const { out } = await run("wide.txt");
-    expect(out).toBe((await run("stale.jsonl")).out.replace("stale.jsonl", "wide.txt"));
   });
 
   it("says that it does not know if a limit comes first", async () => {

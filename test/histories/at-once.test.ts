@@ -10,7 +10,7 @@ import { sized } from "../night.ts";
 import { isKept, isLinearizable, questionOf, STEPS } from "./orders.ts";
 import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
 import { isKeptByDefinition } from "./sessions.ts";
-import { simulated } from "./simulated.ts";
+import { simulated, withEqualValues } from "./simulated.ts";
 
 describe("a register whose values are written once", () => {
   it("is judged by zones as by all orders", () => {
@@ -69,11 +69,7 @@ describe("a real queue of which two answers are exchanged", () => {
 
   it("is judged by the search as by all orders, with values that repeat", () => {
     const verdicts = seeds.map((seed) => {
-      const all = exchanged(seed, 11).map(({ call, answer, ...rest }) => ({
-        ...rest,
-        call: call.do === "enqueue" ? { ...call, value: Number(call["value"]) % 3 } : call,
-        answer: answer === null ? null : Number(answer) % 3,
-      }));
+      const all = withEqualValues(exchanged(seed, 11), 3);
       const isOrdered = orderSearch(all, question).goOn(1e8);
       expect(isOrdered, `seed ${seed}`).toBe(isKept(all, question));
       return isOrdered;

@@ -239,8 +239,8 @@ describe("a text that is no history is refused with the line and what was expect
         'if nobody knows it, say so before ("outcome": "unknown"; for Jepsen, type info)',
     ],
     [own[2]!, "1: client 0 has an answer, but has called nothing"],
-    [edn[0]!.replace(":write", ":txn"), "1: expected one of the calls read, write, cas"],
-    [`[\n${edn[0]}\n${edn[1]!.replace(":read", ":txn")}]`, "3: expected one of the calls read"],
+    [edn[0]!.replace(":write", ":scan"), "1: expected one of the calls read, write, cas"],
+    [`[\n${edn[0]}\n${edn[1]!.replace(":read", ":scan")}]`, "3: expected one of the calls read"],
     [edn[4]!.replace("[1 2]", "5"), "1: expected [FROM, TO] of a compare-and-set; actual 5"],
     ['0 :invoke :write "abc', "1: this string is never closed"],
   ])("%j", (text, message) => {

@@ -143,6 +143,15 @@ describe("a judgement", () => {
     expect(judged).toMatchObject({ verdict: "yes" });
   });
 
+  it("keeps the order of a client's calls that touch in time", async () => {
+    const operations = [
+      called("write", 1, [0, 1]),
+      { ...called("read", null, [1, 2]), client: "c0" },
+    ];
+    const judged = await judge(operations, { object: "register", guarantee: "sequential" });
+    expect(judged).toMatchObject({ verdict: "no", conflict: operations });
+  });
+
   it("is soon sequential if it is linearizable", async () => {
     // Each client reads what another has written, so that none can go ahead alone.
     const operations = Array.from({ length: 2_000 }, (_, index) => ({

@@ -4,7 +4,7 @@ import { OBJECTS, type Operation } from "../../checks/histories/history.ts";
 import { judge } from "../../checks/histories/judge.ts";
 import { orderSearch } from "../../checks/histories/question.ts";
 import { byKey } from "../../checks/histories/values.ts";
-import { inTurn, simulated } from "./simulated.ts";
+import { inTurn, simulated, withEqualValues } from "./simulated.ts";
 
 const size = { clients: 8, calls: 10_000 };
 
@@ -43,6 +43,15 @@ describe("a mistake after thousands of right answers", () => {
     const { conflict, isFewest } = await judge([...right, ...wrong], { object });
     expect({ calls: conflict?.length, isFewest }).toEqual({ calls: wrong.length, isFewest: true });
     expect(conflict).toContain(wrong.at(-1));
+  });
+
+  it("is shown alone in a queue with equal values", async () => {
+    const right = withEqualValues(simulated(1, { object: "queue", clients: 8, calls: 1_000 }), 5);
+    const wrong = inTurn([[{ do: "enqueue", value: 0 }], [{ do: "dequeue" }]], {
+      key: null,
+      since: 1e6,
+    });
+    expect((await judge([...right, ...wrong], { object: "queue" })).conflict).toEqual(wrong);
   });
 });
 

@@ -88,6 +88,14 @@ const effectOf = (call: Call, value: Json): readonly [answer: Json, value: Json]
   return call["from"] === value ? [true, call["to"]!] : [false, value];
 };
 
+/** The history of a queue with only so many different values. */
+export const withEqualValues = (all: readonly Operation[], values: number): readonly Operation[] =>
+  all.map(({ call, answer, ...rest }) => ({
+    ...rest,
+    call: call.do === "enqueue" ? { ...call, value: Number(call["value"]) % values } : call,
+    answer: answer === null ? null : Number(answer) % values,
+  }));
+
 /** Calls of different clients, each after the answer to the one before. */
 export const inTurn = (
   calls: readonly (readonly [call: Call, answer?: Json])[],

@@ -2,13 +2,15 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { withoutLongGaps } from "../../checks/histories/conflicts/gaps.ts";
+import { writesIn } from "../../checks/histories/conflicts/sources.ts";
 import { Subsets } from "../../checks/histories/conflicts/subsets.ts";
 import { OBJECTS, type ObjectKind, type Operation } from "../../checks/histories/history.ts";
-import { ANYTHING } from "../../checks/histories/objects.ts";
+import { ANYTHING } from "../../checks/histories/anything.ts";
 import { orderSearch } from "../../checks/histories/question.ts";
 import { sized } from "../night.ts";
 import { isKept, ORDERS, questionOf, subsetsOf } from "./orders.ts";
 import { historyOf } from "./random.ts";
+import { inTurn } from "./simulated.ts";
 
 type Operations = readonly Operation[];
 
@@ -64,4 +66,21 @@ describe.each(OBJECTS)("a subset of the history of a %s", (object) => {
     });
     expect(gaps).toBeGreaterThan(20);
   });
+});
+
+it("finds the appends of all texts that occur in a read, whatever was read before", () => {
+  const texts = fc.array(fc.stringMatching(/^[ab]{1,3}$/), { minLength: 1 });
+  fc.assert(
+    fc.property(texts, texts, (appended, parts) => {
+      const appends = inTurn(
+        appended.map((value) => [{ do: "append", value }]),
+        { key: "k", since: 0 },
+      );
+      const writesOf = writesIn(appends);
+      for (const read of [...parts.map((_, at) => parts.slice(0, at).join("")), ...parts])
+        expect(new Set(writesOf(read).flat())).toEqual(
+          new Set(appends.filter((_, at) => read.includes(appended[at]!))),
+        );
+    }),
+  );
 });

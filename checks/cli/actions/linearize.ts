@@ -29,6 +29,7 @@ export interface LinearizeFlags extends OutFlags {
   readonly guarantee?: Guarantee;
   readonly failedCas?: Vague;
   readonly readsOfNil?: Vague;
+  readonly encoding?: string;
   readonly timeout?: number;
   readonly maxMemory?: number;
   readonly json?: true;
@@ -70,7 +71,7 @@ interface History {
 
 const historyIn = (file: string, flags: LinearizeFlags, initial: Json | undefined): History => {
   const { guarantee = "linearizable", timeout, maxMemory } = flags;
-  const text = readAnyText(file);
+  const text = readAnyText(file, flags.encoding);
   return about(file, () => {
     const { operations, skipped } = readWithSkipped(text, flags);
     const object = flags.object ?? objectOf(operations);
@@ -96,6 +97,7 @@ const choiceWords = (flags: LinearizeFlags): readonly string[] =>
     "--guarantee": flags.guarantee,
     "--failed-cas": flags.failedCas,
     "--reads-of-nil": flags.readsOfNil,
+    "--encoding": flags.encoding,
   }).flatMap(([option, value]) => (value === undefined ? [] : [option, value]));
 
 /** JSON, or else a text that need not be quoted. */

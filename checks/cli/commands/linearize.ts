@@ -1,5 +1,6 @@
 /** The command-line options of `linearize`. */
 import type { Command } from "commander";
+import { UsageError } from "../../common/errors.ts";
 import { VAGUE } from "../../histories/files/operations.ts";
 import { GUARANTEES, OBJECTS } from "../../histories/history.ts";
 import type { LinearizeFlags } from "../actions/linearize.ts";
@@ -13,6 +14,14 @@ timeline.html, or JSON lines (see docs/HISTORIES.md). Its format is found from i
 The exit status is 0 where all histories keep the guarantee, 1 where one does not, 3 where one is
 unknown since a limit came first, and 2 where a file cannot be read. The others are still judged.
 `;
+
+const encodingNamed = (typed: string): string => {
+  try {
+    return new TextDecoder(typed).encoding;
+  } catch {
+    throw new UsageError(`--encoding: expected a name such as gbk or shift_jis, actual ${typed}`);
+  }
+};
 
 export const addLinearize = (program: Command, done: (status: number) => void): void => {
   program
@@ -47,6 +56,11 @@ export const addLinearize = (program: Command, done: (status: number) => void): 
       once("--reads-of-nil", oneOf("--reads-of-nil", VAGUE)),
     )
     .option(
+      "--encoding <NAME>",
+      "of the files, such as gbk or shift_jis (default: any UTF, else Latin-1)",
+      once("--encoding", encodingNamed),
+    )
+    .option(
       "--timeout <SECONDS>",
       "for each history (default: 60)",
       once("--timeout", seconds("--timeout")),
@@ -62,7 +76,7 @@ export const addLinearize = (program: Command, done: (status: number) => void): 
         "linearize.test.ts where calls cannot be ordered",
       once("--out", asTyped),
     )
-    .option("--force", "let --out replace files")
+    .option("--force", "let --out replace files, and remove its test if there is no conflict now")
     .option("--json", "one JSON document on standard output")
     .addHelpText("after", exampleText("strategos linearize history.edn --out answer", note))
     .action(async (files: readonly string[], flags: LinearizeFlags) => {

@@ -2,23 +2,41 @@
 import { isUtf8 } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { UsageError } from "../../common/errors.ts";
+import { harmless } from "../../reports/text/terminal.ts";
 
 /** The text of a file without its byte-order mark. @throws UsageError that names the file */
 export const readText = (file: string): string => decoded(bytesOf(file), file);
 
 /**
- * Reads a file whose texts are only compared with each other, in any code page too. That is taken
- * for Latin-1: letters may look wrong, but those that differ stay different.
+ * Reads a file whose texts are only compared with each other. An unknown code page is taken for
+ * Latin-1, with a warning: letters may look wrong, but those that differ stay different.
+ * @param encoding of the file, if the user has named it.
  * @throws UsageError that names the file
  */
-export const readAnyText = (file: string): string => {
+export const readAnyText = (file: string, encoding?: string): string => {
   const bytes = bytesOf(file);
-  const isUnicode = encodingOf(bytes) !== "utf-8" || isUtf8(bytes);
-  return isUnicode ? decoded(bytes, file) : bytes.toString("latin1");
+  if (encoding !== undefined) return decoded(bytes, file, encoding);
+  const wide = ofUtf32(bytes);
+  if (wide !== null) return wide;
+  const hasMark = bytes.toString("utf8", 0, 3) === "\u{feff}";
+  if (hasMark || encodingOf(bytes) !== "utf-8" || isUtf8(bytes)) return decoded(bytes, file);
+  process.stderr.write(`strategos: ${harmless(file)}: not UTF-8, so it is read as Latin-1\n`);
+  return bytes.toString("latin1");
 };
 
-const decoded = (bytes: Uint8Array, file: string): string => {
-  const encoding = encodingOf(bytes);
+/** Decodes UTF-32, which `TextDecoder` lacks; null if the bytes are something else. */
+const ofUtf32 = (bytes: Buffer): string | null => {
+  if (bytes.length % 4 !== 0) return null;
+  let text = "";
+  for (let at = 0; at < bytes.length; at += 4) {
+    const code = bytes[0] === 0 ? bytes.readUInt32BE(at) : bytes.readUInt32LE(at);
+    if (code > 0x10ffff) return null;
+    if (at > 0 || code !== 0xfeff) text += String.fromCodePoint(code);
+  }
+  return text;
+};
+
+const decoded = (bytes: Uint8Array, file: string, encoding: string = encodingOf(bytes)): string => {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {

@@ -17,7 +17,7 @@ export class Budget {
   }
 
   get isSpent(): boolean {
-    return this.#left <= 0 || this.#limits.pacer.stopped !== null;
+    return this.#left <= 0 || this.#limits.pacer.isLate;
   }
 
   spend(steps: number): void {

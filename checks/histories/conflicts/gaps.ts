@@ -4,7 +4,7 @@
  * history is.
  */
 import type { Operation } from "../history.ts";
-import { ANYTHING } from "../objects.ts";
+import { ANYTHING } from "../anything.ts";
 
 /**
  * The helpers, with one operation for those of each long gap: a time in which no required operation

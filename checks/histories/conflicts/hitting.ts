@@ -15,6 +15,8 @@ interface Hitting<T> {
 
 /** Elements that can be looked at in the time of one step of a search, about. */
 const ELEMENTS_A_STEP = 32;
+/** A set itself takes as long as so many elements. */
+const SET_ELEMENTS = 12;
 
 /** Yields all minimal hitting sets, unless the budget is spent. Each is valid until the next. */
 export const hittingSets = <T>(hitting: Hitting<T>): Iterable<ReadonlySet<T>> => {
@@ -23,7 +25,9 @@ export const hittingSets = <T>(hitting: Hitting<T>): Iterable<ReadonlySet<T>> =>
   const excluded = new Set<T>();
   const openOf = (implied: Sets<T>): Sets<T> => {
     const all = [...sets, ...implied];
-    budget.spend(all.reduce((sum, { length }) => sum + length / ELEMENTS_A_STEP, 1));
+    budget.spend(
+      all.reduce((sum, { length }) => sum + (SET_ELEMENTS + length) / ELEMENTS_A_STEP, 1),
+    );
     return all
       .filter((set) => !set.some((element) => chosen.has(element)))
       .map((set) => set.filter((element) => !excluded.has(element)))

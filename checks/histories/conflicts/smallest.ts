@@ -3,7 +3,7 @@ import type { Limits, Refuted } from "../decide.ts";
 import type { Operation, Question } from "../history.ts";
 import { isOrderedAtOnce, searchFor } from "../question.ts";
 import { Budget } from "./budget.ts";
-import { ConflictsBySize } from "./fewest.ts";
+import { ConflictsBySize } from "./by-size.ts";
 import { shrunk } from "./shrink.ts";
 import { inOrder, Subsets } from "./subsets.ts";
 

@@ -68,16 +68,32 @@ const writersIn = (part: readonly Operation[], initial: Json): GroupsOf => {
 export const writesIn = (part: readonly Operation[]): ((value: Json) => Groups) => {
   const writes = part.filter((one) => writtenBy(one) !== undefined && !isObservation(one));
   const byValue = groupedBy(writes, (write) => textOf(writtenBy(write)!));
-  const isAppended = writes.some(({ call }) => call.do === "append");
-  const byText = new Map<string, Groups>();
-  const partsOf = (text: string): Groups =>
-    [...byValue.values()].filter(([write]) => {
-      const written = writtenBy(write!);
-      return typeof written === "string" && written !== "" && text.includes(written);
-    });
-  return (value) => {
-    if (!isAppended || typeof value !== "string") return [byValue.get(textOf(value)) ?? []];
-    if (!byText.has(value)) byText.set(value, partsOf(value));
-    return byText.get(value)!;
+  const inside = writes.some(({ call }) => call.do === "append") ? textsInside(writes) : null;
+  return (value) =>
+    inside !== null && typeof value === "string"
+      ? inside(value)
+      : [byValue.get(textOf(value)) ?? []];
+};
+
+/** Returns the writes of each text that occurs in another, in one pass over that. */
+const textsInside = (writes: readonly Operation[]): ((text: string) => Groups) => {
+  const ofTexts = writes.filter((write) => typeof writtenBy(write) === "string");
+  const byText = groupedBy(ofTexts, (write) => writtenBy(write) as string);
+  const lengths = [...new Set([...byText.keys()].map(({ length }) => length))].filter(Boolean);
+  const longest = Math.max(0, ...lengths);
+  const known = new Map<string, Groups>([["", []]]);
+  let last = "";
+  return (text) => {
+    if (known.has(text)) return known.get(text)!;
+    // A text that was read has mostly grown from the one before.
+    const begun = text.startsWith(last) ? last : "";
+    const found = new Set(known.get(begun));
+    for (let at = Math.max(0, begun.length - longest); at < text.length; at++)
+      for (const length of lengths) {
+        const group = byText.get(text.slice(at, at + length));
+        if (group !== undefined) found.add(group);
+      }
+    last = text;
+    return known.set(text, [...found]).get(text)!;
   };
 };

@@ -45,8 +45,8 @@ export class Subsets {
     return shownBeside(operation, this.#sourcesOf);
   }
 
-  /** Counts the parts that the answer to an operation is made of. */
-  partsOf(operation: Operation): number {
+  /** Counts the groups of sources of an operation, without listing them. */
+  countSources(operation: Operation): number {
     return this.#sourcesOf(operation).length;
   }
 
@@ -73,23 +73,28 @@ export class Subsets {
     budget: Budget,
     effort: Effort = {},
   ): Promise<boolean | null> {
+    const required = inOrder(closureOf(some, (one) => this.#onlySourcesOf(one, budget)));
     if (budget.isSpent) return null;
-    const required = inOrder(
-      closureOf(some, (one) => this.#sourcesOf(one).filter(({ length }) => length === 1)),
-    );
-    const isAlone = await budget.run(
+    const isOrderedAlone = await budget.run(
       searchFor(required, this.#question),
       required.length,
       effort.steps,
     );
-    if (isAlone === true) return false;
+    if (isOrderedAlone === true) return false;
     const helped = this.withHelpers(required);
     budget.spend(helped.length / HELPERS_A_STEP);
     const isOrdered =
       helped.length === required.length
-        ? isAlone
+        ? isOrderedAlone
         : await this.#isOrderedWith(required, helped, budget, effort);
     return isOrdered === null ? null : !isOrdered;
+  }
+
+  /** Sources that no other can stand for. A long text has thousands, so they cost steps too. */
+  #onlySourcesOf(operation: Operation, budget: Budget): Groups {
+    const groups = budget.isSpent ? [] : this.#sourcesOf(operation);
+    budget.spend(groups.length / HELPERS_A_STEP);
+    return groups.filter(({ length }) => length === 1);
   }
 
   async #isOrderedWith(

@@ -72,6 +72,8 @@ export const answerTo = (name: string, value: Json, line: number): Json =>
 const notationOf = (name: string, line: number): Notation => {
   const notation = NOTATIONS.get(name);
   if (notation !== undefined) return notation;
+  if (name === "txn")
+    throw new UsageError(`${line}: this is a transaction, which strategos transactions judges`);
   throw wrong(line, `one of the calls ${[...NOTATIONS.keys()].join(", ")}`, name);
 };
 

@@ -1,7 +1,13 @@
 /** Renders what `linearize` has found for the terminal. */
 import { counted } from "../../common/counted.ts";
 import { aligned, harmless, paint, widthMax, wrapped, type Style } from "../text/terminal.ts";
-import { drawingText, subjectText, verdictText, type HistoryReport } from "./history-report.ts";
+import {
+  drawingText,
+  hintText,
+  subjectText,
+  verdictText,
+  type HistoryReport,
+} from "./history-report.ts";
 import { timeAxisOf } from "./time-axis.ts";
 import { timeAxisText } from "./time-axis-text.ts";
 
@@ -24,7 +30,9 @@ const linesOf = (report: HistoryReport): readonly string[] => {
   const start = `${harmless(file)}: ${paint(STYLES[verdict], verdictText(report))}`;
   const why = reason === null ? "" : `; ${reason}`;
   const heading = wrapped("", `${start} (${subjectText(report)})${why}`, INDENT.length);
-  if (conflict === null) return [heading];
+  const hint = hintText(report);
+  const hints = hint === null ? [] : [wrapped(INDENT, hint)];
+  if (conflict === null) return [heading, ...hints];
   const axis = timeAxisOf(conflict);
   const rows = axis.calls.map(({ line, client, text, isAnswered }, at) => [
     String(at + 1),
@@ -34,6 +42,7 @@ const linesOf = (report: HistoryReport): readonly string[] => {
   ]);
   return [
     heading,
+    ...hints,
     "",
     wrapped("", drawingText(report)),
     "",

@@ -1,5 +1,6 @@
 /** A judged history, and the words for what it keeps or breaks. */
 import type { Guarantee, JudgeOptions, Judgement } from "../../histories/history.ts";
+import { observedBy } from "../../histories/values.ts";
 import { print } from "../../schema/print.ts";
 import { counted } from "../../common/counted.ts";
 import { MOST_DRAWN } from "./time-axis.ts";
@@ -45,12 +46,12 @@ const WORDS: Readonly<Record<Guarantee, Words>> = {
   "monotonic-writes": {
     yes: "keeps monotonic-writes",
     no: "breaks monotonic-writes",
-    demand: "the writes of each client stay in their order",
+    demand: "the writes of each client are seen in their order, and stay seen",
   },
   "writes-follow-reads": {
     yes: "keeps writes-follow-reads",
     no: "breaks writes-follow-reads",
-    demand: "each write comes after those that its client has seen",
+    demand: "each write is seen after those that its client had seen, and all stay seen",
   },
 };
 
@@ -66,10 +67,25 @@ export const subjectText = ({ object, calls, clients, skipped }: HistoryReport):
   return skipped === 0 ? subject : `${subject}, ${counted(skipped, "vague answer")} skipped`;
 };
 
+/** Says which option may give another verdict; null if none is likely to. */
+export const hintText = ({ verdict, skipped, conflict, initial }: HistoryReport): string | null => {
+  if (verdict === "yes" && skipped > 0)
+    return (
+      "vague answers can hide a lost write: " +
+      "--reads-of-nil observed and --failed-cas observed judge them"
+    );
+  const found = conflict?.length === 1 ? observedBy(conflict[0]!) : undefined;
+  if (found === undefined || initial === undefined) return null;
+  return (
+    `no other call has written ${print(found)}; if it was there from the start, ` +
+    `say so with --initial`
+  );
+};
+
 /** Introduces the drawing of a conflict. */
 export const drawingText = (report: HistoryReport): string =>
   (report.conflict ?? []).length > MOST_DRAWN
-    ? `${conflictText(report)}. Here are the last ${MOST_DRAWN}; --json lists all:`
+    ? `${conflictText(report)}. Here are ${MOST_DRAWN} of them; --json lists all:`
     : `${conflictText(report)}:`;
 
 /** Says what is wrong with the calls of a conflict. */

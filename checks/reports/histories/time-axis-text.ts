@@ -11,11 +11,12 @@ const LONGEST_NAME = 16;
  * What is still too wide goes on below.
  */
 export const timeAxisText = (axis: TimeAxis, width: number): readonly string[] => {
-  const { clients, calls } = axis;
+  const clients = axis.clients.map(widened);
+  const { calls } = axis;
   const nameWidth = Math.min(LONGEST_NAME, Math.max(...clients.map(({ length }) => length)));
   const room = width - nameWidth - APART;
   const drawings = [
-    drawingOf(axis, ({ text }) => text),
+    drawingOf(axis, ({ text }) => widened(text)),
     drawingOf(axis, (call) => String(calls.indexOf(call) + 1)),
   ] as const;
   const { lanes, columns } = drawings.find((drawing) => drawing.columns <= room) ?? drawings[1];
@@ -23,10 +24,17 @@ export const timeAxisText = (axis: TimeAxis, width: number): readonly string[] =
   return Array.from({ length: Math.ceil(columns / room) }, (_, part) => [
     ...(part === 0 ? [] : [""]),
     ...lanes.map((lane, at) =>
-      `${names[at]}${lane.slice(part * room, (part + 1) * room)}`.trimEnd(),
+      `${names[at]}${lane.slice(part * room, (part + 1) * room)}`.replaceAll(FILLER, "").trimEnd(),
     ),
   ]).flat();
 };
+
+/** Chinese, Japanese and Korean characters, which take two columns of a terminal. */
+const WIDE = /[\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\uff01-\uff60]/g;
+/** Stands for the second column while the drawing is laid out. Texts have no control characters. */
+const FILLER = "\0";
+
+const widened = (text: string): string => text.replaceAll(WIDE, `$&${FILLER}`);
 
 type LabelOf = (call: PlacedCall) => string;
 

@@ -27,9 +27,9 @@ export interface PlacedCall {
 /** The most calls on an axis. A conflict may have thousands, such as all additions to a sum. */
 export const MOST_DRAWN = 40;
 
-/** @param conflict in the order of its calls, of which the last are placed. */
+/** @param conflict in the order of its calls. */
 export const timeAxisOf = (conflict: readonly Operation[]): TimeAxis => {
-  const operations = conflict.slice(-MOST_DRAWN);
+  const operations = drawnOf(conflict);
   const hasKeys = conflict.some(({ key }) => key !== conflict[0]!.key);
   const positions = operations.flatMap(({ start, end }) => (end === null ? [start] : [start, end]));
   const moments = positions.toSorted((a, b) => a - b);
@@ -48,6 +48,14 @@ export const timeAxisOf = (conflict: readonly Operation[]): TimeAxis => {
   });
   const clients = [...new Set(calls.map(({ client }) => client))];
   return { clients, calls, moments: moments.length + 1 };
+};
+
+/** The last calls of a conflict. Up to half are those that ask for a value, however early. */
+const drawnOf = (conflict: readonly Operation[]): readonly Operation[] => {
+  const asking = conflict.filter(({ call }) => ASKING.has(call.do));
+  const drawn = new Set(asking.slice(-MOST_DRAWN / 2));
+  for (const operation of conflict.toReversed()) if (drawn.size < MOST_DRAWN) drawn.add(operation);
+  return conflict.filter((operation) => drawn.has(operation));
 };
 
 /** A call with its answer. Calls that only learn that they are done say nothing of it. */

@@ -75,11 +75,13 @@ export class ConflictsBySize {
     const taken = new Set(ordered);
     const others = this.#subsets.all.filter((one) => !taken.has(one));
     // An answer with too many sources is in no conflict of this size, and not worth a search.
-    const fits = (one: Operation): boolean => this.#subsets.partsOf(one) <= most;
+    const fitting = new Set(
+      others.filter((one) => !this.#budget.isSpent && this.#subsets.countSources(one) <= most),
+    );
     return [
-      ...(await restOf(others.filter((one) => fits(one) && !this.#known.has(one)))),
-      ...(await restOf(others.filter((one) => fits(one) && this.#known.has(one)))),
-      ...others.filter((one) => !fits(one)),
+      ...(await restOf([...fitting].filter((one) => !this.#known.has(one)))),
+      ...(await restOf([...fitting].filter((one) => this.#known.has(one)))),
+      ...others.filter((one) => !fitting.has(one)),
     ];
   }
 

@@ -1,0 +1,30 @@
+/** Files of histories for the tests of `linearize`. */
+import { strategosHere, temporaryFolder, write } from "./strategos.ts";
+
+/** A call of a client that is answered at once. */
+export const call = (client: string, rest: object, answer: unknown): readonly string[] => [
+  JSON.stringify({ client, ...rest }),
+  JSON.stringify({ client, answer }),
+];
+export const writes = (client: string, value: unknown) =>
+  call(client, { do: "write", value }, null);
+export const reads = (client: string, value: unknown) => call(client, { do: "read" }, value);
+
+/** A folder with `good.jsonl` and `stale.jsonl`, and the command in it. */
+export const folderOfHistories = () => {
+  const folder = temporaryFolder();
+  const run = (...args: readonly string[]) =>
+    strategosHere(["linearize", ...args], { cwd: folder });
+  write(folder, "good.jsonl", ...writes("ann", 1), ...reads("bob", 1));
+  write(
+    folder,
+    "stale.jsonl",
+    ...reads("ann", null),
+    ...writes("ann", 1),
+    ...writes("bob", 2),
+    ...reads("carl", 1),
+    // It comes too late to explain what carl has read.
+    ...writes("ann", 1),
+  );
+  return { folder, run };
+};
