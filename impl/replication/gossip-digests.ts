@@ -5,7 +5,8 @@
  *
  * A host calls `beat` at regular intervals, then `ask` with a peer that it has drawn, and hands
  * each message that arrives to `receive`. Messages may be lost, late, or arrive twice. A site that
- * starts again has forgotten its versions, and needs a new number.
+ * starts again has forgotten its versions, and needs a new number. If one stops before its last
+ * change of a key has left it, the others may keep different older values of that key.
  */
 import { type Addressed, NOTHING, type Output, send } from "../output.ts";
 

@@ -9,25 +9,18 @@ import twoPhase from "../reference/two-phase.ts";
 import { avoids, counted, counter, graph, mail, seen } from "./toys.ts";
 
 describe("coverage", () => {
-  it("sums up to the number of generated transitions, in scenarios of all models", async () => {
-    for (const model of catalogue)
-      for (const scenario of Object.keys(model.scenarios).slice(0, sized(2, Infinity))) {
-        if (!isAskedNow(model, { scenario })) continue;
-        const report = await explored(model, { scenario });
-        const { coverage, generated, initial, cut, states } =
-          report.method === "search"
-            ? report
-            : await explored(model, { scenario, method: "search" });
-        const actions = coverage!.actions.reduce((sum, { times }) => sum + times, 0);
-        expect([model.name, scenario, actions]).toEqual([
-          model.name,
-          scenario,
-          generated - initial,
-        ]);
-        const levels = coverage!.levels.reduce((sum, level) => sum + level, 0);
-        expect(levels).toBe(states);
-        expect(model.scenarios[scenario]!.within === undefined ? cut : 0).toBe(0);
-      }
+  it.each(catalogue)("sums up to the generated transitions of $name", async (model) => {
+    for (const scenario of Object.keys(model.scenarios).slice(0, sized(2, Infinity))) {
+      if (!isAskedNow(model, { scenario })) continue;
+      const report = await explored(model, { scenario });
+      const { coverage, generated, initial, cut, states } =
+        report.method === "search" ? report : await explored(model, { scenario, method: "search" });
+      const actions = coverage!.actions.reduce((sum, { times }) => sum + times, 0);
+      expect([model.name, scenario, actions]).toEqual([model.name, scenario, generated - initial]);
+      const levels = coverage!.levels.reduce((sum, level) => sum + level, 0);
+      expect(levels).toBe(states);
+      expect(model.scenarios[scenario]!.within === undefined ? cut : 0).toBe(0);
+    }
   });
 
   it("sums up to the generated transitions if a limit ends the search", async () => {

@@ -1,6 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { NOTHING, type Output, send } from "../../impl/output.ts";
-import { type Change, Gossip, type Message } from "../../impl/replication/gossip-digests.ts";
+import {
+  type Change,
+  Gossip,
+  HEARTBEAT,
+  type Message,
+} from "../../impl/replication/gossip-digests.ts";
 import { diceOf } from "../fuzz/dice.ts";
 import { sized } from "../night.ts";
 import { BadNetwork } from "./bad-network.ts";
@@ -78,7 +83,7 @@ describe("many sites on a bad network", () => {
   const STOPPED = 4;
   const mishaps = { loss: 0.3, delay: 0.2, repetition: 0.2 };
 
-  it.each(Array.from({ length: sized(5, 200) }, (_, run) => run))(
+  it.each(Array.from({ length: sized(12, 200) }, (_, run) => run))(
     "know all that was written, and who has stopped, in run %i",
     (run) => {
       const dice = diceOf(1, run);
@@ -103,8 +108,17 @@ describe("many sites on a bad network", () => {
       for (let now = 0; now < 50; now++) pass(now, numbers, false);
       for (let now = 50; now < 200; now++) pass(now, running, true);
 
+      const known = (site: number, of: number) =>
+        sites[site]!.changes.filter((change) => change.site === of);
+      const written = (site: number, of: number) =>
+        known(site, of).filter(({ key }) => key !== HEARTBEAT);
+      // The last changes of the site that has stopped may never have left it.
+      const heard = Math.max(...running.map((site) => known(site, STOPPED).at(-1)!.version));
+      const spread = known(STOPPED, STOPPED).filter(({ version }) => version <= heard);
       for (const site of running) {
-        expect(valuesIn(sites[site]!)).toEqual(valuesIn(sites[0]!));
+        for (const other of running) expect(written(site, other)).toEqual(written(other, other));
+        expect(known(site, STOPPED).at(-1)!.version).toBe(heard);
+        expect(known(site, STOPPED)).toEqual(expect.arrayContaining(spread));
         expect(numbers.filter((other) => sites[site]!.isSuspected(other))).toEqual([STOPPED]);
       }
     },
