@@ -245,3 +245,19 @@ export const leftOut: readonly {
     because: "where its controller stops, another one takes over, but not in the model.",
   },
 ];
+
+/** The two configurations of one register, which `strategos compare cap-register` shows. */
+export const capAndBase = {
+  model: "cap-register",
+  about:
+    "One register on two nodes. If they cannot reach each other, CP lets clients wait. BASE " +
+    "(basically available, soft state, eventually consistent) answers from one copy. The cut may " +
+    "last for ever; once it heals, the copies of BASE converge too (scenario cut-heals).",
+  properties: ["consistent", "available", "converges"],
+  sides: [
+    { scenario: "no-cut", title: "CP, no cut" },
+    { scenario: "no-cut-either", title: "BASE, no cut" },
+    { scenario: "cut-keeps-consistency", title: "CP in a cut" },
+    { scenario: "cut-keeps-availability", title: "BASE in a cut" },
+  ],
+} as const;

@@ -7,19 +7,22 @@ import { commandLine } from "../checks/common/command-line.ts";
 import { check } from "../checks/index.ts";
 import { GENERATED } from "../checks/reports/protocol-page/page.ts";
 import { cellsOf, COLUMNS, evidenceOf, HEADS } from "../checks/reports/terminal/compare-text.ts";
+import { sideBySideText } from "../checks/reports/terminal/side-by-side-text.ts";
 import { block, tableOf } from "../checks/reports/text/markdown.ts";
 import { comparedProtocol, type ComparedProtocol } from "../checks/suite/compare.ts";
-import { agreements, leftOut } from "../models/compare.ts";
+import { sideBySide } from "../checks/suite/side-by-side.ts";
+import { agreements, capAndBase, leftOut } from "../models/compare.ts";
 import { catalogue, groups } from "../models/index.ts";
 
 export const COMPARISON: string = fileURLToPath(new URL("../docs/COMPARISON.md", import.meta.url));
 
 export const comparisonPage = async (): Promise<string> => {
   const protocols: ComparedProtocol[] = [];
-  for (const agreement of agreements) {
-    const model = catalogue.find(({ name }) => name === agreement.model)!;
-    protocols.push(await comparedProtocol(model, agreement, check));
-  }
+  const modelOf = ({ model }: { readonly model: string }) =>
+    catalogue.find(({ name }) => name === model)!;
+  for (const agreement of agreements)
+    protocols.push(await comparedProtocol(modelOf(agreement), agreement, check));
+  const registers = await sideBySide(modelOf(capAndBase), capAndBase, check);
   const paragraphs = [
     "# Protocols that decide",
     WHAT,
@@ -28,6 +31,9 @@ export const comparisonPage = async (): Promise<string> => {
     SAID,
     "## Which one?",
     CHOICE,
+    "## CAP and BASE",
+    `\`${commandLine("compare", capAndBase.model)}\` shows what a cut takes from a register:`,
+    block("text", sideBySideText(registers).trimEnd()).join("\n"),
     "## Not in the table",
     [...leftOut, ...notAsked()].map(leftOutText).join("\n"),
     "## The runs",

@@ -24,7 +24,7 @@ import type {
 import { fileNamed } from "../checks/source/places.ts";
 import type { Answering } from "../checks/suite/answering.ts";
 import { boundsBy } from "../checks/suite/bounds.ts";
-import { catalogue } from "../models/index.ts";
+import { catalogue, groups } from "../models/index.ts";
 import type { Model } from "../models/language/protocol.ts";
 import { storyOf } from "../checks/reports/trace/story.ts";
 import { leaderChangesText, statusOf, type Witness, witnessesOf } from "./leader-changes.ts";
@@ -60,9 +60,15 @@ export const askedProtocols = async (
 
 export const pagesOf = (protocols: readonly AskedProtocol[]): Texts =>
   new Map([
-    ["README.md", withLeaderChanges(indexOf(protocols), protocols)],
+    ["README.md", withLeaderChanges(indexOf(byPurpose(protocols)), protocols)],
     ...protocols.map((protocol) => [`${protocol.model.name}.md`, pageOf(protocol)] as const),
   ]);
+
+const byPurpose = (protocols: readonly Protocol[]) =>
+  groups.map(({ purpose, models }) => ({
+    purpose,
+    protocols: protocols.filter(({ model }) => models.includes(model)),
+  }));
 
 /** Adds the comparison at the end, above what says that the page is generated. */
 const withLeaderChanges = (index: string, protocols: readonly AskedProtocol[]): string =>

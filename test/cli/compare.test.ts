@@ -18,6 +18,15 @@ describe("compare", () => {
     expect(out).toMatch(/^participant1, participant2( +●){5}( +·){3}$/m);
   });
 
+  it("shows side by side what a cut takes from the two registers", async () => {
+    const { status, out } = await strategos(["compare", "cap-register"]);
+    expect(status).toBe(0);
+    expect(out).toMatch(/^ +CP, no cut +BASE, no cut +CP in a cut +BASE in a cut$/m);
+    expect(out).toMatch(/^consistent +holds +holds +holds +violated$/m);
+    expect(out).toMatch(/^available +holds +holds +violated +holds$/m);
+    expect(out).toMatch(/^CP in a cut: 2 actions[^]*^BASE in a cut: 5 actions/m);
+  });
+
   it("tells protocols apart by the servers that may stop", async () => {
     const [commit, raft] = [await compared("two-phase-commit"), await compared("raft")];
     expect(commit).toMatchObject({ mayStop: 0, withoutLeader: false, loss: "side-without-leader" });

@@ -171,8 +171,8 @@ describe("the output of --json matches its schema:", () => {
     expect(faultsOf("transactions", await document(["transactions", file]))).toBeNull();
   });
 
-  it("compare", async () => {
-    expect(faultsOf("compare", await document(["compare", "three-phase-commit"]))).toBeNull();
+  it.each(["three-phase-commit", "cap-register"])("compare %s", async (name) => {
+    expect(faultsOf("compare", await document(["compare", name]))).toBeNull();
   });
 
   it("gallery", async () => {

@@ -213,7 +213,9 @@ describe("the page of a model with nightly scenarios and bugs", () => {
   });
 
   it("has a line in the index that counts them", () => {
-    expect(indexOf([protocol])).toContain("| 2 with `--nightly` | 1 |\n");
+    const index = indexOf([{ purpose: "Counting", protocols: [protocol] }]);
+    expect(index).toContain("\n## Counting\n");
+    expect(index).toContain("| 2 with `--nightly` | 1 |\n");
   });
 });
 

@@ -1,9 +1,11 @@
 /** `strategos compare`: what a decision takes in each protocol, and what faults take from it. */
 import { UsageError } from "../../common/errors.ts";
-import { agreements, leftOut } from "../../../models/compare.ts";
+import { agreements, capAndBase, leftOut } from "../../../models/compare.ts";
 import { comparedText, comparisonText } from "../../reports/terminal/compare-text.ts";
+import { sideBySideText } from "../../reports/terminal/side-by-side-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import { comparedProtocol } from "../../suite/compare.ts";
+import { sideBySide } from "../../suite/side-by-side.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { askEach, chosen } from "../ask-each.ts";
 
@@ -11,6 +13,7 @@ export const runCompare = async (
   name: string | undefined,
   { json }: { readonly json?: true },
 ): Promise<ExitStatus> => {
+  if (name === capAndBase.model) return runSideBySide(json);
   const reason = leftOut.find(({ names }) => name !== undefined && names.includes(name));
   if (reason !== undefined) throw new UsageError(`compare leaves ${name} out: ${reason.because}`);
   const asked = chosen(agreements, name, "protocol");
@@ -22,4 +25,11 @@ export const runCompare = async (
     [next, mayStop, mayLie, loss].includes(null),
   );
   return isUnknown ? 3 : 0;
+};
+
+const runSideBySide = async (json: true | undefined): Promise<ExitStatus> => {
+  const found = (await askEach([capAndBase], sideBySide))[0]!;
+  const document = { version: 1, protocols: [], sideBySide: found };
+  process.stdout.write(json ? jsonText(document) : sideBySideText(found));
+  return found.sides.some(({ statuses }) => statuses.includes("unknown")) ? 3 : 0;
 };

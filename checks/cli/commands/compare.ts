@@ -7,6 +7,8 @@ Three servers have to decide, or four where some may lie. After each step of a s
 that, some of them stop for ever, or one is cut off. With a name, the run is shown, who can still
 decide after which of its steps, and how agreement is lost, if a cut or lies are enough for that.
 To compare all protocols takes about 20 seconds.
+
+compare cap-register shows CAP and BASE side by side: one register in two configurations.
 `;
 
 export const addCompare = (program: Command, done: (status: number) => void): void => {

@@ -1,5 +1,6 @@
 /** Schema of the JSON document that `compare` prints. */
 import { Schema as S } from "@effect/schema";
+import { STATUSES } from "../../results/report.ts";
 import { count, Counterexample } from "./trace-document.ts";
 
 const Server = S.Array(S.String);
@@ -55,5 +56,26 @@ const Compared = S.Struct({
   }),
 }).annotations({ identifier: "Compared" });
 
+const SideBySide = S.Struct({
+  model: S.String,
+  about: S.String,
+  properties: S.Array(S.String),
+  sides: S.Array(
+    S.Struct({
+      scenario: S.String,
+      title: S.String,
+      statuses: S.Array(S.Literal(...STATUSES)).annotations({
+        description: "In the order of the properties.",
+      }),
+      violated: S.NullOr(S.String).annotations({ description: "The property that run violates." }),
+      run: S.NullOr(Counterexample),
+    }),
+  ),
+}).annotations({ description: "Only of compare cap-register, which has no protocols." });
+
 /** JSON output of `compare`. */
-export const CompareDocument = S.Struct({ version: S.Literal(1), protocols: S.Array(Compared) });
+export const CompareDocument = S.Struct({
+  version: S.Literal(1),
+  protocols: S.Array(Compared),
+  sideBySide: S.optionalWith(SideBySide, { exact: true }),
+});

@@ -8,7 +8,16 @@ import { GENERATED } from "./page.ts";
 import type { Protocol } from "./protocol.ts";
 import { firstSentenceOf, openingOf } from "./source-comments.ts";
 
-export const indexOf = (protocols: readonly Protocol[]): string => {
+interface Group {
+  /** The use of its protocols, as a title. */
+  readonly purpose: string;
+  readonly protocols: readonly Protocol[];
+}
+
+export const indexOf = (groups: readonly Group[]): string =>
+  `${["# Protocols", WHAT, ...groups.flatMap(sectionOf), "---", GENERATED].join("\n\n")}\n`;
+
+const sectionOf = ({ purpose, protocols }: Group): readonly string[] => {
   const rows = protocols.map((protocol) => [
     linkOf(protocol),
     escaped(harmless(protocol.model.source)),
@@ -20,20 +29,17 @@ export const indexOf = (protocols: readonly Protocol[]): string => {
     const { summary } = openingOf(protocol.source);
     return `- ${linkOf(protocol)}: ${prose(firstSentenceOf(summary))}`;
   });
-  return `${[
-    "# Protocols",
-    WHAT,
-    tableOf(["protocol", "source", "nodes", "scenarios", "bugs"], rows, 1).join("\n"),
+  return [
+    `## ${purpose}`,
     summaries.join("\n"),
-    "---",
-    GENERATED,
-  ].join("\n\n")}\n`;
+    tableOf(["protocol", "source", "nodes", "scenarios", "bugs"], rows, 1).join("\n"),
+  ];
 };
 
 const WHAT =
   "The catalogue, and what the checker finds in it. Each page has the nodes, the rules with " +
   "their sections of the paper, the properties, the scenarios with their figures, and the " +
-  "counterexample of every bug.";
+  "counterexample of every bug. [One table](../COMPARISON.md) compares those that decide.";
 
 const linkOf = ({ model: { name } }: Protocol): string =>
   `[${escaped(harmless(name))}](${encodeURIComponent(name)}.md)`;

@@ -1,0 +1,30 @@
+/** Renders scenarios of one model side by side: what each keeps, and how it loses the rest. */
+import { commandLine } from "../../common/command-line.ts";
+import type { SideBySide } from "../../suite/side-by-side.ts";
+import { harmlessReport } from "../text/harmless-report.ts";
+import { aligned, paint, wrapped } from "../text/terminal.ts";
+import { briefText } from "../trace/counterexample-text.ts";
+
+export const sideBySideText = ({ model, about, properties, sides }: SideBySide): string => {
+  const rows = properties.map((property, at) => [
+    property,
+    ...sides.map(({ statuses }) => statuses[at]!),
+  ]);
+  const runs = sides.flatMap(({ title, violated, run }) =>
+    run === null
+      ? []
+      : [briefText(harmlessReport(run), { title, end: `violates ${violated}` }, false)],
+  );
+  const parts = [
+    [paint("strong", model), wrapped("", about)],
+    aligned([["", ...sides.map(({ title }) => title)], ...rows]),
+    ...runs,
+    [
+      "what holds, holds within the bounds that these commands show:",
+      ...sides.map(
+        ({ scenario }) => `  ${commandLine("check", model, "--scenario", scenario, "--continue")}`,
+      ),
+    ],
+  ];
+  return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
+};
