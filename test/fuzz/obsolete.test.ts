@@ -47,10 +47,10 @@ describe("messages that are obsolete", () => {
         if (lean === null) continue;
         const options = recipe.goesOn ? { goOn: true } : {};
         const [whole, other] = [await check(model, options), await check(lean, options)];
-        // The engine also asks about steps that a budget or a limit forbids, of which the claim
-        // made here says nothing. With traitors, nodes are in many more states that have them.
+        // The engine also asks about steps that a budget, a limit or a cut link forbids, of which
+        // the claim made here says nothing. Traitors and nodes that start apart have many of them.
         const isRefuted = other.problem?.rule?.startsWith("obsolete.") === true;
-        if (recipe.traitors > 0 && isRefuted) continue;
+        if ((recipe.traitors > 0 || recipe.apart.length > 0) && isRefuted) continue;
         expect({ run, ...told(other) }).toEqual({ run, ...told(whole) });
         expect(other.states).toBeLessThanOrEqual(whole.states);
         if (other.states < whole.states) smaller++;

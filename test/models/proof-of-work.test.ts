@@ -11,7 +11,8 @@ describe("a payment with k confirmations", () => {
     "is dropped after 2k + 1 blocks and 3k + 2 events, k = %i",
     async (confirmations) => {
       const parameters = { confirmations, blocks: 0, miners: 2 };
-      const { property, counterexample } = await check(model, { parameters });
+      const scenarios = { fork: { parameters, limits: { Find: 2 * confirmations + 1 } } };
+      const { property, counterexample } = await check({ ...model, scenarios, bugs: {} });
       expect(property).toBe("final");
       const found = counterexample!.steps.filter(({ action }) => action === "request");
       expect([found.length, counterexample!.length]).toEqual([
