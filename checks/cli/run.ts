@@ -4,16 +4,12 @@ import { join } from "node:path";
 import { CommanderError } from "commander";
 import { UsageError, WrongParameter } from "../common/errors.ts";
 import { packageRoot } from "../source/places.ts";
-import { harmless } from "../reports/text/terminal.ts";
+import { complain } from "./complain.ts";
 import { withCommand } from "./implicit-command.ts";
 import { uncaught } from "./process-exit.ts";
 import { misuseText } from "./misuse.ts";
 import { placeTyped } from "./place-typed.ts";
 import { programOf } from "./program.ts";
-
-const complain = (line: string): void => {
-  process.stderr.write(`strategos: ${harmless(line)}\n`);
-};
 
 export const run = async (typed: readonly string[]): Promise<number> => {
   let status = 0;

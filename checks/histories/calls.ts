@@ -41,6 +41,10 @@ export const isObservation = ({ call, answer }: Operation): boolean =>
   (call.do === "dequeue" && answer === null) ||
   (call.do === "compare-and-set" && (answer === false || call["from"] === call["to"]));
 
+/** Whether an operation is a dequeue without an answer, which may have taken any element. */
+export const isLostDequeue = ({ call, end }: Operation): boolean =>
+  call.do === "dequeue" && end === null;
+
 /** Whether what a call does depends on who calls: only the holder of a lock can release it. */
 export const isPersonal = ({ call }: Operation): boolean =>
   call.do === "acquire" || call.do === "release";

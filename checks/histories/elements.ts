@@ -3,7 +3,8 @@
  * "Aspect-Oriented Linearizability Proofs" (2013): there are four ways to go wrong, each of which
  * shows in the times of a few operations.
  */
-import type { Operation } from "./history.ts";
+import { isLostDequeue } from "./calls.ts";
+import { inOrder, type Operation } from "./history.ts";
 import { textOf } from "./values.ts";
 
 /** The times of an operation: never is infinity. */
@@ -51,9 +52,7 @@ const takeOldest = (elements: readonly Element[], operations: readonly Operation
   const left = elements
     .filter(({ out, end }) => out === null && end < Infinity)
     .toSorted((one, other) => one.end - other.end);
-  const takers = operations
-    .filter(({ call, end }) => call.do === "dequeue" && end === null)
-    .toSorted((one, other) => one.start - other.start);
+  const takers = inOrder(operations.filter(isLostDequeue));
   for (const [at, { start }] of takers.slice(0, left.length).entries())
     left[at]!.out = { start, end: Infinity };
 };

@@ -31,6 +31,10 @@ export interface Call {
   readonly [field: string]: Json;
 }
 
+/** Some operations in the order of their calls. */
+export const inOrder = (some: Iterable<Operation>): readonly Operation[] =>
+  [...some].toSorted((one, other) => one.start - other.start);
+
 export const OBJECTS = ["register", "store", "queue", "lock", "counter"] as const;
 export type ObjectKind = (typeof OBJECTS)[number];
 

@@ -8,6 +8,7 @@ import { smallestConflict } from "./conflicts/smallest.ts";
 import { decide, type Limits, takeTurn } from "./decide.ts";
 import {
   GUARANTEES,
+  inOrder,
   type Judgement,
   type JudgeOptions,
   OBJECTS,
@@ -102,7 +103,7 @@ const isSoonLinearizable = async (
 /** Whether real time orders the calls of each client. With a coarse clock two of them may touch. */
 const areOneAtATime = (operations: readonly Operation[]): boolean => {
   const ends = new Map<string, number>();
-  for (const { client, start, end } of operations.toSorted((a, b) => a.start - b.start)) {
+  for (const { client, start, end } of inOrder(operations)) {
     if (start <= (ends.get(client) ?? -Infinity)) return false;
     if (end !== null) ends.set(client, end);
   }

@@ -1,5 +1,6 @@
 /** The objects whose histories are judged: those of the model language, a store, and a lock. */
 import { counter, queue, register, type SharedObject } from "../../models/language/objects.ts";
+import { isLostDequeue } from "./calls.ts";
 import type { Call, Operation, Question } from "./history.ts";
 import { partlyOrderedQueue } from "./partly-ordered-queue.ts";
 import { byKey } from "./values.ts";
@@ -23,8 +24,7 @@ const objectOfKey = (part: readonly Operation[], question: Question): AnyObject 
 };
 
 const queueOf = (part: readonly Operation[], { guarantee }: Question): AnyObject => {
-  const isAnswered = part.every(({ call, end }) => call.do !== "dequeue" || end !== null);
-  if (guarantee !== "linearizable" || !isAnswered) return anyOf(queue(), true);
+  if (guarantee !== "linearizable" || part.some(isLostDequeue)) return anyOf(queue(), true);
   const { initial, apply } = partlyOrderedQueue(part);
   return { initial, apply: (state, operation) => apply(state as string, operation), isList: false };
 };

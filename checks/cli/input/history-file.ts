@@ -2,7 +2,7 @@
 import { UsageError } from "../../common/errors.ts";
 import { entriesOfJson } from "../../histories/files/json.ts";
 import { readEdn } from "../../text/edn.ts";
-import { harmless } from "../../reports/text/terminal.ts";
+import { complain } from "../complain.ts";
 import { readAnyText } from "./text-file.ts";
 
 /** The operations of a history. @throws UsageError that names the file, and the line if possible */
@@ -23,7 +23,7 @@ export const readEach = <T>(files: readonly string[], read: (file: string) => T)
       return [read(file)];
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      process.stderr.write(`strategos: ${harmless(error.message)}\n`);
+      complain(error.message);
       return [];
     }
   });

@@ -2,7 +2,7 @@
 import { isUtf8 } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { UsageError } from "../../common/errors.ts";
-import { harmless } from "../../reports/text/terminal.ts";
+import { complain } from "../complain.ts";
 
 /** The text of a file without its byte-order mark. @throws UsageError that names the file */
 export const readText = (file: string): string => decoded(bytesOf(file), file);
@@ -20,7 +20,7 @@ export const readAnyText = (file: string, encoding?: string): string => {
   if (wide !== null) return wide;
   const hasMark = bytes.toString("utf8", 0, 3) === "\u{feff}";
   if (hasMark || encodingOf(bytes) !== "utf-8" || isUtf8(bytes)) return decoded(bytes, file);
-  process.stderr.write(`strategos: ${harmless(file)}: not UTF-8, so it is read as Latin-1\n`);
+  complain(`${file}: not UTF-8, so it is read as Latin-1`);
   return bytes.toString("latin1");
 };
 

@@ -8,7 +8,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { modelDigest } from "../../answer/asked.ts";
 import { host } from "../../common/host.ts";
 import { progressLine } from "../../reports/terminal/progress.ts";
-import { harmless } from "../../reports/text/terminal.ts";
+import { complain } from "../complain.ts";
 import type { Progress } from "../../results/report.ts";
 import { print } from "../../schema/print.ts";
 import { moduleFile, shownFiles } from "../../source/places.ts";
@@ -218,7 +218,7 @@ class Pool {
     const check = this.#checks[at]!;
     const answer = await unanswered(check);
     progressLine("").clear();
-    process.stderr.write(`strategos: ${harmless(killedText(check, answer, signal))}\n`);
+    complain(killedText(check, answer, signal));
     this.#slots[at]!.resolve(answer);
   }
 }

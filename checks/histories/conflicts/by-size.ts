@@ -3,10 +3,10 @@
  * Minimal Hitting Set Dualization" (2015): if some operations can be ordered, then each conflict
  * has one of those left out, which are called a correction set.
  */
-import type { Operation } from "../history.ts";
+import { inOrder, type Operation } from "../history.ts";
 import type { Budget } from "./budget.ts";
 import { hittingSets } from "./hitting.ts";
-import { inOrder, type Subsets } from "./subsets.ts";
+import type { Subsets } from "./subsets.ts";
 
 /** The steps to find an order, and more for each operation. Refuting one takes far more. */
 const STEPS = 256;

@@ -4,22 +4,25 @@
  */
 import { groupedBy } from "../../common/grouped.ts";
 import type { Json } from "../../results/trace.ts";
-import { isObservation } from "../calls.ts";
+import { isLostDequeue, isObservation } from "../calls.ts";
 import type { Operation, Question } from "../history.ts";
 import { isAppendable } from "../objects.ts";
 import { observedBy, textOf, writtenBy } from "../values.ts";
-import { forEachKey, type GroupsOf, writesIn } from "./sources.ts";
+import { forEachKey, type GroupsOf } from "./sources.ts";
 
-export const helpersIn = (all: readonly Operation[], { object, initial }: Question): GroupsOf =>
+export const helpersIn = (
+  all: readonly Operation[],
+  { object, initial }: Question,
+  writersOf: GroupsOf,
+): GroupsOf =>
   forEachKey(all, (part) => {
     if (object === "queue") return byElement(part);
     if (object === "lock") return byHolder(part);
-    return object === "counter" ? bySum(part) : byValue(part, initial);
+    return object === "counter" ? bySum(part) : byValue(part, initial, writersOf);
   });
 
-const byValue = (part: readonly Operation[], initial: Json): GroupsOf => {
+const byValue = (part: readonly Operation[], initial: Json, writersOf: GroupsOf): GroupsOf => {
   const changes = part.filter((operation) => !isObservation(operation));
-  const writesOf = writesIn(part);
   const isAllText = [initial, ...changes.map(writtenBy)].every(isAppendable);
   // Any text may have grown from an empty one.
   const emptying = changes.some(({ call }) => call.do === "append")
@@ -30,8 +33,7 @@ const byValue = (part: readonly Operation[], initial: Json): GroupsOf => {
     // Any change may have replaced a value that takes no append, or that was not to be found.
     if (call.do === "append") return isAllText ? [] : [changes];
     if (call.do === "compare-and-set" && answer === false) return [changes];
-    const observed = observedBy(operation);
-    return observed === undefined ? [] : [...writesOf(observed), emptying];
+    return observedBy(operation) === undefined ? [] : [...writersOf(operation), emptying];
   };
 };
 
@@ -39,7 +41,7 @@ const byValue = (part: readonly Operation[], initial: Json): GroupsOf => {
 const byElement = (part: readonly Operation[]): GroupsOf => {
   const elementOf = (one: Operation): Json => writtenBy(one) ?? one.answer ?? null;
   const elements = groupedBy(part, (one) => textOf(elementOf(one)));
-  const takers = part.filter(({ call, end }) => call.do === "dequeue" && end === null);
+  const takers = part.filter(isLostDequeue);
   return (one) => (elementOf(one) === null ? [] : [elements.get(textOf(elementOf(one)))!, takers]);
 };
 

@@ -1,11 +1,11 @@
 /** Looks for the fewest operations that cannot be ordered, once a search has found no order. */
 import type { Limits, Refuted } from "../decide.ts";
-import type { Operation, Question } from "../history.ts";
+import { inOrder, type Operation, type Question } from "../history.ts";
 import { isOrderedAtOnce, searchFor } from "../question.ts";
 import { Budget } from "./budget.ts";
 import { ConflictsBySize } from "./by-size.ts";
 import { shrunk } from "./shrink.ts";
-import { inOrder, Subsets } from "./subsets.ts";
+import { Subsets } from "./subsets.ts";
 
 /** The steps to shrink a conflict, and again to look for a smaller one; more for each operation. */
 const STEPS = 2 ** 20;

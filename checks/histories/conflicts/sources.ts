@@ -12,8 +12,20 @@ export type Groups = readonly (readonly Operation[])[];
 export type GroupsOf = (operation: Operation) => Groups;
 
 /** Returns a group of operations for each part of an answer: any of a group may have caused it. */
-export const sourcesIn = (all: readonly Operation[], { object, initial }: Question): GroupsOf =>
-  forEachKey(all, (part) => (object === "lock" ? acquiresIn(part) : writersIn(part, initial)));
+export const sourcesIn = (
+  all: readonly Operation[],
+  { object, initial }: Question,
+  writersOf: GroupsOf,
+): GroupsOf => {
+  if (object === "lock") return forEachKey(all, acquiresIn);
+  // A value that was observed was written, unless it was there from the start.
+  return (operation) => {
+    const observed = observedBy(operation);
+    return observed === undefined || textOf(observed) === textOf(initial)
+      ? []
+      : writersOf(operation);
+  };
+};
 
 /**
  * The sources of which a conflict shows one for each group, the latest first. Those that came too
@@ -55,14 +67,12 @@ const acquiresIn = (part: readonly Operation[]): GroupsOf => {
   return ({ client, call }) => (call.do === "release" ? [byClient.get(client) ?? []] : []);
 };
 
-/** A value that was observed was written, unless it was there from the start. */
-const writersIn = (part: readonly Operation[], initial: Json): GroupsOf => {
-  const writesOf = writesIn(part);
-  return (operation) => {
-    const observed = observedBy(operation);
-    return observed === undefined || textOf(observed) === textOf(initial) ? [] : writesOf(observed);
-  };
-};
+/** Returns the writes of the value that an operation has observed. It must have observed one. */
+export const writersIn = (all: readonly Operation[]): GroupsOf =>
+  forEachKey(all, (part) => {
+    const writesOf = writesIn(part);
+    return (operation) => writesOf(observedBy(operation)!);
+  });
 
 /** Returns the writes of a value; where clients append, those of each part of a text. */
 export const writesIn = (part: readonly Operation[]): ((value: Json) => Groups) => {

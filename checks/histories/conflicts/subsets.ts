@@ -2,21 +2,24 @@
  * Judges subsets of a history. One is a conflict if it cannot be ordered, whichever other
  * operations of the history are added. So each superset of a conflict is one, too.
  */
-import type { Operation, Question } from "../history.ts";
+import { inOrder, type Operation, type Question } from "../history.ts";
 import { isOrderedAtOnce, orderSearch, searchFor } from "../question.ts";
 import type { Budget } from "./budget.ts";
 import { lastEndOf, withoutLongGaps } from "./gaps.ts";
 import { helpersIn } from "./helpers.ts";
-import { closureOf, type Groups, type GroupsOf, shownBeside, sourcesIn } from "./sources.ts";
+import {
+  closureOf,
+  type Groups,
+  type GroupsOf,
+  shownBeside,
+  sourcesIn,
+  writersIn,
+} from "./sources.ts";
 
 /** The most helpers between two operations that a rough answer looks at. */
 const GAP = 32;
 /** Helpers that can be collected in the time of one step of a search, about. */
 const HELPERS_A_STEP = 8;
-
-/** Some operations in the order of their calls. */
-export const inOrder = (some: Iterable<Operation>): readonly Operation[] =>
-  [...some].toSorted((one, other) => one.start - other.start);
 
 /** Ways to answer sooner, and more often with null. */
 interface Effort {
@@ -36,8 +39,9 @@ export class Subsets {
   constructor(all: readonly Operation[], question: Question) {
     this.all = inOrder(all);
     this.#question = question;
-    this.#sourcesOf = sourcesIn(this.all, question);
-    this.#helpersOf = helpersIn(this.all, question);
+    const writersOf = writersIn(this.all);
+    this.#sourcesOf = sourcesIn(this.all, question, writersOf);
+    this.#helpersOf = helpersIn(this.all, question, writersOf);
   }
 
   /** Groups of operations. A conflict that has the given operation shows one of each. */

@@ -1,7 +1,7 @@
 /** Joins each call of a history with its outcome. */
 import { UsageError } from "../../common/errors.ts";
 import { callsOf, isRead } from "../calls.ts";
-import { OBJECTS, type ObjectKind, type Operation } from "../history.ts";
+import { inOrder, OBJECTS, type ObjectKind, type Operation } from "../history.ts";
 import type { CallEvent, Event, Outcome } from "./event.ts";
 
 /**
@@ -54,7 +54,7 @@ export const operationsOf = (events: Iterable<Event>, taken: Taken): Read => {
     else if (kind === "unknown") operations.push(operation(begun, undefined, null));
   }
   for (const begun of open.values()) operations.push(operation(begun, undefined, null));
-  return { operations: operations.toSorted((a, b) => a.start - b.start), skipped };
+  return { operations: inOrder(operations), skipped };
 };
 
 /** The kind of vague answer that an outcome is; null if it is none. */

@@ -26,7 +26,7 @@ export const readHistory = (written: string, taken: Partial<Taken> = {}): readon
 export const readWithSkipped = (written: string, taken: Partial<Taken> = {}): Read => {
   const text = written.replaceAll(/\r\n?/g, "\n");
   const isLog = !RECORDS.test(text) && entriesOfLog(text).next().done !== true;
-  const entries = (): Iterable<Entry> => (isLog ? entriesOfLog(text) : entriesIn(text));
+  const entries = isLog ? () => entriesOfLog(text) : readerOf(text);
   const [first] = entries();
   if (first === undefined) throw noHistory(text);
   const isOfJepsen = !isOwn(first);
@@ -38,12 +38,17 @@ export const readWithSkipped = (written: string, taken: Partial<Taken> = {}): Re
   return read;
 };
 
-const entriesIn = (text: string): Iterable<Entry> => {
-  if (/^\s*</.test(text)) return entriesOfTimeline(text);
+/** Returns the entries from the first one on, at each call. */
+const readerOf = (text: string): (() => Iterable<Entry>) => {
+  if (/^\s*</.test(text)) {
+    // A timeline has to be read as a whole before its first entry is known.
+    const entries = entriesOfTimeline(text);
+    return () => entries;
+  }
   // The first field of a record has a string as its name in JSON, and a keyword in EDN.
   const [, begin] = /\{\s*(\S)/.exec(text) ?? [];
-  if (begin === undefined) return [];
-  return begin === '"' ? entriesOfJson(text) : entriesOfEdn(text);
+  if (begin === undefined) return () => [];
+  return () => (begin === '"' ? entriesOfJson(text) : entriesOfEdn(text));
 };
 
 const noHistory = (text: string): UsageError =>
