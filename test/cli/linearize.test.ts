@@ -69,7 +69,10 @@ describe("linearize", () => {
     ];
     write(folder, "failed.jsonl", ...writes("ann", 1), ...failed);
     const skipped = "linearizable (register, 1 call of 1 client, 1 vague answer skipped)";
-    expect((await run("failed.jsonl")).out).toContain(`failed.jsonl: ${skipped}\n`);
+    expect((await run("failed.jsonl")).out).toBe(
+      `failed.jsonl: ${skipped}\n  vague answers can hide a lost write: ` +
+        "--reads-of-nil observed and --failed-cas observed judge them\n",
+    );
     expect(await run("failed.jsonl", "--failed-cas", "observed")).toMatchObject({
       status: 1,
       out: expect.stringContaining("(register, 2 calls of 1 client)"),

@@ -28,12 +28,13 @@ const conflictsOf = (all: Operations, question: Question): readonly Operations[]
 };
 
 const expectFewest = async (histories: fc.Arbitrary<Operations>, question: Question) => {
-  let found = 0;
+  let [found, ofSeveral] = [0, 0];
   await fc.assert(
     fc.asyncProperty(histories, async (all) => {
       const { conflict, isFewest } = await judge(all, question);
       if (conflict === null) return;
-      if (conflict.length > 1) found++;
+      found++;
+      if (conflict.length > 1) ofSeveral++;
       const conflicts = conflictsOf(all, question);
       expect(conflicts).toContainEqual(conflict);
       expect({ size: conflict.length, isFewest }).toEqual({
@@ -43,7 +44,8 @@ const expectFewest = async (histories: fc.Arbitrary<Operations>, question: Quest
     }),
     { numRuns: sized(400, 20_000), seed: sized(1, Date.now()) },
   );
-  expect(found).toBeGreaterThan(0);
+  expect(found).toBeGreaterThan(30);
+  expect(ofSeveral).toBeGreaterThan(0);
 };
 
 describe("the conflict of a history is the smallest of all, whatever their keys", () => {

@@ -28,7 +28,7 @@ const forSubsets = (object: ObjectKind, claim: (all: Operations, some: Operation
         );
       },
     ),
-    { numRuns: sized(1_500, 50_000) },
+    { numRuns: sized(2_000, 50_000) },
   );
 
 describe.each(OBJECTS)("a subset of the history of a %s", (object) => {
@@ -41,7 +41,7 @@ describe.each(OBJECTS)("a subset of the history of a %s", (object) => {
       if (helped.length > 0 && helped.length < all.length) smaller++;
       expect(isKept(helped, question)).toBe(true);
     });
-    expect(smaller).toBeGreaterThan(40);
+    expect(smaller).toBeGreaterThan(100);
   });
 
   it.each(ORDERS)("is %s with optional operations just if a superset is", (guarantee) => {

@@ -115,7 +115,10 @@ describe("many sites on a bad network", () => {
       // The last changes of the site that has stopped may never have left it.
       const heard = Math.max(...running.map((site) => known(site, STOPPED).at(-1)!.version));
       const spread = known(STOPPED, STOPPED).filter(({ version }) => version <= heard);
+      const ofRunning = (site: number) =>
+        valuesIn(sites[site]!).filter((value) => !value.startsWith(`${STOPPED} `));
       for (const site of running) {
+        expect(ofRunning(site)).toEqual(ofRunning(0));
         for (const other of running) expect(written(site, other)).toEqual(written(other, other));
         expect(known(site, STOPPED).at(-1)!.version).toBe(heard);
         expect(known(site, STOPPED)).toEqual(expect.arrayContaining(spread));
