@@ -1,11 +1,12 @@
 /** Finds the counterexamples with the fewest lies, in rounds and wherever there are traitors. */
 import { replayerOf } from "../counterexamples/path-replayer.ts";
 import { counterexampleOf } from "../counterexamples/replayer.ts";
+import { liesIn } from "../counterexamples/shadows.ts";
 import { unlessInterrupted } from "../common/errors.ts";
 import { cheapest, cheapestOf, type Cheapest } from "../search/cheapest.ts";
 import { pacing } from "../search/budget.ts";
 import type { JudgedSearch } from "../search/judged-search.ts";
-import type { Action } from "../exploration/actions.ts";
+import { isSameAction } from "../exploration/actions.ts";
 import type { Path } from "../exploration/path.ts";
 import { countingTables, type Tables } from "../exploration/tables.ts";
 import { traceShape } from "../explanation/shape.ts";
@@ -119,7 +120,7 @@ const fewestByActions = async (
   const first = (await find(short)) ?? (await find(along));
   if (first === null || first.found === null) return null;
   const { found } = first;
-  const lies = liesIn(found);
+  const lies = liesIn(found.path);
   if (lies === 0) return { found, minimal: true, within: short };
   const fewer: Fewest["within"] = {
     allows: (from, move) => from.lies + move.lies < lies,
@@ -129,12 +130,3 @@ const fewestByActions = async (
   if (longer === null) return { found, minimal: false, within: short };
   return { found: longer.found ?? found, minimal: true, within: longer.found ? {} : short };
 };
-
-const liesIn = ({ path }: Cheapest): number =>
-  path.actions.filter(({ said }) => said === "lie").length;
-
-const isSameAction = (one: Action, other: Action | undefined): boolean =>
-  one.kind === other?.kind &&
-  one.node === other.node &&
-  one.subject === other.subject &&
-  one.leaving === other.leaving;

@@ -43,7 +43,7 @@ export const samplesOf = (
   }
   const replayer = replayerOf(search.tables, claims);
   return chosen.map(({ path }) => {
-    const trace = replayer.traceOf(path);
+    const trace = replayer.traceOf(replayer.withFewestLies?.(path) ?? path);
     return { ...trace, minimal: trace.minimal && !search.goesOn };
   });
 };

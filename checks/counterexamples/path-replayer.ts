@@ -1,12 +1,12 @@
 /** Replays paths of a search. Nothing else has to choose between actions and rounds. */
-import type { Action } from "../exploration/actions.ts";
 import { pathText, type Path } from "../exploration/path.ts";
 import type { Tables } from "../exploration/tables.ts";
 import { readsHistory, type Claim } from "../properties/claims.ts";
-import { actionReplayer, type PlainPath } from "./counterexample.ts";
+import { actionReplayer } from "./counterexample.ts";
 import { Interpreter } from "./interpreter.ts";
 import type { Replayer } from "./replayer.ts";
 import { strategyReplayer } from "./round-counterexample.ts";
+import { withFewestLies, withoutShadows } from "./shadows.ts";
 import { strategyOf } from "./strategies.ts";
 
 /**
@@ -26,6 +26,7 @@ export const replayerOf = (tables: Tables, claims: readonly Claim[]): Replayer<P
     return {
       traceOf: (path) => ({ ...traceOf(withoutShadows(tables, path)), path: pathOf(path) }),
       snapshots: (path) => snapshots(withoutShadows(tables, path)),
+      withFewestLies: (path) => withFewestLies(tables, path),
     };
   }
   const { traceOf, snapshots } = strategyReplayer(instance);
@@ -33,15 +34,4 @@ export const replayerOf = (tables: Tables, claims: readonly Claim[]): Replayer<P
     traceOf: (path) => ({ ...traceOf(strategyOf(tables, path)), path: pathOf(path) }),
     snapshots: (path) => snapshots(strategyOf(tables, path)),
   };
-};
-
-/** The path without the steps of traitors' shadows, which only tell what would be the truth. */
-const withoutShadows = ({ envelopes }: Tables, path: Path): PlainPath => {
-  const isTold = ({ kind, subject }: Action): boolean =>
-    (kind === "deliver" || kind === "discard") && path.traitors.includes(envelopes.sender(subject));
-  const actions = path.actions
-    .filter(({ node }) => !path.traitors.includes(node))
-    .filter((action) => action.kind !== "discard" || !isTold(action))
-    .map((action) => (isTold(action) ? { said: "truth" as const, ...action } : action));
-  return { ...path, actions };
 };

@@ -13,6 +13,8 @@ export interface Replayer<T> {
   readonly traceOf: (run: T) => Counterexample;
   /** Views for properties: of the initial state, and after each step of the trace. */
   readonly snapshots: (run: T) => readonly Snapshot[];
+  /** The same run, in which no message is a lie that a loyal node could have sent, too. */
+  readonly withFewestLies?: (run: T) => T;
 }
 
 export interface CounterexampleOptions {
@@ -29,9 +31,10 @@ export interface CounterexampleOptions {
  */
 export const counterexampleOf = <T>(
   replayer: Replayer<T>,
-  run: T,
+  found: T,
   { claim, claims, minimal }: CounterexampleOptions,
 ): Counterexample => {
+  const run = minimal ? found : (replayer.withFewestLies?.(found) ?? found);
   const snapshots = replayer.snapshots(run);
   if (!settles(snapshots.at(-1)!, claim, snapshots.at(-2)))
     throw new Error(

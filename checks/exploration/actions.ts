@@ -55,6 +55,13 @@ export const isOptional = (kind: Kind, isLossy: boolean): boolean =>
 export const isLeftToChance = (action: Action, isLossy: boolean): boolean =>
   action.said !== undefined || isFault(action) || isOptional(action.kind, isLossy);
 
+/** Whether two actions are equal, whether they are marked as lies or not. */
+export const isSameAction = (one: Action, other: Action | undefined): boolean =>
+  one.kind === other?.kind &&
+  one.node === other.node &&
+  one.subject === other.subject &&
+  one.leaving === other.leaving;
+
 export const kindOf = (action: number): Kind => KINDS[action & ((1 << BITS) - 1)]!;
 export const subjectOf = (action: number): number => action >> BITS;
 export const actionOf = (kind: Kind, subject: number): number =>

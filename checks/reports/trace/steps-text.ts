@@ -47,7 +47,7 @@ export const describeAction = (
     return [step.partners.length === 0 ? changes : `${node} ${changes}`];
   });
   const clauses = [
-    sentenceOf(step),
+    `${sentenceOf(step)}${step.lie ? ` (a${TIED}lie)` : ""}`,
     ...besidesOf(step),
     ...sendsOf(step.sends),
     ...(step.unsent === null ? [] : [crashText(step.unsent)]),
@@ -55,7 +55,7 @@ export const describeAction = (
   const isIdle = RULES_FIRE.has(step.action) && clauses.length + details.length === 1;
   const ends = [...clauses, ...(isIdle ? ["changes nothing"] : [])];
   return {
-    sentence: `${ends.join(", ")}${step.lie ? " (a lie)" : ""}`,
+    sentence: ends.join(", "),
     details,
     places: placesOf([step]),
   };

@@ -1,0 +1,153 @@
+/** A message of a traitor is marked as a lie only if no loyal node in its place would send it. */
+import { Schema as S } from "@effect/schema";
+import { describe, expect, it } from "vitest";
+import { check, simulate, type Counterexample } from "../../checks/index.ts";
+import { storyOf } from "../../checks/reports/trace/story.ts";
+import {
+  always,
+  alwaysPossible,
+  become,
+  eventually,
+  int,
+  vocabulary,
+  type Model,
+  type Scenario,
+} from "../../models/language/protocol.ts";
+import pbft from "../../models/traitors/pbft.ts";
+import { explored } from "../explored.ts";
+
+const { model, observe, rules, to } = vocabulary({
+  parameters: S.Struct({ traitors: int(0, 1) }),
+  roles: {
+    asker: {
+      state: S.Struct({ phase: S.Literal("idle", "asked", "stuck", "done") }),
+      receives: { Pong: { value: int(0, 2) } },
+      timers: { Step: {} },
+    },
+    bystander: { state: S.Struct({}) },
+    echo: {
+      state: S.Struct({ value: int(1, 2) }),
+      receives: { Ping: {} },
+      timers: { Beat: {} },
+    },
+  },
+});
+const phases = observe({ asker: ({ phase }) => phase });
+
+interface Echo {
+  /** The values of a Pong that make the asker stuck. A loyal echo answers with 1 or with 2. */
+  readonly fatal: readonly number[];
+  /** Whether the echo has a timer that sends without end. */
+  readonly beats?: boolean;
+  readonly scenario?: Partial<Scenario>;
+}
+
+/** An asker that gets stuck on an answer. */
+const echoing = ({ fatal, beats = false, scenario }: Echo): Model => ({
+  ...model({
+    name: "echo",
+    source: "none",
+    population: () => ({ asker: 1, bystander: 1, echo: 1 }),
+    traitors: "traitors",
+    initial: {
+      asker: () => [become({ phase: "idle" })],
+      bystander: () => [become({})],
+      echo: () => [become({ value: 1 }), become({ value: 2 })],
+    },
+    rules: {
+      asker: rules.asker({
+        Step: ({ phase }, _, { nodes }) => {
+          if (phase === "idle") return become({ phase: "asked" }, to(nodes.echo, "Ping"));
+          return phase === "asked" ? become({ phase: "done" }) : null;
+        },
+        Pong: ({ phase }, { from, value }, { nodes }) =>
+          phase === "asked" && from === nodes.echo[0] && fatal.includes(value)
+            ? become({ phase: "stuck" })
+            : null,
+      }),
+      bystander: rules.bystander({}),
+      echo: rules.echo({
+        Ping: (node, { from }) => become(node, to(from, "Pong", node)),
+        Beat: (node, _, { self }) => (beats ? become(node, to(self, "Ping")) : null),
+      }),
+    },
+    properties: {
+      safe: always(phases, ({ asker }) => !asker.includes("stuck")),
+      live: eventually(phases, ({ asker }) => asker.every((phase) => phase === "done")),
+      possible: alwaysPossible(phases, ({ asker }) => asker.every((phase) => phase === "done")),
+    },
+    scenarios: {},
+  }),
+  scenarios: { one: { parameters: { traitors: 1 }, ...scenario } },
+});
+
+/** The values that the traitor says, with `!` for a lie. */
+const saidIn = ({ steps, traitors }: Counterexample): readonly string[] =>
+  steps
+    .filter(({ from }) => traitors.includes(from ?? ""))
+    .map(({ message, lie }) => `${JSON.stringify(message?.payload)}${lie ? "!" : ""}`);
+
+const traceOf = async (echo: Echo, property: string): Promise<Counterexample> =>
+  (await check(echoing(echo), { properties: [property] })).counterexample!;
+
+describe("a message of a traitor in a counterexample to a liveness property", () => {
+  it.each(["live", "possible"])("is true if a loyal node sends it too: %s", async (property) => {
+    const trace = await traceOf({ fatal: [2] }, property);
+    expect(trace.traitors).toEqual(["echo"]);
+    expect([trace.lies, saidIn(trace), trace.initial["echo"]]).toEqual([
+      0,
+      ['{"value":2}'],
+      { value: 2 },
+    ]);
+  });
+
+  it("is a lie if no loyal node sends it", async () => {
+    const trace = await traceOf({ fatal: [0] }, "live");
+    expect([trace.lies, saidIn(trace)]).toEqual([1, ['{"value":0}!']]);
+  });
+
+  it("is a true one where that has the effect of a lie", async () => {
+    expect(saidIn(await traceOf({ fatal: [0, 1] }, "live"))).toEqual(['{"value":1}']);
+  });
+
+  it("is marked although a loyal node in its place could send without end", async () => {
+    const endless = { beats: true, scenario: { limits: { Beat: 0 }, unfair: ["Beat"] } };
+    expect(saidIn(await traceOf({ fatal: [2], ...endless }, "live"))).toEqual(['{"value":2}']);
+    expect(saidIn(await traceOf({ fatal: [0], ...endless }, "live"))).toEqual(['{"value":0}!']);
+  });
+});
+
+it("samples mark no true message as a lie", async () => {
+  const harmless = { ...echoing({ fatal: [2] }), properties: { fine: always(phases, () => true) } };
+  const { samples } = await check(harmless, { samples: 50 });
+  expect(new Set(samples.flatMap(saidIn))).toEqual(new Set(['{"value":2}']));
+});
+
+it("random schedules mark no true message as a lie", async () => {
+  const said: string[] = [];
+  for (let seed = 1; seed <= 20; seed++) {
+    const found = await simulate(echoing({ fatal: [2] }), { seed, properties: ["safe"] });
+    said.push(...saidIn(found.counterexample!));
+  }
+  expect(new Set(said)).toEqual(new Set(['{"value":2}']));
+});
+
+describe("where votes are counted", () => {
+  const trace = async (): Promise<Counterexample> =>
+    (await explored(pbft, { bug: "prepares-too-few" })).counterexample!;
+
+  it("only one of two proposals of a primary is a lie, and not the votes for the other", async () => {
+    const { steps, traitors } = await trace();
+    const said = steps.filter(({ from }) => traitors.includes(from ?? ""));
+    const marksOf = (tag: string) =>
+      new Set(said.filter(({ message }) => message?.tag === tag).map(({ lie }) => lie));
+    expect(marksOf("PrePrepare")).toEqual(new Set([true, false]));
+    expect(marksOf("Commit")).toContain(false);
+  });
+
+  it("the mark follows the message that lies, and not what its receiver sends", async () => {
+    const story = storyOf(await trace(), { title: "", end: "" }, false);
+    const marked = story.replaceAll(/[\s│]+/g, " ").match(/\w+ \w+ \(a lie\)/g);
+    expect(new Set(marked)).toEqual(new Set(["from replica1 (a lie)"]));
+  });
+});
