@@ -1,5 +1,7 @@
 /** The status of each claim and the verdict, for any method of checking. */
 import { isViolation, isWitness, type Claim } from "../properties/claims.ts";
+import type { Violated } from "../promises/answer.ts";
+import type { Search } from "../search/search.ts";
 import type { Promised } from "./promises.ts";
 import type { PropertyReport, Verdict } from "../results/report.ts";
 
@@ -23,11 +25,19 @@ export const propertyReport = (
 /** Reports a promise, as far as a search can tell. */
 export const promiseReport = ({ claim, answer, search }: Promised): PropertyReport => {
   const seen = { name: claim.name, kind: claim.property.kind, depth: null };
-  if (answer?.status === "violated")
-    return { ...seen, status: "violated", depth: search.found.levelOf(answer.row) };
+  if (answer?.status === "violated") {
+    const depth = search.found.levelOf(answer.row);
+    return { ...seen, status: "violated", depth, ...lengthsOf(search, answer) };
+  }
   if (answer === null || !search.isComplete) return { ...seen, status: "unknown" };
   if (answer.status !== "undecided") return { ...seen, status: "holds" };
   return { ...seen, status: claim.outOfReach ? "out-of-reach" : "undecided" };
+};
+
+const lengthsOf = ({ found }: Search, { lasso }: Violated): Pick<PropertyReport, "lasso"> => {
+  if (lasso === undefined) return {};
+  const loop = found.levelOf(lasso.stem[0]!) - 1 + lasso.stem.length - 1;
+  return { lasso: { length: loop + lasso.loop.length, loop } };
 };
 
 /** A reason for the verdict `vacuous` for each promise that says nothing within the bounds. */

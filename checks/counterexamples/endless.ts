@@ -40,18 +40,31 @@ export const endingOf = (
 
 type Ending = Pick<Counterexample, "loop" | "trap">;
 
-/** The trace of a broken promise, with an explanation. */
+/**
+ * The trace of a broken promise, with an explanation.
+ * @param isShortest whether it is known that only the last step leads into a trap.
+ */
 export const endlessTrace = (
   interpreter: Interpreter,
   path: PlainPath,
   { claim, claims }: { readonly claim: Claim; readonly claims: readonly Claim[] },
   ending: Ending,
+  isShortest = false,
 ): Counterexample => {
   const trace = { ...traceOf(interpreter, path), minimal: false };
   const { snapshots } = actionReplayer(interpreter);
-  const why = whyOf({ claim, claims, trace, snapshots: snapshots(path) });
+  const outOfReach = ending.trap && {
+    outOfReach: { claim, since: isShortest ? trace.length : trapEntry(interpreter, claim, path) },
+  };
+  const why = whyOf({ claim, claims, trace, snapshots: snapshots(path), ...outOfReach });
   return { ...trace, why, ...ending };
 };
+
+/** The number of steps after which a run that ends in a trap is in it for good. */
+const trapEntry = (interpreter: Interpreter, claim: Claim, path: PlainPath): number =>
+  follow(interpreter, path)
+    .slice(0, -1)
+    .findLastIndex(({ world }) => canReach(interpreter, claim, world, MAX_FOLLOWING) !== false) + 1;
 
 /** A run: its worlds after 0, 1, 2, ... steps, and the actions between them. */
 interface Run {

@@ -10,6 +10,7 @@ import {
   type Snapshot,
 } from "../properties/evaluate.ts";
 import { textOf } from "../model/observed.ts";
+import { watched, type ListReads } from "./watched-lists.ts";
 
 /** The most earlier moments that the states of the other nodes are taken from. */
 const MAX_MOMENTS = 200;
@@ -31,7 +32,7 @@ export interface Breakers {
 
 /**
  * Removes nodes greedily, last to first, as long as the predicate still gives the same answer. A
- * node without which the predicate throws is kept.
+ * node is kept if without it the predicate throws, or reads a place in a list that is then empty.
  * @param snapshots what properties see after 0, 1, 2, ... steps.
  */
 export const breakersOf = (claim: Claim, snapshots: readonly Snapshot[]): Breakers => {
@@ -41,11 +42,11 @@ export const breakersOf = (claim: Claim, snapshots: readonly Snapshot[]): Breake
   const after = moments.at(-1)!;
   const isOfSteps = asked === "step" && moments.length > 1;
   const views = isOfSteps ? [moments.at(-2)!, after] : [after];
-  const isSettled = (shown: readonly (readonly ObservedValue[])[]): boolean =>
-    answersWith(
-      claim,
-      shown.map((observed) => predicateInput(property.observation, observed)),
-    ) === isWitness;
+  const whole = answerTo(claim, views);
+  const isSettled = (shown: readonly (readonly ObservedValue[])[]): boolean => {
+    const { answer, overrun } = answerTo(claim, shown);
+    return answer === isWitness && [...overrun].every((role) => whole.overrun.has(role));
+  };
   const isSettledWithout = (kept: ReadonlySet<number>): boolean =>
     isSettled(views.map((view) => view.filter((_, place) => kept.has(place))));
   const isSettledBefore = (kept: ReadonlySet<number>): boolean =>
@@ -54,9 +55,15 @@ export const breakersOf = (claim: Claim, snapshots: readonly Snapshot[]): Breake
         views.map((view) => view.map((one, place) => (kept.has(place) ? one : moment[place]!))),
       ),
     );
+  const fewest = fewestOf(after, isSettledWithout);
+  const needed = fewestOf(after, (kept) => isSettledWithout(kept) && isSettledBefore(kept));
+  // A goal that is never reached is missed by the roles that it reads, also if it needs no node.
+  const isAwaited = ({ name }: ObservedValue): boolean =>
+    asked === "run" && whole.read.has(name) && !fewest.some((one) => one.name === name);
+  const nodes = after.filter((one) => fewest.includes(one) || isAwaited(one));
   return {
-    nodes: fewestOf(after, isSettledWithout),
-    needed: fewestOf(after, (kept) => isSettledWithout(kept) && isSettledBefore(kept)),
+    nodes: nodes.length === 0 ? after : nodes,
+    needed: needed.length === 0 ? after : needed,
   };
 };
 
@@ -69,7 +76,7 @@ const fewestOf = (
     const others = kept.filter((other) => other !== place);
     if (after[place]!.node !== null && isSettledBy(new Set(others))) kept = others;
   }
-  return kept.length === 0 ? after : kept.map((place) => after[place]!);
+  return kept.map((place) => after[place]!);
 };
 
 /** Moments at which the removed nodes had distinct states. */
@@ -86,12 +93,22 @@ const differentMoments = (
   return [...found.values()];
 };
 
-/** The answer of the predicate; null if it throws, since it may rely on nodes that are left out. */
-const answersWith = ({ name, property }: Claim, views: readonly object[]): boolean | null => {
+/**
+ * Calls the predicate, and records what it reads. The answer is null if it throws, since it may
+ * rely on nodes that are left out.
+ */
+const answerTo = (
+  { name, property }: Claim,
+  views: readonly (readonly ObservedValue[])[],
+): ListReads & { readonly answer: boolean | null } => {
+  const reads: ListReads = { read: new Set(), overrun: new Set() };
+  const inputs = views.map((observed) => predicateInput(property.observation, observed));
+  const holds = (...seen: readonly object[]): boolean =>
+    property.holds(...seen.map((input) => watched(input, reads)));
   try {
-    return askPredicate((...seen) => property.holds(...seen), views, `property ${name}`);
+    return { ...reads, answer: askPredicate(holds, inputs, `property ${name}`) };
   } catch (error) {
-    if (error instanceof InvalidModel) return null;
+    if (error instanceof InvalidModel) return { ...reads, answer: null };
     throw error;
   }
 };

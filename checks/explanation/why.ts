@@ -10,7 +10,7 @@ import { breakersOf } from "./breakers.ts";
 import { causesOf, type Causes } from "./causality.ts";
 import { circumstancesOf } from "./circumstances.ts";
 import { heardIn, lastStepsOf, pastOf } from "./past.ts";
-import { truthsOf } from "./truths.ts";
+import { truthsOf, type OutOfReach } from "./truths.ts";
 
 export interface Ending {
   /** All properties that are judged, and the one that the trace violates or meets. */
@@ -19,6 +19,7 @@ export interface Ending {
   readonly trace: Pick<Counterexample, "initial" | "sent" | "steps" | "traitors">;
   /** The situations that properties see after 0, 1, 2, ... steps. */
   readonly snapshots: readonly Snapshot[];
+  readonly outOfReach?: OutOfReach;
 }
 
 export const whyOf = (ending: Ending): Why => {
@@ -32,7 +33,7 @@ export const whyOf = (ending: Ending): Why => {
     source: locateProperty(instance.model, claim.name),
     nodes: breakers.flatMap(({ node }) => (node === null ? [] : [node.id])),
     seen: breakers.map(({ node, value }) => ({ node: node?.id ?? null, value: toJson(value) })),
-    truths: truthsOf(claims, snapshots),
+    truths: truthsOf(claims, snapshots, ending.outOfReach),
     past: pastOf(targetsOf(ending, needed, causes), causes.predecessors),
     heard: heardIn(trace, causes.predecessors),
   };

@@ -50,6 +50,11 @@ export const KINDS = {
   leadsTo: { asked: "run", isWitness: false, judgedIn: "without rounds" },
 } as const satisfies Readonly<Record<Kind, Supported>>;
 
+/** Whether a kind is a liveness property, which waits for a goal that fair runs have to reach. */
+export const isLiveness = (kind: string): boolean =>
+  kind !== "alwaysPossible" &&
+  Object.entries(KINDS).some(([name, { asked }]) => name === kind && asked === "run");
+
 /** Whether a claim of a kind asks for a witness. Documents have kinds of other versions, too. */
 export const asksForWitness = (kind: string): boolean =>
   Object.entries(KINDS).some(([name, { isWitness }]) => name === kind && isWitness);

@@ -38,7 +38,7 @@ export const brokenPromise = (
     lasso === undefined ? { trap: trapOf(search, claim, interpreter, path) } : { loop };
   const shown = withoutShadows(tables, withFewestLies(tables, path));
   return {
-    ...endlessTrace(interpreter, shown, { claim, claims }, ending),
+    ...endlessTrace(interpreter, shown, { claim, claims }, ending, !search.goesOn),
     minimal: lasso === undefined && !search.goesOn && instance.traitors === 0,
     path: instance.traitors === 0 ? pathText(path) : null,
   };

@@ -1,7 +1,9 @@
-/** Tells of a trap what goes on in it, and what would have led past it. */
+/** Explains an `alwaysPossible` violation: the rules that still fire, and paths to the goal. */
+import { InvalidModel } from "../common/errors.ts";
 import { eventOf, traceOf } from "../counterexamples/counterexample.ts";
 import type { Interpreter } from "../counterexamples/interpreter.ts";
 import { isFault, type Action } from "../exploration/actions.ts";
+import { attempt } from "../exploration/offers.ts";
 import { successors, type Path, type Successor } from "../exploration/path.ts";
 import type { Tables } from "../exploration/tables.ts";
 import { isSame } from "../exploration/rest.ts";
@@ -25,12 +27,30 @@ export const trapOf = (
   const after = path.actions.length - 1;
   const before = states?.at(-2);
   const goal = new StatePredicate(tables, `property ${claim.name}`, claim.property);
-  const way = before === undefined ? null : wayTo(tables, before, goal);
+  const way =
+    before === undefined
+      ? null
+      : wayTo(before, goal, (columns) => stepsWithoutFaults(tables, columns));
   const past = way && { ...path, actions: [...path.actions.slice(0, -1), ...way] };
   return {
     goesOn: states === null ? [] : rulesOfLoops(tables, states.at(-1)!),
-    wayOut: past && { after, steps: traceOf(interpreter, past).steps.slice(after) },
+    wayOut: past ? { after, steps: traceOf(interpreter, past).steps.slice(after) } : null,
+    ...(states !== null && escapeFrom(tables, states.at(-1)!, goal)),
   };
+};
+
+/** Finds out whether faults or traitors could lead from a trap to the goal. */
+const escapeFrom = (
+  tables: Tables,
+  trap: readonly number[],
+  goal: StatePredicate,
+): Pick<Trap, "escape"> => {
+  // These states may be beyond the bounds of the scenario, where rules need not work.
+  const way = attempt(() => wayTo(trap, goal, (columns) => successors(tables, columns)));
+  if (way === null) return { escape: "none" };
+  if (way === undefined || way instanceof InvalidModel) return {};
+  if (way.some(isFault)) return { escape: "fault" };
+  return way.some(({ said }) => said !== undefined) ? { escape: "lie" } : {};
 };
 
 /** The states on a path; null for one that goes on from a trace, whose actions have no numbers. */
@@ -43,17 +63,17 @@ const statesOn = (tables: Tables, path: Path): readonly (readonly number[])[] | 
   return path.numbers === null ? null : states;
 };
 
-/** The shortest way to a state in which the goal is there; null if none is near. */
+/** The shortest path to the goal; null if there is none, undefined if none is near. */
 const wayTo = (
-  tables: Tables,
   from: readonly number[],
   goal: StatePredicate,
-): readonly Action[] | null => {
+  stepsFrom: (columns: readonly number[]) => Iterable<Successor>,
+): readonly Action[] | null | undefined => {
   const ways = new Map([[from.join(), { columns: from, way: [] as readonly Action[] }]]);
   for (const { columns, way } of ways.values()) {
     if (goal.holds(columns)) return way;
-    if (ways.size > MAX_STATES) return null;
-    for (const { action, columns: next } of stepsWithoutFaults(tables, columns)) {
+    if (ways.size > MAX_STATES) return undefined;
+    for (const { action, columns: next } of stepsFrom(columns)) {
       const key = next.join();
       if (!ways.has(key)) ways.set(key, { columns: next, way: [...way, action] });
     }

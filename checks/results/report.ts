@@ -238,8 +238,13 @@ export interface PropertyReport {
   readonly name: string;
   readonly kind: string;
   readonly status: (typeof STATUSES)[number];
-  /** The first level on which it was violated or met. */
+  /** The first level on which it was violated or met; for a lasso, that of its loop's start. */
   readonly depth: number | null;
+  /**
+   * For a violated liveness property, the number of actions of its counterexample, and the number
+   * of those before its loop. Actions of a trace that the search continues do not count.
+   */
+  readonly lasso?: { readonly length: number; readonly loop: number };
 }
 
 /**

@@ -52,6 +52,8 @@ export interface Trap {
     readonly after: number;
     readonly steps: readonly Step[];
   } | null;
+  /** The kind of step that could still lead to the goal; absent if that is unknown. */
+  readonly escape?: "fault" | "lie" | "none";
 }
 
 /**
@@ -74,7 +76,10 @@ export interface Why {
    * null).
    */
   readonly seen: readonly { readonly node: string | null; readonly value: Json }[];
-  /** For each judged property, whether it holds, or is met, after 0, 1, 2, ... steps. */
+  /**
+   * For each judged property, whether it holds, or is met, after 0, 1, 2, ... steps. For a liveness
+   * property, false means pending. An `alwaysPossible` is listed only if the trace violates it.
+   */
   readonly truths: readonly {
     readonly property: string;
     readonly kind: string;

@@ -4,7 +4,7 @@
  */
 import { memo } from "preact/compat";
 import { useState } from "preact/hooks";
-import { asksForWitness } from "../../checks/model/kinds.ts";
+import { asksForWitness, isLiveness } from "../../checks/model/kinds.ts";
 import type { TraceView } from "../../checks/reports/page/document.ts";
 
 interface Props {
@@ -64,12 +64,14 @@ const Property = ({ truth, view, step, go }: Props & { readonly truth: Truth }) 
   );
 };
 
-const wordOf = (holds: boolean, kind: string): string =>
-  asksForWitness(kind) ? (holds ? "met" : "open") : holds ? "holds" : "fails";
+const wordOf = (holds: boolean, kind: string): string => {
+  if (holds) return asksForWitness(kind) ? "met" : "holds";
+  return asksForWitness(kind) || isLiveness(kind) ? "open" : "fails";
+};
 
 /** The word for the current value. A witness that was met may be false again. */
 const sayingOf = (holds: boolean, wasMet: boolean, kind: string): string => {
-  if (!asksForWitness(kind)) return holds ? "holds" : "fails";
+  if (!asksForWitness(kind)) return holds ? "holds" : isLiveness(kind) ? "pending" : "fails";
   return holds ? "met" : wasMet ? "was met" : "not yet";
 };
 

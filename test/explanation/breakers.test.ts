@@ -50,6 +50,18 @@ describe("the nodes that break a property", () => {
     expect(breakers(third, snapshot([0, 0, 2]))).toEqual(["counter1", "counter2", "counter3"]);
   });
 
+  it("include those that the predicate picks by their place", () => {
+    const picking: readonly ((counter: readonly number[]) => number | undefined)[] = [
+      (counter) => counter[1],
+      (counter) => counter.at(1),
+      ([, second]) => second,
+    ];
+    for (const pick of picking) {
+      const done = always(counted, ({ counter }) => pick(counter) === 3);
+      expect(breakers(done, snapshot([0, 1, 2]))).toEqual(["counter1", "counter2"]);
+    }
+  });
+
   it("are found for properties of steps too", () => {
     const rises = alwaysStep(counted, (before, after) =>
       before.counter.every((count, at) => count <= after.counter[at]!),
@@ -89,6 +101,6 @@ describe("the nodes that break a property", () => {
     });
     breakers(counting, snapshot([1, 0, 3]));
     // Each time twice, as predicates always are: without the node, and with what it was before.
-    expect(asked).toBe(2 * 3 * 3 - 2);
+    expect(asked).toBe(2 * 3 * 3);
   });
 });

@@ -69,10 +69,9 @@ describe("a trap", () => {
   it("is told with what goes on there, and replayed for as long as nothing leads out", async () => {
     const trace = stored(await check(trapped));
     const { outcome, story } = replay(trapped, trace);
-    expect([outcome, story.includes("only a fault could lead there now")]).toEqual([
-      "violates",
-      true,
-    ]);
+    expect(outcome).toBe("violates");
+    expect(story).toContain("no step of the protocol leads there now");
+    expect(story).toContain("kept  holds at first, and step 1 breaks it");
     const edges = { Walk: { 0: 1 }, Run: { 0: 2, 2: 4, 4: 1 } };
     expect(replay(walkOn({ edges, properties: trapped.properties }), trace).outcome).toBe("holds");
   });

@@ -30,6 +30,12 @@ const Property = S.Struct({
   kind: S.String,
   status: S.Literal(...STATUSES),
   depth: S.NullOr(count),
+  lasso: S.optionalWith(
+    S.Struct({ length: count, loop: count }).annotations({
+      description: "Of a violated liveness property: all actions, and those before the loop.",
+    }),
+    { exact: true },
+  ),
 }).annotations({ identifier: "Property" });
 
 export const Problem = S.Struct({

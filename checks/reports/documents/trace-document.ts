@@ -100,6 +100,12 @@ const Trap = S.Struct({
   wayOut: S.NullOr(S.Struct({ after: count, steps: S.Array(Step) })).annotations({
     description: "How the goal could still be reached, after so many steps of the trace.",
   }),
+  escape: S.optionalWith(
+    S.Literal("fault", "lie", "none").annotations({
+      description: "The kind of step that could still lead to the goal; absent if unknown.",
+    }),
+    { exact: true },
+  ),
 }).annotations({ identifier: "Trap" });
 
 export const ApartAtFirst = S.optionalWith(

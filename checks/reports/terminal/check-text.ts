@@ -123,15 +123,19 @@ const reasonText = (reason: string): string => wrapped("    ", reason);
 const tooFewLoyal =
   "Nothing is violated: fewer than two loyal nodes remain, and there is nobody to agree with.";
 
-const violationOf = (report: CheckReport, { inRounds }: CheckTextOptions): string => {
+const violationOf = (report: CheckReport, { inRounds, goesOn }: CheckTextOptions): string => {
   const { property, counterexample, properties } = report;
   const kind = properties.find(({ name }) => name === property)?.kind ?? "property";
   const fails = `The ${kind} property ${property} fails`;
   const unit = inRounds ? "message" : "action";
   const { length, lies, minimal } = counterexample ?? { length: null, lies: 0, minimal: true };
   const steps = length === null ? `some ${unit}s` : counted(length, unit);
-  if (counterexample?.loop !== undefined)
-    return `${fails}: a fair run need never keep it. No shorter way leads to where it stays.`;
+  if (counterexample?.loop !== undefined) {
+    const loop =
+      loopText(counterexample.length, counterexample.loop) || ", and then stays as it is";
+    const prefix = goesOn || counterexample.loop === 0 ? "" : " Its prefix is minimal.";
+    return `${fails} in a fair infinite run, which takes ${steps}${loop}.${prefix}`;
+  }
   if (counterexample?.trap !== undefined && minimal)
     return `${fails} after ${steps}: from there on it is out of reach. No shorter way leads there.`;
   const how = lies === 0 ? `after ${steps}` : `with ${liesText(lies)}, after ${steps}`;
@@ -140,6 +144,12 @@ const violationOf = (report: CheckReport, { inRounds }: CheckTextOptions): strin
   return lies === 0
     ? `${fails} ${how}; no shorter way leads to it${rest}.`
     : `${fails} ${how}; no fewer lies break it, and with so few no shorter way does.`;
+};
+
+/** `, the last 8 in a loop`; empty if no action repeats. @param loop the actions before it. */
+const loopText = (length: number, loop: number): string => {
+  if (loop === length) return "";
+  return loop === 0 ? ", a loop from the start" : `, the last ${length - loop} in a loop`;
 };
 
 const NOT_LEAST = {
@@ -160,17 +170,16 @@ const stopOf = (report: CheckReport, limits: CheckTextOptions["limits"]): string
 };
 
 const propertiesOf = (
-  { properties, property, bug, method, verdict }: CheckReport,
+  { properties, property, method, verdict }: CheckReport,
   { inRounds, goesOn }: CheckTextOptions,
 ): readonly string[] => {
   const unit = inRounds ? "turn" : goesOn ? "more action" : "action";
-  const rows = properties.map(({ name, kind, status, depth }) => {
+  const rows = properties.map(({ name, kind, status, depth, lasso }) => {
     // A composition has no turns to count.
-    const where =
-      depth === null || method === "composition" ? "" : ` after ${counted(depth - 1, unit)}`;
-    // A bug is judged only by the property that it has to break.
-    const aside = bug !== null && status === "violated" && name !== property ? ", not judged" : "";
-    return [name, kind, `${paint(styleOf[status], status)}${where}${aside}`];
+    const length = depth === null || method === "composition" ? null : (lasso?.length ?? depth - 1);
+    const where = length === null ? "" : ` after ${counted(length, unit)}`;
+    const loop = lasso === undefined ? "" : loopText(lasso.length, lasso.loop);
+    return [name, kind, `${paint(styleOf[status], status)}${where}${loop}`];
   });
   const heads = ["property", "kind", "status"].map((head) => paint("faint", head));
   const isCutShort =
@@ -178,12 +187,18 @@ const propertiesOf = (
   const others = properties.filter(
     ({ status, name }) => status === "violated" && name !== property,
   );
-  const more = bug === null && others.length > 0 ? [moreText(others[0]!.name)] : [];
+  const more = others.slice(0, 1).map(({ name }) => moreText(name, property !== null));
   return [...aligned([heads, ...rows]), ...(isCutShort && !inRounds ? [GOES_ON] : []), ...more];
 };
 
-const moreText = (name: string): string =>
-  paint("faint", `one counterexample is shown; --property ${name} shows another`);
+/** @param isOneShown false for a bug that violates other properties than the one it names. */
+const moreText = (name: string, isOneShown: boolean): string =>
+  paint(
+    "faint",
+    isOneShown
+      ? `one counterexample is shown; --property ${name} shows another`
+      : `only the property that the bug names decides; --property ${name} shows that violation`,
+  );
 
 const GOES_ON = paint("faint", "the search ended with the violation; --continue goes on");
 

@@ -6,18 +6,22 @@ import type { Counterexample, Trap } from "../../results/trace.ts";
 /** Maximum number of rules, and of steps, to list. */
 const MAX_LISTED = 4;
 
+const ESCAPES = {
+  fault: "only a fault could lead there now",
+  lie: "only a traitor could lead there now",
+  none: "nothing leads there now",
+  unknown: "no step of the protocol leads there now",
+};
+
 /** Says how a run goes on for ever, or why a goal is out of reach; nothing for other traces. */
 export const endlessTexts = ({ steps, loop, trap }: Counterexample): readonly string[] => {
   if (loop !== undefined) return [loopText(loop, steps.length)];
   if (trap === undefined) return [];
-  const { goesOn, wayOut } = trap;
+  const { goesOn, wayOut, escape = "unknown" } = trap;
   const others = goesOn.length > MAX_LISTED ? [`${goesOn.length - MAX_LISTED + 1} others`] : [];
   const rules = [...goesOn.slice(0, others.length > 0 ? MAX_LISTED - 1 : MAX_LISTED), ...others];
   const still = goesOn.length === 0 ? "" : `, though this may go on for ever: ${listed(rules)}`;
-  return [
-    `only a fault could lead there now${still}`,
-    ...(wayOut === null ? [] : [wayOutText(wayOut)]),
-  ];
+  return [`${ESCAPES[escape]}${still}`, ...(wayOut === null ? [] : [wayOutText(wayOut)])];
 };
 
 const loopText = (loop: number, steps: number): string => {

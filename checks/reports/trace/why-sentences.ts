@@ -1,5 +1,5 @@
 /** Sentences that explain the end of a trace, shared by terminal and page. */
-import { asksForWitness } from "../../model/kinds.ts";
+import { asksForWitness, isLiveness } from "../../model/kinds.ts";
 import { FAULTS } from "../../exploration/actions.ts";
 import type { Counterexample, Step, Why } from "../../results/report.ts";
 import { listed } from "../text/listed.ts";
@@ -12,14 +12,15 @@ const MAX_CHANGES = 5;
 
 /** Describes in which steps a property holds: `holds until step 4, and step 5 breaks it`. */
 export const courseText = (holds: readonly boolean[], kind: string): string => {
-  const [yes, no] = asksForWitness(kind) ? ["met", "not met"] : ["holds", "fails"];
+  const unmet = isLiveness(kind) ? "is pending" : "fails";
+  const [yes, no] = asksForWitness(kind) ? ["met", "not met"] : ["holds", unmet];
   const say = (is: boolean): string => (is ? yes : no);
   const changes = holds.flatMap((is, at) => (at > 0 && is !== holds[at - 1] ? [at] : []));
   const [only, ...others] = changes;
   const isFirst = holds[0] ?? false;
   if (only === undefined) return `${say(isFirst)} from the start to the end`;
   const last = holds.length - 1;
-  if (others.length === 0 && isFirst && only === last && !asksForWitness(kind))
+  if (others.length === 0 && isFirst && only === last && no === "fails")
     return only === 1
       ? "holds at first, and step 1 breaks it"
       : `holds until step ${only - 1}, and step ${only} breaks it`;
