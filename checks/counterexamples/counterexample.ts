@@ -5,6 +5,7 @@ import { locateRules } from "../source/locate.ts";
 import type { Counterexample, Message, Step } from "../results/report.ts";
 import { arrayKindsOf } from "../schema/arrays.ts";
 import { toJson } from "../schema/to-json.ts";
+import { chosenIn } from "./chosen.ts";
 import type { Interpreter } from "./interpreter.ts";
 import { NotEnabled, type ActionResult, type World } from "./world.ts";
 import { isFault, type Action } from "../exploration/actions.ts";
@@ -12,6 +13,7 @@ import { Ballots } from "../network/votes.ts";
 import { earlierInQueue } from "../network/inbox.ts";
 import type { Path } from "../exploration/path.ts";
 import type { Replayer } from "./replayer.ts";
+import { vanishedIn } from "./vanished.ts";
 
 /** The part of a path that the interpreter needs: initial outcomes and actions. */
 export type PlainPath = Pick<Path, "outcomes" | "actions" | "traitors">;
@@ -56,17 +58,20 @@ export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexamp
     ...stepOf(interpreter, action, taken[at + 1]!),
     ...lostBy(interpreter, action, taken[at]!.world),
     ...countedBefore(interpreter, action, taken[at]!.world),
+    ...vanishedBy(interpreter, path, taken, at),
     rule: (fired[at]?.written ?? null) === null ? null : fired[at]!.name,
     section: fired[at]?.written?.section ?? null,
     source: (fired[at]?.written ?? null) === null ? null : (places[at] ?? null),
   }));
+  const initial = statesOf(interpreter.instance, taken[0]!.world);
   return {
     length: steps.length,
     lies: path.actions.filter(({ said }) => said === "lie").length,
     faults: path.actions.filter(isFault).length,
     traitors: path.traitors.map((index) => interpreter.instance.nodes[index]!.id),
     minimal: true,
-    initial: statesOf(interpreter.instance, taken[0]!.world),
+    initial,
+    ...chosenIn(interpreter.instance, initial, path.traitors),
     ...downIn(interpreter.instance, taken[0]!.world),
     ...apartIn(interpreter.instance),
     arrays: arraysOf(interpreter.instance),
@@ -102,11 +107,29 @@ const pendingIn = (
   { inboxes }: World,
 ): readonly Message[] => {
   const { envelopes } = interpreter;
-  const arrived = new Set(actions.flatMap((one) => (one.kind === "deliver" ? [one.subject] : [])));
+  const arrived = deliveredBy(actions);
   return inboxes
     .flatMap((inbox) => [...inbox])
     .filter((envelope) => envelopes.kind(envelope) !== "set" || !arrived.has(envelope))
     .map((envelope) => messageOf(interpreter, envelope));
+};
+
+const deliveredBy = (actions: readonly Action[]): ReadonlySet<number> =>
+  new Set(actions.flatMap((one) => (one.kind === "deliver" ? [one.subject] : [])));
+
+/** @param taken the results of `follow`. @param at the index of an action of the path. */
+const vanishedBy = (
+  interpreter: Interpreter,
+  { actions }: PlainPath,
+  taken: readonly ActionResult[],
+  at: number,
+): Pick<Step, "vanished"> => {
+  const delivered = deliveredBy(actions.slice(0, at));
+  const situation = { action: actions[at]!, before: taken[at]!.world, delivered };
+  const vanished = vanishedIn(interpreter, situation, taken[at + 1]!).map(
+    ({ envelope, reason }) => ({ ...messageOf(interpreter, envelope), reason }),
+  );
+  return vanished.length === 0 ? {} : { vanished };
 };
 
 type Interned = Pick<Interpreter, "instance" | "envelopes">;

@@ -6,6 +6,7 @@ import { settles } from "../properties/evaluate.ts";
 import { locateRules } from "../source/locate.ts";
 import type { Counterexample, Json, Read, Step } from "../results/report.ts";
 import { toJson } from "../schema/to-json.ts";
+import { chosenIn } from "./chosen.ts";
 import { arraysOf, messageOf } from "./counterexample.ts";
 import type { Replayer } from "./replayer.ts";
 import { readsIn, RoundRun } from "../rounds/run.ts";
@@ -40,6 +41,7 @@ export const roundTraceOf = (run: RoundRun, turns: number): Counterexample => {
     traitors: strategy.traitors.map((index) => instance.nodes[index]!.id),
     minimal: false,
     initial,
+    ...chosenIn(instance, initial, strategy.traitors),
     arrays: arraysOf(instance),
     sent,
     steps: stepsOf(run),

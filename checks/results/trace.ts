@@ -15,6 +15,11 @@ export interface Counterexample {
    * measured: a message is a lie if a loyal node in this state would not send it.
    */
   readonly initial: Readonly<Record<string, Json>>;
+  /**
+   * For each loyal node with several initial states, the fields of its `initial` that could have
+   * been otherwise; absent if there is no such node.
+   */
+  readonly chosen?: Readonly<Record<string, Json>>;
   /** Nodes that are down before the first step; absent if there are none. */
   readonly down?: readonly string[];
   /** Nodes that are cut off from all others before the first step; absent if there are none. */
@@ -98,6 +103,15 @@ export interface Message {
   readonly payload: Json;
 }
 
+/** A message that leaves the network as a side effect of a step. */
+export interface Vanished extends Message {
+  /**
+   * `replaced`: by a newer one, in a `latest` network. `obsolete`: as the model claims. `reset`:
+   * its receiver is down, in a scenario with `resetsLinks`.
+   */
+  readonly reason: "replaced" | "obsolete" | "reset";
+}
+
 /** All kinds of actions. */
 export const ACTION_KINDS = [
   "deliver",
@@ -164,6 +178,8 @@ export interface Step {
    * are none.
    */
   readonly counted?: readonly string[];
+  /** Undelivered messages that are no longer in flight after the step; absent if there are none. */
+  readonly vanished?: readonly Vanished[];
   /** The sends that were lost because the node crashed during the step; null if it did not. */
   readonly unsent: readonly Sent[] | null;
   /** For a partition, the nodes on the side that is cut off. */

@@ -28,6 +28,12 @@ const Read = S.Struct({
 
 const Sent = S.Struct({ to: S.String, tag: S.String, payload: JsonValue });
 
+const Vanished = S.Struct({
+  from: S.String,
+  ...Sent.fields,
+  reason: S.Literal("replaced", "obsolete", "reset"),
+});
+
 export const Step = S.Struct({
   action: S.Literal(...ACTION_KINDS),
   node: Text.annotations({ description: "Null: it happens to links." }),
@@ -50,6 +56,12 @@ export const Step = S.Struct({
   counted: S.optionalWith(
     S.Array(S.String).annotations({
       description: "Senders of equal votes that count before this one; none, where it is absent.",
+    }),
+    { exact: true },
+  ),
+  vanished: S.optionalWith(
+    S.Array(Vanished).annotations({
+      description: "Messages that leave the network as a side effect; none, where it is absent.",
     }),
     { exact: true },
   ),
@@ -125,6 +137,12 @@ export const Counterexample = S.Struct({
     description: "Whether no fewer lies and no shorter way would do.",
   }),
   initial: S.Record({ key: S.String, value: JsonValue }),
+  chosen: S.optionalWith(
+    S.Record({ key: S.String, value: JsonValue }).annotations({
+      description: "Of each node with several initial states, the fields that could be otherwise.",
+    }),
+    { exact: true },
+  ),
   down: DownAtFirst,
   apart: ApartAtFirst,
   arrays: S.optionalWith(

@@ -19,7 +19,8 @@ export const successText = ({ model, success }: Protocol): readonly string[] => 
 export const outlineText = (trace: Counterexample, end: string): string => {
   const initial = Object.fromEntries(Object.keys(trace.initial).map((node) => [node, null]));
   const steps = trace.steps.flatMap(withVotes).map(outlineOf);
-  return mermaidText({ ...trace, initial, sent: trace.sent.map(emptied), steps }, null, end);
+  const sent = trace.sent.map(emptied);
+  return mermaidText({ ...trace, initial, chosen: {}, sent, steps }, null, end);
 };
 
 /** Takes votes that count together apart, so that each is drawn. */
@@ -40,6 +41,7 @@ const outlineOf = (step: Step): Step => ({
     lie: false,
   })),
   partners: step.partners.map(({ node }) => ({ node, state: null })),
+  vanished: [],
   unsent: step.unsent && step.unsent.map(emptied),
 });
 

@@ -7,7 +7,7 @@ import { harmless } from "./terminal.ts";
  */
 const VALUES: ReadonlySet<string> = new Set(["payload", "state", "value"]);
 /** Records of such values. Their keys are escaped here, their values by `print`. */
-const NAMED_VALUES: ReadonlySet<string> = new Set(["parameters", "initial", "arrays"]);
+const NAMED_VALUES: ReadonlySet<string> = new Set(["parameters", "initial", "chosen", "arrays"]);
 
 /**
  * Returns a copy of a report, a trace or any part of one, with all strings escaped except for

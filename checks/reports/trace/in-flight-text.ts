@@ -2,7 +2,7 @@
  * Renders messages in flight. Receivers of the same messages share a line, and so do their senders.
  */
 import { groupedBy } from "../../common/grouped.ts";
-import type { Message } from "../../results/report.ts";
+import type { Message, Vanished } from "../../results/trace.ts";
 import { messageText } from "./message-text.ts";
 import { MAX_NAMED, rangesOf } from "./swimlane/lanes.ts";
 import { together } from "../text/terminal.ts";
@@ -23,6 +23,22 @@ export const inFlightTexts = (
   const alike = groupedBy([...boxes], ([, box]) => inboxText(box, nodes, textOf));
   return [...alike].map(([text, some]) => `to ${rangesOf(some.map(([to]) => to))}: ${text}`);
 };
+
+const REASONS = {
+  replaced: "replaced in flight",
+  obsolete: "dropped as obsolete",
+  reset: "lost, since the receiver is down",
+} satisfies Record<Vanished["reason"], string>;
+
+/** `replaced in flight, to reader: Tell {value: 1} from writer`, for each reason and receiver. */
+export const vanishedTexts = (
+  vanished: readonly Vanished[],
+  nodes: number,
+  textOf?: (message: Message) => string,
+): readonly string[] =>
+  [...groupedBy(vanished, ({ reason }) => REASONS[reason])].flatMap(([reason, messages]) =>
+    inFlightTexts(messages, nodes, textOf).map((text) => `${reason}, ${text}`),
+  );
 
 /** Renders the messages to one receiver. */
 const inboxText = (

@@ -6,9 +6,10 @@ import { groupedBy } from "../../common/grouped.ts";
 import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
 import { longestWithin, printShort } from "../../schema/cut.ts";
 import { counted, grouped } from "../../common/counted.ts";
-import { inFlightTexts } from "./in-flight-text.ts";
+import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
 import { changesText, besidesOf } from "./phrases.ts";
+import { chosenTexts } from "./steps-text.ts";
 import { harmless, untied } from "../text/terminal.ts";
 
 /** Maximum length of a message or of a changed value, to keep the diagram readable. */
@@ -36,6 +37,7 @@ export const mermaidText = (trace: Counterexample, title: string | null, end: st
       const isTraitor = trace.traitors.includes(node);
       return `participant p${at} as ${inert(node)}${isTraitor ? " (traitor)" : ""}`;
     }),
+    ...chosenTexts(trace.chosen).map((text) => over(chart.all, untied(text))),
     ...(trace.down ?? []).map((node) => over(chart.id(node), "down at first")),
     ...(trace.apart === undefined
       ? []
@@ -169,7 +171,7 @@ const readText = ({ message, lie, truth }: Read): string => {
 };
 
 const changesOf = (step: Step, { before, arrays }: Chart): readonly string[] => {
-  const { node, state, partners, unsent } = step;
+  const { node, state, partners, unsent, vanished = [] } = step;
   const changed =
     node === null ? null : changesText(before[node] ?? null, state, arrays?.[node], MAX_TEXT);
   const others = partners.flatMap((partner) => {
@@ -188,6 +190,7 @@ const changesOf = (step: Step, { before, arrays }: Chart): readonly string[] => 
     ...(changed === null ? [] : [untied(changed)]),
     ...others,
     ...(unsent === null ? [] : [crash]),
+    ...vanishedTexts(vanished, Object.keys(before).length, saidText).map(untied),
   ];
 };
 

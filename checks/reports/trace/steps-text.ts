@@ -1,7 +1,9 @@
 /** Describes a step as a sentence: who does what, and what it changes. */
 import { match } from "ts-pattern";
+import { groupedBy } from "../../common/grouped.ts";
+import { printShort } from "../../schema/cut.ts";
 import type { Counterexample, Json, Sent, Step } from "../../results/report.ts";
-import { inFlightTexts } from "./in-flight-text.ts";
+import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
 import { broadcastsOf, changesText, besidesOf, placesOf, sendsOf } from "./phrases.ts";
 import { rangesOf } from "./swimlane/lanes.ts";
@@ -10,21 +12,32 @@ import { TIED, widthMax, wrapped } from "../text/terminal.ts";
 
 type States = Readonly<Record<string, Json>>;
 
-type Opening = Pick<Counterexample, "down" | "apart" | "sent" | "initial">;
+type Opening = Pick<Counterexample, "chosen" | "down" | "apart" | "sent" | "initial">;
 
 /**
- * Renders what a reader cannot assume before the first step: nodes that are down or
- * apart, and messages in flight. Most models have none of them.
+ * Renders what a reader cannot assume before the first step: the choice among initial states, nodes
+ * that are down or apart, and messages in flight. Most models have none of them.
  */
 export const openingText = (
-  { down = [], apart = [], sent, initial }: Opening,
+  { chosen, down = [], apart = [], sent, initial }: Opening,
   width: number = widthMax,
 ): readonly string[] =>
   [
+    ...chosenTexts(chosen),
     ...(down.length === 0 ? [] : [`down at first: ${rangesOf(down)}`]),
     ...(apart.length === 0 ? [] : [`apart from all others at first: ${rangesOf(apart)}`]),
     ...inFlightTexts(sent, Object.keys(initial).length).map((one) => `on its way at first ${one}`),
   ].map((text) => wrapped("  ", text, 6, width));
+
+/** Maximum length of the part of an initial state that is shown. */
+const MAX_CHOSEN = 240;
+
+/** `reader starts with {bears: 1}`, once for all nodes that start alike. */
+export const chosenTexts = (chosen: Counterexample["chosen"] = {}): readonly string[] =>
+  [...groupedBy(Object.keys(chosen), (node) => printShort(chosen[node]!, MAX_CHOSEN))].map(
+    ([fields, nodes]) =>
+      `${rangesOf(nodes)} ${nodes.length > 1 ? "start" : "starts"} with ${fields}`,
+  );
 
 /** Actions that run a rule. Only for these is it worth a remark that nothing changes. */
 const RULES_FIRE: ReadonlySet<Step["action"]> = new Set([
@@ -56,7 +69,7 @@ export const describeAction = (
   const ends = [...clauses, ...(isIdle ? ["changes nothing"] : [])];
   return {
     sentence: ends.join(", "),
-    details,
+    details: [...details, ...vanishedTexts(step.vanished ?? [], Object.keys(before).length)],
     places: placesOf([step]),
   };
 };

@@ -1,5 +1,6 @@
 /** Sentences that explain the end of a trace, shared by terminal and page. */
 import { asksForWitness, isLiveness } from "../../model/kinds.ts";
+import { actorsOf } from "../../explanation/causality.ts";
 import { FAULTS } from "../../exploration/actions.ts";
 import type { Counterexample, Step, Why } from "../../results/report.ts";
 import { listed } from "../text/listed.ts";
@@ -73,15 +74,42 @@ export const heardTexts = (
     .slice(0, MAX_ASKED)
     .flatMap((node) => {
       // Traitors take no steps to hear of. Their messages are listed among the lies.
-      const steps = Object.entries(heard[node] ?? {}).filter(
+      const clock = Object.entries(heard[node] ?? {}).filter(
         ([other]) => other !== node && !traitors.includes(other),
       );
-      const known = steps.flatMap(([other, step]) =>
-        step === 0 ? [] : [`of ${other} up to step ${step}`],
-      );
-      const nothing = steps.flatMap(([other, step]) => (step === 0 ? [other] : []));
-      const others = nothing.length > MAX_LISTED ? `${nothing.length} others` : listed(nothing);
-      const told = [...known, ...(nothing.length === 0 ? [] : [`of ${others} nothing`])];
+      const senders = sendersBefore(steps, { ...heard[node], [node]: steps.length });
+      const unheard = clock.flatMap(([other, step]) => (step === 0 ? [other] : []));
+      const told = [
+        ...clock.flatMap(([other, step]) => (step === 0 ? [] : [`of ${other} up to step ${step}`])),
+        ...ofAll(
+          unheard.filter((other) => senders.has(other)),
+          "only what was sent at the start",
+        ),
+        ...ofAll(
+          unheard.filter((other) => !senders.has(other)),
+          "nothing",
+        ),
+      ];
       return told.length === 0 ? [] : [`${node} has heard ${told.join(", ")}`];
     });
 };
+
+const ofAll = (nodes: readonly string[], what: string): readonly string[] => {
+  const named = nodes.length > MAX_LISTED ? `${nodes.length} others` : listed(nodes);
+  return nodes.length === 0 ? [] : [`of ${named} ${what}`];
+};
+
+/** The senders of the messages that were received in the causal past given by a vector clock. */
+const sendersBefore = (
+  steps: readonly Step[],
+  clock: Readonly<Record<string, number>>,
+): ReadonlySet<string | null> =>
+  new Set(
+    steps
+      .filter((step, at) => actorsOf(step).some((actor) => at < (clock[actor] ?? 0)))
+      .flatMap(({ from, counted = [], reads }) => [
+        from,
+        ...counted,
+        ...reads.flatMap((read) => (read.message === null ? [] : [read.from])),
+      ]),
+  );
