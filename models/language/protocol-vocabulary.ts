@@ -45,14 +45,11 @@ export interface Vocabulary {
 }
 
 /**
- * Declares the fields of each tag. `from`, `round`, `Round` and `Restart` are reserved for the
- * engine.
+ * Declares the fields of each tag. The tags `Round` and `Restart` and the field `from` are reserved
+ * for the engine, and in synchronous rounds the field `round`.
  */
-export type Tags = Readonly<Record<string, Fields>> & {
-  readonly Round?: never;
-  readonly Restart?: never;
-};
-export type Fields = S.Struct.Fields & { readonly from?: never; readonly round?: never };
+export type Tags = Readonly<Record<string, Fields>>;
+export type Fields = S.Struct.Fields;
 
 export type Empty = Record<never, never>;
 export type Kind = "receives" | "timers" | "requests";
@@ -62,8 +59,8 @@ export type Declared<R, K extends Kind> = R extends { readonly [P in K]: infer T
   : Empty;
 
 /**
- * Constraints on a vocabulary beyond its shape: durable fields exist, and no role declares a tag
- * twice.
+ * Constraints on a vocabulary beyond its shape: durable fields exist, no role declares a tag twice,
+ * and no name is reserved.
  */
 export type Consistent<V extends Vocabulary> = {
   readonly roles: {
@@ -78,7 +75,21 @@ export type Consistent<V extends Vocabulary> = {
       readonly requests?: Without<
         Declared<V["roles"][R], "receives"> & Declared<V["roles"][R], "timers">
       >;
-    };
+    } & { readonly [K in Kind]?: Unreserved<V, Declared<V["roles"][R], K>> };
   };
 };
 type Without<T> = { readonly [K in keyof T]?: never };
+
+type Unreserved<V, T> = {
+  readonly [K in keyof T]: K extends "Round" | "Restart"
+    ? ReservedForARuleOfTheEngine
+    : { readonly [F in keyof T[K]]: F extends "from" ? ReservedForTheSender : RoundIn<V, F> };
+};
+type RoundIn<V, F> = [V, F] extends [{ readonly synchronous: true }, "round"]
+  ? ReservedInSynchronousRounds
+  : unknown;
+
+// Types without values, whose names explain compile errors.
+type ReservedForARuleOfTheEngine = { readonly "has no values": never };
+type ReservedForTheSender = { readonly "has no values": never };
+type ReservedInSynchronousRounds = { readonly "has no values": never };

@@ -61,6 +61,20 @@ const mistakes = [
     says: "is not assignable to type 'OnlyWithDurableFields'",
   },
   {
+    claim: "says why a message has no field `from`",
+    code: `vocabulary({ parameters: S.Struct({}), roles: {
+      node: { state: S.Struct({}), receives: { Vote: { from: int(0, 1) } } },
+    } });`,
+    says: "ReservedForTheSender",
+  },
+  {
+    claim: "says why a message in synchronous rounds has no field `round`",
+    code: `vocabulary({ parameters: S.Struct({}), synchronous: true, roles: {
+      node: { state: S.Struct({}), receives: { Vote: { round: int(0, 1) } } },
+    } });`,
+    says: "ReservedInSynchronousRounds",
+  },
+  {
     claim: "names the property that a bug cannot break",
     code: `model({ ...body, bugs: { hasty: { breaks: "bond", in: "small", length: 1 } } });`,
     says: `Type '"bond"' is not assignable to type '"bound"'`,

@@ -213,6 +213,12 @@ vocabulary({ parameters, roles: { voter: { state: Free, receives: tags, timers: 
 // @ts-expect-error `from` is the sender, and the engine tells it
 vocabulary({ parameters, roles: { voter: { state: Free, receives: { Vote: { from: NodeId } } } } });
 
+// Without synchronous rounds, `round` is a field like any other.
+vocabulary({
+  parameters,
+  roles: { voter: { state: Free, receives: { Vote: { round: int(0, 1) } } } },
+}).rules.voter({ Vote: (node, { round }) => (round > 0 ? null : become(node)) });
+
 // @ts-expect-error `Round` is the tick of a synchronous model
 vocabulary({ parameters, roles: { voter: { state: Free, timers: { Round: {} } } } });
 
