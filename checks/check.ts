@@ -7,7 +7,7 @@ import { compose } from "./composition/compose.ts";
 import { JudgedSearch } from "./search/judged-search.ts";
 import type { Watching } from "./search/search.ts";
 import { findCounterexamples, hasCountedLies } from "./answer/counterexamples.ts";
-import { misreadBeside } from "./model/guarded.ts";
+import { warningsOf, warnOfTrivialGoals } from "./answer/warnings.ts";
 import { choiceOf, namesOf } from "./answer/asked.ts";
 import { host } from "./common/host.ts";
 import { hasCountedStrategies, planOf } from "./answer/plan.ts";
@@ -50,8 +50,7 @@ export const check = async (model: Model, options: CheckOptions = {}): Promise<C
     const answer = await explored(instance, claims, options);
     const asked = options.seek === undefined ? options.properties : [options.seek];
     const properties = withUnjudged(model, asked, answer.properties ?? []);
-    const misread = [...misreadBeside(instance.parameters)];
-    return { ...named, ...blank, ...chosen, ...answer, properties, misread };
+    return { ...named, ...blank, ...chosen, ...answer, properties, ...warningsOf(instance) };
   } catch (error) {
     if (!(error instanceof InvalidModel)) throw error;
     const seconds = host.now() - since;
@@ -99,6 +98,7 @@ const explored = async (
   const covered = coveredBy(instance, claims, search);
   expectAlike(search.tables, search.found, claims, search.judge.hasSeenEnough);
   const promised = await judgePromises(claims, search, plainly, options);
+  warnOfTrivialGoals(promised);
   if (search.found.size <= MAX_DRAWN) options.onGraph?.(graphOf(search));
   // The report is built before `findCounterexamples` continues the search for more counterexamples.
   const answer = reportOf(claims, search, covered, promised);
@@ -192,6 +192,7 @@ const blank = {
   ...UNSTOPPED,
   rules: [],
   misread: [],
+  warnings: [],
   vacuity: [],
   coverage: null,
   counterexample: null,

@@ -1,7 +1,7 @@
 /** The messages that can be forged for a node, derived from their schemas. */
 import { InvalidModel } from "../common/errors.ts";
 import type { Instance, Message, Node } from "../model/instance.ts";
-import { domainOf, NotFinite } from "../schema/domain.ts";
+import { domainOf, HOW_TO_BOUND, NotFinite } from "../schema/domain.ts";
 
 /** A message that can be forged. */
 export interface Forgery {
@@ -41,7 +41,7 @@ export const forgeriesIn = (
   receives.flatMap((message, tag) =>
     only !== undefined && only !== tag
       ? []
-      : finite(message, payloadsOf).map((payload) => ({
+      : (finite(message, payloadsOf) as readonly object[]).map((payload) => ({
           tag,
           payload,
           slot: `${tag} ${message.slot.of(payload)}`,
@@ -57,18 +57,18 @@ export const largestMenu = (instance: Instance): number | null =>
     ? Math.max(0, ...instance.nodes.map((node) => forgeriesFor(instance, node).length))
     : null;
 
-const finite = (
-  message: Message,
-  payloadsOf: (message: Message) => readonly unknown[],
-): readonly object[] => {
+/** Enumerates the payloads of a message. @throws InvalidModel that names it, if they are infinite. */
+export const finite = <T>(message: Message, enumerate: (message: Message) => T): T => {
   try {
-    return payloadsOf(message) as readonly object[];
+    return enumerate(message);
   } catch (error) {
     if (!(error instanceof NotFinite)) throw error;
-    const bound = "bound it with literals, int(min, max) or list(item, max)";
-    throw new InvalidModel(`a traitor cannot choose what to say: ${error.message}; ${bound}`, {
-      rule: message.name,
-      field: error.path,
-    });
+    throw new InvalidModel(
+      `a traitor cannot choose what to say: ${error.message}; ${HOW_TO_BOUND}`,
+      {
+        rule: message.name,
+        field: error.path,
+      },
+    );
   }
 };

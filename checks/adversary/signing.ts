@@ -10,7 +10,7 @@ import type { SignedValue } from "../model/signatures.ts";
 import { codecOf } from "../schema/codec.ts";
 import { signedDomainOf, subsetsOf } from "../schema/domain.ts";
 import { hasSignatures, isSigned, partsOf, type Shape, type SignedShape } from "../schema/shape.ts";
-import { type Forgery, forgeriesFor, forgeriesIn } from "./forgeries.ts";
+import { finite, type Forgery, forgeriesFor, forgeriesIn } from "./forgeries.ts";
 import { type KnownValue, Signable } from "./signable.ts";
 
 const MAKERS = new WeakMap<Instance, Map<string, Maker>>();
@@ -84,7 +84,7 @@ class Maker {
 
   forgeriesFor(node: Node, known: Known, tag?: number): readonly Forgery[] {
     const asked = tag === undefined ? node.receives : [node.receives[tag]!];
-    const all = asked.map(({ shape }) => this.#all(shape, known).number);
+    const all = asked.map((one) => finite(one, ({ shape }) => this.#all(shape, known).number));
     const name = [node.role, tag, ...all].join(" ");
     const forgeries =
       this.#forgeries.get(name) ??

@@ -44,13 +44,28 @@ export const unknownName = (
   { of, list }: Whereabouts = {},
 ): string => {
   const where = of === undefined ? "" : ` of ${of}`;
-  const near = nearestOf(name, known);
-  const hint = near === null ? "" : `; did you mean "${near}"?`;
+  const hint = hintFor(name, known);
   const command = known.length > MANY ? (list?.() ?? null) : null;
   const choice =
     command === null ? allOf(known) : `${fewOf(name, known)}${command} shows all ${known.length}`;
   return `unknown ${what} "${name}"${where}${hint} (${choice})`;
 };
+
+/** Suggests the nearest name, unless that would reverse what was meant. */
+const hintFor = (name: string, known: readonly string[]): string => {
+  const opposite = known.find((one) => negates(one, name) || negates(name, one));
+  if (opposite !== undefined) return `; "${opposite}" means the opposite`;
+  const near = nearestOf(name, known);
+  return near === null ? "" : `; did you mean "${near}"?`;
+};
+
+/** `unfair` negates `fair`, and `lossless` negates `lossy`. */
+const negates = (negative: string, word: string): boolean =>
+  word.length > 3 &&
+  [/^(?:un|non?-?|im)(.+)$/i, /^a(sy.+)$/, /^(.+)less$/].some((pattern) => {
+    const stem = pattern.exec(negative)?.[1]?.toLowerCase();
+    return stem === word || `${stem}y` === word;
+  });
 
 const allOf = (known: readonly string[]): string =>
   known.length === 0 ? "there is none" : `known: ${known.join(", ")}`;

@@ -105,6 +105,13 @@ export const each =
       one(given, of, what === undefined ? `${part}.${name}` : `${what} ${name}`);
   };
 
+/** Applies several validators in order. */
+export const all =
+  (...forms: readonly Form[]): Form =>
+  (value, of, part) => {
+    for (const one of forms) one(value, of, part);
+  };
+
 /** For an entry of a record that may be undefined. */
 export const perhaps =
   (one: Form): Form =>

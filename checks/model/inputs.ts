@@ -2,7 +2,7 @@
 import type { Scenario } from "../../models/language/protocol.ts";
 import { UsageError } from "../common/errors.ts";
 import { codecOf, type Codec } from "../schema/codec.ts";
-import { domainOf } from "../schema/domain.ts";
+import { payloadsOf } from "../schema/domain.ts";
 import { shapeOfFields } from "../schema/read.ts";
 import { isSigned, type Shape } from "../schema/shape.ts";
 import type { Budgets } from "./budgets.ts";
@@ -77,7 +77,10 @@ const inputsOfKind = (
       shape,
       budget: budgets.ofLimit(tag),
     };
-    const payloads = domainOf(shape, ids, peers) as readonly Readonly<Record<string, unknown>>[];
+    const payloads = payloadsOf(input.name, shape, ids, peers) as readonly Record<
+      string,
+      unknown
+    >[];
     return payloads.map((payload) => ({
       ...input,
       payload: deepFreeze(payload),

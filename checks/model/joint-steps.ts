@@ -3,7 +3,7 @@ import type { Schema as S } from "@effect/schema";
 import type { Bug, Model } from "../../models/language/protocol.ts";
 import { InvalidModel, UsageError } from "../common/errors.ts";
 import { print } from "../schema/print.ts";
-import { domainOf } from "../schema/domain.ts";
+import { payloadsOf } from "../schema/domain.ts";
 import { shapeOfFields } from "../schema/read.ts";
 import type { Budgets } from "./budgets.ts";
 import { deepFreeze } from "./freeze.ts";
@@ -90,7 +90,8 @@ const stepsOf = (
     (node) => node.index !== index && (others === ANY_ROLE || node.role === others),
   );
   const shape = shapeOfFields(fields as S.Struct.Fields, parameters);
-  const payloads = domainOf(
+  const payloads = payloadsOf(
+    name,
     shape,
     ids,
     peers.map((peer) => ids[peer.index]!),

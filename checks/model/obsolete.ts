@@ -1,6 +1,8 @@
 /** Claims of a model that messages can never matter again. */
 import type { Bug, Model } from "../../models/language/protocol.ts";
+import { described } from "../schema/print.ts";
 import { refusalIn } from "./forms.ts";
+import { warn } from "./warnings.ts";
 
 export type Obsolete = Extract<NonNullable<Model["obsolete"]>[string], (...of: never[]) => boolean>;
 
@@ -12,7 +14,19 @@ export const obsoleteOf = (
   tag: string,
 ): Obsolete | null => {
   const claimed = { ...obsolete, ...bug?.obsolete }[role];
-  return (typeof claimed === "function" ? claimed : claimed?.[tag]) ?? null;
+  const isForAll = typeof claimed === "function";
+  const claim = isForAll ? claimed : claimed?.[tag];
+  if (claim === undefined) return null;
+  return (state, message, context) => {
+    const answer: unknown = claim(state, message, context);
+    if (typeof answer !== "boolean") {
+      const text = `returns ${described(answer)}, which counts as ${Boolean(answer)}`;
+      const name = `obsolete.${role}${isForAll ? "" : `.${tag}`}`;
+      warn(context.parameters, claim, `${name} ${text}; return true or false`);
+    }
+    // A promise has to reach the caller, which refuses it.
+    return answer as boolean;
+  };
 };
 
 /** @throws UsageError for a claim about a role or a message that the model does not have. */

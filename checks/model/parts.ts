@@ -21,6 +21,7 @@ import { UsageError } from "../common/errors.ts";
 import { print } from "../schema/print.ts";
 import { precedingTags } from "./before-message.ts";
 import {
+  all,
   anything,
   callable,
   count,
@@ -38,12 +39,13 @@ import {
   type Form,
 } from "./forms.ts";
 import { KINDS, type Kind } from "./kinds.ts";
+import { notASchema, notFair, notNested } from "./misuses.ts";
 
 type History = NonNullable<Model["history"]>;
 type Expected = NonNullable<Scenario["expect"]>;
 type Named<Verdict> = Extract<Expected, { readonly verdict: Verdict }>;
 
-const tags = each(each(schema));
+const tags = each(all(notASchema, each(schema)));
 const role = record<Role>({
   state: schema,
   durable: optional(anything),
@@ -216,10 +218,10 @@ const model = record<Model>({
   votes: optional(each(table)),
   quorum: optional(callable),
   history: optional(history),
-  properties: each(property, "property"),
+  properties: each(all(notNested, property), "property"),
   recursion: optional(recursion),
   scenes: optional(scenes),
-  scenarios: each(scenario, "scenario"),
+  scenarios: each(all(notFair, scenario), "scenario"),
   bugs: each(bug, "bug"),
 });
 

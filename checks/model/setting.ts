@@ -1,16 +1,22 @@
 /** The nodes of a model with given parameters, and which sets of them are quorums. */
 import type { Bug, Model, NodeId, Setting } from "../../models/language/protocol.ts";
 import { InvalidModel } from "../common/errors.ts";
+import { unknownName } from "../common/names.ts";
 import { callModel } from "./apply.ts";
 import { deepFreeze } from "./freeze.ts";
 import { guardedContext, guardedNodes } from "./guarded.ts";
 import { quorumOf } from "./quorum.ts";
+import { warn } from "./warnings.ts";
 
 export const settingOf = (model: Model, parameters: object, bug: Bug | null): Setting => {
   const counts = callModel(() => model.population(parameters), { rule: "population" });
   const nodes = Object.fromEntries(
     Object.keys(model.vocabulary.roles).map((role) => [role, namesOf(role, counts?.[role])]),
   );
+  for (const name of Object.keys(counts).filter((one) => !Object.hasOwn(nodes, one))) {
+    const unknown = unknownName("role", name, Object.keys(nodes));
+    warn(parameters, model.population, `population: ${unknown}; it has no effect`);
+  }
   const duplicate = firstDuplicate(Object.values(nodes).flat());
   if (duplicate !== null)
     throw new InvalidModel(`two nodes are called ${duplicate}: call a role otherwise`, {

@@ -141,6 +141,8 @@ export interface CheckReport extends Stop {
   readonly rules: readonly RuleReport[];
   /** Probably misspelt names that functions of the model have read. */
   readonly misread: readonly string[];
+  /** Probable mistakes in the model, each with its place; those of `misread` are among them. */
+  readonly warnings: readonly string[];
   /** Reasons why a result without violations says little, one line each. */
   readonly vacuity: readonly string[];
   /** Null if nothing was searched. */

@@ -7,6 +7,8 @@ import { fieldPath, itemPath } from "./wording.ts";
 
 const MAX_VALUES = 1_000_000;
 
+export const HOW_TO_BOUND = "bound it with literals, int(min, max) or list(item, max)";
+
 /** The domain is infinite or too large to enumerate. */
 export class NotFinite extends UsageError {
   readonly path: string;
@@ -26,6 +28,22 @@ export const domainOf = (
   nodes: readonly string[],
   peers: readonly string[] = nodes,
 ): readonly unknown[] => valuesOf(shape, { nodes, peers }, "");
+
+/**
+ * All values of the fields of a timer, a request or a joint step.
+ * @throws UsageError that names the rule, if they are not finite.
+ */
+export const payloadsOf = (
+  rule: string,
+  ...of: Parameters<typeof domainOf>
+): readonly unknown[] => {
+  try {
+    return domainOf(...of);
+  } catch (error) {
+    if (!(error instanceof NotFinite)) throw error;
+    throw new UsageError(`${rule}: every value is tried, and ${error.message}; ${HOW_TO_BOUND}`);
+  }
+};
 
 /** All values of a shape in which only such signed values occur as `sign` returns. */
 export const signedDomainOf = (

@@ -43,6 +43,7 @@ const circumstancesOf = ({ model, options, report }: Answer): readonly string[] 
     ["scenario  ", `${scenario}${variant}`] as const,
     ["bounds    ", bounds] as const,
     ["explored  ", figures] as const,
+    ...report.warnings.map((text) => ["warning   ", text] as const),
   ];
   return rows.map(([label, text]) => wrapped(label, harmless(text)));
 };

@@ -5,6 +5,7 @@
  * the schemas and returns functions typed for that protocol, so that all other types are inferred.
  */
 import { Schema as S } from "@effect/schema";
+import { expectFields, expectSchema } from "./arguments.ts";
 import type {
   Bound,
   Cited,
@@ -96,6 +97,7 @@ export const list = <T, I>(
   item: S.Schema<T, I>,
   max: Bound,
 ): S.Schema<readonly T[], readonly I[]> => {
+  expectSchema(item, "list(S.Struct({ ... }), max) for a list of records");
   const bounds = { [BoundsId]: { min: 0, max } };
   return S.Array(item).annotations(bounds);
 };
@@ -114,8 +116,10 @@ type Certificate<F extends Unsigned> = S.Struct<F & { by: S.ReadonlySet$<typeof 
  * traitors sign for each other, too. So what a rule reads is always genuine. Each call makes a
  * schema of its own, and what is signed under one never passes for something signed under another.
  */
-export const signed = <F extends Unsigned>(fields: F): Signed<F> =>
-  S.Struct({ ...fields, by: NodeId }).annotations({ [SignedId]: Symbol("signed") });
+export const signed = <F extends Unsigned>(fields: F): Signed<F> => {
+  expectFields(fields);
+  return S.Struct({ ...fields, by: NodeId }).annotations({ [SignedId]: Symbol("signed") });
+};
 
 /**
  * Fields that several nodes have signed alike, with all of them in `by`. Whoever has the signed
@@ -126,10 +130,9 @@ export const signed = <F extends Unsigned>(fields: F): Signed<F> =>
  */
 export function certificate<F extends Unsigned>(vote: Signed<F>): Certificate<F>;
 export function certificate<F extends Unsigned>(vote: Signed<F>, needed: Bound): S.Struct<F>;
-export function certificate(
-  { ast, fields }: S.Struct<S.Struct.Fields>,
-  needed?: Bound,
-): S.Schema.All {
+export function certificate(vote: S.Struct<S.Struct.Fields>, needed?: Bound): S.Schema.All {
+  expectSchema(vote, "certificate(Vote), where Vote is signed({ ... })");
+  const { ast, fields } = vote;
   const signed = { [SignedId]: ast.annotations[SignedId] ?? null };
   if (needed === undefined)
     return S.Struct({ ...fields, by: S.ReadonlySet(NodeId) }).annotations(signed);
@@ -145,10 +148,9 @@ export function mixedCertificate<F extends Unsigned>(
   vote: Signed<F>,
   needed: Bound,
 ): S.ReadonlySetFromSelf<S.Struct<F>>;
-export function mixedCertificate(
-  { ast, fields }: S.Struct<S.Struct.Fields>,
-  needed: Bound,
-): S.Schema.All {
+export function mixedCertificate(vote: S.Struct<S.Struct.Fields>, needed: Bound): S.Schema.All {
+  expectSchema(vote, "mixedCertificate(Vote, needed), where Vote is signed({ ... })");
+  const { ast, fields } = vote;
   const { by: _, ...contents } = fields;
   const signed = { [SignedId]: ast.annotations[SignedId] ?? null };
   return S.ReadonlySetFromSelf(S.Struct(contents)).annotations({ ...signed, ...exactly(needed) });
@@ -164,8 +166,10 @@ export const PositionId: unique symbol = Symbol.for("strategos/position");
  * what it claims. Messages that differ only in other fields replace each other, and count as one
  * lie.
  */
-export const position = <T, I>(schema: S.Schema<T, I>): S.Schema<T, I> =>
-  schema.annotations({ [PositionId]: true });
+export const position = <T, I>(schema: S.Schema<T, I>): S.Schema<T, I> => {
+  expectSchema(schema, "position(int(0, 3)), for each field by itself");
+  return schema.annotations({ [PositionId]: true });
+};
 
 // ── Rules: what a node becomes, and what it sends ───────────────────────────────────────────────
 

@@ -82,6 +82,7 @@ export const threeGenerals: CheckReport = {
   memoryLimit: null,
   rules: [{ rule: "lieutenant.Report", fired: true, times: 9, depth: 3, declined: 0 }],
   misread: [],
+  warnings: [],
   vacuity: [],
   coverage: null,
   counterexample: {

@@ -105,6 +105,12 @@ export const reportFields = {
     }),
     { default: () => [] },
   ),
+  warnings: S.optionalWith(
+    S.Array(S.String).annotations({
+      description: "Probable mistakes in the model, those of misread included.",
+    }),
+    { default: () => [] },
+  ),
   vacuity: S.optionalWith(S.Array(S.String), { default: () => [] }),
   coverage: S.optionalWith(S.NullOr(Coverage), { default: () => null }),
   counterexample: S.NullOr(Counterexample),

@@ -5,7 +5,7 @@ import { harmless, paint } from "../text/terminal.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import type { Again, Reporter } from "./reporter.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
-import { failureText, nightlyText } from "./text.ts";
+import { failureText, nightlyText, warningsText } from "./text.ts";
 import { isUnjudged, pictureOf, summaryOf } from "./wording.ts";
 
 export const dotReporter = (again: Again): Reporter => ({
@@ -14,7 +14,7 @@ export const dotReporter = (again: Again): Reporter => ({
   end: (run) => {
     const failed = run.results.filter(({ ok }) => !ok);
     const told = failed.map((result) => `${blockOf(result, harmless(again(result)))}\n`);
-    return `\n\n${told.join("")}${nightlyText(run, again)}${summaryOf(run)}\n`;
+    return `\n\n${told.join("")}${warningsText(run)}${nightlyText(run, again)}${summaryOf(run)}\n`;
   },
 });
 

@@ -9,7 +9,7 @@ import { gridOfResults } from "./grid-of-results.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { documentReporter, type Again, type Reporter } from "./reporter.ts";
 import { type CheckResult } from "../../results/check-all-report.ts";
-import { faultsOf, pictureOf, summaryOf } from "./wording.ts";
+import { faultsOf, pictureOf, summaryOf, warningsOf } from "./wording.ts";
 import { labelOf } from "../../suite/names.ts";
 
 /** GitHub drops job summaries above 1 MiB, and other steps may write to the same one. */
@@ -37,6 +37,7 @@ export const markdownReporter = (again: Again): Reporter =>
           : [[`The counterexample is ${LEFT_OUT}`]]),
         command,
       ]),
+      warningsOf(run).map((text) => `- warning: ${code(text)}`),
       ...tables,
       ...left,
     ];

@@ -5,15 +5,21 @@ import { harmless, paint, wrapped } from "../text/terminal.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import type { Again, UpdateStatus, Reporter } from "./reporter.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
-import { answerOf, faultsOf, figuresOf, summaryOf } from "./wording.ts";
+import { answerOf, faultsOf, figuresOf, summaryOf, warningsOf } from "./wording.ts";
 import { silentRulesText } from "../../suite/silence.ts";
 import { labelOf, nameOf } from "../../suite/names.ts";
 
 export const textReporter = (again: Again): Reporter => ({
   answer: (result, status) => answerText(harmlessReport(result), harmless(again(result)), status),
   silentRules: (model, rules) => rules.map(({ rule }) => silenceText(model, rule)).join(""),
-  end: (run) => `${nightlyText(run, again)}\n${summaryOf(run)}\n`,
+  end: (run) => `${warningsText(run)}${nightlyText(run, again)}\n${summaryOf(run)}\n`,
 });
+
+/** Renders one line for each warning of a run. */
+export const warningsText = (run: CheckAllReport): string =>
+  warningsOf(run)
+    .map((text) => `${paint("doubtful", "warn")}  ${text}\n`)
+    .join("");
 
 const answerText = (result: CheckResult, again: string, status: UpdateStatus): string => {
   const what = `${result.model} ${labelOf(result)}`;

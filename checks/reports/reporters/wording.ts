@@ -3,7 +3,9 @@ import { posix } from "node:path";
 import { traceText } from "../trace/counterexample-text.ts";
 import { memoryText, secondsText, statesText } from "../text/figures.ts";
 import { counted, grouped } from "../../common/counted.ts";
-import { plain } from "../text/terminal.ts";
+import { groupedBy } from "../../common/grouped.ts";
+import { nameOf } from "../../suite/names.ts";
+import { harmless, plain } from "../text/terminal.ts";
 import type { CheckResult, CheckAllReport } from "../../results/check-all-report.ts";
 
 /** Width of counterexamples in documents, where no terminal sets one. */
@@ -27,6 +29,13 @@ export const faultsOf = (result: CheckResult): readonly string[] => {
     ...vacuity,
     ...(problem === null ? [] : [problem.message]),
   ];
+};
+
+/** The warnings of all checks, escaped, each once and after the first check that has it. */
+export const warningsOf = ({ results }: CheckAllReport): readonly string[] => {
+  const all = results.flatMap((result) => result.warnings.map((text) => ({ result, text })));
+  const alike = groupedBy(all, ({ result, text }) => `${result.model} ${text}`);
+  return [...alike.values()].map(([first]) => harmless(`${nameOf(first!.result)}  ${first!.text}`));
 };
 
 /** Name of the whole run, for formats in which only checks have names. */

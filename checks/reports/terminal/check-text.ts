@@ -47,7 +47,10 @@ export const checkText = (reported: CheckReport, surroundings: CheckTextOptions)
   const around = harmlessly(surroundings);
   const parts = [
     [titleOf(report, around), ...boundsOf(report, around)],
-    [...verdictOf(report, around), ...report.misread.map((slip) => wrapped("  ", slip))],
+    [
+      ...verdictOf(report, around),
+      ...report.warnings.map((text) => wrapped("  warning: ", text, 4)),
+    ],
     report.problem === null ? coverageText(report, around.hasAllCoverage) : problemOf(report),
     report.problem === null ? propertiesOf(report, around) : [],
     ...tracesText(report, around.inRounds),
