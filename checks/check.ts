@@ -1,7 +1,7 @@
 /** `check`: from a model and options to a report with a verdict. */
 import type { Model } from "../models/language/protocol.ts";
 import { InvalidModel } from "./common/errors.ts";
-import { hasTooFewLoyal } from "./adversary/coalitions.ts";
+import { hasTooFewLoyal, TOO_FEW_LOYAL } from "./adversary/coalitions.ts";
 import { composedReportOf } from "./answer/composed.ts";
 import { compose } from "./composition/compose.ts";
 import { JudgedSearch } from "./search/judged-search.ts";
@@ -74,7 +74,7 @@ const explored = async (
     return {
       ...unexplored(instance, claims),
       verdict: "vacuous",
-      vacuity: ["fewer than two nodes are loyal"],
+      vacuity: [TOO_FEW_LOYAL],
     };
   const limits = limitsOf(options, host);
   const plan = planOf(instance, options.method);

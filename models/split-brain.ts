@@ -53,8 +53,9 @@ export const elections: readonly Election[] = [
   {
     model: "zen-discovery",
     because:
-      "By default, `minimum_master_nodes` lets a node lead alone. If it says a majority, nobody " +
-      "leads without one.",
+      "With `minimum_master_nodes` = 1, the default, a node may lead alone. If the setting says " +
+      "a majority, nobody leads without one.",
+    setting: "minimum_master_nodes = 1",
     leads: {
       node: ({ master }: { readonly master: string | null }, { self }: { readonly self: string }) =>
         master === self,

@@ -19,7 +19,13 @@ const choices = (from: readonly number[], size: number): readonly (readonly numb
       );
 
 /** The fewest loyal nodes with which agreement means anything. */
-export const MIN_LOYAL = 2;
+const MIN_LOYAL = 2;
+
+/** The reason for the verdict `vacuous` where fewer are loyal. */
+export const TOO_FEW_LOYAL = "fewer than two nodes are loyal";
+
+export const leavesTooFewLoyal = (nodes: number, traitors: number): boolean =>
+  traitors > 0 && nodes - traitors < MIN_LOYAL;
 
 export const hasTooFewLoyal = ({ nodes, traitors }: Instance): boolean =>
-  traitors > 0 && nodes.length - traitors < MIN_LOYAL;
+  leavesTooFewLoyal(nodes.length, traitors);

@@ -35,9 +35,12 @@ export interface Adversary {
   menu(reader: Node, speaker: Speaker): Menu;
   /** The messages of one tag. Of all signatures, only those that matter to it make a difference. */
   menuOf(reader: Node, tag: number, speaker: Speaker): Menu;
+  /** For each message, by `role.Tag`, the most values that one menu so far has for it. */
+  readonly widths: ReadonlyMap<string, number>;
 }
 
 export class Menus implements Adversary {
+  readonly widths = new Map<string, number>();
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
   #size = 0;
@@ -83,6 +86,7 @@ export class Menus implements Adversary {
     this.#alike.set(forgeries, alike);
     const found = alike.get(place);
     if (found !== undefined) return found;
+    if (alike.size === 0) this.#noteWidths(reader, forgeries);
     const offers = forgeries.map((forgery) => ({
       envelope: this.#envelopes.intern(sender, reader.index, forgery.tag, forgery.payload, round),
       slot: forgery.slot,
@@ -90,6 +94,13 @@ export class Menus implements Adversary {
     const menu = { key: this.#size++, offers };
     alike.set(place, menu);
     return menu;
+  }
+
+  #noteWidths({ receives }: Node, forgeries: readonly Forgery[]): void {
+    for (const [at, { name }] of receives.entries()) {
+      const { length } = forgeries.filter(({ tag }) => tag === at);
+      this.widths.set(name, Math.max(length, this.widths.get(name) ?? 0));
+    }
   }
 
   #forgeriesFor(reader: Node, { traitors, known }: Speaker, tag?: number): readonly Forgery[] {

@@ -1,4 +1,5 @@
 /** Builds the coverage part of a report. */
+import { groupedBy } from "../common/grouped.ts";
 import { statesByLevel } from "../search/levels.ts";
 import { pileOf } from "./pile.ts";
 import type { Kind } from "../exploration/actions.ts";
@@ -36,7 +37,20 @@ export const coverageOf = (search: Search): Coverage => ({
   levels: statesByLevel(search.found.levels, search.found.outside, search.found.size),
   fields: fieldsOf(search),
   pile: search.stopped === null ? null : pileOf(search),
+  ...widestOf(search),
 });
+
+const widestOf = ({ tables: { instance, adversary } }: Search): Pick<Coverage, "widest"> => {
+  const forged = [...adversary.widths].map(([rule, values]) => ({ rule, values, isForged: true }));
+  const tried = instance.nodes.flatMap(({ index, inputs }) => {
+    const own = inputs.filter(({ kind }) => kind !== "restart");
+    const events = [...own, ...instance.joint.filter(({ node }) => node === index)];
+    const byRule = [...groupedBy(events, ({ name }) => name)];
+    return byRule.map(([rule, { length }]) => ({ rule, values: length, isForged: false }));
+  });
+  const [widest] = [...forged, ...tried].toSorted((a, b) => b.values - a.values);
+  return widest === undefined || widest.values < 2 ? {} : { widest };
+};
 
 /** Counts of actions by role, in declared order, and by kind. */
 const actionsOf = ({ tables }: Search): Coverage["actions"] => {

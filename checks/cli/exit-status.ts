@@ -25,8 +25,9 @@ export const statusOfAll = ({ results, interrupted }: CheckAllReport): ExitStatu
   return worstOf(interrupted === true ? [...statuses, 3] : statuses);
 };
 
-export const statusOfCell = ({ verdict, expected }: Cell): ExitStatus => {
+export const statusOfCell = ({ verdict, expected, interrupted }: Cell): ExitStatus => {
   if (verdict === "budget-exceeded") return 3;
   if (verdict === "vacuous") return 1;
-  return expected === null || expected === "n/a" || expected === verdict ? 0 : 1;
+  if (expected !== null && expected !== "n/a" && expected !== verdict) return 1;
+  return interrupted ? 3 : 0;
 };

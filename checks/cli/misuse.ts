@@ -42,6 +42,8 @@ const otherCommand = (option: string, program: Command): string | null => {
 };
 
 const unknownCommand = async (word: string, program: Command): Promise<string> => {
+  const famous = (await import("./famous-bugs.ts")).insteadOfFamousBug(word);
+  if (famous !== null) return famous;
   const names = program.commands.map((known) => known.name());
   const hint =
     commandAlias(word) ?? (nearestOf(word, names) === null ? await checkHint(word) : null);

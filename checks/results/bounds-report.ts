@@ -9,6 +9,11 @@ export interface Cell {
   readonly parameters: Readonly<Record<string, Json>>;
   /** `n/a`: nothing to ask. Fewer than two nodes are loyal, or the parameters are not allowed. */
   readonly verdict: "holds-within-bounds" | "violated" | "budget-exceeded" | "vacuous" | "n/a";
+  /**
+   * Set if an interrupt came before the check had ended: its verdict is unknown, or its
+   * counterexample may not be minimal.
+   */
+  readonly interrupted?: true;
   /** The verdict that theory predicts; null if the model has no prediction. */
   readonly expected: Prediction | null;
   /** Null if nothing was computed. */

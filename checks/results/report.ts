@@ -196,6 +196,14 @@ export interface Coverage {
     readonly values: number;
   }[];
   readonly pile: Pile | null;
+  /** The event with the most values to try in one state; absent if none has several. */
+  readonly widest?: {
+    /** Its rule, as `role.Tag` or `joint.Name`. */
+    readonly rule: string;
+    readonly values: number;
+    /** Whether it is a message of a traitor; otherwise a timer, a request or a joint step. */
+    readonly isForged: boolean;
+  };
 }
 
 /** A kind of message that accumulates from level to level. */

@@ -61,8 +61,16 @@ export const answerTo = async (
       options.onProgress?.(progress);
     },
   });
-  return { report, memory: Math.max(memory, host.memory()) };
+  const isCut = signal?.aborted === true && !isMinimised(report);
+  return {
+    report: isCut ? { ...report, stopped: "interrupt" } : report,
+    memory: Math.max(memory, host.memory()),
+  };
 };
+
+/** False if the search for the minimal counterexample, which follows the first one, may be cut. */
+const isMinimised = ({ counterexample, notLeast }: CheckReport): boolean =>
+  counterexample === null || (counterexample.minimal && notLeast !== "limit");
 
 /**
  * Answers one of several checks that run at once, in processes of their own. Returns null if its

@@ -46,7 +46,8 @@ export const boundsBy = async (
   // After an interrupt, cells are left that nobody has asked.
   const cells = questions.map((question): Cell => {
     const { blank, isEmpty } = question;
-    return known.get(question) ?? (isEmpty ? blank : { ...blank, verdict: "budget-exceeded" });
+    if (isEmpty) return blank;
+    return known.get(question) ?? { ...blank, verdict: "budget-exceeded", interrupted: true };
   });
   const varied = isUsual ? {} : { axes };
   return { version: 1, model: model.name, bug: options.bug ?? null, ...varied, cells };

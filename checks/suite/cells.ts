@@ -1,6 +1,6 @@
 /** The cells of a grid: the question that each asks, and its answer, compared with the theory. */
 import type { Model, Prediction } from "../../models/language/protocol.ts";
-import { MIN_LOYAL } from "../adversary/coalitions.ts";
+import { leavesTooFewLoyal } from "../adversary/coalitions.ts";
 import type { CheckOptions, CheckReport } from "../results/report.ts";
 import type { Cell } from "../results/bounds-report.ts";
 import { UsageError } from "../common/errors.ts";
@@ -13,6 +13,7 @@ import { toJsonRecord } from "../schema/to-json.ts";
 import type { Literal } from "../schema/shape.ts";
 import { figuresOf } from "./figures.ts";
 import { axesOf, valuesOf, type Axis } from "./ranges.ts";
+import { allowedOf, populationOf } from "./size.ts";
 import { insteadOf } from "./suggested-axes.ts";
 
 type CellSize = Pick<Cell, "nodes" | "traitors">;
@@ -58,21 +59,22 @@ export interface GridQuestions {
  * @throws UsageError
  */
 export const cellQuestionsOf = (model: Model, options: GridOptions): GridQuestions => {
-  const asked = withOwnGrid(model, options);
+  const asked = withSingleAxis(model, withOwnGrid(model, options));
   const { bug, parameters: others = {} } = asked;
   assertAxes(model, asked);
   const axes = axesOf(model, asked, others);
   const scenario = bug === undefined ? undefined : model.bugs[bug]?.in;
   const [first = ""] = Object.keys(model.scenarios);
   const given = model.scenarios[scenario ?? first]?.parameters ?? {};
+  const withBug = { ...given, ...model.bugs[bug ?? ""]?.parameters };
   const isUsual = asked.axes === undefined && axes.has("nodes");
   const cells = combinationsOf([...axes]).map((place) => {
     const replaced = { ...others, ...place };
-    return isUsual ? sizeQuestion(model, given, replaced) : valuesQuestion(model, given, replaced);
+    return questionOf(model, { given, withBug, replaced }, isUsual);
   });
   // Where no values go together, the refusal of the first ones tells why.
   if (!isUsual && cells.every(({ isEmpty }) => isEmpty))
-    parametersOf(model, given, cells[0]!.replaced);
+    parametersOf(model, withBug, cells[0]!.replaced);
   return { axes: [...axes.keys()], isUsual, cells };
 };
 
@@ -96,6 +98,16 @@ const withOwnGrid = ({ grid = {} }: Model, options: GridOptions): GridOptions =>
   };
 };
 
+/** Makes a typed range of nodes or of traitors the only axis, for a model that lacks the other. */
+const withSingleAxis = (model: Model, options: GridOptions): GridOptions => {
+  const { nodes, traitors, ...others } = options;
+  const [only, ...more] = rangesOf(model).filter(({ name }) => /^(nodes|traitors)$/.test(name));
+  if (options.axes !== undefined || only === undefined || more.length > 0) return options;
+  const [range, other] = only.name === "nodes" ? [nodes, traitors] : [traitors, nodes];
+  if (range === undefined || other !== undefined) return options;
+  return { ...others, axes: { [only.name]: range } };
+};
+
 /** All values of the axes together, in the order of the rows. */
 const combinationsOf = ([first, ...others]: readonly (readonly [
   string,
@@ -109,39 +121,37 @@ const combinationsOf = ([first, ...others]: readonly (readonly [
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** The question of a cell for a number of nodes and one of traitors. */
-const sizeQuestion = (model: Model, given: object, replaced: Values): CellQuestion => {
-  const [nodes, traitors] = [Number(replaced["nodes"]), Number(replaced["traitors"])];
-  const isEmpty = traitors > 0 && nodes - traitors < MIN_LOYAL;
-  const parameters = isEmpty
-    ? withDefaults(model, { ...given, ...replaced })
-    : parametersOf(model, given, replaced);
-  const blank = blankOf({ nodes, traitors }, parameters, predictedOf(model, parameters));
-  const figures = isEmpty ? {} : figuresOf(model, parameters);
-  return { replaced, blank: { ...blank, ...figures }, isEmpty };
-};
+/** The parameters of a cell: those of the scenario, without and with a bug's, and the cell's own. */
+interface Sources {
+  readonly given: object;
+  readonly withBug: object;
+  readonly replaced: Values;
+}
 
-/** The question of a cell for other values, which is empty if the model does not allow them. */
-const valuesQuestion = (model: Model, given: object, replaced: Values): CellQuestion => {
-  const parameters = allowedOf(model, given, replaced);
+/**
+ * The question of one cell. In a grid of nodes and traitors it is empty if too few nodes are loyal,
+ * in any other if the model does not allow its values together.
+ * @throws UsageError for nodes and traitors that the model does not allow, although enough are loyal.
+ */
+const questionOf = (model: Model, sources: Sources, isUsual: boolean): CellQuestion => {
+  const { given, withBug, replaced } = sources;
+  const parameters = allowedOf(model, withBug, replaced);
   if (parameters === null) {
-    const refused = withDefaults(model, { ...given, ...replaced });
-    return { replaced, blank: blankOf(sizeOf(refused, 0), refused, null), isEmpty: true };
+    const refused = withDefaults(model, { ...withBug, ...replaced });
+    const size = sizeOf(refused, 0);
+    if (isUsual && !leavesTooFewLoyal(size.nodes, size.traitors))
+      parametersOf(model, withBug, replaced);
+    const blank = blankOf(size, refused, isUsual ? predictedOf(model, refused) : null);
+    return { replaced, blank, isEmpty: true };
   }
-  const population = callModel(() => model.population(parameters), { rule: "population" });
-  const everyone = Object.values(population).reduce((sum, count) => sum + count, 0);
-  const blank = blankOf(sizeOf(parameters, everyone), parameters, predictedOf(model, parameters));
-  return { replaced, blank: { ...blank, ...figuresOf(model, parameters) }, isEmpty: false };
-};
-
-/** All parameters of a cell; null if the model does not allow them together. */
-const allowedOf = (model: Model, given: object, replaced: Values): Values | null => {
-  try {
-    return parametersOf(model, given, replaced);
-  } catch (error) {
-    if (error instanceof UsageError) return null;
-    throw error;
-  }
+  // The parameter `nodes` may count only one role.
+  const everyone = populationOf(model, parameters);
+  const size = sizeOf(parameters, everyone);
+  const isEmpty = isUsual && leavesTooFewLoyal(everyone, size.traitors);
+  // The theory is about the model without the bug.
+  const sound = allowedOf(model, given, replaced);
+  const blank = blankOf(size, parameters, sound && predictedOf(model, sound));
+  return { replaced, blank: { ...blank, ...(!isEmpty && figuresOf(model, parameters)) }, isEmpty };
 };
 
 /** @param everyone the number of nodes, for a model without a parameter of that name. */
@@ -165,11 +175,6 @@ const assertAxes = (model: Model, options: GridOptions): void => {
   const names = isUsual ? ["nodes", "traitors"] : [...typed, ...Object.keys(axes)];
   for (const name of names)
     if (!known.includes(name)) throw unknownPart("parameter", name, known, model);
-  if (names.length < 2)
-    throw new UsageError(
-      `a grid varies two parameters or more, and only ${names.join("")} has a range; ` +
-        insteadOf(model, options),
-    );
   for (const name of Object.keys(parameters))
     if (name === "nodes" || name === "traitors")
       throw new UsageError(`--param ${name}: here it is a range, such as --${name} 3..4`);
@@ -236,6 +241,7 @@ export const answerOf = ({
   counterexample,
   adversary,
   parameters,
+  stopped,
 }: CheckReport): Omit<
   Cell,
   "nodes" | "traitors" | "parameters" | "verdict" | "expected" | "figures"
@@ -248,6 +254,7 @@ export const answerOf = ({
   length: counterexample?.length ?? null,
   property,
   strategies: adversary?.strategies ?? null,
+  ...(stopped === "interrupt" && { interrupted: true }),
 });
 
 export const cellOf = (

@@ -19,7 +19,7 @@ import { differencesOf, expectationOf } from "./expectation.ts";
 import { nameOf } from "./names.ts";
 import { nightlyOf, questionsOf } from "./questions.ts";
 import { assertShard, isInShard, type ShardChoice } from "./shards.ts";
-import { withSources, silentRules, lacksScenario, withPlaces, markVacuous } from "./silence.ts";
+import { withSources, silentRules, withPlaces, markVacuous } from "./silence.ts";
 
 /** Options of `checkAll`. Limits apply to each check separately. */
 export interface CheckAllOptions extends AskedLimits, Pick<CheckOptions, "signal"> {
@@ -98,8 +98,8 @@ export const checkSubjects = async (
       if (isInterrupted() && found.length === 0) break;
       const accepted = listener.accepted?.(subject, found) ?? found;
       const placed = withPlaces(accepted, withSources(subject.model, silentRules(accepted)));
-      // Scenarios of another shard, after an interrupt or of the night may fire the rules.
-      const isWhole = shard === null && !isInterrupted() && !lacksScenario(subject.leftOut);
+      // Checks of another shard, after an interrupt or of the night may fire the rules.
+      const isWhole = shard === null && !isInterrupted() && subject.leftOut.length === 0;
       const silent = isWhole ? silentRules(placed) : [];
       listener.ended?.(subject, silent);
       results.push(...markVacuous(placed, silent));

@@ -4,6 +4,7 @@ import { WrongParameter } from "../common/errors.ts";
 import { quote } from "../schema/print.ts";
 import type { Literal } from "../schema/shape.ts";
 import { choicesOf, rangesOf } from "../model/parameters.ts";
+import { allowedOf, populationOf } from "./size.ts";
 
 export interface Range {
   readonly least: number;
@@ -81,12 +82,20 @@ const usualAxes = (model: Model, typed: Sizes, others: Values): Axes => {
   const declared = allowedRange(model, "nodes", others);
   const nodes = rangeOf("nodes", typed.nodes, declared, NODES);
   const liars = allowedRange(model, "traitors", { ...others, nodes: nodes.most });
-  const most = Math.min(liars.most, nodes.most);
+  // More traitors than `nodes` may be typed, since that parameter may count only one role.
+  const most = Math.min(liars.most, Math.max(nodes.most, everyoneAt(model, nodes.most, others)));
   const traitors = rangeOf("traitors", typed.traitors, { least: liars.least, most }, OTHERS);
   return new Map([
     ["nodes", nodes],
     ["traitors", traitors],
   ]);
+};
+
+/** The number of all nodes for a value of the parameter `nodes`; 0 if that is not allowed. */
+const everyoneAt = (model: Model, nodes: number, others: Values): number => {
+  const [scenario] = Object.values(model.scenarios);
+  const parameters = allowedOf(model, scenario?.parameters ?? {}, { ...others, nodes });
+  return parameters === null ? 0 : populationOf(model, parameters);
 };
 
 const chosenAxes = (

@@ -1,33 +1,31 @@
 /**
- * Finds rules that fire in no scenario of their model. Such a model is vacuous: that its properties
- * hold says nothing about the rule. No single check can see that.
+ * Finds rules that fire in no scenario of their model, and with none of its bugs. Such a model is
+ * vacuous: that its properties hold says nothing about the rule. No single check can see that.
  */
 import type { Model } from "../../models/language/protocol.ts";
 import { locateRules } from "../source/locate.ts";
-import type { CheckResult, NightlyCheck, SilentRule } from "../results/check-all-report.ts";
+import type { CheckResult, SilentRule } from "../results/check-all-report.ts";
 
 export const silentRulesText = (rules: string): string => `vacuous: no scenario fires ${rules}`;
 
 /**
- * Returns the rules that fire in no scenario; none if a search is incomplete, since a state that it
+ * Returns the rules that fire in no check; none if a search is incomplete, since a state that it
  * has not explored may fire them.
  */
 export const silentRules = (results: readonly CheckResult[]): readonly SilentRule[] => {
   const sound = results.filter(({ bug }) => bug === null);
-  if (sound.some(({ verdict }) => verdict === "budget-exceeded" || verdict === "invalid-model"))
+  if (results.some(({ verdict }) => verdict === "budget-exceeded" || verdict === "invalid-model"))
     return [];
   // Unexpected violations have to be fixed first: they ended the searches early.
   if (sound.every(({ verdict, ok }) => verdict === "violated" && !ok)) return [];
   const rules = sound.flatMap((result) => result.rules);
-  const fired = new Set(rules.filter((rule) => rule.fired).map(({ rule }) => rule));
+  const fired = new Set(
+    results.flatMap((result) => result.rules.flatMap((one) => (one.fired ? [one.rule] : []))),
+  );
   const known = new Map<string, string | null>();
   for (const { rule, source } of rules) known.set(rule, known.get(rule) ?? source ?? null);
   return [...known].flatMap(([rule, source]) => (fired.has(rule) ? [] : [{ rule, source }]));
 };
-
-/** Whether a scenario was left out, so that nobody knows which rules fire in none. */
-export const lacksScenario = (leftOut: readonly NightlyCheck[]): boolean =>
-  leftOut.some(({ bug }) => bug === null);
 
 /** Adds the source place of each rule. */
 export const withSources = (

@@ -1,6 +1,9 @@
 /** Asks an election how many nodes can lead at once in a network that is cut in two. */
 import { type Election, type Model, sometimes } from "../../models/language/protocol.ts";
-import type { Counterexample } from "../results/report.ts";
+import { predecessorsOf } from "../explanation/causality.ts";
+import { heardIn } from "../explanation/past.ts";
+import type { Counterexample, Json } from "../results/report.ts";
+import { toJsonRecord } from "../schema/to-json.ts";
 import { type Ask, sought } from "./ask.ts";
 
 /** The numbers of nodes on both sides of the cut. */
@@ -8,6 +11,9 @@ type Sides = readonly [number, number];
 
 export interface Divided {
   readonly sides: Sides;
+  /** The parameters of the model, and the limits of its timers, requests and joint steps. */
+  readonly parameters: Readonly<Record<string, Json>>;
+  readonly limits: Readonly<Record<string, number>>;
   /** The number of nodes that can lead at once; 2 stands for more, too. Null if unknown. */
   readonly leaders: 0 | 1 | 2 | null;
   /** A shortest run in which so many lead; null if nobody does. */
@@ -19,6 +25,7 @@ export interface Divided {
 export interface DividedElection {
   readonly model: string;
   readonly because: string;
+  readonly setting?: string;
   readonly divisions: readonly Divided[];
 }
 
@@ -38,7 +45,8 @@ export const dividedElection = async (
 ): Promise<DividedElection> => {
   const divisions: Divided[] = [];
   for (const sides of SIDES) divisions.push(await divided(model, election, sides, ask));
-  return { model: election.model, because: election.because, divisions };
+  const { because, setting } = election;
+  return { model: election.model, because, ...(setting !== undefined && { setting }), divisions };
 };
 
 const divided = async (
@@ -48,14 +56,41 @@ const divided = async (
   ask: Ask,
 ): Promise<Divided> => {
   const parted = partedModel(model, election, sides);
-  let answer: Divided = { sides, leaders: 0, run: null, states: 0 };
+  const { parameters, limits = {} } = election.among(sides[0] + sides[1]);
+  const asked = {
+    sides,
+    parameters: toJsonRecord(parameters),
+    limits: limits as Divided["limits"],
+  };
+  let answer: Divided = { ...asked, leaders: 0, run: null, states: 0 };
   for (const leaders of [1, 2] as const) {
     const { status, witness, states } = await sought(ask, parted, NAMES[leaders]);
-    if (status === "unknown") return { sides, leaders: null, run: null, states };
+    if (status === "unknown") return { ...asked, leaders: null, run: null, states };
     if (witness === null) return { ...answer, states };
-    answer = { sides, leaders, run: witness, states };
+    const run = election.cutFrom ? withCut(witness, partsOf(election, sides)[1]) : witness;
+    answer = { ...asked, leaders, run, states };
   }
   return answer;
+};
+
+/**
+ * Draws the cut into the run of a model that keeps it in its states. Joint steps of such a model
+ * are given all nodes, and leave those beyond the cut alone: these are no partners.
+ */
+const withCut = (run: Counterexample, far: ReadonlySet<string>): Counterexample => {
+  const steps = run.steps.map((step) => ({
+    ...step,
+    partners: step.partners.filter(({ node }) => far.has(node) === far.has(step.node ?? "")),
+  }));
+  const cut = { ...run, apart: [...far], steps };
+  return { ...cut, why: run.why && { ...run.why, heard: heardIn(cut, predecessorsOf(cut)) } };
+};
+
+/** The nodes on each side of the cut. */
+const partsOf = ({ leads }: Election, [one, other]: Sides) => {
+  const [role = ""] = Object.keys(leads);
+  const nodes = Array.from({ length: one + other }, (_, at) => `${role}${at + 1}`);
+  return [new Set(nodes.slice(0, one)), new Set(nodes.slice(one))] as const;
 };
 
 const NAMES = { 1: "one-leads", 2: "two-lead" } as const;
@@ -64,8 +99,7 @@ const NAMES = { 1: "one-leads", 2: "two-lead" } as const;
 const partedModel = (model: Model, election: Election, [one, other]: Sides): Model => {
   const { leads, among, cutFrom } = election;
   const [role = ""] = Object.keys(leads);
-  const nodes = Array.from({ length: one + other }, (_, at) => `${role}${at + 1}`);
-  const parts = [new Set(nodes.slice(0, one)), new Set(nodes.slice(one))] as const;
+  const parts = partsOf(election, [one, other]);
   const atLeast = (leaders: number) =>
     sometimes(leads, (seen) => seen[role]!.filter(Boolean).length >= leaders);
   const scenario = among(one + other);

@@ -1,10 +1,10 @@
 /** Suggests ranges for `bounds`, where it was asked for a grid that the model does not have. */
 import type { Model } from "../../models/language/protocol.ts";
 import { commandLine } from "../common/command-line.ts";
-import { callModel } from "../model/apply.ts";
-import { parametersOf, rangesOf } from "../model/parameters.ts";
+import { rangesOf } from "../model/parameters.ts";
 import { fileOf } from "../source/model-file.ts";
 import { allowedRange, OTHERS, type Range, rangesOfList, type Typed } from "./ranges.ts";
+import { namesReadBy, usualValues } from "./size.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 interface Asked extends Typed {
@@ -18,7 +18,7 @@ const MOST_AXES = 3;
 /**
  * Returns the options of `bounds` for a grid that says something about the model: over the
  * parameters that its prediction reads, near the sizes of its first scenario. Ranges that are
- * already asked for stay. Null if the model has fewer than two parameters that are numbers.
+ * already asked for stay. Null if the model has no parameter that is a number.
  */
 export const suggestedAxes = (model: Model, asked: Asked = {}): readonly string[] | null => {
   const { bug, axes = {}, parameters = {}, traitors } = asked;
@@ -30,7 +30,7 @@ export const suggestedAxes = (model: Model, asked: Asked = {}): readonly string[
     ...axes,
   };
   const names = namesToVary(model, typed, others);
-  if (names.length < 2) return null;
+  if (names.length === 0) return null;
   const known: Record<string, unknown> = { ...usualValues(model), ...others };
   const words = names.flatMap((name) => {
     const text = typed[name] as string | number | undefined;
@@ -55,27 +55,16 @@ export const suggestedAxes = (model: Model, asked: Asked = {}): readonly string[
 export const insteadOf = (model: Model, asked: Asked): string => {
   const file = fileOf(model) ?? "MODEL";
   const words = suggestedAxes(model, asked);
-  if (words !== null) return `try ${commandLine("bounds", file, ...words)}`;
-  const [only] = numbersOf(model);
-  if (only === undefined) return `${model.name} has no numbers to vary`;
-  // With fewer nodes than in the scenario, none may be interchangeable.
-  const value = String(usualValues(model)[only]);
-  const command = commandLine("check", file, "--param", `${only}=${value}`);
-  return `check takes one value at a time: ${command}`;
+  if (words === null) return `${model.name} has no numbers to vary`;
+  return `try ${commandLine("bounds", file, ...words)}`;
 };
 
 const numbersOf = (model: Model): readonly string[] =>
   rangesOf(model).flatMap(({ name, range }) => (range.includes("..") ? [name] : []));
 
-/** The parameters of the first scenario, with defaults. */
-const usualValues = (model: Model): Values => {
-  const [scenario] = Object.values(model.scenarios);
-  return parametersOf(model, scenario?.parameters ?? {}, {});
-};
-
 const namesToVary = (model: Model, typed: Values, others: Values): readonly string[] => {
   const numbers = numbersOf(model).filter((name) => !(name in others));
-  const read = namesPredicted(model);
+  const read = new Set(namesReadBy(model, "predicts"));
   const given = numbers.filter((name) => model.defaults?.[name] === undefined);
   const best = [numbers.filter((name) => read.has(name)), given].find(({ length }) => length > 1);
   const asked = numbers.filter((name) => name in typed);
@@ -92,19 +81,6 @@ const isRelated = (model: Model, name: string): boolean =>
     const limits = one.range.split("..");
     return one.name === name ? limits.some((limit) => /\D/.test(limit)) : limits.includes(name);
   });
-
-/** The names of the parameters on which the prediction depends. */
-const namesPredicted = (model: Model): ReadonlySet<string | symbol> => {
-  const read = new Set<string | symbol>();
-  const noting = new Proxy(usualValues(model), {
-    get: (values, name) => {
-      read.add(name);
-      return Reflect.get(values, name) as unknown;
-    },
-  });
-  callModel(() => model.predicts?.(noting), { rule: "predicts" });
-  return read;
-};
 
 /**
  * A few values near the usual one: larger ones for a prediction, to see how it goes on, and smaller

@@ -4,14 +4,13 @@
  */
 import { match } from "ts-pattern";
 import { faultOf } from "../reports/text/problem-text.ts";
-import { boundsOf } from "../reports/text/bounds-text.ts";
+import { boundsOf, parametersText } from "../reports/text/bounds-text.ts";
 import { tracesText, traceText } from "../reports/trace/counterexample-text.ts";
 import { statesText } from "../reports/text/figures.ts";
 import { HEAP } from "../reports/text/limits.ts";
 import { counted, grouped } from "../common/counted.ts";
 import { harmlessReport } from "../reports/text/harmless-report.ts";
 import { harmless, wrapped } from "../reports/text/terminal.ts";
-import { print } from "../schema/print.ts";
 import { againText } from "./again.ts";
 import type { Answer } from "./answer.ts";
 
@@ -32,7 +31,7 @@ export const failureText = (answer: Answer, isNot: boolean): string => {
 
 const circumstancesOf = ({ model, options, report }: Answer): readonly string[] => {
   const { scenario, bug, parameters, states, method, generated, depth, verdict } = report;
-  const given = Object.entries(parameters).map(([name, value]) => `${name} = ${print(value)}`);
+  const given = parametersText(parameters);
   const variant = bug === null ? "" : `, with the bug ${bug}`;
   const bounds = [...given, ...boundsOf(model, scenario)].join("; ");
   const figures = `${statesText(states, method)}, ${grouped(generated)} generated, depth ${depth}`;

@@ -9,6 +9,8 @@ export interface Election {
   readonly leads: Observation;
   /** One sentence on why it ends as it does if the network is cut in two. */
   readonly because: string;
+  /** The setting of the product on which the answer depends, such as `quorum = 1`, if any. */
+  readonly setting?: string;
   /** An election among so many nodes. */
   readonly among: (nodes: number) => Scenario;
   /** Fields of a node's state that name those whom it does not reach, for models that have some. */

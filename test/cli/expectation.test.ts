@@ -144,11 +144,11 @@ describe("a rule that fires in no scenario", () => {
       rules: ["a.Go", "a.Stop"].map((rule) => ({ rule, fired: fired.includes(rule) })),
     }) as unknown as CheckResult;
 
-  it("makes passing checks of its model vacuous, even if it fires with a bug", () => {
+  it("makes passing checks of its model vacuous", () => {
     const results = [
       result(null, "holds-within-bounds", "a.Go"),
       result(null, "violated"),
-      result("late", "violated", "a.Stop"),
+      result("late", "violated", "a.Go"),
     ];
     const silent = silentRules(results);
     expect(silent).toEqual([{ rule: "a.Stop", source: null }]);
@@ -159,10 +159,12 @@ describe("a rule that fires in no scenario", () => {
     ]);
   });
 
-  it("is not reported if another scenario fires it, or a search was cut short", () => {
+  it("is not reported if another scenario or a bug fires it, or a search was cut short", () => {
     const go = result(null, "holds-within-bounds", "a.Go");
     expect(silentRules([go, result(null, "violated", "a.Stop")])).toEqual([]);
+    expect(silentRules([go, result("late", "violated", "a.Stop")])).toEqual([]);
     expect(silentRules([go, result(null, "budget-exceeded")])).toEqual([]);
+    expect(silentRules([go, result("late", "budget-exceeded")])).toEqual([]);
     expect(markVacuous([go], [])).toEqual([go]);
   });
 });

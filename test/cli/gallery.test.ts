@@ -91,3 +91,23 @@ describe("strategos gallery", () => {
     expect(err).toContain('unknown bug "figure8" of the gallery; did you mean "figure-8"?');
   });
 });
+
+describe("check points to the gallery", () => {
+  it("where a model holds without its famous bug", async () => {
+    const hint = "is not in this check: npx strategos check figure-8 --bug commits-old-entries\n";
+    expect((await strategos(["check", "figure-8"])).out).toContain(hint);
+    const found = await strategos(["check", "figure-8", "--bug", "commits-old-entries"]);
+    expect(found.out).not.toContain("famous bug");
+  });
+
+  it.each([[["check", "etcd-stale-read"]], [["etcd-stale-read"]]])(
+    "where a famous bug is taken for a model: %j",
+    async (args) => {
+      const { status, err } = await strategos(args);
+      expect(status).toBe(2);
+      expect(err).toContain(
+        "npx strategos gallery etcd-stale-read shows it, and npx strategos check",
+      );
+    },
+  );
+});

@@ -22,6 +22,18 @@ describe("split-brain", () => {
     }
   });
 
+  it("draws the cut of a model that keeps it in its states, and says its setting", async () => {
+    const { out } = await strategos(["split-brain", "zen-discovery"]);
+    const [head, first] = out.split(/^\d \| \d/m);
+    expect(head).toContain("`minimum_master_nodes` = 1");
+    expect(first).toContain("░╌╌╌╌╌░╌╌╌╌╌█");
+    expect(first?.match(/node\d takes step .*/g)).toEqual([
+      "node1 takes step Elect with node2",
+      "node3 takes step Elect alone",
+    ]);
+    expect(first).toContain("bounds  nodes = 3; minimum = 1; no Cut");
+  });
+
   it("names the elections that it knows", async () => {
     const { status, err } = await strategos(["split-brain", "raff"]);
     expect([status, err]).toEqual([2, expect.stringContaining('did you mean "raft"?')]);

@@ -12,18 +12,12 @@ describe("bounds refuses", () => {
 
   it.each([
     [["paxos"], `${paxos} ${both}\n`],
-    [["paxos", "--nodes", "2..3"], `bounds paxos --nodes 2..3 ${both}\n`],
     [["paxos", "--param", "nodes=4"], `bounds paxos --nodes 4 ${both}\n`],
-    [["paxos", "--param", "accept=2..3"], "--param prepare=1..3 --param accept=2..3\n"],
     [
       ["paxos", "--param", "ballots=4", "--bug", "forgets-its-promise"],
       `${paxos} ${both} --param ballots=4 --bug forgets-its-promise\n`,
     ],
-    [
-      ["two-phase-commit", "--param", "participants=1..3"],
-      "only participants has a range; check takes one value at a time: npx strategos check " +
-        "two-phase-commit --param participants=3\n",
-    ],
+    [["two-phase-commit"], "try npx strategos bounds two-phase-commit --param participants=2..3\n"],
     [
       ["paxos", "--param", "prepare=1..9", "--nodes", "3"],
       "strategos: --param prepare: expected a",
@@ -45,7 +39,7 @@ describe("the command that bounds suggests for a model without traitors", () => 
   it.each(others)("can be pasted: $name", async ({ name }) => {
     const { err } = await strategosHere(["bounds", name]);
     const [, words = ""] = /npx strategos (.*)\n$/.exec(err) ?? [];
-    expect(words).toMatch(new RegExp(`^(?:bounds|check) ${name} --`));
+    expect(words).toMatch(new RegExp(`^bounds ${name} --`));
     const pasted = await strategosHere([...words.split(" "), "--max-states", "9"]);
     expect([0, 1, 3], pasted.err).toContain(pasted.status);
     expect(pasted.out).toContain(name);

@@ -30,6 +30,7 @@ const learning = () => {
       return { key: known, offers: offers.slice(0, known) };
     },
     menuOf: (...asked) => tables.adversary.menuOf(...asked),
+    widths: new Map(),
   };
   const { columns } = distinctStarts(tables)[0]!;
   const reader = instance.nodes.find(

@@ -48,7 +48,7 @@ const describeScenarios = (model: Model, names: readonly string[], checked: Chec
     const { counterexample, ...report } = await checked({ scenario });
     const { expect: pinned = { verdict: "holds-within-bounds" } } = model.scenarios[scenario]!;
     const length = counterexample === null ? {} : { length: counterexample.length };
-    expect({ ...report, ...length }).toMatchObject(pinned);
+    expect({ ...report, ...length }).toMatchObject({ ...pinned, warnings: [] });
   });
 
   it("has a witness if it has an invariant, so that a model that does nothing fails", () => {

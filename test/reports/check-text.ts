@@ -14,7 +14,7 @@ export const textOf = async (model: Model, options: CheckOptions = {}): Promise<
     hasAllCoverage: false,
     differences: [],
     asExpected: "as expected",
-    oneOf: null,
+    hints: [],
     limits: {},
     again: [],
   }).replaceAll(/[\s│·]+/g, " ");

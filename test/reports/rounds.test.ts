@@ -14,7 +14,7 @@ const around: CheckTextOptions = {
   goesOn: false,
   differences: [],
   asExpected: "as expected",
-  oneOf: null,
+  hints: [],
   limits: {},
   again: ["npx strategos check oral-messages"],
 };

@@ -21,7 +21,7 @@ import { casesInCells } from "../../suite/cell-cases.ts";
 import { cellQuestionsOf } from "../../suite/cells.ts";
 import { statusOfCell, worstOf, type ExitStatus } from "../exit-status.ts";
 import { onInterrupt, progressOf } from "../explore.ts";
-import { chosenParameters } from "../input/assignments.ts";
+import { chosenParameters, inOwnNames } from "../input/assignments.ts";
 import type { Assignment } from "../../reports/text/command-lines.ts";
 import { limitsGiven } from "../input/limit-flags.ts";
 import { loadModel } from "../input/load-model.ts";
@@ -45,11 +45,12 @@ export interface BoundsFlags extends AskedLimits, OutFlags {
   readonly json?: true;
 }
 
-export const runBounds = async (name: string, flags: BoundsFlags): Promise<ExitStatus> => {
-  const format = formatOf(flags);
-  assertForced(flags);
+export const runBounds = async (name: string, typed: BoundsFlags): Promise<ExitStatus> => {
+  const format = formatOf(typed);
+  assertForced(typed);
   const loaded = await loadModel(name);
   const { model } = loaded;
+  const flags = withOwnNames(model, typed);
   const options = optionsOf(model, flags);
   // Invalid options are reported before a folder is created.
   const { axes } = cellQuestionsOf(model, options);
@@ -88,6 +89,27 @@ const formatOf = ({ format, json }: BoundsFlags): Format => {
   throw new UsageError(`--json is --format json; drop it, or --format ${format}`);
 };
 
+/**
+ * Turns `--nodes` into a range of the parameter that counts the nodes, if that has another name.
+ * @throws UsageError for a parameter that is given twice, in whatever way.
+ */
+const withOwnNames = (model: Model, flags: BoundsFlags): BoundsFlags => {
+  const { nodes, traitors, param = [], ...others } = flags;
+  const short = Object.entries({ nodes, traitors }).flatMap(([name, text]): readonly Assignment[] =>
+    text === undefined ? [] : [[name, text]],
+  );
+  const all = inOwnNames(model, [...short, ...param]);
+  const given = all.slice(short.length);
+  const [size = "nodes"] = nodes === undefined ? [] : all[0]!;
+  if (size === "nodes") return { ...flags, param: given };
+  const range = /^\d+$/.test(nodes!) ? `${nodes}..${nodes}` : nodes!;
+  return {
+    ...others,
+    ...(traitors !== undefined && { traitors }),
+    param: [[size, range], ...given],
+  };
+};
+
 /** `1..3` or `10,25,40`, as a parameter that the grid varies is given. */
 const isRange = ([, value]: Assignment): boolean => /^\d+(?:(?:\.\.|,)\d+)+$/.test(value);
 
@@ -123,6 +145,7 @@ const answered = async (
   { axes, tellsCases }: { readonly axes: readonly string[]; readonly tellsCases: boolean },
 ): Promise<Answer | null> => {
   const reports = new Map<string, CheckReport>();
+  const warned = new Set<string>();
   const { signal, stopListening } = onInterrupt();
   const placeOf = (values: Readonly<Record<string, unknown>>): string =>
     axes.flatMap((name) => (name in values ? [`${name} ${String(values[name])}`] : [])).join(", ");
@@ -130,6 +153,12 @@ const answered = async (
   const onReport = (found: CheckReport): void => {
     progress.clear();
     reports.set(placeOf(found.parameters), found);
+    for (const text of found.warnings.filter((one) => !warned.has(one))) {
+      warned.add(text);
+      process.stderr.write(
+        complaint(found, `warning: ${text}`, `${model.name}, ${placeOf(found.parameters)}`),
+      );
+    }
   };
   try {
     const report = await boundsBy(answering, model, {

@@ -27,6 +27,7 @@ import { faultOf } from "../../reports/text/problem-text.ts";
 import { discardingOnError } from "../output/destination.ts";
 import { differencesOf, expectationOf, type Expectation } from "../../suite/expectation.ts";
 import { statusOf, type ExitStatus } from "../exit-status.ts";
+import { famousBugsOf } from "../famous-bugs.ts";
 import { explore, onInterrupt } from "../explore.ts";
 import { drawingIn } from "../output/drawing.ts";
 import { limitsGiven } from "../input/limit-flags.ts";
@@ -155,7 +156,7 @@ const textOptionsOf = (answer: CheckResult): CheckTextOptions => {
     hasOtherParameters: assignmentsOf(flags).length > 0,
     differences,
     asExpected: `as expected${expected.of}`,
-    oneOf: oneOfText(answer),
+    hints: [...oneOfText(answer), ...famousText(answer)],
     limits: limitsGiven(flags),
     hasAllCoverage: flags.coverage === true,
     goesOn: flags.from !== undefined,
@@ -173,17 +174,21 @@ const textOptionsOf = (answer: CheckResult): CheckTextOptions => {
 
 /**
  * A hint that the model has more scenarios, since the first is the default and may be taken for the
- * whole model. Null if the user chose one.
+ * whole model. None if the user chose one.
  */
-const oneOfText = ({ name, flags, model, expected }: CheckResult): string | null => {
+const oneOfText = ({ name, flags, model, expected }: CheckResult): readonly string[] => {
   const { scenario, bug, from } = flags;
   const scenarios = Object.values(model.scenarios);
   const { length } = scenarios;
   const all = scenarios.some(({ nightly }) => nightly) ? ["--all", "--nightly"] : ["--all"];
   const isChosen = [scenario, bug, from].some((choice) => choice !== undefined);
-  if (isChosen || length < 2 || expected.of === "") return null;
-  return `one of ${length} scenarios; ${commandLine("check", ...all, name)} checks them all`;
+  if (isChosen || length < 2 || expected.of === "") return [];
+  return [`one of ${length} scenarios; ${commandLine("check", ...all, name)} checks them all`];
 };
+
+/** Hints for a model that holds as it is, although it is known for a bug. */
+const famousText = ({ name, flags, report }: CheckResult): readonly string[] =>
+  flags.bug === undefined && report.verdict === "holds-within-bounds" ? famousBugsOf(name) : [];
 
 /**
  * Options that reproduce the answer. Limits are omitted: the counterexample is found without them.

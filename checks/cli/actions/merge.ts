@@ -9,7 +9,7 @@ import { mergeReports, type Part } from "../../suite/merge-reports.ts";
 import { decodedAs, readJson } from "../input/json-file.ts";
 import { outputIn } from "../output/outputs.ts";
 import type { ReporterFlags } from "../input/reporter-flags.ts";
-import { lacksScenario, silentRules, withPlaces, markVacuous } from "../../suite/silence.ts";
+import { silentRules, withPlaces, markVacuous } from "../../suite/silence.ts";
 
 export const runMerge = (files: readonly string[], flags: ReporterFlags): ExitStatus => {
   // Inputs are read first, so that invalid ones leave no folder for the output file behind.
@@ -18,9 +18,8 @@ export const runMerge = (files: readonly string[], flags: ReporterFlags): ExitSt
   const results: CheckResult[] = [];
   for (const [model, own] of models) {
     for (const result of own) output.say(output.answer(result, null));
-    const isWhole =
-      !interrupted && !lacksScenario(nightly.filter((check) => check.model === model));
-    // An unsharded run has judged silent rules itself, and one that lacks scenarios cannot.
+    const isWhole = !interrupted && nightly.every((check) => check.model !== model);
+    // An unsharded run has judged silent rules itself, and one that lacks checks cannot.
     const silent = isSharded && isWhole ? silentRules(own) : [];
     output.say(output.silentRules(model, silent));
     // Only rules that are silent in all shards need their source lines.

@@ -39,7 +39,7 @@ export const addBounds = (program: Command, done: (status: number) => void): voi
     .option(
       "--param <NAME=VALUE>",
       "of another parameter; may be repeated. A range, as in prepare=1..3, or a list, as in " +
-        "share=10,25, makes it an axis of the grid, in place of traitors",
+        "share=10,25, makes it an axis of the grid, in place of traitors; one axis gives one row",
       assigned,
     )
     .option("--bug <B>", "of the model with this bug", once("--bug", asTyped));

@@ -1,18 +1,36 @@
 /** Parses `--param NAME=VALUE` and its short forms with the model's schema of parameters. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { UsageError } from "../../common/errors.ts";
+import { UsageError, WrongParameter } from "../../common/errors.ts";
 import type { Assignment } from "../../reports/text/command-lines.ts";
 import { textToParameter } from "../../model/parameters.ts";
+import { sizeParameterOf } from "../../suite/size.ts";
+import { rangeHint } from "./values.ts";
+
+/**
+ * The assignments by the model's own names: `nodes` stands for the parameter that counts them.
+ * @throws UsageError for a parameter that is given twice.
+ */
+export const inOwnNames = (model: Model, typed: readonly Assignment[]): readonly Assignment[] => {
+  const names = typed.map(([name]) => (name === "nodes" ? sizeParameterOf(model) : name));
+  const twice = names.find((name, at) => names.indexOf(name) < at);
+  if (twice !== undefined) throw new UsageError(`parameter "${twice}" is given twice`);
+  return typed.map(([, text], at) => [names[at]!, text]);
+};
 
 /** @throws UsageError */
 export const chosenParameters = (
   model: Model,
   assignments: readonly Assignment[],
-): Readonly<Record<string, unknown>> => {
-  const parameters: Record<string, unknown> = {};
-  for (const [name, text] of assignments) {
-    if (Object.hasOwn(parameters, name)) throw new UsageError(`parameter "${name}" is given twice`);
-    parameters[name] = textToParameter(model, name, text);
+): Readonly<Record<string, unknown>> =>
+  Object.fromEntries(
+    inOwnNames(model, assignments).map(([name, text]) => [name, valueOf(model, name, text)]),
+  );
+
+const valueOf = (model: Model, name: string, text: string): unknown => {
+  try {
+    return textToParameter(model, name, text);
+  } catch (error) {
+    if (!(error instanceof WrongParameter)) throw error;
+    throw new WrongParameter(name, `${error.fault}${rangeHint(text)}`);
   }
-  return parameters;
 };

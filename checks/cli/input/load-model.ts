@@ -24,6 +24,8 @@ export const loadModel = async (name: string): Promise<Loaded> => {
   if (isPath(name)) return { model: await modelAt(name), module: relative("", resolve(name)) };
   const model = await modelNamed(name);
   if (model === null) {
+    const famous = (await import("../famous-bugs.ts")).insteadOfFamousBug(name);
+    if (famous !== null && fileOf(name) === null) throw new UsageError(famous);
     const list = (): string => commandLine("list");
     const unknown = unknownName("model", name, await catalogueNames(), { list });
     const file = fileOf(name);

@@ -1,7 +1,7 @@
 /** Options that several commands share. */
 import type { Command } from "commander";
 import type { CheckFlags } from "../actions/check.ts";
-import { asTyped, assignment, once, seconds, whole } from "./values.ts";
+import { asTyped, assignment, once, seconds, size, whole } from "./values.ts";
 
 export const wholeOnce = (option: string, least: number) => once(option, whole(option, least));
 
@@ -27,8 +27,16 @@ export const assigned = (text: string, before: CheckFlags["param"]): CheckFlags[
 export const addParameters = (command: Command): Command =>
   command
     .option("--param <NAME=VALUE>", "instead of the scenario's; may be repeated", assigned)
-    .option("--nodes <N>", "short for --param nodes=N", wholeOnce("--nodes", 0))
-    .option("--traitors <T>", "short for --param traitors=T", wholeOnce("--traitors", 0));
+    .option(
+      "--nodes <N>",
+      "sets the parameter that counts the nodes",
+      once("--nodes", size("--nodes")),
+    )
+    .option(
+      "--traitors <T>",
+      "short for --param traitors=T",
+      once("--traitors", size("--traitors")),
+    );
 
 export const scenarioOption = [
   "--scenario <S>",

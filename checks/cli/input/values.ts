@@ -5,6 +5,24 @@ import { quote } from "../../schema/print.ts";
 const wrong = (option: string, expected: string, actual: string): UsageError =>
   new UsageError(`${option}: expected ${expected}, actual ${quote(actual)}`);
 
+/** Ends an error about a value that was probably meant as a range; empty for other values. */
+export const rangeHint = (text: string): string => {
+  const [first, last = Number(first) + 2] = text.match(/\d+/g) ?? [];
+  const isRangeLike = /^[[(]?\d+\s*(?:-|–|:|,|to|\.{2,})[\d\s.,=<\])]*$|^\.\.+\d+$/.test(text);
+  if (!isRangeLike) return "";
+  const range = text.startsWith(".") ? `1..${first}` : `${first}..${last}`;
+  return `; a range is written ${range}, a list ${range.replace("..", ",")}, and only bounds takes them`;
+};
+
+/** Parses the number of nodes or of traitors, of which `bounds` takes a range. */
+export const size =
+  (option: string) =>
+  (text: string): number => {
+    const hint = rangeHint(text);
+    if (hint !== "") throw new UsageError(wrong(option, "one number", text).message + hint);
+    return whole(option, 0)(text);
+  };
+
 /** Parses an integer that is at least `least`. */
 export const whole =
   (option: string, least: number) =>

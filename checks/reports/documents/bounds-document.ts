@@ -10,6 +10,12 @@ const Cell = S.Struct({
   traitors: count,
   parameters: S.Record({ key: S.String, value: JsonValue }),
   verdict: S.Literal("holds-within-bounds", "violated", "budget-exceeded", "vacuous", "n/a"),
+  interrupted: S.optionalWith(
+    S.Literal(true).annotations({
+      description: "An interrupt came first: the verdict is unknown, or the trace not minimal.",
+    }),
+    { exact: true },
+  ),
   expected: S.NullOr(Outcome).annotations({
     description: "By the theory; null where the model predicts nothing.",
   }),

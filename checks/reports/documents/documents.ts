@@ -56,6 +56,12 @@ const Coverage = S.Struct({
     }),
     { default: () => null },
   ),
+  widest: S.optionalWith(
+    S.Struct({ rule: S.String, values: count, isForged: S.Boolean }).annotations({
+      description: "The event with the most values to try in one state; forged: by a traitor.",
+    }),
+    { exact: true },
+  ),
 }).annotations({ identifier: "Coverage" });
 
 /** Fields that identify what was checked; part of every document about one scenario. */

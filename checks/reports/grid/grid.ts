@@ -73,7 +73,7 @@ export const tableTexts = <C extends Cell>(
   const differing = cells.filter(differs);
   return {
     ...layoutOf(cells, axes),
-    legend: legendOf(cells),
+    legend: legendOf(cells, axes),
     agreement: agreementOf(cells, differing.length, bug),
     differing,
   };
@@ -147,7 +147,8 @@ const failuresIn = (row: readonly CellTexts[], columnAxis: string): readonly Fai
 };
 
 /** `holds`, `violated: 1 lie`. A trailing `*` marks a verdict by composition. */
-export const wordOf = ({ verdict, lies, method }: Cell): string => {
+export const wordOf = ({ verdict, lies, method, interrupted }: Cell): string => {
+  if (interrupted) return verdict === "violated" ? "violated, interrupted" : "interrupted";
   const word = match(verdict)
     .with("holds-within-bounds", () => "holds")
     .with("violated", () => (lies === null ? "violated" : `violated: ${liesText(lies)}`))
@@ -168,8 +169,9 @@ const parameterText = ({ axes, cells }: Grid, name: string): string => {
   return followed === undefined ? `${name}: the model's default` : `${name} = ${followed}`;
 };
 
-const legendOf = (cells: readonly Cell[]): readonly string[] => {
-  const has = (verdict: Cell["verdict"]): boolean => cells.some((it) => it.verdict === verdict);
+const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly string[] => {
+  const has = (verdict: Cell["verdict"]): boolean =>
+    cells.some((it) => it.verdict === verdict && !it.interrupted);
   const composed = cells.filter(({ method }) => method === "composition");
   const vectors = composed.reduce((sum, { states }) => sum + states, 0);
   const others = cells.some(({ method }) => method === "search") ? "; the others by search" : "";
@@ -183,21 +185,38 @@ const legendOf = (cells: readonly Cell[]): readonly string[] => {
     ...(has("holds-within-bounds")
       ? ["holds: within the bounds of its cell, which say nothing about larger ones"]
       : []),
-    ...(has("n/a") ? [cells.some(({ traitors }) => traitors > 0) ? NOBODY : NOT_ALLOWED] : []),
+    ...(has("n/a") ? [axes.join() === "nodes,traitors" ? NOBODY : NOT_ALLOWED] : []),
     ...(has("vacuous")
       ? ["vacuous: nothing is violated, but too little happens for that to count"]
       : []),
     ...(has("budget-exceeded") ? [UNKNOWN] : []),
+    ...(cells.some(({ interrupted }) => interrupted) ? [INTERRUPTED] : []),
   ];
 };
 
 const NOBODY = "n/a: fewer than two loyal nodes, so there is nobody to agree with";
 const NOT_ALLOWED = "n/a: the model does not allow these values together";
+const INTERRUPTED = "interrupted: not begun or not finished; a counterexample may not be minimal";
 const UNKNOWN =
   "unknown: stopped before its end; or not begun, for more than 2,000,000 strategies or no end";
 
 const agreementOf = (cells: readonly Cell[], differing: number, bug: string | null): string => {
-  const predicted = cells.filter(({ expected }) => expected !== null);
+  // A prediction "n/a" makes no claim, so the verdict of a cell that was checked cannot confirm it.
+  const open = cells.filter(({ expected, verdict }) => expected === "n/a" && verdict !== "n/a");
+  const predicted = cells.filter((cell) => cell.expected !== null && !open.includes(cell));
+  const violated = open.filter(({ verdict }) => verdict === "violated").length;
+  const some = violated === 0 ? "" : ` (${grouped(violated)} violated)`;
+  const unpredicted = `no prediction for ${counted(open.length, "cell")}${some}`;
+  if (open.length === 0) return comparisonOf(predicted, differing, bug);
+  if (predicted.length === 0) return unpredicted;
+  return `${unpredicted}; ${comparisonOf(predicted, differing, bug)}`;
+};
+
+const comparisonOf = (
+  predicted: readonly Cell[],
+  differing: number,
+  bug: string | null,
+): string => {
   if (predicted.length === 0) return "the model predicts nothing, so nothing was compared";
   const theory = `theory predicts${bug === null ? "" : " of the model without the bug"}`;
   const all = counted(predicted.length, "verdict");

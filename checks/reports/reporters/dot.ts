@@ -6,13 +6,13 @@ import { harmlessReport } from "../text/harmless-report.ts";
 import type { Again, Reporter } from "./reporter.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
 import { failureText, nightlyText, warningsText } from "./text.ts";
-import { isUnjudged, pictureOf, summaryOf } from "./wording.ts";
+import { hasFailed, isUnjudged, pictureOf, summaryOf } from "./wording.ts";
 
 export const dotReporter = (again: Again): Reporter => ({
   answer: markOf,
   silentRules: () => "",
   end: (run) => {
-    const failed = run.results.filter(({ ok }) => !ok);
+    const failed = run.results.filter(hasFailed);
     const told = failed.map((result) => `${blockOf(result, harmless(again(result)))}\n`);
     return `\n\n${told.join("")}${warningsText(run)}${nightlyText(run, again)}${summaryOf(run)}\n`;
   },

@@ -7,6 +7,7 @@ import type { CheckAllReport, CheckResult, NightlyCheck } from "../../results/ch
 import {
   faultsOf,
   INTERRUPTED,
+  isInterrupted,
   isUnjudged,
   pictureOf,
   placeFrom,
@@ -100,7 +101,10 @@ const caseOf = (result: CheckResult, again: string, folder: string | null): read
     `try ${again}`,
   ].join("\n");
   const kind = isUnjudged(result) ? "error" : "failure";
-  const about = attributes({ message: faults.join("; "), type: verdict });
+  const about = attributes({
+    message: faults.join("; "),
+    type: isInterrupted(result) ? "interrupted" : verdict,
+  });
   return [
     `    <testcase${names}>`,
     `      <${kind}${about}>${escaped(said)}</${kind}>`,

@@ -9,7 +9,7 @@ import { gridOfResults } from "./grid-of-results.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { documentReporter, type Again, type Reporter } from "./reporter.ts";
 import { type CheckResult } from "../../results/check-all-report.ts";
-import { faultsOf, pictureOf, summaryOf, warningsOf } from "./wording.ts";
+import { faultsOf, hasFailed, isInterrupted, pictureOf, summaryOf, warningsOf } from "./wording.ts";
 import { labelOf } from "../../suite/names.ts";
 
 /** GitHub drops job summaries above 1 MiB, and other steps may write to the same one. */
@@ -25,7 +25,7 @@ export const markdownReporter = (again: Again): Reporter =>
     const nightly = (run.nightly ?? []).map((check) => harmless(again(check)));
     const left = nightly.length === 0 ? [] : [["Left out:"], block("sh", nightly.join("\n"))];
     const failures = run.results
-      .filter(({ ok }) => !ok)
+      .filter(hasFailed)
       .map((result) => failureOf(harmlessReport(result), harmless(again(result))));
     const tables = [...models].flatMap(([model, results]) => modelBlocks(model, results));
     const blocksWith = (pictures: number): readonly Block[] => [
@@ -104,7 +104,7 @@ const rowOf = (result: CheckResult): string => {
     counterexample === null ? "" : grouped(counterexample.length),
     secondsText(seconds),
     memory === undefined ? "" : memoryText(memory),
-    ok ? "yes" : "**no**",
+    isInterrupted(result) ? "interrupted" : ok ? "yes" : "**no**",
   ];
   return `| ${cells.join(" | ")} |`;
 };

@@ -5,7 +5,7 @@ import { harmless, paint, wrapped } from "../text/terminal.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import type { Again, UpdateStatus, Reporter } from "./reporter.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
-import { answerOf, faultsOf, figuresOf, summaryOf, warningsOf } from "./wording.ts";
+import { answerOf, faultsOf, figuresOf, isInterrupted, summaryOf, warningsOf } from "./wording.ts";
 import { silentRulesText } from "../../suite/silence.ts";
 import { labelOf, nameOf } from "../../suite/names.ts";
 
@@ -25,6 +25,8 @@ const answerText = (result: CheckResult, again: string, status: UpdateStatus): s
   const what = `${result.model} ${labelOf(result)}`;
   if (status === "new")
     return `${paint("doubtful", "new")}   ${what}  ${result.differences.join("; ")}\n`;
+  if (isInterrupted(result))
+    return `${paint("doubtful", "stop")}  ${what}  interrupted, ${figuresOf(result)}\n`;
   if (!result.ok) return failureText(result, again, status);
   const told = paint("faint", `${answerOf(result)}, ${figuresOf(result)}`);
   return `${paint("good", "ok")}    ${what}  ${told}\n`;

@@ -22,6 +22,7 @@ export const figuresOf = ({ states, method, seconds, memory }: CheckResult): str
 /** Returns one line for each difference, violation or other fault of a result. */
 export const faultsOf = (result: CheckResult): readonly string[] => {
   const { differences, vacuity, problem } = result;
+  if (isInterrupted(result)) return [`${INTERRUPTED}, after ${figuresOf(result)}`];
   const violation = violationOf(result);
   return [
     ...differences,
@@ -84,6 +85,12 @@ export const placeFrom = (source: string | null, folder: string): SourceLine | n
   return { file: posix.isAbsolute(file) ? file : posix.join(folder, file), line: Number(line) };
 };
 
+/** Whether an interrupt left the check without a verdict. It has then neither passed nor failed. */
+export const isInterrupted = ({ stopped, verdict }: CheckResult): boolean =>
+  stopped === "interrupt" && verdict === "budget-exceeded";
+
+export const hasFailed = (result: CheckResult): boolean => !result.ok && !isInterrupted(result);
+
 /** Whether the check gave no verdict: the model is invalid, or a limit ended the search. */
 export const isUnjudged = ({ verdict }: CheckResult): boolean =>
   verdict === "invalid-model" || verdict === "budget-exceeded";
@@ -95,12 +102,20 @@ export const summaryOf = (run: CheckAllReport): string => {
   const part = shard === undefined ? "" : `shard ${shard.index}/${shard.count}`;
   if (shard !== undefined && results.length === 0)
     return `${part} has none of ${counted(shard.checks, "check")}${end}`;
-  const failed = results.filter(({ ok }) => !ok).length;
   const checks =
     shard === undefined
       ? counted(results.length, "check")
       : `${part}: ${grouped(results.length)} of ${counted(shard.checks, "check")}`;
   const written = (updated ?? []).filter(({ line }) => line !== null).length;
   const news = written === 0 ? "" : `; ${counted(written, "figure")} written`;
-  return `${checks}, ${failed === 0 ? "all" : `${failed} not`} as expected${news}${end}`;
+  return `${checks}, ${tallyOf(results)}${news}${end}`;
+};
+
+/** `all as expected`, `2 not as expected`, `3 as expected, 1 interrupted`. */
+const tallyOf = (results: readonly CheckResult[]): string => {
+  const failed = results.filter(hasFailed).length;
+  const cut = results.filter(isInterrupted).length;
+  const passed = cut === 0 ? "all" : grouped(results.length - cut);
+  const tally = `${failed === 0 ? passed : `${failed} not`} as expected`;
+  return cut === 0 ? tally : `${tally}, ${cut} interrupted`;
 };

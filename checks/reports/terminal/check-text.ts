@@ -34,8 +34,8 @@ export interface CheckTextOptions {
   readonly differences: readonly string[];
   /** The sentence to print if there are no differences. */
   readonly asExpected: string;
-  /** A note that the model has other scenarios, if none was chosen; otherwise null. */
-  readonly oneOf: string | null;
+  /** Lines that point to other scenarios, and to famous bugs of the model. */
+  readonly hints: readonly string[];
   /** Limits that were set for the search. */
   readonly limits: AskedLimits;
   /** Command lines that reproduce the traces. */
@@ -234,11 +234,11 @@ const problemOf = ({ problem }: CheckReport): readonly string[] => {
 const NOT_PINNED = "exit status 1, since it does not hold (0 with --expect violated)";
 
 const endOf = (report: CheckReport, around: CheckTextOptions): readonly string[] => {
-  const { differences, asExpected, oneOf, again, hasOtherParameters } = around;
+  const { differences, asExpected, hints, again, hasOtherParameters } = around;
   const isShown = report.counterexample !== null || report.samples.length > 0;
   const shows = !isShown ? [] : again.map((line) => `  ${line}`);
   const reproduction = shows.length === 0 ? [] : ["to see it again:", ...shows];
-  const others = oneOf === null ? [] : [paint("faint", oneOf)];
+  const others = hints.map((hint) => paint("faint", hint));
   if (differences.length === 0) return [paint("good", asExpected), ...others, ...reproduction];
   const headline =
     report.verdict === "budget-exceeded"

@@ -12,6 +12,8 @@ import { aligned, paint, wrapped } from "../text/terminal.ts";
 /** Number of levels, and of fields, in the hint on a growing state space. */
 const MAX_LEVELS = 8;
 const MAX_FIELDS = 3;
+/** An event is blamed in place of the fields if it has this many times as many values as any. */
+const WIDE = 10;
 
 export const coverageText = (report: CheckReport, tellsAll: boolean): readonly string[] => {
   const { states, generated, cut, depth, seconds, rules, method } = report;
@@ -47,13 +49,25 @@ const rulesText = (rules: readonly RuleReport[]): string => {
 const timesText = (times: number): string => (times === 1 ? "once" : `${grouped(times)} times`);
 
 /** Describes a state space that is too large: how fast it grows, and what causes it. */
-const growthText = ({ levels, fields, pile }: Coverage): string => {
+const growthText = ({ levels, fields, pile, widest }: Coverage): string => {
   const last = levels.slice(-MAX_LEVELS).map(grouped).join(", ");
   const most = fields.slice(0, MAX_FIELDS).map(({ role, field, values }) => {
     return `${role}.${field} (${grouped(values)})`;
   });
-  const why = pile === null ? `fields with most values: ${most.join(", ")}` : pileText(pile);
+  const isWide = widest !== undefined && widest.values > WIDE * (fields[0]?.values ?? 1);
+  const causes = [
+    ...(isWide ? [widestText(widest)] : []),
+    ...(pile === null ? [] : [pileText(pile)]),
+  ];
+  const why = causes.join("; ") || `fields with most values: ${most.join(", ")}`;
   return `the last levels have ${last} states; ${why}`;
+};
+
+const widestText = ({ rule, values, isForged }: NonNullable<Coverage["widest"]>): string => {
+  const what = isForged
+    ? `a traitor can give the message ${rule} ${grouped(values)} values`
+    : `${rule} has ${grouped(values)} values`;
+  return `${what}, and each is tried: make the ranges and lists in its fields smaller`;
 };
 
 const allText = (

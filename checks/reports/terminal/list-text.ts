@@ -1,7 +1,6 @@
 /** Renders the catalogue as a table, and the details of one model. */
 import type { Scenario } from "../../../models/language/protocol.ts";
-import { print } from "../../schema/print.ts";
-import { boundsText, type Network } from "../text/bounds-text.ts";
+import { boundsText, parametersText, type Network } from "../text/bounds-text.ts";
 import { counted, grouped } from "../../common/counted.ts";
 import { groupedBy } from "../../common/grouped.ts";
 import { aligned, harmlessly, paint, wrapped } from "../text/terminal.ts";
@@ -116,9 +115,7 @@ const parameterRow = ({
 };
 
 const scenarioRow = (scenario: ModelEntry["scenarios"][number]): readonly string[] => {
-  const given = Object.entries(scenario.parameters).map(
-    ([name, value]) => `${name} = ${print(value)}`,
-  );
+  const given = parametersText(scenario.parameters);
   const { resetsLinks, ...others } = scenario;
   const told = boundsText({ ...others, ...(resetsLinks && { resetsLinks: true as const }) });
   const bounds = [...given, ...told].join("; ");

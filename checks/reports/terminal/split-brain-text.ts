@@ -2,6 +2,7 @@
 import type { Divided, DividedElection } from "../../suite/split-brain.ts";
 import { commandLine } from "../../common/command-line.ts";
 import { counted } from "../../common/counted.ts";
+import { limitsText, parametersText } from "../text/bounds-text.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { aligned, paint, wrapped, type Style } from "../text/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
@@ -24,6 +25,9 @@ export const splitBrainText = (elections: readonly DividedElection[]): string =>
     "leaders at once, if the network is cut in two before the election:",
     "",
     ...aligned([["nodes on each side", ...first!.divisions.map(sidesText)], ...rows]),
+    ...elections.flatMap(({ model, setting }) =>
+      setting === undefined ? [] : [paint("faint", `${model}: with ${setting}`)],
+    ),
     "",
     "to see why, with the shortest runs:",
     `  ${commandLine("split-brain", first!.model)}`,
@@ -39,16 +43,20 @@ export const dividedElectionText = ({ model, because, divisions }: DividedElecti
 };
 
 export const runText = (division: Divided): readonly string[] => {
-  const { leaders, run, states } = division;
+  const { leaders, run, states, parameters, limits } = division;
+  const bounds = wrapped(
+    "bounds  ",
+    [...parametersText(parameters), ...limitsText(limits)].join("; "),
+  );
   const title = `${sidesText(division)}, leaders at once: ${leadersText(division)}`;
   if (run !== null) {
     const end =
       leaders === 2 ? paint("bad", "two lead") : paint("good", "one leads, and never two");
-    return briefText(harmlessReport(run), { title, end }, false);
+    return [...briefText(harmlessReport(run), { title, end }, false), bounds];
   }
   const text =
     leaders === null
       ? "the search did not finish"
       : `nobody leads in any of ${counted(states, "state")}`;
-  return [paint("strong", title), text];
+  return [paint("strong", title), text, bounds];
 };

@@ -1,7 +1,7 @@
 /**
  * Describes the adversary of a check: traitors, coalitions, strategies, and how they were covered.
  */
-import { MIN_LOYAL } from "../../adversary/coalitions.ts";
+import { TOO_FEW_LOYAL } from "../../adversary/coalitions.ts";
 import type { Adversary, CheckReport } from "../../results/report.ts";
 import { counted, grouped } from "../../common/counted.ts";
 import { wrapped } from "./terminal.ts";
@@ -23,8 +23,7 @@ export const adversaryText = (report: CheckReport): readonly string[] => {
 const traitorsText = (report: CheckReport, adversary: Adversary): string => {
   const { traitors, coalitions, menu, strategies } = adversary;
   const { method } = report;
-  const nodes = nodesOf(report);
-  const among = nodes === null ? "" : ` among ${counted(nodes, "node")}`;
+  const among = ` among ${counted(nodesOf(adversary), "node")}`;
   const all = `${counted(traitors, "traitor")}${among}, in ${counted(coalitions, "coalition")}`;
   if (menu === null) return `${all}; they sign for nobody but themselves`;
   const covered = report.verdict === "holds-within-bounds" ? ", all covered" : "";
@@ -49,15 +48,15 @@ export const strategiesText = (strategies: number | null): string => {
 };
 
 /** Whether fewer than two loyal nodes remain, which makes every claim about loyal nodes vacuous. */
-export const hasTooFewLoyal = (report: CheckReport): boolean => {
-  const nodes = nodesOf(report);
-  const traitors = report.adversary?.traitors ?? report.parameters["traitors"];
-  if (nodes === null || typeof traitors !== "number") return false;
-  return traitors > 0 && nodes - traitors < MIN_LOYAL;
-};
+export const hasTooFewLoyal = ({ vacuity }: CheckReport): boolean =>
+  vacuity.includes(TOO_FEW_LOYAL);
 
-/** Returns the parameter `nodes`, which is also the name of the option; null if there is none. */
-const nodesOf = ({ parameters }: CheckReport): number | null => {
-  const { nodes } = parameters;
-  return typeof nodes === "number" ? nodes : null;
+/**
+ * The number of nodes, from that of their coalitions, which is a binomial coefficient. A parameter
+ * `nodes` may count only one role.
+ */
+const nodesOf = ({ traitors, coalitions }: Adversary): number => {
+  let nodes = traitors;
+  for (let ways = 1; ways < coalitions; ways = (ways * nodes) / (nodes - traitors)) nodes++;
+  return nodes;
 };

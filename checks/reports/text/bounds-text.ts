@@ -1,6 +1,7 @@
 /** Describes the bounds of a scenario in a few words. */
 import type { Faults, Model, Scenario } from "../../../models/language/protocol.ts";
 import { counted } from "../../common/counted.ts";
+import { print } from "../../schema/print.ts";
 
 /** The network of a scenario. Models in synchronous rounds have no choice: it is `rounds`. */
 export type Network = NonNullable<Scenario["network"]> | "rounds";
@@ -17,6 +18,17 @@ export const boundsOf = (model: Model, name: string): readonly string[] => {
   const network = synchronous || hasMessages ? networkOf(model, scenario) : null;
   return boundsText({ ...scenario, network });
 };
+
+/** `nodes = 3`, for each parameter. */
+export const parametersText = (parameters: object): readonly string[] =>
+  Object.entries(parameters).map(([name, value]) => `${name} = ${print(value)}`);
+
+export const limitsText = (limits: NonNullable<Scenario["limits"]>): readonly string[] =>
+  Object.entries(limits)
+    .filter(([, most]) => most !== Infinity)
+    .map(([tag, most = 0]) =>
+      most === 0 ? `no ${tag}` : `${tag} at most ${counted(most, "time")}`,
+    );
 
 const isEmpty = (tags: object): boolean => Object.keys(tags).length === 0;
 
@@ -50,11 +62,7 @@ export const boundsText = ({
   ...(perfect.length > 0 ? [`perfect: ${perfect.join(", ")}`] : []),
   ...(unfair.length > 0 ? [`unfair: ${unfair.join(", ")}`] : []),
   ...(silence.length > 0 ? [`of silence: ${silence.join(", ")}`] : []),
-  ...Object.entries(limits)
-    .filter(([, most]) => most !== Infinity)
-    .map(([tag, most = 0]) =>
-      most === 0 ? `no ${tag}` : `${tag} at most ${counted(most, "time")}`,
-    ),
+  ...limitsText(limits),
   ...(caps.inFlight === undefined || caps.inFlight === Infinity
     ? []
     : [`at most ${counted(caps.inFlight, "message")} on their way`]),

@@ -8,7 +8,7 @@ import { longestWithin, printShort } from "../../schema/cut.ts";
 import { counted, grouped } from "../../common/counted.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
-import { changesText, besidesOf } from "./phrases.ts";
+import { changesText, besidesOf, partnersText } from "./phrases.ts";
 import { chosenTexts } from "./steps-text.ts";
 import { harmless, untied } from "../text/terminal.ts";
 
@@ -141,9 +141,7 @@ const actionOf = (step: Step, number: number, chart: Chart): readonly string[] =
     .with("crash", () => note("crashes"))
     .with("power-loss", () => note("loses power, and what was not on disk"))
     .with("restart", () => note("starts again"))
-    .with("joint", () =>
-      note(`takes step ${what} with ${partners.map((it) => it.node).join(", ")}`),
-    )
+    .with("joint", () => note(`takes step ${what} ${partnersText(partners)}`))
     .with("partition", () => everywhere(`${side.join(", ")} parted from all others`))
     .with("one-way", () => everywhere(`nothing passes from ${side.join(", ")} to the others`))
     .with("heal", () => everywhere("every link is there again"))

@@ -31,6 +31,10 @@ export const besidesOf = ({ lost = [], counted = [] }: Step): readonly string[] 
     ...(counted.length === 0 ? [] : [`with the votes of ${counted.join(", ")}`]),
   ].map(together);
 
+/** `with node2, node3`: the other nodes of a joint step. */
+export const partnersText = (partners: Step["partners"]): string =>
+  partners.length === 0 ? "alone" : `with ${partners.map(({ node }) => node).join(", ")}`;
+
 /** Maximum length of one value in a change; the states at the end of a trace show more. */
 const MAX_VALUE = 240;
 /** Maximum number of members to show when a set or a list changes. */

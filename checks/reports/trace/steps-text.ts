@@ -5,7 +5,14 @@ import { printShort } from "../../schema/cut.ts";
 import type { Counterexample, Json, Sent, Step } from "../../results/report.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
-import { broadcastsOf, changesText, besidesOf, placesOf, sendsOf } from "./phrases.ts";
+import {
+  broadcastsOf,
+  changesText,
+  besidesOf,
+  partnersText,
+  placesOf,
+  sendsOf,
+} from "./phrases.ts";
 import { rangesOf } from "./swimlane/lanes.ts";
 import type { StepDescription } from "./swimlane/swimlane.ts";
 import { TIED, widthMax, wrapped } from "../text/terminal.ts";
@@ -98,7 +105,7 @@ const doingOf = ({ action, message, from, side, partners }: Step): string => {
     .with("suspect", () => `on expiry of ${what}, which errs`)
     .with("drop", () => `loses ${whose} on its way`)
     .with("duplicate", () => `gets a second ${whose} on its way`)
-    .with("joint", () => `takes step ${what} with ${partners.map(({ node }) => node).join(", ")}`)
+    .with("joint", () => `takes step ${what} ${partnersText(partners)}`)
     .with("partition", () => `parts ${side.join(", ")} from all others`)
     .with("one-way", () => `lets nothing pass from ${side.join(", ")} to the others`)
     .with("heal", () => "heals: every link is there again")

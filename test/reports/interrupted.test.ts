@@ -1,0 +1,71 @@
+/** A check that an interrupt has ended is shown neither as a failure nor as final. */
+import { describe, expect, it } from "vitest";
+import { statusOfCell } from "../../checks/cli/exit-status.ts";
+import { bounds, checkAll, type Progress } from "../../checks/index.ts";
+import { gridText } from "../../checks/reports/grid/grid-text.ts";
+import { gridOf } from "../../checks/reports/grid/grid.ts";
+import { dotReporter } from "../../checks/reports/reporters/dot.ts";
+import { githubReporter } from "../../checks/reports/reporters/github.ts";
+import { junitReporter } from "../../checks/reports/reporters/junit.ts";
+import { markdownReporter } from "../../checks/reports/reporters/markdown.ts";
+import { textReporter } from "../../checks/reports/reporters/text.ts";
+import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
+import type { Model } from "../../models/language/protocol.ts";
+import oralMessages from "../../models/traitors/oral-messages.ts";
+
+const again = (): string => "again";
+
+/** Options that interrupt the first check for which `isDue` says so, at the end of a level. */
+const interrupting = <Check>(isDue: (check: Check) => boolean) => {
+  const controller = new AbortController();
+  const onProgress = (_: Progress, check: Check): void => {
+    if (isDue(check)) controller.abort();
+  };
+  return { signal: controller.signal, onProgress };
+};
+
+describe("an interrupted check --all", () => {
+  const scenarios = {
+    small: { parameters: { participants: 1 } },
+    large: { parameters: { participants: 9 } },
+  };
+  const model: Model = { ...twoPhaseCommit, scenarios, bugs: {} };
+
+  it.each([
+    ["text", textReporter(again), "stop  two-phase-commit large  interrupted, "],
+    ["dot", dotReporter(again), "2 checks, 1 as expected, 1 interrupted"],
+    ["github", githubReporter(again, ""), "title=two-phase-commit large::interrupted before"],
+    ["markdown", markdownReporter(again), "| interrupted |"],
+    ["junit", junitReporter(again, null), 'MiB" type="interrupted"'],
+  ])("says so in the reporter %s", async (_, reporter, said) => {
+    const isLarge = ({ scenario }: { readonly scenario: string }): boolean => scenario === "large";
+    const run = await checkAll(model, interrupting(isLarge));
+    const text = run.results.map((one) => reporter.answer(one, null)).join("") + reporter.end(run);
+    expect(text).toContain(said);
+    expect(text).not.toMatch(/FAIL|[Nn]ot as expected|actual budget-exceeded/);
+  });
+});
+
+describe("an interrupted bounds", () => {
+  it("marks the cell that it was in, and those that it has not begun", async () => {
+    const options = interrupting((cell: Record<string, number>) => cell["participants"] === 9);
+    const axes = { participants: "1,9,10" };
+    const report = await bounds(twoPhaseCommit, { axes, ...options });
+    expect(report.cells.map(({ interrupted }) => interrupted)).toEqual([undefined, true, true]);
+    const text = gridText(gridOf(twoPhaseCommit, report, {}, again));
+    expect(text).toMatch(/holds +interrupted +interrupted\n/);
+    expect(text).not.toContain("unknown:");
+  });
+
+  it("shows no number of lies as final that it has not minimised", async () => {
+    const controller = new AbortController();
+    const { ic2 } = oralMessages.properties;
+    // The interrupt comes with the violation, and so before the search for the fewest lies.
+    const holds = (seen: object): boolean => ic2!.holds(seen) || (controller.abort(), false);
+    const model = { ...oralMessages, properties: { ic2: { ...ic2!, holds } } };
+    const report = await bounds(model, { nodes: 4, traitors: 2, signal: controller.signal });
+    expect(report.cells).toMatchObject([{ verdict: "violated", interrupted: true }]);
+    expect(gridText(gridOf(model, report, {}, again))).toContain("violated, interrupted");
+    expect(report.cells.map(statusOfCell)).toEqual([3]);
+  });
+});
