@@ -57,7 +57,7 @@ export const largestMenu = (instance: Instance): number | null =>
     ? Math.max(0, ...instance.nodes.map((node) => forgeriesFor(instance, node).length))
     : null;
 
-/** Enumerates the payloads of a message. @throws InvalidModel that names it, if they are infinite. */
+/** Enumerates payloads. @throws InvalidModel that names the message, if they are infinite. */
 export const finite = <T>(message: Message, enumerate: (message: Message) => T): T => {
   try {
     return enumerate(message);

@@ -5,7 +5,7 @@ import type { Instance } from "../model/instance.ts";
 import type { Counterexample, Json } from "../results/trace.ts";
 import { sameJson, toJson } from "../schema/to-json.ts";
 
-/** For each loyal node, the fields of its initial state in which it could have started otherwise. */
+/** For each loyal node, the fields of its initial state that could have been otherwise. */
 export const chosenIn = (
   instance: Instance,
   initial: Counterexample["initial"],

@@ -13,7 +13,7 @@ export interface Replayer<T> {
   readonly traceOf: (run: T) => Counterexample;
   /** Views for properties: of the initial state, and after each step of the trace. */
   readonly snapshots: (run: T) => readonly Snapshot[];
-  /** The same run, in which no message is a lie that a loyal node could have sent, too. */
+  /** Marks as true those messages of traitors that a loyal node could have sent, too. */
   readonly withFewestLies?: (run: T) => T;
 }
 

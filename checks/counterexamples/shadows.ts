@@ -27,7 +27,7 @@ interface Prefix {
 }
 
 /**
- * The same run with as few lies as were found, as a path of counting tables; the path itself if
+ * Returns the run with as few lies as were found, as a path of counting tables; the path itself if
  * none has fewer. A lie may be replaced by a true message with the same effect.
  */
 export const withFewestLies = (tables: Tables, path: Path): Path => {

@@ -121,7 +121,7 @@ const combinationsOf = ([first, ...others]: readonly (readonly [
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** The parameters of a cell: those of the scenario, without and with a bug's, and the cell's own. */
+/** Parameters of the scenario, without and with those of a bug, and the cell's own. */
 interface Sources {
   readonly given: object;
   readonly withBug: object;
@@ -131,32 +131,34 @@ interface Sources {
 /**
  * The question of one cell. In a grid of nodes and traitors it is empty if too few nodes are loyal,
  * in any other if the model does not allow its values together.
- * @throws UsageError for nodes and traitors that the model does not allow, although enough are loyal.
+ * @throws UsageError for nodes and traitors that the model refuses, although enough are loyal.
  */
 const questionOf = (model: Model, sources: Sources, isUsual: boolean): CellQuestion => {
   const { given, withBug, replaced } = sources;
   const parameters = allowedOf(model, withBug, replaced);
   if (parameters === null) {
     const refused = withDefaults(model, { ...withBug, ...replaced });
-    const size = sizeOf(refused, 0);
+    const size = sizeOf(refused, () => 0);
     if (isUsual && !leavesTooFewLoyal(size.nodes, size.traitors))
       parametersOf(model, withBug, replaced);
     const blank = blankOf(size, refused, isUsual ? predictedOf(model, refused) : null);
     return { replaced, blank, isEmpty: true };
   }
-  // The parameter `nodes` may count only one role.
-  const everyone = populationOf(model, parameters);
-  const size = sizeOf(parameters, everyone);
-  const isEmpty = isUsual && leavesTooFewLoyal(everyone, size.traitors);
+  const size = sizeOf(parameters, () => populationOf(model, parameters));
+  // The parameter `nodes` may count only one role, so the population has the last word.
+  const isEmpty =
+    isUsual &&
+    leavesTooFewLoyal(size.nodes, size.traitors) &&
+    leavesTooFewLoyal(populationOf(model, parameters), size.traitors);
   // The theory is about the model without the bug.
   const sound = allowedOf(model, given, replaced);
   const blank = blankOf(size, parameters, sound && predictedOf(model, sound));
   return { replaced, blank: { ...blank, ...(!isEmpty && figuresOf(model, parameters)) }, isEmpty };
 };
 
-/** @param everyone the number of nodes, for a model without a parameter of that name. */
-const sizeOf = (parameters: Values, everyone: number): CellSize => ({
-  nodes: Number(parameters["nodes"] ?? everyone),
+/** @param everyone counts the nodes, for a model without a parameter of that name. */
+const sizeOf = (parameters: Values, everyone: () => number): CellSize => ({
+  nodes: Number(parameters["nodes"] ?? everyone()),
   traitors: Number(parameters["traitors"] ?? 0),
 });
 

@@ -83,7 +83,8 @@ const usualAxes = (model: Model, typed: Sizes, others: Values): Axes => {
   const nodes = rangeOf("nodes", typed.nodes, declared, NODES);
   const liars = allowedRange(model, "traitors", { ...others, nodes: nodes.most });
   // More traitors than `nodes` may be typed, since that parameter may count only one role.
-  const most = Math.min(liars.most, Math.max(nodes.most, everyoneAt(model, nodes.most, others)));
+  const everyone = liars.most > nodes.most ? everyoneAt(model, nodes.most, others) : 0;
+  const most = Math.min(liars.most, Math.max(nodes.most, everyone));
   const traitors = rangeOf("traitors", typed.traitors, { least: liars.least, most }, OTHERS);
   return new Map([
     ["nodes", nodes],

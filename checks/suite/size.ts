@@ -1,5 +1,6 @@
 /** Finds out which parameters a model's functions read, and which of them counts its nodes. */
 import type { Model } from "../../models/language/protocol.ts";
+import { counted } from "../common/counted.ts";
 import { UsageError } from "../common/errors.ts";
 import { callModel } from "../model/apply.ts";
 import { parametersOf, rangesOf } from "../model/parameters.ts";
@@ -38,7 +39,7 @@ export const namesReadBy = (model: Model, rule: "predicts" | "population"): read
 /** The number of nodes of all roles together. */
 export const populationOf = (model: Model, parameters: Values): number => {
   const counts = callModel(() => model.population(parameters), { rule: "population" });
-  return Object.keys(model.vocabulary.roles).reduce((sum, role) => sum + counts?.[role]!, 0);
+  return Object.keys(model.vocabulary.roles).reduce((sum, role) => sum + (counts?.[role] ?? 0), 0);
 };
 
 /**
@@ -53,6 +54,7 @@ export const sizeParameterOf = (model: Model): string => {
   const size = populationOf(model, usual);
   if (names.length === 1 && usual[names[0]!] === size) return names[0]!;
   const options = names.map((name) => `--param ${name}`).join(" and ");
-  const remedy = names.length === 0 ? `it always has ${size}` : `set its size with ${options}`;
-  throw new UsageError(`${model.name} has no parameter "nodes"; ${remedy}`);
+  const remedy =
+    names.length === 0 ? `it always has ${counted(size, "node")}` : `set its size with ${options}`;
+  throw new UsageError(`unknown parameter "nodes" of ${model.name}; ${remedy}`);
 };

@@ -16,7 +16,7 @@ describe("--nodes, for a model without such a parameter,", () => {
   it.each([
     ["two-phase-commit", "set its size with --param participants\n"],
     ["zab-observers", "set its size with --param servers and --param observers\n"],
-    ["cap-register", "it always has 2\n"],
+    ["cap-register", "it always has 2 nodes\n"],
   ])("names what sets the size of %s", async (model, remedy) => {
     const { status, err } = await strategos(["check", model, "--nodes", "3"]);
     expect([status, err]).toEqual([2, expect.stringContaining(remedy)]);
@@ -66,9 +66,10 @@ describe("a model whose parameter nodes counts only one role", () => {
       "const { model, observe } = vocabulary({",
       "  parameters: S.Struct({ nodes: int(1, 4), traitors: int(0, 2), need: int(1, 3) }),",
       "  roles: { oracle: { state: S.Struct({}) },",
-      "    client: { state: S.Struct({ from: S.ReadonlySet(NodeId) }), receives: { Offer: {} } } },",
+      "    client: { state: S.Struct({ from: S.ReadonlySet(NodeId) }),",
+      "      receives: { Offer: {} } } },",
       "});",
-      "const took = observe({ client: ({ from }, { parameters }) => from.size >= parameters.need });",
+      "const took = observe({ client: ({ from }, all) => from.size >= all.parameters.need });",
       "export default model({",
       `  name: "quotes", source: "none", traitors: "traitors", ${more}`,
       "  population: ({ nodes }) => ({ oracle: nodes, client: 3 }),",

@@ -136,7 +136,7 @@ describe("where votes are counted", () => {
   const trace = async (): Promise<Counterexample> =>
     (await explored(pbft, { bug: "prepares-too-few" })).counterexample!;
 
-  it("only one of two proposals of a primary is a lie, and not the votes for the other", async () => {
+  it("one of two proposals of a primary is a lie, and not the votes for the other", async () => {
     const { steps, traitors } = await trace();
     const said = steps.filter(({ from }) => traitors.includes(from ?? ""));
     const marksOf = (tag: string) =>

@@ -67,14 +67,15 @@ describe("a sequence diagram", () => {
     const lines = drawn(counterexample!);
     const frame = "rect rgba(127, 127, 127, 0.12)";
     expect(lines.filter((line) => line === frame)).toHaveLength(2);
-    expect(lines.slice(0, 5)).toEqual([
+    expect(lines.slice(0, 6)).toEqual([
+      "Note over p0,p2: commander starts with {order: attack}",
       frame,
       "Note over p0,p2: round 1",
       "p0->>p1: Report {path: [], order: attack}",
       "Note over p1: heard: #43; {path: [], order: attack}",
       "end",
     ]);
-    expect(lines[7]).toBe(
+    expect(lines[8]).toBe(
       "p2->>p1: Report {path: [lieutenant2], order: retreat} " +
         "(LIE: a loyal node would say Report {path: [lieutenant2], order: attack})",
     );

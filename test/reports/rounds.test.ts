@@ -88,7 +88,8 @@ describe("the text of a check with traitors", () => {
   });
 
   it("explains a vacuous check with fewer than two loyal nodes", () => {
-    const vacuous = { verdict: "vacuous", property: null, counterexample: null } as const;
+    const vacuity = ["fewer than two nodes are loyal"];
+    const vacuous = { verdict: "vacuous", property: null, counterexample: null, vacuity } as const;
     const two = { traitors: 2, coalitions: 3, menu: 2, strategies: 9 };
     const deserted = textOf({ ...vacuous, adversary: two, parameters: { nodes: 3, traitors: 2 } });
     expect(flat(deserted)).toContain(
@@ -96,7 +97,7 @@ describe("the text of a check with traitors", () => {
     );
     const unexplored = { adversary: null, parameters: { nodes: 3, traitors: 2 }, states: 0 };
     expect(textOf({ ...vacuous, ...unexplored })).toContain("\nexplored  nothing\n");
-    expect(textOf(vacuous)).toContain("too little happens for that to count");
+    expect(textOf({ ...vacuous, vacuity: [] })).toContain("too little happens for that to count");
   });
 });
 

@@ -137,7 +137,7 @@ describe("a swimlane diagram", () => {
     expect(bare[0]).toBe("   1 lieutenant1 receives Word from lieutenant1, changes nothing");
     expect(widest(bare)).toBeLessThanOrEqual(100);
     const joint = crowd.map((node) => step("joint", node, { message: word() }));
-    expect(drawn(crowd, joint)[0]).toMatch(/^ {3}1 lieutenant1 takes step Word with/);
+    expect(drawn(crowd, joint)[0]).toMatch(/^ {3}1 lieutenant1 takes step Word alone/);
   });
 
   it("breaks words that are wider than the column of the sentence", () => {

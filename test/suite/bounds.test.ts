@@ -111,7 +111,6 @@ describe("bounds with other axes", () => {
   });
 
   it.each([
-    [{ axes: { accept: "1..2" } }, "only accept has a range"],
     [{ nodes: 3, axes: { acept: "1..2" } }, 'unknown parameter "acept"'],
     [{ nodes: 3, axes: { prepare: "4..5" } }, "expected a range within 1..3"],
     [

@@ -11,7 +11,8 @@ export const rangeHint = (text: string): string => {
   const isRangeLike = /^[[(]?\d+\s*(?:-|–|:|,|to|\.{2,})[\d\s.,=<\])]*$|^\.\.+\d+$/.test(text);
   if (!isRangeLike) return "";
   const range = text.startsWith(".") ? `1..${first}` : `${first}..${last}`;
-  return `; a range is written ${range}, a list ${range.replace("..", ",")}, and only bounds takes them`;
+  const list = range.replace("..", ",");
+  return `; a range is written ${range}, a list ${list}, and only bounds takes them`;
 };
 
 /** Parses the number of nodes or of traitors, of which `bounds` takes a range. */
