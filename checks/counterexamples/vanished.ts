@@ -37,7 +37,9 @@ export const vanishedIn = (
     const { index, receives } = instance.nodes[receiver(envelope)]!;
     if (instance.scenario.resetsLinks === true && !after.up[index]) return "reset";
     if (isReplaced(envelope, at)) return "replaced";
-    return receives[tag(envelope)]!.obsolete === null ? null : "obsolete";
+    // A vote may have been counted, which is no delivery of its own.
+    const { obsolete, votes } = receives[tag(envelope)]!;
+    return obsolete === null || votes !== null ? null : "obsolete";
   };
   return gone.toReversed().flatMap(([at, envelope]) => {
     const reason = reasonOf(envelope, at);
