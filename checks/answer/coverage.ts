@@ -37,7 +37,7 @@ export const coverageOf = (search: Search): Coverage => ({
   levels: statesByLevel(search.found.levels, search.found.outside, search.found.size),
   fields: fieldsOf(search),
   pile: search.stopped === null ? null : pileOf(search),
-  ...widestOf(search),
+  ...(search.stopped !== null && widestOf(search)),
 });
 
 const widestOf = ({ tables: { instance, adversary } }: Search): Pick<Coverage, "widest"> => {

@@ -196,7 +196,7 @@ export interface Coverage {
     readonly values: number;
   }[];
   readonly pile: Pile | null;
-  /** The event with the most values to try in one state; absent if none has several. */
+  /** If a limit has ended the search, the event with the most values to try in one state. */
   readonly widest?: {
     /** Its rule, as `role.Tag` or `joint.Name`. */
     readonly rule: string;
