@@ -27,12 +27,16 @@ interface Prefix {
 }
 
 /**
- * Returns the run with as few lies as were found, as a path of counting tables; the path itself if
- * none has fewer. A lie may be replaced by a true message with the same effect.
+ * Returns the run with as few lies as were found, as a path of counting tables; null if none was.
+ * A lie may be replaced by a true message with the same effect.
  */
+export const withShadows = (tables: Tables, path: Path): Path | null =>
+  new Shadows(countingTables(tables), path.traitors).along(path);
+
+/** Returns the path of `withShadows` if that has fewer lies, and otherwise the path itself. */
 export const withFewestLies = (tables: Tables, path: Path): Path => {
   if (liesIn(path) === 0) return path;
-  const shadowed = new Shadows(countingTables(tables), path.traitors).along(path);
+  const shadowed = withShadows(tables, path);
   return shadowed !== null && liesIn(shadowed) < liesIn(path) ? shadowed : path;
 };
 

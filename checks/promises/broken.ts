@@ -2,7 +2,7 @@
 import { follow } from "../counterexamples/counterexample.ts";
 import { breaksPromise, canReach, endlessTrace } from "../counterexamples/endless.ts";
 import { Interpreter } from "../counterexamples/interpreter.ts";
-import { withFewestLies, withoutShadows } from "../counterexamples/shadows.ts";
+import { withoutShadows, withShadows } from "../counterexamples/shadows.ts";
 import { continued, pathText, type Path } from "../exploration/path.ts";
 import { stepBetween } from "../exploration/taken.ts";
 import { readsHistory, type Claim } from "../properties/claims.ts";
@@ -36,11 +36,13 @@ export const brokenPromise = (
     throw new Error(`the run found for "${claim.name}" does not bear it out when it is run again`);
   const ending =
     lasso === undefined ? { trap: trapOf(search, claim, interpreter, path) } : { loop };
-  const shown = withoutShadows(tables, withFewestLies(tables, path));
+  // With traitors, a typed path has the steps of their shadows, too.
+  const typed = instance.traitors === 0 ? path : withShadows(tables, path);
+  const shown = withoutShadows(tables, typed ?? path);
   return {
     ...endlessTrace(interpreter, shown, { claim, claims }, ending, !search.goesOn),
     minimal: lasso === undefined && !search.goesOn && instance.traitors === 0,
-    path: instance.traitors === 0 ? pathText(path) : null,
+    path: typed === null || search.goesOn ? null : pathText(typed),
   };
 };
 

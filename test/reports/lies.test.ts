@@ -1,7 +1,7 @@
 /** A message of a traitor is marked as a lie only if no loyal node in its place would send it. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { check, simulate, type Counterexample } from "../../checks/index.ts";
+import { check, follow, simulate, type Counterexample } from "../../checks/index.ts";
 import { storyOf } from "../../checks/reports/trace/story.ts";
 import {
   always,
@@ -99,6 +99,12 @@ describe("a message of a traitor in a counterexample to a liveness property", ()
       ['{"value":2}'],
       { value: 2 },
     ]);
+  });
+
+  it.each([0, 2])("is the same on the path that the counterexample has: %i", async (value) => {
+    const { path, steps } = await traceOf({ fatal: [value] }, "live");
+    const { trace } = follow(echoing({ fatal: [value] }), path!, { properties: ["live"] });
+    expect(trace.steps).toEqual(steps);
   });
 
   it("is a lie if no loyal node sends it", async () => {
