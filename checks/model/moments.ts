@@ -5,6 +5,7 @@
  */
 import { InvalidModel, type FaultPlace } from "../common/errors.ts";
 import { firstDifference } from "./difference.ts";
+import { compareByValue } from "./by-value.ts";
 
 const [SECOND, HOUR, DAY] = [1e3, 3.6e6, 864e5];
 /**
@@ -55,6 +56,7 @@ const replacements = {
 export const enter = (): void => {
   if (depth++ > 0) return;
   read = null;
+  compareByValue(true);
   [originals.Date, originals.random, originals.now] = [Date, Math.random, timer.now];
   [globalThis.Date, Math.random, timer.now] = [
     replacements.Date,
@@ -65,6 +67,7 @@ export const enter = (): void => {
 
 export const leave = (): void => {
   if (--depth > 0) return;
+  compareByValue(false);
   [globalThis.Date, Math.random, timer.now] = [originals.Date, originals.random, originals.now];
 };
 

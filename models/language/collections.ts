@@ -7,18 +7,28 @@ export const empty: ReadonlySet<never> = new Set<never>();
 export const add = <T>(set: ReadonlySet<T>, element: T): ReadonlySet<T> =>
   [...set].some((member) => equal(member, element)) ? set : new Set([...set, element]);
 
-/** Returns a map in which `key` has this value. Keys are ids, numbers or strings. */
-export const put = <K extends string | number, T>(
-  map: ReadonlyMap<K, T>,
-  key: K,
-  value: T,
-): ReadonlyMap<K, T> => new Map(map).set(key, value);
+/** Returns a map in which `key` has this value. Compares keys by structure. */
+export const put = <K, T>(map: ReadonlyMap<K, T>, key: K, value: T): ReadonlyMap<K, T> =>
+  new Map(map).set(ownKey(map, key), value);
 
 /** Returns a map with one value for all of these keys: `each(peers, 0)`. */
-export const each = <K extends string | number, T>(
-  keys: Iterable<K>,
-  value: T,
-): ReadonlyMap<K, T> => new Map([...keys].map((key) => [key, value]));
+export const each = <K, T>(keys: Iterable<K>, value: T): ReadonlyMap<K, T> => {
+  const map = new Map<K, T>();
+  for (const key of keys) map.set(ownKey(map, key), value);
+  return map;
+};
+
+/** The key or member of a collection that equals a value; the value itself if there is none. */
+export const ownKey = <K>(collection: { keys(): Iterable<K> }, key: K): K => {
+  if (isData(key)) for (const own of collection.keys()) if (equal(own, key)) return own;
+  return key;
+};
+
+/** Whether a value is a record, a list, a set or a map. Instances of classes have an identity. */
+const isData = (value: unknown): boolean =>
+  typeof value === "object" && value !== null && DATA.includes(Object.getPrototypeOf(value));
+
+const DATA: readonly unknown[] = [Object, Array, Set, Map].map(({ prototype }) => prototype);
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -26,13 +36,25 @@ type Fields = Readonly<Record<string, unknown>>;
 export const equal = (a: unknown, b: unknown): boolean => {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
-  if (a instanceof Set && b instanceof Set)
-    return a.size === b.size && [...a].every((one) => [...b].some((other) => equal(one, other)));
-  if (a instanceof Map && b instanceof Map) return equal(new Set(a), new Set(b));
+  const kind = kindOf(a);
+  if (kind !== kindOf(b)) return false;
+  if (kind === "collection") {
+    const [these, those] = [[...(a as Iterable<unknown>)], [...(b as Iterable<unknown>)]];
+    return isAmong(these, those) && isAmong(those, these);
+  }
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((item, at) => equal(item, b[at]));
   const [left, right] = [a as Fields, b as Fields];
-  const names = Object.keys(left);
-  return (
-    names.length === Object.keys(right).length &&
-    names.every((name) => Object.hasOwn(right, name) && equal(left[name], right[name]))
-  );
+  // An optional field that is undefined is absent.
+  for (const name in left) if (!equal(left[name], right[name])) return false;
+  for (const name in right) if (right[name] !== undefined && !(name in left)) return false;
+  return true;
 };
+
+const kindOf = (value: object): "collection" | "list" | "record" => {
+  if (Array.isArray(value)) return "list";
+  return value instanceof Set || value instanceof Map ? "collection" : "record";
+};
+
+const isAmong = (some: readonly unknown[], others: readonly unknown[]): boolean =>
+  some.every((one) => others.some((other) => equal(one, other)));

@@ -3,6 +3,7 @@
  * does and answers if nothing else happens in the meantime; checkers of histories compare with it
  * what clients saw.
  */
+import { equal } from "./collections.ts";
 
 export interface SharedObject<State, Call, Answer> {
   readonly initial: State;
@@ -32,7 +33,7 @@ export const register = <Value>(
   apply: (value, call) => {
     if (call.do === "read") return { state: value, answer: value };
     if (call.do === "write") return { state: call.value, answer: null };
-    const isExpected = value === call.from;
+    const isExpected = equal(value, call.from);
     return { state: isExpected ? call.to : value, answer: isExpected };
   },
   isRead: (call) => call.do === "read",

@@ -54,7 +54,7 @@ export type { Election } from "./election.ts";
 export type { Joint, JointOutcome, Together } from "./protocol-joint.ts";
 export type { Recursion, Scenes } from "./protocol-recursion.ts";
 
-export { add, each, empty, put } from "./collections.ts";
+export { add, each, empty, equal, put } from "./collections.ts";
 export * from "./linearizable.ts";
 export * from "./logs.ts";
 export * from "./objects.ts";
