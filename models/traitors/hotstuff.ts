@@ -143,9 +143,10 @@ const replica = rules.replica({
     const vote = { view, value, by: self };
     return become({ ...node, phase: "committed", locked: proof }, to(from, "Commit", { vote }));
   }),
-  Commit: cite("4, decide", (node, { vote }, { peers, parameters }) => {
+  Commit: cite("4, decide", (node, { vote }, { self, peers, nodes, parameters }) => {
     const { view, value, by } = vote;
-    if (view !== node.view || node.decided !== null) return null;
+    if (view !== node.view || self !== leaderOf(view, nodes.replica)) return null;
+    if (node.decided !== null) return null;
     if ([...node.commits].some((one) => one.by === by)) return null;
     const commits = add(node.commits, vote);
     if ([...commits].filter((one) => one.value === value).length < parameters.quorum)
@@ -200,9 +201,11 @@ export default model({
   obsolete: {
     replica: {
       Propose: (node, { view }) => isPast(node, view, "voted"),
-      Vote: (node, { vote }) => isPast(node, vote.view, "committed"),
+      Vote: (node, { vote: { view } }, { self, nodes }) =>
+        isPast(node, view, "committed") || self !== leaderOf(view, nodes.replica),
       Certify: (node, { proof }) => isPast(node, proof.view, "committed"),
-      Commit: (node, { vote }) => vote.view < node.view || node.decided !== null,
+      Commit: (node, { vote: { view } }, { self, nodes }) =>
+        view < node.view || node.decided !== null || self !== leaderOf(view, nodes.replica),
       Decide: (node) => node.decided !== null,
       NewView: (node, { view }) => view < node.view || (view === node.view && node.hasProposed),
     },
