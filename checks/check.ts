@@ -1,39 +1,33 @@
 /** `check`: from a model and options to a report with a verdict. */
 import type { Model } from "../models/language/protocol.ts";
-import { InvalidModel } from "./common/errors.ts";
+import { InvalidModel, OutsideSchema } from "./common/errors.ts";
 import { hasTooFewLoyal, TOO_FEW_LOYAL } from "./adversary/coalitions.ts";
 import { composedReportOf } from "./answer/composed.ts";
 import { compose } from "./composition/compose.ts";
-import { JudgedSearch } from "./search/judged-search.ts";
-import type { Watching } from "./search/search.ts";
+import type { JudgedSearch } from "./search/judged-search.ts";
 import { findCounterexamples, hasCountedLies } from "./answer/counterexamples.ts";
 import { warningsOf, warnOfTrivialGoals } from "./answer/warnings.ts";
 import { choiceOf, namesOf } from "./answer/asked.ts";
 import { host } from "./common/host.ts";
 import { hasCountedStrategies, planOf } from "./answer/plan.ts";
-import type { Start } from "./exploration/starts.ts";
-import { startAtEndOf } from "./answer/continuing.ts";
-import { expectAlike } from "./judging/alike.ts";
 import { MAX_COMPARED } from "./shortest/shortest-graph.ts";
 import { graphOf } from "./answer/graph.ts";
 import { limitsOf, memoryLimitOf } from "./limits.ts";
-import { instanceOf, type Instance } from "./model/instance.ts";
-import { claimsOf, readsHistory, type Claim } from "./properties/claims.ts";
+import { instanceOf, instanceWithout, type Instance } from "./model/instance.ts";
+import { claimsOf, type Claim } from "./properties/claims.ts";
 import { withUnjudged } from "./model/judgeable.ts";
 import { locateRules } from "./source/locate.ts";
-import {
-  MAX_DRAWN,
-  UNSTOPPED,
-  type CheckOptions,
-  type CheckReport,
-  type Progress,
-} from "./results/report.ts";
-import { pileOf } from "./answer/pile.ts";
+import { MAX_DRAWN, UNSTOPPED, type CheckOptions, type CheckReport } from "./results/report.ts";
 import { findBroken, judgePromises } from "./answer/promises.ts";
 import { unfiredRules } from "./answer/coverage.ts";
 import { samplesOf } from "./answer/samples.ts";
 import { coveredBy, reportOf, violationOf } from "./answer/searched.ts";
 import { toJsonRecord } from "./schema/to-json.ts";
+import { verifyReductions } from "./answer/soundness.ts";
+import { NotReducible } from "./model/reductions.ts";
+import type { Reduction } from "./results/trace.ts";
+import { caveatsOf } from "./answer/caveats.ts";
+import { hasSymmetricStart, searches } from "./answer/searches.ts";
 
 /**
  * Explores every behaviour of a model within the bounds of a scenario, and judges its properties.
@@ -44,10 +38,11 @@ export const check = async (model: Model, options: CheckOptions = {}): Promise<C
   const named = namesOf(model, options);
   let chosen = {};
   try {
-    const instance = instanceOf(model, choiceOf(options));
+    const without = options.from?.counterexample.without;
+    const instance = instanceOf(model, { ...choiceOf(options), without });
     const claims = claimsFor(instance, options);
     chosen = { parameters: toJsonRecord(instance.parameters) };
-    const answer = await explored(instance, claims, options);
+    const answer = await exploredSoundly(instance, claims, options);
     const asked = options.seek === undefined ? options.properties : [options.seek];
     const properties = withUnjudged(model, asked, answer.properties ?? []);
     return { ...named, ...blank, ...chosen, ...answer, properties, ...warningsOf(instance) };
@@ -63,6 +58,32 @@ const claimsFor = (instance: Instance, options: CheckOptions): readonly Claim[] 
   const { seek, properties, parameters } = options;
   if (seek === undefined) return claimsOf(instance, properties, isReplaced(parameters));
   return claimsOf(instance, [seek], true).map((claim) => ({ ...claim, outOfReach: true }));
+};
+
+/** Starts again without each reduction that turns out to be unsound for the model. */
+const exploredSoundly = async (
+  instance: Instance,
+  claims: readonly Claim[],
+  options: CheckOptions,
+): Promise<Partial<CheckReport>> => {
+  const since = host.now();
+  const again = async (reduction: Reduction, reason: string): Promise<Partial<CheckReport>> => {
+    const seconds = host.now() - since;
+    const rest = options.timeout === undefined ? {} : { timeout: options.timeout - seconds };
+    const plain = instanceWithout(instance, [...instance.without, reduction]);
+    const report = await exploredSoundly(plain, claims, { ...options, ...rest });
+    const fallbacks = [{ reduction, property: null, reason }, ...(report.fallbacks ?? [])];
+    return { ...report, fallbacks, seconds: seconds + (report.seconds ?? 0) };
+  };
+  try {
+    return await explored(instance, claims, options);
+  } catch (error) {
+    if (error instanceof NotReducible) return again(error.reduction, error.message);
+    const isFault = error instanceof InvalidModel || error instanceof OutsideSchema;
+    if (!isFault || instance.scenario.symmetric !== true || hasSymmetricStart(instance))
+      throw error;
+    return again("symmetric", `in a state with permuted nodes: ${error.message}`);
+  }
 };
 
 const explored = async (
@@ -86,31 +107,31 @@ const explored = async (
   }
   if ((strategies ?? Infinity) > (options.maxStrategies ?? Infinity))
     return { ...plan, ...unexplored(instance, claims), stopped: "strategies" };
-  const searched = async (isSymmetric: boolean): Promise<JudgedSearch> => {
-    const search = new JudgedSearch(instance, claims, limits, host, [], isSymmetric);
-    await search.run(watching(search, options), startFor(instance, claims, search, options));
-    return search;
-  };
-  const search = await searched(instance.scenario.symmetric === true);
-  let plain: Promise<JudgedSearch> | null = null;
-  const plainly = (): Promise<JudgedSearch> => (plain ??= searched(false));
+  const searchWithout = searches(instance, claims, limits, options);
+  const search = await searchWithout([]);
   // Coverage is read first: the steps below use the same tables, which would count as covered.
   const covered = coveredBy(instance, claims, search);
-  expectAlike(search.tables, search.found, claims, search.judge.hasSeenEnough);
-  const promised = await judgePromises(claims, search, plainly, options);
+  const promised = await judgePromises(claims, search, searchWithout, options);
+  const unverified = await verifyReductions(search, claims, promised, options);
   warnOfTrivialGoals(promised);
   if (search.found.size <= MAX_DRAWN) options.onGraph?.(graphOf(search));
   // The report is built before `findCounterexamples` continues the search for more counterexamples.
   const answer = reportOf(claims, search, covered, promised);
   const count = options.counterexamples ?? 1;
-  const toTell = hasComparablePaths(search, options) ? search : await plainly();
+  const toTell = hasComparablePaths(search, options) ? search : await searchWithout(["symmetric"]);
   const violation =
     (await findCounterexamples(instance, claims, toTell, { count, watching: options })) ??
     findBroken(claims, promised);
   const memoryLimit = memoryLimitOf(limits, answer.stopped);
   const isFine = answer.verdict === "holds-within-bounds" && violation === null;
   const samples = isFine ? samplesOf(claims, search, options.samples ?? 0) : [];
-  const report = { ...answer, samples, ...(violation === null ? {} : violationOf(violation)) };
+  const caveats = caveatsOf(search, claims, { promised, unverified, violated: violation?.claim });
+  const report = {
+    ...answer,
+    ...caveats,
+    samples,
+    ...(violation === null ? {} : violationOf(violation)),
+  };
   return { ...plan, ...(isPartial(options) ? withoutVacuity(report) : report), memoryLimit };
 };
 
@@ -127,30 +148,6 @@ const hasComparablePaths = (
   !judge.hasSeenEnough ||
   (counterexamples === 1 && from === undefined && !hasCountedLies(instance)) ||
   generated * symmetry.permutations.length > MAX_COMPARED;
-
-/** Seconds after which to look for a message that piles up without bound. */
-const LONG = 3;
-
-const watching = (search: JudgedSearch, { onPile, ...options }: CheckOptions): Watching => {
-  if (onPile === undefined) return options;
-  let isTold = false;
-  const onProgress = (progress: Progress): void => {
-    options.onProgress?.(progress);
-    if (isTold || progress.seconds < LONG) return;
-    isTold = true;
-    const pile = pileOf(search);
-    if (pile !== null && pile.limits !== null) onPile(pile);
-  };
-  return { ...options, onProgress };
-};
-
-const startFor = (
-  instance: Instance,
-  claims: readonly Claim[],
-  { tables }: JudgedSearch,
-  { from }: CheckOptions,
-): Start | undefined =>
-  from === undefined ? undefined : startAtEndOf(tables, from, readsHistory(instance, claims));
 
 /** Whether the question concerns only a part of the scenario's behaviour. */
 const isPartial = ({ seek, from }: CheckOptions): boolean =>

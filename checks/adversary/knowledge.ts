@@ -24,6 +24,7 @@ export const learntFrom = (
   const { shape } = nodes[receiver]!.receives[envelopes.tag(sent)]!;
   return signatures
     .within(shape, envelopes.payload(sent))
+    .flatMap((signed) => [signed, ...signatures.partsOfCertificate(signed)])
     .filter((signed) => !signatures.canMake(signed, isOwn, () => false));
 };
 

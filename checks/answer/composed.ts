@@ -7,6 +7,7 @@ import type { Claim } from "../properties/claims.ts";
 import type { Counterexample } from "../results/report.ts";
 import { unfiredRules } from "./coverage.ts";
 import { missedWitnesses, propertyReport, unviolatedVerdict } from "./statuses.ts";
+import { RECURSION } from "../reductions/assumptions.ts";
 
 /** @throws Error if the rules contradict the result: then the declared recursion is not theirs. */
 export const composedReportOf = (instance: Instance, composition: Composition) => {
@@ -29,6 +30,7 @@ export const composedReportOf = (instance: Instance, composition: Composition) =
     seconds,
     stopped,
     vacuity,
+    ...(worst === null && stopped === null && { assumptions: [RECURSION] }),
     rules: unfiredRules(instance),
     counterexample: worst === null ? null : verifiedCounterexample(instance, composition, worst),
   };

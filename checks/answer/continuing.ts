@@ -3,10 +3,13 @@ import { UsageError } from "../common/errors.ts";
 import { bits } from "../exploration/environment.ts";
 import { Interpreter } from "../counterexamples/interpreter.ts";
 import { endOf } from "../counterexamples/replay.ts";
-import type { World } from "../counterexamples/world.ts";
+import { Impossible, type World } from "../counterexamples/world.ts";
 import type { Start } from "../exploration/starts.ts";
 import type { Tables } from "../exploration/tables.ts";
 import type { CheckOptions } from "../results/report.ts";
+import { withoutIn, type PlainPath } from "../counterexamples/counterexample.ts";
+import { UnreducedRun } from "../counterexamples/unreduced.ts";
+import { instanceWithout } from "../model/instance.ts";
 
 /**
  * The last state of a trace as an initial state, with the path to it.
@@ -20,8 +23,35 @@ export const startAtEndOf = (
   const { instance, envelopes } = tables;
   if (instance.inRounds) throw new UsageError("--from: a trace in rounds cannot be gone on from");
   const interpreter = new Interpreter(instance, keepsHistory, envelopes);
-  const { world, outcomes, traitors, actions } = endOf(interpreter, counterexample);
+  const { world, outcomes, traitors, actions } = followed(
+    interpreter,
+    counterexample,
+    keepsHistory,
+  );
   return { columns: columnsOf(tables, world), outcomes, traitors, past: actions, key: [] };
+};
+
+/** The trace may have reductions that the search has not. */
+const followed = (
+  interpreter: Interpreter,
+  recorded: NonNullable<CheckOptions["from"]>["counterexample"],
+  keepsHistory: boolean,
+): PlainPath & { readonly world: World } => {
+  const { without = [] } = recorded;
+  if (withoutIn(interpreter.instance).without?.every((one) => without.includes(one)) ?? true)
+    return endOf(interpreter, recorded);
+  const reduced = new Interpreter(instanceWithout(interpreter.instance, without), keepsHistory);
+  const path = endOf(reduced, recorded);
+  const run = new UnreducedRun(reduced, interpreter, path);
+  try {
+    run.advance();
+  } catch (error) {
+    if (!(error instanceof Impossible)) throw error;
+    throw new UsageError(
+      `--from: the trace cannot happen without the scenario's reductions: ${error.message}`,
+    );
+  }
+  return { ...path, actions: run.actions, world: run.world };
 };
 
 const columnsOf = (

@@ -6,6 +6,8 @@ import { askedOf, type Claim } from "../properties/claims.ts";
 import type { JudgedSearch } from "../search/judged-search.ts";
 import type { Watching } from "../search/search.ts";
 import type { FoundViolation } from "./found-violation.ts";
+import type { Fallback } from "../results/report.ts";
+import type { Reduction } from "../results/trace.ts";
 
 export interface Promised {
   readonly claim: Claim;
@@ -13,29 +15,31 @@ export interface Promised {
   readonly search: JudgedSearch;
   /** Null if a limit ended the work. */
   readonly answer: Answer | null;
+  /** The reductions that could not decide it. */
+  readonly fallbacks: readonly Fallback[];
 }
 
 /**
- * Judges each promise; none if it ended with a violation before it was complete.
- * @param plainly searches again, and takes no states for one. Fairness tells alike nodes apart.
+ * Checks each liveness property; none if the search ended early with a violation.
+ * @param searchWithout searches again, without these reductions.
  */
 export const judgePromises = async (
   claims: readonly Claim[],
-  search: JudgedSearch,
-  plainly: () => Promise<JudgedSearch>,
+  first: JudgedSearch,
+  searchWithout: (reductions: readonly Reduction[]) => Promise<JudgedSearch>,
   watching: Watching,
 ): Promise<readonly Promised[]> => {
-  const promised: Promised[] = [];
-  if (search.judge.hasSeenEnough && !search.isComplete) return promised;
-  const judge = async (judging: JudgedSearch, claim: Claim): Promise<Promised> => {
-    const answer = await judging.finish(watching, (isOver) => judgePromise(judging, claim, isOver));
-    return { claim, search: judging, answer };
+  const judge = async (claim: Claim, fallbacks: readonly Fallback[]): Promise<Promised> => {
+    const search = await searchWithout(fallbacks.map(({ reduction }) => reduction));
+    const answer = await search.finish(watching, (isOver) => judgePromise(search, claim, isOver));
+    if (answer?.status !== "inconclusive") return { claim, search, answer, fallbacks };
+    // A search with more states does not get further within the same budget.
+    if (!search.isComplete) return { claim, search, answer: null, fallbacks };
+    return judge(claim, [...fallbacks, answer.fallback]);
   };
-  for (const claim of claims.filter((one) => askedOf(one) === "run")) {
-    const judged = await judge(search, claim);
-    const isBlurred = judged.answer?.status === "blurred";
-    promised.push(isBlurred ? await judge(await plainly(), claim) : judged);
-  }
+  const promised: Promised[] = [];
+  if (first.judge.hasSeenEnough && !first.isComplete) return promised;
+  for (const claim of claims) if (askedOf(claim) === "run") promised.push(await judge(claim, []));
   return promised;
 };
 

@@ -4,6 +4,7 @@ import type { JudgedSearch } from "../search/judged-search.ts";
 import type { Instance } from "../model/instance.ts";
 import { askedOf, type Claim } from "../properties/claims.ts";
 import { missedWitnesses } from "./statuses.ts";
+import { stoppedSteps } from "../reductions/stopped-steps.ts";
 
 /** One line for each reason; none for a search that a limit ended. */
 export const vacuityOf = (
@@ -26,6 +27,9 @@ export const vacuityOf = (
     ...missedWitnesses(claims, (claim) => judge.settled.has(claim)),
     ...unasked.map(({ name }) => `${name} is never asked: nothing ever comes to rest`),
     ...unused.map(({ name }) => `${name} is never used`),
+    ...stoppedSteps(instance).map(
+      (tag) => `${tag} never happens: it needs a node that is down, cut off or a traitor`,
+    ),
     ...(instance.inRounds ? [] : inactivityReasons(instance, claims, search)),
   ];
 };

@@ -7,7 +7,7 @@ import { arrayKindsOf } from "../schema/arrays.ts";
 import { toJson } from "../schema/to-json.ts";
 import { chosenIn } from "./chosen.ts";
 import type { Interpreter } from "./interpreter.ts";
-import { NotEnabled, type ActionResult, type World } from "./world.ts";
+import { inFlight, NotEnabled, type ActionResult, type World } from "./world.ts";
 import { isFault, type Action } from "../exploration/actions.ts";
 import { Ballots } from "../network/votes.ts";
 import { earlierInQueue } from "../network/inbox.ts";
@@ -74,6 +74,7 @@ export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexamp
     ...chosenIn(interpreter.instance, initial, path.traitors),
     ...downIn(interpreter.instance, taken[0]!.world),
     ...apartIn(interpreter.instance),
+    ...withoutIn(interpreter.instance),
     arrays: arraysOf(interpreter.instance),
     sent: sentIn(interpreter, taken[0]!.world),
     steps,
@@ -97,19 +98,24 @@ const downIn = ({ nodes }: Instance, { up }: World): Pick<Counterexample, "down"
 const apartIn = ({ nodes, apart }: Instance): Pick<Counterexample, "apart"> =>
   apart.side.length === 0 ? {} : { apart: apart.side.map((index) => nodes[index]!.id) };
 
-const sentIn = (interpreter: Interpreter, { inboxes }: World): Counterexample["sent"] =>
-  inboxes.flatMap((inbox) => [...inbox].map((envelope) => messageOf(interpreter, envelope)));
+/** Symmetry is left out, since it changes no action. */
+export const withoutIn = (instance: Instance): Pick<Counterexample, "without"> => {
+  const without = instance.without.filter((name) => name !== "symmetric");
+  return without.length === 0 ? {} : { without };
+};
+
+export const sentIn = (interpreter: Interpreter, world: World): Counterexample["sent"] =>
+  inFlight(world, interpreter.envelopes).map((envelope) => messageOf(interpreter, envelope));
 
 /** Messages in flight at the end. In a set they are never removed: there, only undelivered ones. */
 const pendingIn = (
   interpreter: Interpreter,
   { actions }: PlainPath,
-  { inboxes }: World,
+  world: World,
 ): readonly Message[] => {
   const { envelopes } = interpreter;
   const arrived = deliveredBy(actions);
-  return inboxes
-    .flatMap((inbox) => [...inbox])
+  return inFlight(world, envelopes)
     .filter((envelope) => envelopes.kind(envelope) !== "set" || !arrived.has(envelope))
     .map((envelope) => messageOf(interpreter, envelope));
 };

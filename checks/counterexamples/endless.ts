@@ -1,13 +1,14 @@
 /** Judges runs without end on plain values: whether they break a promise, and are fair. */
-import type { Action } from "../exploration/actions.ts";
-import { Fairness } from "../exploration/fairness.ts";
+import { InvalidModel } from "../common/errors.ts";
+import { isUpToTraitors, type Action } from "../exploration/actions.ts";
+import { type Classes, Fairness, Starvation } from "../exploration/fairness.ts";
 import { whyOf } from "../explanation/why.ts";
 import type { Claim } from "../properties/claims.ts";
 import { isDue, settles } from "../properties/evaluate.ts";
 import type { Counterexample } from "../results/trace.ts";
 import { actionReplayer, follow, traceOf, type PlainPath } from "./counterexample.ts";
 import type { Interpreter } from "./interpreter.ts";
-import { isSameWorld, keyOf, type World } from "./world.ts";
+import { Impossible, isSameWorld, keyOf, type World } from "./world.ts";
 
 /** The most worlds after a trap that a replay looks at. */
 export const MAX_FOLLOWING = 20_000;
@@ -88,28 +89,55 @@ export const breaksPromise = (interpreter: Interpreter, claim: Claim, run: Run):
   return isOwed && kept < loop && closes && isFair(interpreter, run);
 };
 
+/** Whether the loop of a run is fair. A run that only a limit of the scenario stops is not. */
 const isFair = (interpreter: Interpreter, { worlds, actions, loop }: Run): boolean => {
   const { instance, envelopes } = interpreter;
   const fairness = new Fairness(instance, envelopes);
-  const taken = actions.filter(
-    (action, at) =>
-      at >= loop && fairness.isOwed(action) && !isSameWorld(instance, worlds[at]!, worlds[at + 1]!),
-  );
-  const settled = new Set(taken.flatMap((action) => fairness.settledBy(action)));
-  const owed = worlds.slice(loop).map((world) => {
-    const changing = [...interpreter.moves(world)].filter(
-      (action) =>
-        fairness.isOwed(action) &&
-        !isSameWorld(instance, world, interpreter.take(world, action).world),
-    );
-    return new Set(changing.flatMap((action) => fairness.settledBy(action)));
-  });
-  return [...owed[0]!].every((name) => settled.has(name) || owed.some((one) => !one.has(name)));
+  const classify = (world: World, action: Action): Classes => {
+    const { world: after, sends } = interpreter.take(world, action);
+    const changesState = !isSameWorld(instance, world, after);
+    return fairness.classify({ action, changesState, sends }, world.traitors);
+  };
+  if (loop === actions.length && limitedIn(interpreter, worlds[loop]!, true).length > 0)
+    return false;
+  const starvation = new Starvation();
+  for (const [at, world] of worlds.entries()) {
+    if (at < loop) continue;
+    const enabled = [...interpreter.moves(world)].flatMap((one) => classify(world, one).enables);
+    const served = actions[at] === undefined ? [] : classify(world, actions[at]).serves;
+    starvation.visit({ enabled, served });
+  }
+  return starvation.isFair;
 };
 
 /**
- * Whether steps that are no faults lead from a world to one in which a goal is there; null if more
- * than `most` worlds follow.
+ * The timers and joint steps that would change a world if their limits were not used up.
+ * @param mayLose whether the run may lose what they send.
+ */
+const limitedIn = (interpreter: Interpreter, world: World, mayLose: boolean): readonly Action[] => {
+  const { instance, envelopes } = interpreter;
+  const fairness = new Fairness(instance, envelopes);
+  const changes = (action: Action, pool: number): boolean => {
+    try {
+      const raised = { ...world, left: world.left.with(pool, 1) };
+      const { world: after, sends } = interpreter.take(raised, action);
+      const { inboxes } = mayLose && sends.every(fairness.isRepeatable) ? world : after;
+      return !isSameWorld(instance, world, { ...after, inboxes });
+    } catch (error) {
+      if (error instanceof Impossible || error instanceof InvalidModel)
+        return error instanceof InvalidModel;
+      throw error;
+    }
+  };
+  return interpreter.spontaneous(world).filter((action) => {
+    const pool = fairness.limitOf(action);
+    return world.left[pool] === 0 && changes(action, pool);
+  });
+};
+
+/**
+ * Whether fault-free steps lead from a world to the goal, or to where a limit hides what follows;
+ * null if more than `most` worlds follow.
  */
 export const canReach = (
   interpreter: Interpreter,
@@ -120,8 +148,10 @@ export const canReach = (
   const worlds = new Map([[keyOf(interpreter.instance, from), from]]);
   for (const world of worlds.values()) {
     if (!settles(interpreter.snapshot(world), claim)) return true;
+    if (limitedIn(interpreter, world, false).length > 0) return true;
     if (worlds.size > most) return null;
     for (const action of interpreter.moves(world)) {
+      if (isUpToTraitors(action)) continue;
       const next = interpreter.take(world, action).world;
       const key = keyOf(interpreter.instance, next);
       if (!worlds.has(key)) worlds.set(key, next);

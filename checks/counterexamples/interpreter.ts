@@ -4,7 +4,7 @@
  * on memos and packed states alone.
  */
 import type { Outcome } from "../../models/language/protocol.ts";
-import { isFault, isOptional, type Action } from "../exploration/actions.ts";
+import { isFault, isLeftToChance, type Action } from "../exploration/actions.ts";
 import { EnvelopeTable } from "../network/envelopes.ts";
 import type { Instance, Node } from "../model/instance.ts";
 import { insideSchema } from "../model/inside-schema.ts";
@@ -16,8 +16,10 @@ import {
   deliverAll,
   healed,
   Impossible,
+  inFlight,
   isSameWorld,
   isSilent,
+  isSilentByChoice,
   needActing,
   needLinks,
   needSignatures,
@@ -31,11 +33,13 @@ import {
   type ActionResult,
   type World,
 } from "./world.ts";
+import { Forwarding } from "../adversary/forwarding.ts";
 
 export class Interpreter {
   readonly instance: Instance;
   readonly envelopes: EnvelopeTable;
   readonly #rules: RuleRunner;
+  readonly #forwarding: Forwarding;
   readonly #keepsHistory: boolean;
 
   /** @param keepsHistory whether the history is part of the state, because a property reads it. */
@@ -48,6 +52,7 @@ export class Interpreter {
     this.#keepsHistory = keepsHistory;
     this.envelopes = envelopes;
     this.#rules = new RuleRunner(instance, envelopes);
+    this.#forwarding = new Forwarding({ instance, envelopes });
   }
 
   /** The initial world, given the initial outcome of each node. */
@@ -70,7 +75,7 @@ export class Interpreter {
       traitors,
       known: new Map(),
     };
-    return this.#withoutObsolete(deliverAll(quiet, this.instance, sends, this.envelopes));
+    return withoutObsolete(this.#send(quiet, sends), this.instance, this.envelopes);
   }
 
   /**
@@ -79,11 +84,12 @@ export class Interpreter {
    */
   take(world: World, action: Action): ActionResult {
     const taken = this.#take(world, action);
-    return { ...taken, world: this.#withoutObsolete(taken.world) };
+    return { ...taken, world: withoutObsolete(taken.world, this.instance, this.envelopes) };
   }
 
-  #withoutObsolete(world: World): World {
-    return withoutObsolete(world, this.instance, this.envelopes);
+  #send(world: World, sends: readonly number[]): World {
+    const all = this.#forwarding.with(new Set(world.traitors), sends);
+    return deliverAll(world, this.instance, all, this.envelopes);
   }
 
   #take(world: World, action: Action): ActionResult {
@@ -109,24 +115,33 @@ export class Interpreter {
     return this.#sendAll(fired, node, action);
   }
 
-  /** All enabled actions that are no faults. */
+  /** All enabled actions that are no faults, and no messages that traitors make up. */
   *moves(world: World): Generator<Action> {
+    const received = this.instance.nodes.flatMap(({ index: node }) => {
+      const inbox = world.inboxes[node]!;
+      const isLoyal = (at: number) => !world.traitors.includes(this.envelopes.sender(inbox[at]!));
+      return deliverable(inbox, this.envelopes)
+        .filter(isLoyal)
+        .flatMap((at): readonly Action[] => [
+          { kind: "deliver", node, subject: inbox[at]! },
+          { kind: "discard", node, subject: inbox[at]! },
+        ]);
+    });
+    for (const action of [...received, ...this.spontaneous(world)])
+      if (this.#isPossible(world, action)) yield action;
+  }
+
+  /** Timers, requests, restarts, joint steps and the heal, whether or not they are enabled. */
+  spontaneous(world: World): readonly Action[] {
     const { nodes, joint } = this.instance;
-    for (const { index, inputs } of nodes) {
-      const inbox = world.inboxes[index]!;
-      const candidates = deliverable(inbox, this.envelopes).flatMap((at): readonly Action[] => [
-        { kind: "deliver", node: index, subject: inbox[at]! },
-        { kind: "discard", node: index, subject: inbox[at]! },
-      ]);
-      const own = inputs.map(({ kind }, subject): Action => ({ kind, node: index, subject }));
-      for (const action of [...candidates, ...own])
-        if (this.#isPossible(world, action)) yield action;
-    }
-    const around: readonly Action[] = [
-      ...joint.map(({ node }, subject) => ({ kind: "joint" as const, node, subject })),
-      { kind: "heal", node: -1, subject: 0 },
-    ];
-    for (const action of around) if (this.#isPossible(world, action)) yield action;
+    const inputs = nodes.flatMap((node) =>
+      node.inputs.map(({ kind, detects }, subject): Action => {
+        const isInduced = detects !== null && isSilentByChoice(world, this.instance, node, detects);
+        return { kind, node: node.index, subject, ...(isInduced && { isInduced }) };
+      }),
+    );
+    const steps = joint.map(({ node }, subject): Action => ({ kind: "joint", node, subject }));
+    return [...inputs, ...steps, { kind: "heal", node: -1, subject: 0 }];
   }
 
   /** A view of a world for properties. */
@@ -137,7 +152,8 @@ export class Interpreter {
       history: world.history,
       isUp: (node) => world.up[node]!,
       isLoyal: (node) => !world.traitors.includes(node),
-      isInboxEmpty: (node) => world.inboxes[node]!.length === 0,
+      isInboxEmpty: (node) =>
+        inFlight(world, this.envelopes).every((sent) => this.envelopes.receiver(sent) !== node),
       isQuiescent: () => this.isQuiescent(world),
       isStuck: () => this.#lastingMoves(world).next().done === true,
     };
@@ -146,7 +162,7 @@ export class Interpreter {
   /** The enabled actions without which no run ends. */
   *#lastingMoves(world: World): Generator<Action> {
     for (const action of this.moves(world))
-      if (!isOptional(action.kind, this.envelopes.isLossy)) yield action;
+      if (!isLeftToChance(action, this.envelopes.isLossy)) yield action;
   }
 
   /** Whether only actions that a run may end without could still change the world. */
@@ -281,7 +297,7 @@ export class Interpreter {
     const { leaving } = action;
     if (leaving === undefined)
       return {
-        world: deliverAll(world, this.instance, sends, this.envelopes),
+        world: this.#send(world, sends),
         sends,
         unsent: [],
       };
@@ -292,7 +308,7 @@ export class Interpreter {
     const leaves = (_: number, at: number): boolean => (leaving & (1 << at)) !== 0;
     const left = sends.filter(leaves);
     return {
-      world: deliverAll(down, this.instance, left, this.envelopes),
+      world: this.#send(down, left),
       sends: left,
       unsent: sends.filter((envelope, at) => !leaves(envelope, at)),
     };

@@ -2,7 +2,7 @@
 import { pathText, type Path } from "../exploration/path.ts";
 import type { Tables } from "../exploration/tables.ts";
 import { readsHistory, type Claim } from "../properties/claims.ts";
-import { actionReplayer } from "./counterexample.ts";
+import { actionReplayer, withoutIn } from "./counterexample.ts";
 import { Interpreter } from "./interpreter.ts";
 import type { Replayer } from "./replayer.ts";
 import { strategyReplayer } from "./round-counterexample.ts";
@@ -16,7 +16,9 @@ import { strategyOf } from "./strategies.ts";
 export const replayerOf = (tables: Tables, claims: readonly Claim[]): Replayer<Path> => {
   const { instance, envelopes, turns } = tables;
   // Typed paths number actions as counting tables do, if there are any.
-  const hasNumbers = turns.counting || (!instance.inRounds && instance.traitors === 0);
+  const hasNumbers =
+    withoutIn(instance).without === undefined &&
+    (turns.counting || (!instance.inRounds && instance.traitors === 0));
   const pathOf = (path: Path): string | null => (hasNumbers ? pathText(path) : null);
   if (!instance.inRounds) {
     const keepsHistory = readsHistory(instance, claims);

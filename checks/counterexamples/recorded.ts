@@ -17,6 +17,8 @@ export interface Trace {
 
 export interface Recorded {
   readonly traitors?: readonly string[];
+  /** Reductions of the scenario that the steps are run without; none by default. */
+  readonly without?: NonNullable<Counterexample["without"]>;
   readonly initial: Counterexample["initial"];
   /** Messages in flight before the first step; none by default. */
   readonly sent?: readonly (RecordedMessage & { readonly from: string; readonly to: string })[];
@@ -52,7 +54,14 @@ export interface RecordedMessage {
 /** The fields that all reports of a violation have in common. */
 export interface Violation extends Pick<
   CheckReport,
-  "model" | "scenario" | "bug" | "parameters" | "property" | "counterexample"
+  | "model"
+  | "scenario"
+  | "bug"
+  | "parameters"
+  | "property"
+  | "counterexample"
+  | "assumptions"
+  | "fallbacks"
 > {
   /** All properties that were judged. */
   readonly properties: readonly { readonly name: string }[];
@@ -67,7 +76,7 @@ export const recordedOf = (
 ): Trace | null => {
   const { scenario, bug, parameters, property, properties, counterexample } = report;
   if (counterexample === null || property === null) return null;
-  const { traitors, initial, sent, steps, loop } = counterexample;
+  const { traitors, without, initial, sent, steps, loop } = counterexample;
   const judged = new Set(properties.map(({ name }) => name));
   return {
     scenario,
@@ -79,6 +88,7 @@ export const recordedOf = (
     }),
     counterexample: {
       ...(traitors.length > 0 && { traitors }),
+      ...(without !== undefined && { without }),
       initial,
       ...(sent.length > 0 && { sent }),
       steps: steps.map((step) => recordedStep(step, traitors)),

@@ -6,9 +6,9 @@ import { combinations, mayStart } from "../model/initial.ts";
 import { instanceOf } from "../model/instance.ts";
 import { askedOf, claimsOf, readsHistory, type Claim } from "../properties/claims.ts";
 import { settles } from "../properties/evaluate.ts";
-import type { Counterexample, Message } from "../results/report.ts";
+import type { Counterexample } from "../results/report.ts";
 import { parametersFromJson } from "../model/parameters.ts";
-import { actionReplayer, messageOf, traceOf, type PlainPath } from "./counterexample.ts";
+import { actionReplayer, sentIn, traceOf, type PlainPath } from "./counterexample.ts";
 import { endingOf, endlessTrace, MAX_FOLLOWING } from "./endless.ts";
 import { followRounds } from "./replay-rounds.ts";
 import { counterexampleOf, type Replayer } from "./replayer.ts";
@@ -41,7 +41,12 @@ interface ReplayOutcome {
 export const replayTrace = (model: Model, trace: Trace): ReplayOutcome => {
   const { scenario, bug = null, property, properties, counterexample } = trace;
   const parameters = parametersFromJson(model, trace.parameters);
-  const instance = instanceOf(model, { scenario, parameters, ...(bug !== null && { bug }) });
+  const instance = instanceOf(model, {
+    scenario,
+    parameters,
+    without: counterexample.without,
+    ...(bug !== null && { bug }),
+  });
   const judged = properties?.map(({ name }) => name) ?? Object.keys(model.properties);
   const claims = claimsOf(instance, [...judged, ...(property ? [property] : [])], false);
   const claim = claims.find(({ name }) => name === property);
@@ -125,7 +130,9 @@ export const endOf = (
   let refusal: Error | null = null;
   const traitors = traitorsIn(interpreter.instance, named);
   const starts = [...startsOf(interpreter, matchingOutcomes(interpreter.instance, initial))];
-  for (const outcomes of matchingFirst(starts, sent, (one) => sentAt(interpreter, one, traitors)))
+  const sentAt = (one: (typeof starts)[number]) =>
+    sentIn(interpreter, interpreter.start(one, traitors));
+  for (const outcomes of matchingFirst(starts, sent, sentAt))
     try {
       let end: TraceEnd = {
         world: interpreter.start(outcomes, traitors),
@@ -145,15 +152,6 @@ export const endOf = (
     }
   throw refusal ?? new UsageError("initial: the nodes do not start so together");
 };
-
-const sentAt = (
-  interpreter: Interpreter,
-  outcomes: readonly Outcome<object>[],
-  traitors: readonly number[],
-): readonly Message[] =>
-  interpreter
-    .start(outcomes, traitors)
-    .inboxes.flatMap((inbox) => [...inbox].map((envelope) => messageOf(interpreter, envelope)));
 
 function* startsOf(
   interpreter: Interpreter,

@@ -18,6 +18,7 @@ import { envelopesOf } from "../model/sends.ts";
 import { withoutVotes, withVotes, type Votes } from "../model/votes.ts";
 import { Ballots } from "../network/votes.ts";
 import { Impossible, NotEnabled, type World } from "./world.ts";
+import { equal } from "../../models/language/protocol.ts";
 
 /** The effect of a rule on its node, before its messages are sent. */
 export interface Fired {
@@ -75,6 +76,9 @@ export class RuleRunner {
     const fired = this.fire(hearing, node, message, this.#envelopes.event(envelope));
     if (fired === null) throw new NotEnabled(message.name, "not enabled");
     const after = this.canonical(node, withoutVotes(node, fired.world.states[index]!));
+    const isIdle = equal(after, world.states[index]) && fired.sends.length === 0;
+    if (isIdle && fired.world.history === world.history)
+      throw new NotEnabled(message.name, "without effect on so few votes");
     return { ...fired, world: { ...fired.world, states: fired.world.states.with(index, after) } };
   }
 

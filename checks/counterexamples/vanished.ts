@@ -3,7 +3,7 @@ import type { Action } from "../exploration/actions.ts";
 import { earlierInQueue } from "../network/inbox.ts";
 import type { Vanished } from "../results/trace.ts";
 import type { Interpreter } from "./interpreter.ts";
-import type { ActionResult, World } from "./world.ts";
+import { inFlight, type ActionResult, type World } from "./world.ts";
 
 /**
  * The envelopes that were in flight before a step, or that it sends, and that are gone after it
@@ -18,8 +18,8 @@ export const vanishedIn = (
 ): readonly { readonly envelope: number; readonly reason: Vanished["reason"] }[] => {
   const { receiver, sender, tag, kind } = envelopes;
   const sent = sends.filter((envelope) => !after.traitors.includes(receiver(envelope)));
-  const accounted = [...takenBy(envelopes, action, before), ...inFlightIn(after)];
-  const all = [...inFlightIn(before), ...sent];
+  const accounted = [...takenBy(envelopes, action, before), ...inFlight(after, envelopes)];
+  const all = [...inFlight(before, envelopes), ...sent];
   const isReplaced = (old: number, at: number): boolean =>
     kind(old) === "latest" &&
     all
@@ -52,8 +52,6 @@ interface Situation {
   readonly before: World;
   readonly delivered: ReadonlySet<number>;
 }
-
-const inFlightIn = ({ inboxes }: World): readonly number[] => inboxes.flatMap((one) => [...one]);
 
 /** The envelopes that an action itself takes out of an inbox, those that it overtakes included. */
 const takenBy = (

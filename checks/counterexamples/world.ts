@@ -99,6 +99,10 @@ export const deliverAll = (
   return { ...world, inboxes, known };
 };
 
+/** The messages of loyal nodes in all inboxes, which may hold forwarded votes too. */
+export const inFlight = ({ inboxes, traitors }: World, { sender }: Envelopes): readonly number[] =>
+  inboxes.flatMap((inbox) => [...inbox].filter((envelope) => !traitors.includes(sender(envelope))));
+
 /** @throws Impossible if traitors would need a signature that they do not have. */
 export const needSignatures = (
   { traitors, known }: World,
@@ -165,6 +169,17 @@ export const isSilent = (
   if (traitors.includes(peer)) return true;
   if (seesCuts && cut.has(peer * nodes.length + index)) return true;
   return !up[peer] && ![...inboxes[index]!].some((envelope) => sender(envelope) === peer);
+};
+
+/** Whether a peer is a traitor, and nothing but its own choice lets a timer about it expire. */
+export const isSilentByChoice = (
+  { cut, traitors }: World,
+  { indexOf, nodes }: Instance,
+  { index }: Node,
+  { peer: id, seesCuts }: NonNullable<Node["inputs"][number]["detects"]>,
+): boolean => {
+  const peer = indexOf.get(id)!;
+  return traitors.includes(peer) && !(seesCuts && cut.has(peer * nodes.length + index));
 };
 
 /** @throws Impossible if one of the links is cut. */

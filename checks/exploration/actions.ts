@@ -17,13 +17,15 @@ export interface Action {
    * a message is delivered without being in flight.
    */
   readonly said?: "truth" | "lie";
+  /** Set for a failure detector that expires only if its peer, a traitor, chooses to be silent. */
+  readonly isInduced?: true;
 }
 
 /**
- * All kinds of actions, plus `mid-step`: a step during which the node crashes, and `lie`: the
- * delivery of a message that a traitor makes up.
+ * All kinds of actions, plus `mid-step`: a step during which the node crashes; `lie`: the delivery
+ * of a message that a traitor makes up; and `induced`: a timer that a traitor lets expire.
  */
-const KINDS = [...ACTION_KINDS, "mid-step", "lie"] as const;
+const KINDS = [...ACTION_KINDS, "mid-step", "lie", "induced"] as const;
 export type Kind = (typeof KINDS)[number];
 const BITS = 5;
 if (KINDS.length > 1 << BITS)
@@ -40,6 +42,7 @@ export const FAULTS: ReadonlySet<Kind> = new Set([
   "partition",
   "one-way",
   "lie",
+  "induced",
 ]);
 
 export const isFault = ({ kind, leaving }: Action): boolean =>
@@ -51,9 +54,13 @@ export const isFault = ({ kind, leaving }: Action): boolean =>
 export const isOptional = (kind: Kind, isLossy: boolean): boolean =>
   FAULTS.has(kind) || (isLossy && kind === "deliver");
 
+/** Whether traitors decide if an action happens. */
+export const isUpToTraitors = ({ said, isInduced }: Action): boolean =>
+  said !== undefined || isInduced === true;
+
 /** Whether a run may end where this action is enabled. */
 export const isLeftToChance = (action: Action, isLossy: boolean): boolean =>
-  action.said !== undefined || isFault(action) || isOptional(action.kind, isLossy);
+  isUpToTraitors(action) || isFault(action) || isOptional(action.kind, isLossy);
 
 /** Whether two actions are equal, whether they are marked as lies or not. */
 export const isSameAction = (one: Action, other: Action | undefined): boolean =>
@@ -88,6 +95,7 @@ export class MidSteps {
     const kind = kindOf(action);
     const subject = subjectOf(action);
     if (kind === "lie") return { kind: "deliver", node, subject, said: "lie" };
+    if (kind === "induced") return { kind: "timer", node, subject, isInduced: true };
     if (kind !== "mid-step") return { kind, node, subject };
     return { ...this.read(node, this.#actions[subject]!), leaving: this.#leaving[subject]! };
   }

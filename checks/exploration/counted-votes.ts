@@ -28,7 +28,7 @@ interface Sources {
 const FIRST_GROUP = 2 ** 30;
 
 /** A step on some votes, and the local state after it, without the votes of others. */
-interface Counted {
+export interface Counted {
   readonly step: number;
   readonly local: number;
   /** The last vote. */
@@ -63,6 +63,11 @@ export const votesSentTo = (
 };
 
 export class CountedVotes {
+  /** Called for each list of votes that is new to a local state among these traitors. */
+  onInput:
+    | ((node: Node, local: number, cast: readonly number[], traitors: readonly number[]) => void)
+    | null = null;
+  readonly #announced = new Set<string>();
   readonly #sources: Sources;
   /** For each node, by the numbers of a local state and of votes for one thing. */
   readonly #steps: readonly Map<number, readonly Counted[]>[];
@@ -78,7 +83,10 @@ export class CountedVotes {
   sentTo(node: Node, cell: number): readonly Ballot[] {
     if (node.receives.every(({ votes }) => votes === null)) return [];
     const local = this.#sources.cells[node.index]!.local(cell);
-    return votesSentTo(this.#sources, node, cell).map((cast) => this.#ballotOf(node, local, cast));
+    const traitors = traitorsAround(this.#sources, node, cell);
+    return votesSentTo(this.#sources, node, cell).map((cast) =>
+      this.ballotOf(node, local, cast, traitors),
+    );
   }
 
   /**
@@ -92,7 +100,7 @@ export class CountedVotes {
     const traitors = traitorsAround(this.#sources, node, cell);
     const local = cells[node.index]!.local(cell);
     return cast
-      .map((vote) => this.#ballotOf(node, local, ballots.castByAll(traitors, vote)))
+      .map((vote) => this.ballotOf(node, local, ballots.castByAll(traitors, vote), traitors))
       .filter(({ counted }) => counted.length > 0);
   }
 
@@ -109,11 +117,21 @@ export class CountedVotes {
     );
   }
 
-  #ballotOf(node: Node, local: number, cast: readonly number[]): Ballot {
+  /** The steps of a node on votes for one thing, in the order of `Ballots.like`. */
+  ballotOf(
+    node: Node,
+    local: number,
+    cast: readonly number[],
+    traitors: readonly number[],
+  ): Ballot {
     const known = this.#steps[node.index]!;
     const group = this.#groupOf(local, cast);
     const counted = known.get(group) ?? this.#stepsOn(node, local, cast);
     known.set(group, counted);
+    if (this.onInput !== null) {
+      const [{ size }, key] = [this.#announced, [node.index, group, ...traitors].join()];
+      if (this.#announced.add(key).size > size) this.onInput(node, local, cast, traitors);
+    }
     return { number: this.#sources.ballots.of(cast[0]!)!, counted };
   }
 

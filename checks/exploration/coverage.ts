@@ -104,7 +104,7 @@ export class Coverage implements Observer {
   #count(kinds: Map<Kind, number>, action: number, rule: number, times: number): void {
     if (rule >= 0) this.#times[rule]! += times;
     if (action < 0) return;
-    const kind = kindOf(action);
+    const kind = kindOf(action) === "induced" ? "timer" : kindOf(action);
     kinds.set(kind, (kinds.get(kind) ?? 0) + times);
   }
 }

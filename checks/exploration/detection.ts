@@ -8,22 +8,34 @@ import type { ListSources } from "./list-sources.ts";
 type Detection = NonNullable<Node["inputs"][number]["detects"]>;
 type Sources = Pick<ListSources, "instance" | "envelopes" | "cells" | "coalitions">;
 
+/** A way in which a timer expires rightly. */
+export interface Reason {
+  readonly kind: "timer" | "induced";
+  readonly gate: Gate;
+}
+
 /**
- * The gate for a timer to expire rightly: its peer is down, or the link is cut. Null if neither can
- * be detected in this cell.
+ * The ways for a timer to expire rightly: its peer is down, the link is cut, or its peer is a
+ * traitor that chooses to be silent. At most one of their gates is open in a state.
  */
-export const reasonOf = (
+export const reasonsOf = (
   sources: Sources,
   node: Node,
   cell: number,
   { peer, seesCuts }: Detection,
-): Gate | null => {
+): readonly Reason[] => {
   const { index, link, isHeard, isLoyal } = peerOf(sources, node, cell, peer);
-  // A traitor may be as silent as a node that is down.
-  if (!isLoyal) return {};
+  if (!isLoyal)
+    return seesCuts
+      ? [
+          { kind: "timer", gate: { isCut: link } },
+          { kind: "induced", gate: { open: [link] } },
+        ]
+      : [{ kind: "induced", gate: {} }];
   // A peer with a message in flight cannot be detected as down.
-  if (isHeard && !seesCuts) return null;
-  return { ...(!isHeard && { isDown: index }), ...(seesCuts && { isCut: link }) };
+  if (isHeard && !seesCuts) return [];
+  const gate = { ...(!isHeard && { isDown: index }), ...(seesCuts && { isCut: link }) };
+  return [{ kind: "timer", gate }];
 };
 
 /**

@@ -2,14 +2,14 @@
 import { subjectOf } from "./actions.ts";
 import type { ReadEntry } from "./entries.ts";
 import type { Tables } from "./tables.ts";
+import { jointEffectIn } from "./path.ts";
 
 export const isEnabled = (
-  { joint, environment, cells }: Tables,
+  tables: Tables,
   columns: readonly number[],
   { action, gate, isJoint }: ReadEntry,
 ): boolean => {
-  if (gate !== null && !environment.isOpen(columns[cells.length]!, gate)) return false;
-  if (!isJoint) return true;
-  const locals = Int32Array.from(cells, (_, node) => joint.localOf(node, columns[node]!));
-  return joint.take(subjectOf(action), locals) !== null;
+  if (gate !== null && !tables.environment.isOpen(columns[tables.cells.length]!, gate))
+    return false;
+  return !isJoint || jointEffectIn(tables, columns, subjectOf(action)) !== null;
 };

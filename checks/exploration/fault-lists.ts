@@ -5,7 +5,7 @@ import { InvalidModel } from "../common/errors.ts";
 import { actionOf } from "./actions.ts";
 import { noReasonOf } from "./detection.ts";
 import type { ListWriter } from "./list-writer.ts";
-import { answerTo, attempt, gateOf, writeOffer } from "./offers.ts";
+import { answerTo, attempt, sending, writeOffer } from "./offers.ts";
 import { inputEvent, NONE } from "../network/events.ts";
 import type { ListSources, Offer } from "./list-sources.ts";
 
@@ -128,8 +128,7 @@ const writeMidStep = ({ sources, writer, node, cell }: At, offer: Offer): void =
       action: midSteps.intern(offer.action, leaving),
       next,
       step: offer.step,
-      gate: gateOf(sources, node, cell, left, gate),
-      sends: left,
+      ...sending(sources, node, cell, left, gate),
     });
   }
 };

@@ -6,7 +6,7 @@ import type { Recorder } from "../../models/language/protocol.ts";
 import { InvalidModel, type FaultPlace } from "../common/errors.ts";
 import { ByteTable } from "../memory/byte-table.ts";
 import { PairMap } from "../memory/pair-map.ts";
-import { Repeats, SAMPLE_SIZE, Sample } from "./sample.ts";
+import { SAMPLE_SIZE, Sample } from "./sample.ts";
 import type { StepMemo } from "./steps.ts";
 import type { JointEffect } from "./joint-memo.ts";
 import { callModel } from "../model/apply.ts";
@@ -21,6 +21,8 @@ const KEPT_VALUES = 2 ** 12;
 
 /** Interns histories; id 0 is the initial one, and the only one without recorders. */
 export class History {
+  /** Called for each input that has just been memoised: a history, and a step or a joint one. */
+  onInput: ((history: number, step: number | JointEffect, next: number) => void) | null = null;
   readonly #instance: Instance;
   readonly #steps: StepMemo;
   readonly #codec: Codec | null;
@@ -30,7 +32,6 @@ export class History {
   readonly #next = new PairMap();
   /** (history, effect of a joint step) -> next history */
   readonly #nextJoint = new PairMap();
-  readonly #repeats = new Repeats();
   readonly #isJoint: ReadonlySet<JointStep>;
   readonly #asked = new Sample<{
     readonly history: number;
@@ -90,9 +91,10 @@ export class History {
     const known = this.#next.get(history, step);
     if (known >= 0) return known;
     const next = this.#record(history, step);
-    if (this.#repeats.takesNext()) this.#expectSame(history, step, next);
+    if (this.#steps.repeats.takesNext(true)) this.#expectSame(history, step, next);
     this.#next.set(history, step, next);
     if (this.#asked.takesNext()) this.#asked.keep({ history, step, next });
+    this.onInput?.(history, step, next);
     return next;
   }
 
@@ -103,6 +105,7 @@ export class History {
     if (known >= 0) return known;
     const next = this.#recordJointly(history, effect);
     this.#nextJoint.set(history, effect.id, next);
+    this.onInput?.(history, effect, next);
     return next;
   }
 
@@ -139,7 +142,7 @@ export class History {
         recordedTogether(this.#instance, past, { step, before: earlier!, after: later! }),
       );
     const next = record();
-    if (this.#repeats.takesNext() && next !== record()) throw notDeterministic(place);
+    if (this.#steps.repeats.takesNext(true) && next !== record()) throw notDeterministic(place);
     return next;
   }
 

@@ -23,11 +23,12 @@ export interface ImageSources {
 
 export class Images {
   readonly #sources: ImageSources;
-  readonly #permutation: Permutation;
+  readonly permutation: Permutation;
   /** For each node: inbox -> its image, and local state -> its image. */
   readonly #inboxes: readonly Map<number, number>[];
   readonly #locals: readonly Map<number, number>[];
   readonly #envelopes = new Map<number, number>();
+  readonly #histories = new Map<number, number>();
   /** For each coalition, the number of its image. */
   readonly #coalitions: readonly number[];
   #historyShape: Shape | null = null;
@@ -35,7 +36,7 @@ export class Images {
   constructor(sources: ImageSources, permutation: Permutation) {
     const { nodes } = sources.instance;
     this.#sources = sources;
-    this.#permutation = permutation;
+    this.permutation = permutation;
     this.#inboxes = nodes.map(() => new Map());
     this.#locals = nodes.map(() => new Map());
     this.#coalitions = imagesOfSets(sources.coalitions, permutation);
@@ -48,16 +49,16 @@ export class Images {
       const { left, down, cut, known } = environment.value(id);
       return environment.intern({
         left,
-        down: moved(down, (node) => this.#permutation[node]!),
-        cut: moved(cut, (link) => movedLink(link, this.#permutation)),
+        down: moved(down, (node) => this.permutation[node]!),
+        cut: moved(cut, (link) => movedLink(link, this.permutation)),
         known: known.map(this.#signedOf).toSorted((a, b) => a - b),
       });
     }
-    if (column > cells.length) return history.isKept ? this.#historyOf(id) : id;
-    const [from, to] = [cells[column]!, cells[this.#permutation[column]!]!];
+    if (column > cells.length) return history.isKept ? this.historyOf(id) : id;
+    const [from, to] = [cells[column]!, cells[this.permutation[column]!]!];
     const coalition = this.#coalitions[from.coalition(id)]!;
     if (to.isStateless(coalition)) return to.intern(0, 0, false, coalition);
-    const local = this.#localOf(column, from.local(id));
+    const local = this.localOf(column, from.local(id));
     const inbox = this.#inboxOf(column, from.inbox(id));
     return to.intern(local, inbox, from.isUp(id), coalition);
   }
@@ -65,23 +66,27 @@ export class Images {
   readonly #signedOf = (known: number): number => {
     const { envelopes, instance } = this.#sources;
     const { schema, value } = envelopes.known(known);
-    const signed = this.#renamed(instance.signatures.shape(schema), value) as typeof value;
+    const signed = this.renamed(instance.signatures.shape(schema), value) as typeof value;
     return envelopes.internKnown(0, { schema, value: signed }, 0);
   };
 
-  #historyOf(id: number): number {
+  historyOf(id: number): number {
+    const known = this.#histories.get(id);
+    if (known !== undefined) return known;
     const { history, instance } = this.#sources;
     const { model, parameters } = instance;
     this.#historyShape ??= shapeOf(model.vocabulary.history!, parameters);
-    return history.intern(this.#renamed(this.#historyShape, history.value(id)));
+    const image = history.intern(this.renamed(this.#historyShape, history.value(id)));
+    this.#histories.set(id, image);
+    return image;
   }
 
-  #localOf(node: number, local: number): number {
+  localOf(node: number, local: number): number {
     const known = this.#locals[node]!.get(local);
     if (known !== undefined) return known;
     const { steps, instance } = this.#sources;
-    const state = this.#renamed(instance.nodes[node]!.shape, steps.state(node, local));
-    const image = steps.internState(this.#permutation[node]!, state);
+    const state = this.renamed(instance.nodes[node]!.shape, steps.state(node, local));
+    const image = steps.internState(this.permutation[node]!, state);
     this.#locals[node]!.set(local, image);
     return image;
   }
@@ -90,32 +95,32 @@ export class Images {
     const known = this.#inboxes[node]!.get(inbox);
     if (known !== undefined) return known;
     const { cells, envelopes } = this.#sources;
-    const to = this.#permutation[node]!;
+    const to = this.permutation[node]!;
     const table = cells[node]!;
     let entered: Inbox = [];
-    for (const envelope of [...table.envelopesIn(inbox)].map((one) => this.#envelopeOf(one)))
+    for (const envelope of [...table.envelopesIn(inbox)].map((one) => this.envelopeOf(one)))
       entered = enter(entered, envelope, envelopes);
     const image = cells[to]!.internInbox(entered);
     this.#inboxes[node]!.set(inbox, image);
     return image;
   }
 
-  #envelopeOf(envelope: number): number {
+  envelopeOf(envelope: number): number {
     const known = this.#envelopes.get(envelope);
     if (known !== undefined) return known;
     const { envelopes, instance } = this.#sources;
     const [receiver, tag] = [envelopes.receiver(envelope), envelopes.tag(envelope)];
     const { shape } = instance.nodes[receiver]!.receives[tag]!;
-    const payload = this.#renamed(shape, envelopes.payload(envelope));
-    const sender = this.#permutation[envelopes.sender(envelope)]!;
-    const image = envelopes.intern(sender, this.#permutation[receiver]!, tag, payload);
+    const payload = this.renamed(shape, envelopes.payload(envelope));
+    const sender = this.permutation[envelopes.sender(envelope)]!;
+    const image = envelopes.intern(sender, this.permutation[receiver]!, tag, payload);
     this.#envelopes.set(envelope, image);
     return image;
   }
 
-  #renamed(shape: Shape, value: unknown): object {
+  renamed(shape: Shape, value: unknown): object {
     const { nodes, indexOf } = this.#sources.instance;
-    const rename = (id: string): string => nodes[this.#permutation[indexOf.get(id)!]!]!.id;
+    const rename = (id: string): string => nodes[this.permutation[indexOf.get(id)!]!]!.id;
     return renamerOf(shape)(value, rename) as object;
   }
 }

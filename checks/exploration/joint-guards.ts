@@ -11,6 +11,8 @@ const OPEN = 1;
 const SHUT = 2;
 
 export class JointGuards {
+  /** Called for each input that has just been memoised. */
+  onInput: ((number: number, local: number) => void) | null = null;
   readonly #instance: Instance;
   readonly #steps: StepMemo;
   /**
@@ -41,6 +43,9 @@ export class JointGuards {
     const state = this.#steps.state(step.node, local);
     const known = this.#known[number]!;
     if (local >= known.answers.length) known.answers = grown(known.answers, local + 1);
-    return (known.answers[local] = isWilling(this.#instance, step, state) ? OPEN : SHUT);
+    const answer = isWilling(this.#instance, step, state) ? OPEN : SHUT;
+    known.answers[local] = answer;
+    this.onInput?.(number, local);
+    return answer;
   }
 }

@@ -11,7 +11,7 @@ import type { CellTable } from "./cells.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import { JointGuards } from "./joint-guards.ts";
 import type { ObsoleteMessages } from "./obsolete.ts";
-import { Repeats, SAMPLE_SIZE, Sample } from "./sample.ts";
+import { SAMPLE_SIZE, Sample } from "./sample.ts";
 import type { StepMemo } from "./steps.ts";
 
 /** The effect of a joint step: the local states of `step.nodes` before it and after it. */
@@ -44,7 +44,11 @@ interface SampledRun {
 
 export class JointMemo {
   readonly #sources: Sources;
-  readonly #guards: JointGuards;
+  readonly guards: JointGuards;
+  /** Called for each input that has just been memoised, with the local states of its nodes. */
+  onInput:
+    | ((number: number, locals: readonly number[], effect: JointEffect | null) => void)
+    | null = null;
   /**
    * By the number of partners: (step, local states of its nodes) -> 0, where the rule declines, or
    * an index into `#effects`.
@@ -53,13 +57,12 @@ export class JointMemo {
   #size = 0;
   #effects: (JointEffect | null)[] = [null];
   #made = 0;
-  readonly #repeats = new Repeats();
   readonly #sample = new Sample<SampledRun>(SAMPLE_SIZE);
 
   constructor(sources: Sources) {
     const { instance, steps } = sources;
     this.#sources = sources;
-    this.#guards = new JointGuards(instance, steps);
+    this.guards = new JointGuards(instance, steps);
   }
 
   /** The local state of a node, as `take` needs it; -1: it is down, or a traitor. */
@@ -77,7 +80,7 @@ export class JointMemo {
     const step = this.#sources.instance.joint[number]!;
     const { nodes } = step;
     for (const node of nodes) if (locals[node]! < 0) return null;
-    if (this.#guards.isShut(number, locals[step.node]!)) return null;
+    if (this.guards.isShut(number, locals[step.node]!)) return null;
     const map = (this.#known[nodes.length] ??= new ChoiceMap(nodes.length));
     const known = map.get(number, nodes, locals);
     if (known >= 0) return this.#effects[known]!;
@@ -89,6 +92,7 @@ export class JointMemo {
       this.#effects = [null];
       this.#size = 0;
     }
+    this.onInput?.(number, states, answer);
     return answer;
   }
 
@@ -101,7 +105,8 @@ export class JointMemo {
   #derive(step: JointStep, locals: readonly number[]): JointEffect | null {
     this.#sources.steps.onRun();
     const answer = this.#run(step, locals);
-    if (this.#repeats.takesNext()) expectSame(step, answer, this.#run(step, locals));
+    if (this.#sources.steps.repeats.takesNext(true))
+      expectSame(step, answer, this.#run(step, locals));
     answer?.after.forEach((after, at) =>
       this.#sources.obsolete.noteJoint(step.nodes[at]!, {
         before: locals[at]!,

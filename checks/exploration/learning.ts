@@ -9,6 +9,8 @@ interface Sources {
 }
 
 export class Learning {
+  /** The schemas of all signed values that were sent to traitors. */
+  readonly schemas = new Set<number>();
   readonly #sources: Sources;
   readonly #memo = new Map<ReadonlySet<number>, Map<number, readonly number[]>>();
 
@@ -38,6 +40,9 @@ export class Learning {
   #derive(traitors: ReadonlySet<number>, sent: number): readonly number[] {
     const { instance, envelopes } = this.#sources;
     const learnt = learntFrom(this.#sources, traitors, sent);
+    const { shape } = instance.nodes[envelopes.receiver(sent)]!.receives[envelopes.tag(sent)]!;
+    for (const { schema } of instance.signatures.within(shape, envelopes.payload(sent)))
+      this.schemas.add(schema);
     if (!instance.inRounds) return learnt.map((signed) => envelopes.internKnown(0, signed, 0));
     // A traitor answers in the round after it has read something, as everybody does.
     const round = envelopes.round(sent) + 1;

@@ -11,6 +11,7 @@ import type { Lies } from "./lies.ts";
 import type { ObsoleteMessages } from "./obsolete.ts";
 import type { WriterSources } from "./list-writer.ts";
 import type { Turns } from "../rounds/turns.ts";
+import type { Forwarding } from "../adversary/forwarding.ts";
 
 export interface ListSources extends WriterSources {
   readonly instance: Instance;
@@ -23,6 +24,7 @@ export interface ListSources extends WriterSources {
   readonly adversary: Adversary;
   readonly lies: Lies;
   readonly learning: Learning;
+  readonly forwarding: Forwarding;
   readonly obsolete: ObsoleteMessages;
 }
 

@@ -5,7 +5,7 @@ import { deliverable, isDeliverable } from "../network/inbox.ts";
 import { inputEvent, messageEvent, NONE } from "../network/events.ts";
 import { actionOf } from "./actions.ts";
 import type { CountedVotes } from "./counted-votes.ts";
-import { reasonOf } from "./detection.ts";
+import { reasonsOf } from "./detection.ts";
 import type { Gate } from "./environment.ts";
 import type { ListSources, Offer } from "./list-sources.ts";
 import { answerTo } from "./offers.ts";
@@ -86,14 +86,16 @@ export class NodeOffers {
     const offers: Offer[] = [];
     for (const [number, { kind, budget, detects }] of node.inputs.entries()) {
       if (kind === "restart") continue;
-      const reason = detects === null ? {} : reasonOf(this.#sources, node, cell, detects);
-      if (reason === null) continue;
-      // What would be the truth costs a traitor nothing.
-      const conditions = { ...(budget >= 0 && isLoyal && { spends: [budget] }), ...reason };
-      const gate = Object.keys(conditions).length === 0 ? null : conditions;
-      const asked = answerTo(this.#sources, node, cell, inputEvent(number), gate);
-      if (asked.step === NONE && !asked.error) continue;
-      offers.push({ ...asked, action: actionOf(kind, number), inbox, gate });
+      const reasons =
+        detects === null ? [{ kind, gate: {} }] : reasonsOf(this.#sources, node, cell, detects);
+      for (const reason of reasons) {
+        // What would be the truth costs a traitor nothing.
+        const conditions = { ...(budget >= 0 && isLoyal && { spends: [budget] }), ...reason.gate };
+        const gate = Object.keys(conditions).length === 0 ? null : conditions;
+        const asked = answerTo(this.#sources, node, cell, inputEvent(number), gate);
+        if (asked.step === NONE && !asked.error) continue;
+        offers.push({ ...asked, action: actionOf(reason.kind, number), inbox, gate });
+      }
     }
     return offers;
   }

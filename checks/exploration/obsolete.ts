@@ -10,6 +10,8 @@ import type { Instance, Message, Node } from "../model/instance.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import { print } from "../schema/print.ts";
 import type { StepMemo } from "./steps.ts";
+import type { Images } from "./images.ts";
+import { asymmetry } from "../model/reductions.ts";
 
 interface Sources {
   readonly instance: Instance;
@@ -34,6 +36,8 @@ interface Change {
 }
 
 export class ObsoleteMessages {
+  /** Whether any message was found obsolete. */
+  hasDropped = false;
   readonly #sources: Sources;
   readonly #claims: readonly Claim[];
   /** Changes by joint steps, which the step memo does not keep, by node. */
@@ -65,19 +69,34 @@ export class ObsoleteMessages {
     if (this.#claims.length > 0) this.#joint[node]!.set(`${change.before},${change.after}`, change);
   }
 
-  /** @throws InvalidModel if a rule takes an obsolete message, or a step makes it matter again. */
-  verify(): void {
-    const { size, receiver, tag } = this.#sources.envelopes;
-    const all = Array.from({ length: size }, (_, envelope) => envelope);
+  /**
+   * @param generators of the group, in a symmetric search.
+   * @throws InvalidModel if a rule takes an obsolete message, or a step makes it matter again.
+   * @throws NotReducible if a claim tells symmetric nodes apart.
+   */
+  verify(generators: readonly Images[]): void {
+    if (this.#claims.length === 0) return;
+    const { envelopes, steps, instance } = this.#sources;
+    // A message that was dropped as it was sent is in no inbox, so that it has no images yet.
+    for (let envelope = 0; envelope < envelopes.size; envelope++)
+      if (!envelopes.isKnown(envelope))
+        for (const images of generators) images.envelopeOf(envelope);
+    const all = Array.from({ length: envelopes.size }, (_, envelope) => envelope);
     for (const claim of this.#claims) {
-      const { node, answers } = claim;
-      const own = all.filter((one) => receiver(one) === node.index && tag(one) === claim.tag);
+      const { node, tag, answers } = claim;
+      const own = all.filter(
+        (one) => envelopes.receiver(one) === node.index && envelopes.tag(one) === tag,
+      );
+      const locals = Array.from({ length: steps.locals(node.index) }, (_, local) => local);
+      const tellsApart = generators.find((images) => !this.#commutes(claim, images, locals, own));
+      if (tellsApart !== undefined)
+        throw asymmetry(instance, `obsolete.${node.receives[tag]!.name}`, tellsApart.permutation);
       let version: number;
       do {
         version = answers.version;
         // Members of a class differ in no field that was read: one of them stands for all.
         const messages = distinct(own, answers.rightClass);
-        this.#expectDeclined(claim, messages);
+        this.#expectDeclined(claim, locals, messages);
         this.#expectLasting(claim, messages);
       } while (answers.version !== version);
     }
@@ -95,6 +114,7 @@ export class ObsoleteMessages {
         const place = { rule: `obsolete.${name}`, event: () => `${message.tag} ${print(event)}` };
         const isObsolete = callModel(() => obsolete(state, event, node.context), place);
         if (!isObsolete) return "matters";
+        this.hasDropped = true;
         const answer = applyRule(rule, state, event, node.context, { ...place, rule: name });
         return answer === null ? "obsolete" : "taken";
       },
@@ -102,9 +122,41 @@ export class ObsoleteMessages {
     return [{ node, tag, answers }];
   }
 
-  #expectDeclined(claim: Claim, messages: readonly number[]): void {
-    const { node, answers } = claim;
-    const locals = Array.from({ length: this.#sources.steps.locals(node.index) }, (_, at) => at);
+  /** Whether a claim gives equal answers for states and messages, and for their images. */
+  #commutes(
+    { node: { index }, tag, answers }: Claim,
+    images: Images,
+    locals: readonly number[],
+    messages: readonly number[],
+  ): boolean {
+    const { answers: others } = this.#claims.find(
+      (one) => one.node.index === images.permutation[index] && one.tag === tag,
+    )!;
+    const stateOf = (local: number): number => images.localOf(index, local);
+    const messageOf = (envelope: number): number => images.envelopeOf(envelope);
+    let version: number;
+    do {
+      version = answers.version + others.version;
+      const lefts = distinct(
+        locals,
+        (id) => `${answers.leftClass(id)} ${others.leftClass(stateOf(id))}`,
+      );
+      const rights = distinct(
+        messages,
+        (id) => `${answers.rightClass(id)} ${others.rightClass(messageOf(id))}`,
+      );
+      for (const local of lefts)
+        for (const envelope of rights)
+          if (
+            answers.answer(local, envelope) !== others.answer(stateOf(local), messageOf(envelope))
+          )
+            return false;
+    } while (answers.version + others.version !== version);
+    return true;
+  }
+
+  #expectDeclined(claim: Claim, locals: readonly number[], messages: readonly number[]): void {
+    const { answers } = claim;
     for (const local of distinct(locals, answers.leftClass))
       for (const envelope of messages)
         if (answers.answer(local, envelope) === "taken")
@@ -154,7 +206,10 @@ export class ObsoleteMessages {
 }
 
 /** The first of each class. */
-const distinct = (ids: readonly number[], classOf: (id: number) => number): readonly number[] => {
-  const seen = new Set<number>();
+const distinct = (
+  ids: readonly number[],
+  classOf: (id: number) => number | string,
+): readonly number[] => {
+  const seen = new Set<number | string>();
   return ids.filter((id) => !seen.has(classOf(id)) && seen.add(classOf(id)));
 };

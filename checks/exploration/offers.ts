@@ -3,7 +3,7 @@ import type { Gate } from "./environment.ts";
 import { InvalidModel } from "../common/errors.ts";
 import type { Node } from "../model/instance.ts";
 import type { ListSources, Offer } from "./list-sources.ts";
-import type { ListWriter } from "./list-writer.ts";
+import type { Entry, ListWriter } from "./list-writer.ts";
 import { NONE } from "../network/events.ts";
 
 /**
@@ -36,18 +36,23 @@ export const attempt = <T>(ask: () => T): T | InvalidModel => {
   }
 };
 
-/** The id of an action's gate, through which traitors learn what it sends them; -1: none. */
-export const gateOf = (
-  { environment, cells, coalitions, learning }: ListSources,
+/**
+ * The parts of an entry that follow from what its action sends: traitors learn what is sent to them
+ * through its gate (-1: none), and may forward it.
+ */
+export const sending = (
+  { environment, cells, coalitions, learning, forwarding }: ListSources,
   { index }: Node,
   cell: number,
-  sends: readonly number[],
+  sent: readonly number[],
   gate: Gate | null,
   error?: InvalidModel,
-): number => {
-  const learns = learning.from(coalitions[cells[index]!.coalition(cell)]!, sends);
-  if (learns.length > 0) return environment.gate({ ...gate, learns }, error);
-  return gate === null ? -1 : environment.gate(gate, error);
+): Pick<Entry, "gate" | "sends"> => {
+  const traitors = coalitions[cells[index]!.coalition(cell)]!;
+  const sends = forwarding.with(traitors, sent);
+  const learns = learning.from(traitors, sent);
+  if (learns.length > 0) return { gate: environment.gate({ ...gate, learns }, error), sends };
+  return { gate: gate === null ? -1 : environment.gate(gate, error), sends };
 };
 
 export const writeOffer = (
@@ -65,7 +70,6 @@ export const writeOffer = (
     action,
     next: table.next(cell, after, inbox),
     step,
-    gate: gateOf(sources, node, cell, sends, gate, error),
-    sends,
+    ...sending(sources, node, cell, sends, gate, error),
   });
 };

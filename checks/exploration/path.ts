@@ -4,6 +4,7 @@ import type { Start } from "./starts.ts";
 import { type Tables, traitorsOf } from "./tables.ts";
 import { entriesOf, type ReadEntry } from "./entries.ts";
 import type { TurnOutcome } from "../rounds/turns.ts";
+import type { JointEffect } from "./joint-memo.ts";
 
 export interface Path extends Pick<Start, "outcomes" | "columns" | "traitors"> {
   /** Index of the initial state. */
@@ -72,7 +73,10 @@ export interface Successor {
  * All successors of a state, in the fixed order of actions. Like the inner loop, but on unpacked
  * columns, and slower.
  */
-export function* successors(tables: Tables, from: readonly number[]): Generator<Successor> {
+export function* successors(
+  tables: Tables,
+  from: readonly number[],
+): Generator<Successor & { readonly entry: ReadEntry }> {
   const { lists, midSteps } = tables;
   const nodes = from.length - 2;
   for (let place = 0; place < lists.pool.firsts.length; place++) {
@@ -82,7 +86,7 @@ export function* successors(tables: Tables, from: readonly number[]): Generator<
       const columns = afterEntry(tables, from, node, entry);
       if (columns === null) continue;
       const action = midSteps.read(node === nodes ? -1 : node, entry.action);
-      yield { action: ownedBy(tables, action), columns };
+      yield { action: ownedBy(tables, action), columns, entry };
     }
   }
 }
@@ -113,13 +117,31 @@ export const afterEntry = (
   return columns;
 };
 
-/** Applies a joint step to the columns; false if it is not enabled. */
-const join = (tables: Tables, columns: number[], number: number): boolean => {
-  const { cells, envelopes, environment, sending, joint, history, learning } = tables;
-  const effect = joint.take(
+/** The envelopes that the action of an entry sends in a state. */
+export const sendsOf = (
+  tables: Tables,
+  from: readonly number[],
+  { isJoint, action, sends }: ReadEntry,
+): readonly number[] =>
+  isJoint
+    ? (jointEffectIn(tables, from, subjectOf(action))?.sends ?? [])
+    : sends.map(({ envelope }) => envelope);
+
+/** The effect of a joint step in a state, whatever its gate; null if its nodes cannot take it. */
+export const jointEffectIn = (
+  { cells, joint }: Tables,
+  columns: readonly number[],
+  number: number,
+): JointEffect | null =>
+  joint.take(
     number,
     Int32Array.from(cells, (_, node) => joint.localOf(node, columns[node]!)),
   );
+
+/** Applies a joint step to the columns; false if it is not enabled. */
+const join = (tables: Tables, columns: number[], number: number): boolean => {
+  const { cells, envelopes, environment, sending, history, learning } = tables;
+  const effect = jointEffectIn(tables, columns, number);
   if (effect === null) return false;
   for (const [at, of] of effect.step.nodes.entries()) {
     const table = cells[of]!;

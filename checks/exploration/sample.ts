@@ -33,18 +33,28 @@ export class Sample<T> {
   }
 }
 
-/** The number of first runs that are all repeated. Of the others it is each 16th. */
-const ALL_REPEATED = 2 ** 12;
+/** Of calls that may be sampled, the first ones are all repeated, and then each 16th. */
+const ALL_REPEATED = 2 ** 15;
 const REPEATED_EACH = 2 ** 4;
 
 /**
- * Decides which runs of protocol code are repeated at once, to notice code that is not
- * deterministic, where there are so many inputs that repeating all would take too long.
+ * Decides which calls of protocol code are repeated at once, to notice code that is not
+ * deterministic, and counts them for the report.
  */
 export class Repeats {
-  #runs = 0;
+  runs = 0;
+  repeated = 0;
+  #numerous = 0;
 
-  takesNext(): boolean {
-    return this.#runs++ < ALL_REPEATED || this.#runs % REPEATED_EACH === 0;
+  /**
+   * @param isNumerous whether such calls can take most of the time of a search, as joint steps,
+   * recorders and rules in rounds do. All others are repeated: that costs a few percent.
+   */
+  takesNext(isNumerous: boolean): boolean {
+    const takes =
+      !isNumerous || this.#numerous++ < ALL_REPEATED || this.#numerous % REPEATED_EACH === 0;
+    this.runs++;
+    if (takes) this.repeated++;
+    return takes;
   }
 }

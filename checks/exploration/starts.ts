@@ -60,7 +60,7 @@ export const startFrom = (
     );
   const learnt = learning.from(coalitions[coalition]!, sent);
   const known = instance.inRounds ? [...learnt, turns.first(coalition)] : [];
-  for (const envelope of [...sent, ...known]) {
+  for (const envelope of [...tables.forwarding.with(coalitions[coalition]!, sent), ...known]) {
     const to = envelopes.receiver(envelope);
     columns[to] = cells[to]!.send(columns[to]!, envelope);
   }

@@ -3,7 +3,7 @@
  * input is first seen. Some of these runs are repeated: at once, and in `rerunSample`.
  */
 import { InvalidModel, type FaultPlace } from "../common/errors.ts";
-import { applyRule } from "../model/apply.ts";
+import { callModel, applyRule, type RuleResult } from "../model/apply.ts";
 import { firstDifference } from "../model/difference.ts";
 import { deepFreeze } from "../model/freeze.ts";
 import type { AnyRule } from "../model/apply.ts";
@@ -18,6 +18,8 @@ import type { EnvelopeTable } from "../network/envelopes.ts";
 import { messageEvent, NONE } from "../network/events.ts";
 import { PairMap } from "../memory/pair-map.ts";
 import { Repeats, SAMPLE_SIZE, Sample } from "./sample.ts";
+import { equal } from "../../models/language/protocol.ts";
+import { uncheckedOf } from "../model/genuine.ts";
 
 /** Decoded local states to cache for each node. */
 const KEPT_STATES = 1 << 12;
@@ -28,6 +30,8 @@ export class StepMemo {
    * may throw `Interrupted` to end it.
    */
   onRun: () => void = () => {};
+  /** Called for each input that has just been memoised. */
+  onInput: ((node: number, local: number, event: number) => void) | null = null;
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
   readonly #locals: readonly ByteTable[];
@@ -39,7 +43,8 @@ export class StepMemo {
   readonly #sends: (readonly number[])[] = [];
   /** Rule id of each step, in `coverage`. */
   readonly #rules: number[] = [];
-  readonly #repeats = new Repeats();
+  /** Shared by all memos of protocol code. */
+  readonly repeats = new Repeats();
   readonly #asked = new Sample<Asked>(SAMPLE_SIZE);
   readonly coverage: Coverage;
   /** By node and tag. */
@@ -77,7 +82,13 @@ export class StepMemo {
     if (known >= 0) return known - 1;
     const step = this.#run(this.#instance.nodes[node]!, local, event);
     this.#memo[node]!.set(local, event, step + 1);
+    this.onInput?.(node, local, event);
     return step;
+  }
+
+  /** All memoised inputs of a node, as pairs of a local state and an event. */
+  inputs(node: number): Iterable<readonly [number, number]> {
+    return this.#memo[node]!.keys();
   }
 
   /**
@@ -94,6 +105,7 @@ export class StepMemo {
         this.coverage.rule(this.#placeOf(this.#instance.nodes[node]!, event).rule),
       );
       this.#memo[node]!.set(local, event, NONE + 1);
+      this.onInput?.(node, local, event);
       return NONE;
     }
     const step = this.step(node, local, event);
@@ -103,11 +115,11 @@ export class StepMemo {
 
   #declinedBy(node: Node, tag: number): Declined {
     const known = this.#declined[node.index]!;
-    const { rule } = node.receives[tag]!;
+    const { rule, name } = node.receives[tag]!;
     return (known[tag] ??= new Declined(
       [(local) => this.state(node.index, local), this.#envelopes.event.bind(this.#envelopes)],
       print,
-      (state, event) => rule(state, event, node.context),
+      (state, event) => callModel(() => rule(state, event, node.context), { rule: name }),
     ));
   }
 
@@ -187,15 +199,24 @@ export class StepMemo {
   rerunSample(): void {
     for (const { node, local, event, step } of this.#asked.kept.toReversed()) {
       const known = step === NONE ? null : { after: this.after(step), sends: this.sends(step) };
-      this.#expectSame(node, local, event, known, this.#placeOf(node, event));
+      const place = this.#placeOf(node, event);
+      const again = this.#answer(this.handler(node, event).rule, node, local, event, place);
+      this.#expectSame(node, known, this.#interned(node, event, again, place), place);
     }
   }
 
   #run(node: Node, local: number, event: number): number {
     this.onRun();
     const place = this.#placeOf(node, event);
-    const run = this.#ask(node, local, event, place);
-    if (this.#repeats.takesNext()) this.#expectSame(node, local, event, run, place);
+    const { rule: call } = this.handler(node, event);
+    const answer = this.#answer(call, node, local, event, place);
+    const run = this.#interned(node, event, answer, place);
+    if (this.repeats.takesNext(this.#instance.inRounds)) {
+      // Most of the cost of a call is in checking and encoding its answer.
+      const again = this.#answer(uncheckedOf(call), node, local, event, place);
+      if (!equal(answer, again))
+        this.#expectSame(node, run, this.#interned(node, event, again, place), place);
+    }
     const rule = this.coverage.rule(place.rule);
     if (run === null) this.coverage.declines(rule);
     else {
@@ -211,18 +232,19 @@ export class StepMemo {
     return step;
   }
 
-  #ask(node: Node, local: number, event: number, place: FaultPlace): Run {
-    const { rule } = this.handler(node, event);
-    const value = this.value(node, event);
-    const answer = applyRule(rule, this.state(node.index, local), value, node.context, place);
+  #answer(rule: AnyRule, node: Node, local: number, event: number, place: FaultPlace): RuleResult {
+    const [state, value] = [this.state(node.index, local), this.value(node, event)];
+    return applyRule(rule, state, value, node.context, place);
+  }
+
+  #interned(node: Node, event: number, answer: RuleResult, place: FaultPlace): Run {
     if (answer === null) return null;
     const intern = this.#envelopes.internIn(this.#roundAfter(event));
     const after = insideSchema("state", place, () => this.internState(node.index, answer.state));
     return { after, sends: envelopesOf(this.#instance, intern, node.index, answer, place) };
   }
 
-  #expectSame(node: Node, local: number, event: number, run: Run, place: FaultPlace): void {
-    const again = this.#ask(node, local, event, place);
+  #expectSame(node: Node, run: Run, again: Run, place: FaultPlace): void {
     if (same(run, again)) return;
     const field = firstDifference(this.#shown(node, run), this.#shown(node, again));
     const message = "it is not deterministic: two runs on equal input differ";

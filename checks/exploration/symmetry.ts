@@ -3,7 +3,12 @@
  * one. Of each such class the search keeps the state whose columns come first; all others are its
  * images under a permutation of the nodes.
  */
-import { type Permutation, permutationsOf, productsOf } from "../model/permutations.ts";
+import {
+  generatorsOf,
+  type Permutation,
+  permutationsOf,
+  productsOf,
+} from "../model/permutations.ts";
 import { grown } from "../memory/byte-table.ts";
 import { hashRow } from "../memory/hash.ts";
 import { Images, type ImageSources } from "./images.ts";
@@ -58,6 +63,21 @@ export class Symmetry {
 
   get permutations(): readonly Permutation[] {
     return this.#exchanges.map(({ permutation }) => permutation);
+  }
+
+  /** The images under some permutations whose products are all others. */
+  get generators(): readonly Images[] {
+    return generatorsOf(this.#sources.instance).map(
+      (generator) =>
+        this.#exchanges.find(({ permutation }) => permutation.join() === generator.join())!.images,
+    );
+  }
+
+  /** The images of an id of a column, by permutation. Each is an id of the column it moves to. */
+  orbit(column: number, id: number): Int32Array {
+    if (!this.#hasImages(column, id)) this.closeAll();
+    const count = this.#exchanges.length;
+    return this.#ids[column]!.subarray(id * count, (id + 1) * count);
   }
 
   /**

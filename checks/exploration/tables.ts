@@ -20,6 +20,8 @@ import { Symmetry } from "./symmetry.ts";
 import { TransitionMemo } from "./transitions.ts";
 import { MenuEffects } from "../rounds/menu-effects.ts";
 import { Turns } from "../rounds/turns.ts";
+import { verifyEquivariance } from "./equivariance.ts";
+import { Forwarding } from "../adversary/forwarding.ts";
 
 export interface Tables {
   readonly instance: Instance;
@@ -41,8 +43,11 @@ export interface Tables {
   readonly midSteps: MidSteps;
   readonly lies: Lies;
   readonly learning: Learning;
+  readonly forwarding: Forwarding;
   readonly obsolete: ObsoleteMessages;
   readonly fairness: Fairness;
+  /** Whether an observation was seen to depend on `inboxEmpty`, which some reductions falsify. */
+  readonly observed: { dependsOnInbox: boolean };
   /** Null unless states that differ in an exchange of nodes count as one. */
   readonly symmetry: Symmetry | null;
 }
@@ -65,7 +70,10 @@ export const tablesOf = (
   const effects = new MenuEffects(instance, steps);
   const base = { instance, envelopes, steps, adversary, effects };
   const tables = tablesOver(base, keepsHistory, false);
-  return isSymmetric ? { ...tables, symmetry: new Symmetry(tables) } : tables;
+  if (!isSymmetric) return tables;
+  const symmetry = new Symmetry(tables);
+  verifyEquivariance(tables, symmetry.generators);
+  return { ...tables, symmetry };
 };
 
 /**
@@ -119,6 +127,7 @@ const tablesOver = (
     midSteps,
     lies,
     learning,
+    forwarding: new Forwarding(base),
     obsolete,
     fairness: new Fairness(instance, envelopes),
   };
@@ -130,6 +139,7 @@ const tablesOver = (
     lists,
     sending,
     joint,
+    observed: { dependsOnInbox: false },
     symmetry: null,
   };
 };

@@ -21,6 +21,7 @@ import { NOTHING_TOLD, ToldTable } from "./told.ts";
 
 export class TransitionMemo {
   readonly pool: ListPool;
+  readonly votes: CountedVotes;
   readonly #writer: ListWriter;
   readonly #sources: ListSources;
   readonly #offers: NodeOffers;
@@ -33,6 +34,7 @@ export class TransitionMemo {
   constructor(sources: ListSources) {
     this.#sources = sources;
     const votes = new CountedVotes(sources);
+    this.votes = votes;
     this.#offers = new NodeOffers(sources, votes);
     this.#told = new ToldTable({ ...sources, votes });
     const { joint, partitions, nodes, traitors, signatures, inRounds } = sources.instance;

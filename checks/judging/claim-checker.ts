@@ -45,7 +45,6 @@ export class ClaimChecker {
 
   /** Whether a transition violates the claim. */
   byStep(before: readonly number[], after: readonly number[]): boolean {
-    if (!this.isOfSteps || this.#predicate.seesTheSame(before, after)) return false;
-    return !this.#predicate.holds(before, after);
+    return this.isOfSteps && !this.#predicate.holds(before, after);
   }
 }

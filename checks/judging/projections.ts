@@ -7,7 +7,8 @@ import { grown } from "../memory/byte-table.ts";
 import { PairMap } from "../memory/pair-map.ts";
 import type { Tables } from "../exploration/tables.ts";
 import { askPredicate, type Look } from "../model/ask.ts";
-import { readBy, type Seen } from "../model/observed.ts";
+import { readBy, textOf, type Seen } from "../model/observed.ts";
+import { attempt } from "../exploration/offers.ts";
 
 /** The value of a traitor, which properties do not see. */
 export const ABSENT: Observed = Object.freeze({ absent: true });
@@ -61,17 +62,27 @@ export class Projection {
   }
 }
 
-/** An observation of global states: one projection for each observed column. */
+/** Predicates over an observation of global states. */
 export interface ProjectedObservation {
   /** One for each observed node, then one for the history if it is observed. */
   readonly projections: readonly Projection[];
-  /** Builds the argument of a predicate from one intern id for each projection. */
-  readonly valueOf: (ids: readonly number[]) => object;
+  /**
+   * Returns a bit for each predicate that holds, in their order.
+   * @param states one intern id for each projection; for a transition, of both its states.
+   */
+  readonly holding: (...states: readonly (readonly number[])[]) => number;
+}
+
+/** A named predicate. Views evaluate several over the same observation at once. */
+export interface Predicate {
+  readonly name: string;
+  readonly holds: (...seen: readonly object[]) => boolean;
 }
 
 export const projectObservation = (
   tables: Tables,
   observation: Observation,
+  predicates: readonly Predicate[],
 ): ProjectedObservation => {
   const { nodes } = tables.instance;
   const seen = nodes.filter(({ role }) => observation[role] !== undefined);
@@ -87,7 +98,17 @@ export const projectObservation = (
       roles,
       ids.map((id, at) => projections[at]!.values[id]!),
     );
-  return { projections, valueOf };
+  const holding: ProjectedObservation["holding"] = (...states) => {
+    const [before, after] = states;
+    // A transition that changes nothing that is observed is no step of the predicates.
+    if (after?.every((id, at) => id === before![at]) === true) return 2 ** predicates.length - 1;
+    const values = states.map(valueOf);
+    return predicates.reduce(
+      (bits, { name, holds }, at) => (askPredicate(holds, values, name) ? bits | (1 << at) : bits),
+      0,
+    );
+  };
+  return { projections, holding };
 };
 
 /** The argument of a predicate: a list for each role, without traitors, and the history. */
@@ -107,19 +128,6 @@ const seenBy = (
   return seen;
 };
 
-/** A named predicate. Views evaluate several over the same observation at once. */
-export interface Predicate {
-  readonly name: string;
-  readonly holds: (...seen: readonly object[]) => boolean;
-}
-
-/** Evaluates predicates; returns a bit for each one that holds, in their order. */
-export const holdingOf = (predicates: readonly Predicate[], seen: readonly object[]): number =>
-  predicates.reduce(
-    (bits, { name, holds }, at) => (askPredicate(holds, seen, name) ? bits | (1 << at) : bits),
-    0,
-  );
-
 /** The projection of one node: a function of its state, of `up` and of `inboxEmpty`. */
 export const nodeProjection = (tables: Tables, index: number, look: Look): Projection => {
   const node = tables.instance.nodes[index]!;
@@ -133,15 +141,30 @@ export const nodeProjection = (tables: Tables, index: number, look: Look): Proje
     const inboxEmpty = cells
       .envelopesIn(cells.inbox(cell))
       .every((envelope) => isTurn(envelope) || traitors.has(sender(envelope)));
-    const standing: Standing = { up: cells.isUp(cell), inboxEmpty };
-    const bits = (standing.up ? 2 : 0) + (standing.inboxEmpty ? 1 : 0);
+    const up = cells.isUp(cell);
+    const bits = (up ? 2 : 0) + (inboxEmpty ? 1 : 0);
     const local = cells.local(cell);
     const before = known.get(local, bits);
     if (before >= 0) return before;
-    const context: Context & Standing = guardedContext({ ...node.context, ...standing });
     const place = { rule: `observation of ${node.role}` };
     const state = tables.steps.state(index, local);
-    const id = projection.observe(() => look(state, context), place);
+    let readsInbox = false;
+    const lookWith = (isEmpty: boolean) => (): Observed => {
+      const context: Context & Standing = guardedContext({
+        ...node.context,
+        up,
+        get inboxEmpty(): boolean {
+          readsInbox = true;
+          return isEmpty;
+        },
+      });
+      return look(state, context);
+    };
+    const id = projection.observe(lookWith(inboxEmpty), place);
+    if (readsInbox && !tables.observed.dependsOnInbox) {
+      const other = attempt(() => readBy(lookWith(!inboxEmpty), place).text);
+      tables.observed.dependsOnInbox = other !== textOf(projection.values[id]!);
+    }
     known.set(local, bits, id);
     return id;
   });

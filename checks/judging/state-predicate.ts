@@ -1,23 +1,20 @@
 /** A memoised predicate for states that are not in the search store. */
 import type { Within } from "../../models/language/protocol.ts";
 import type { Tables } from "../exploration/tables.ts";
-import { askPredicate } from "../model/ask.ts";
-import { projectObservation, type ProjectedObservation } from "./projections.ts";
+import { observedIn } from "./orbits.ts";
+import type { ProjectedObservation } from "./projections.ts";
 
 export class StatePredicate {
-  readonly #name: string;
-  readonly #asked: Within;
   readonly #projections: ProjectedObservation["projections"];
-  readonly #valueOf: ProjectedObservation["valueOf"];
+  readonly #evaluate: ProjectedObservation["holding"];
   readonly #known = new Map<string, boolean>();
 
   /** @param name the name in error messages. */
   constructor(tables: Tables, name: string, asked: Within) {
-    const { projections, valueOf } = projectObservation(tables, asked.observation);
-    this.#name = name;
-    this.#asked = asked;
+    const predicate = { name, holds: (...seen: readonly object[]) => asked.holds(...seen) };
+    const { projections, holding } = observedIn(tables, asked.observation, [predicate]);
     this.#projections = projections;
-    this.#valueOf = valueOf;
+    this.#evaluate = holding;
   }
 
   /** @param states the columns of one state; for transitions, of the states before and after. */
@@ -26,18 +23,9 @@ export class StatePredicate {
     const key = ids.join(";");
     const known = this.#known.get(key);
     if (known !== undefined) return known;
-    const seen = ids.map((some) => this.#valueOf(some));
-    const holds = askPredicate((...it) => this.#asked.holds(...it), seen, this.#name);
+    const holds = this.#evaluate(...ids) === 1;
     this.#known.set(key, holds);
     return holds;
-  }
-
-  /** Whether two states have equal observations. */
-  seesTheSame(a: readonly number[], b: readonly number[]): boolean {
-    return this.#projections.every(
-      (projection) =>
-        projection.idOf(a[projection.column]!) === projection.idOf(b[projection.column]!),
-    );
   }
 
   #idsOf(columns: readonly number[]): readonly number[] {

@@ -6,17 +6,12 @@ import type { Observation } from "../../models/language/protocol.ts";
 import type { Layout } from "../exploration/layout.ts";
 import { PairMap } from "../memory/pair-map.ts";
 import type { Tables } from "../exploration/tables.ts";
-import {
-  holdingOf,
-  projectObservation,
-  type Predicate,
-  type ProjectedObservation,
-} from "./projections.ts";
+import { observedIn } from "./orbits.ts";
+import type { Predicate, ProjectedObservation } from "./projections.ts";
 
 export class StepView {
   readonly #projections: ProjectedObservation["projections"];
-  readonly #valueOf: ProjectedObservation["valueOf"];
-  readonly #predicates: readonly Predicate[];
+  readonly #evaluate: ProjectedObservation["holding"];
   /** For each projection: (combination so far, intern id) -> next combination. */
   readonly #folds: readonly PairMap[];
   #combinations = 1;
@@ -25,10 +20,9 @@ export class StepView {
   readonly #answers = new PairMap();
 
   constructor(tables: Tables, observation: Observation, predicates: readonly Predicate[]) {
-    const { projections, valueOf } = projectObservation(tables, observation);
+    const { projections, holding } = observedIn(tables, observation, predicates);
     this.#projections = projections;
-    this.#valueOf = valueOf;
-    this.#predicates = predicates;
+    this.#evaluate = holding;
     this.#folds = projections.map(() => new PairMap());
   }
 
@@ -70,8 +64,7 @@ export class StepView {
   holding(before: number, after: number): number {
     const known = this.#answers.get(before, after);
     if (known >= 0) return known;
-    const seen = [before, after].map((number) => this.#valueOf(this.#seen[number]!));
-    const bits = holdingOf(this.#predicates, seen);
+    const bits = this.#evaluate(this.#seen[before]!, this.#seen[after]!);
     this.#answers.set(before, after, bits);
     return bits;
   }

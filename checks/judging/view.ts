@@ -7,12 +7,8 @@ import { PairMap } from "../memory/pair-map.ts";
 import type { Layout } from "../exploration/layout.ts";
 import type { Store } from "../exploration/store.ts";
 import type { Tables } from "../exploration/tables.ts";
-import {
-  holdingOf,
-  projectObservation,
-  type Predicate,
-  type ProjectedObservation,
-} from "./projections.ts";
+import { observedIn } from "./orbits.ts";
+import type { Predicate, ProjectedObservation } from "./projections.ts";
 
 /** The most predicates of one view: their results share 16 bits with the flag `KNOWN`. */
 export const MAX_PREDICATES = 15;
@@ -24,8 +20,7 @@ const NONE = new Int32Array(0);
 
 export class View {
   readonly #projections: ProjectedObservation["projections"];
-  readonly #valueOf: ProjectedObservation["valueOf"];
-  readonly #predicates: readonly Predicate[];
+  readonly #evaluate: ProjectedObservation["holding"];
   /** The position of each projection's id in a key; null if keys exceed `DIRECT_BITS`. */
   #shifts: Int32Array | null = null;
   /** The latest layout of the store, and the observed columns in it. */
@@ -42,10 +37,9 @@ export class View {
   #partial = 0;
 
   constructor(tables: Tables, observation: Observation, predicates: readonly Predicate[]) {
-    const { projections, valueOf } = projectObservation(tables, observation);
+    const { projections, holding } = observedIn(tables, observation, predicates);
     this.#projections = projections;
-    this.#valueOf = valueOf;
-    this.#predicates = predicates;
+    this.#evaluate = holding;
     this.#widths = this.#projections.map(() => 1);
     this.#resizeKeys();
   }
@@ -129,9 +123,5 @@ export class View {
     return this.#projections.map((projection) =>
       projection.idOf(store.read(row, projection.column)),
     );
-  }
-
-  #evaluate(ids: readonly number[]): number {
-    return holdingOf(this.#predicates, [this.#valueOf(ids)]);
   }
 }

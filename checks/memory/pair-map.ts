@@ -39,6 +39,12 @@ export class PairMap {
     return fresh;
   }
 
+  *keys(): Generator<readonly [number, number]> {
+    const slots = this.#slots;
+    for (let at = 0; at < slots.length; at += 3)
+      if (slots[at] !== 0) yield [slots[at]! - 1, slots[at + 1]!];
+  }
+
   #find(first: number, second: number): number {
     const slots = this.#slots;
     const mask = (1 << this.#bits) - 1;

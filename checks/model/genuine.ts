@@ -63,8 +63,16 @@ const genuine = (
     return outcome;
   };
   const { written = rule } = rule as { readonly written?: AnyRule };
-  return Object.assign(checked, { ...(rule.section && { section: rule.section }), written });
+  return Object.assign(checked, {
+    ...(rule.section && { section: rule.section }),
+    written,
+    unchecked: rule,
+  });
 };
+
+/** A rule without the check of its signatures. */
+export const uncheckedOf = (rule: AnyRule): AnyRule =>
+  (rule as { readonly unchecked?: AnyRule }).unchecked ?? rule;
 
 /**
  * @param given the signed values that the node has from others.

@@ -36,11 +36,15 @@ import { Signatures } from "./signatures.ts";
 import { votesOf, type Votes } from "./votes.ts";
 import { slotOf, type Slot } from "./slot.ts";
 import { validate, validateBug, validateScenario } from "./validate.ts";
+import { unreduced } from "./reductions.ts";
+import { REDUCTIONS, type Reduction } from "../results/trace.ts";
 
 export interface Instance {
   readonly model: Model;
   readonly scenarioName: string;
   readonly scenario: Scenario;
+  /** Reductions that the model's scenario has, and `scenario` has not. */
+  readonly without: readonly Reduction[];
   readonly bugName: string | null;
   readonly bug: Bug | null;
   readonly parameters: Readonly<Record<string, unknown>>;
@@ -119,6 +123,7 @@ export interface Choice {
   readonly scenario?: string;
   readonly bug?: string;
   readonly parameters?: Readonly<Record<string, unknown>>;
+  readonly without?: readonly Reduction[] | undefined;
 }
 
 /**
@@ -138,6 +143,19 @@ export const instanceOf = (model: Model, choice: Choice): Instance => {
   const parameters = deepFreeze(
     parametersOf(model, scenario.parameters, choice.parameters ?? {}),
   ) as Record<string, unknown>;
+  const chosen = { model, scenarioName, bugName: choice.bug ?? null, bug, parameters };
+  return instanceWithout(chosen, choice.without ?? []);
+};
+
+/** The instance for a choice, without these of its scenario's reductions and no others. */
+export const instanceWithout = (
+  chosen: Pick<Instance, "model" | "scenarioName" | "bugName" | "bug" | "parameters">,
+  reductions: readonly Reduction[],
+): Instance => {
+  const { model, scenarioName, bugName, bug, parameters } = chosen;
+  const written = withParametersOf(bug, model.scenarios[scenarioName]!);
+  const without = REDUCTIONS.filter((name) => written[name] && reductions.includes(name));
+  const scenario = unreduced(model, written, without);
   const setting = settingOf(model, parameters, bug);
   const budgets = inScenario(scenarioName, () => budgetsOf(model, scenario));
   const plain = inScenario(scenarioName, () =>
@@ -154,7 +172,8 @@ export const instanceOf = (model: Model, choice: Choice): Instance => {
     model,
     scenarioName,
     scenario,
-    bugName: choice.bug ?? null,
+    without,
+    bugName,
     bug,
     parameters,
     inRounds: model.vocabulary.synchronous === true,

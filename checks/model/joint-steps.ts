@@ -7,6 +7,7 @@ import { payloadsOf } from "../schema/domain.ts";
 import { shapeOfFields } from "../schema/read.ts";
 import type { Budgets } from "./budgets.ts";
 import { deepFreeze } from "./freeze.ts";
+import type { Shape } from "../schema/shape.ts";
 
 type Joint = NonNullable<Model["joint"]>[string];
 
@@ -14,6 +15,7 @@ export interface JointStep {
   readonly tag: string;
   /** The values of its fields. */
   readonly payload: object;
+  readonly shape: Shape;
   /** `joint.Tag` */
   readonly name: string;
   readonly rule: Joint["rule"];
@@ -101,6 +103,7 @@ const stepsOf = (
       tag,
       name,
       payload: deepFreeze(payload),
+      shape,
       rule,
       when: when ?? null,
       node: index,

@@ -51,6 +51,19 @@ export const alikeIn = ({
     ordered === undefined ? [nodes.filter((node) => node.role === role)] : [],
   );
 
+/** At most two permutations for each role, whose products are all: a swap and a rotation. */
+export const generatorsOf = (instance: Pick<Instance, "model" | "nodes">): readonly Permutation[] =>
+  alikeIn(instance).flatMap((group) =>
+    [...new Set([2, group.length])]
+      .filter((size) => size >= 2 && size <= group.length)
+      .map((size) =>
+        instance.nodes.map((node) => {
+          const at = group.indexOf(node);
+          return at >= 0 && at < size ? group[(at + 1) % size]!.index : node.index;
+        }),
+      ),
+  );
+
 /** The number of ways to exchange members within their groups. */
 export const exchangesAmong = (groups: readonly (readonly unknown[])[]): number =>
   groups.reduce((product, { length }) => product * factorial(length), 1);

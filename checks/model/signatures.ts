@@ -13,6 +13,7 @@ import {
   type SignedShape,
   type StructShape,
 } from "../schema/shape.ts";
+import { subsetsOf } from "../schema/domain.ts";
 
 /** A value that a node has signed, with its id as `by`, or as many as a certificate needs. */
 export interface SignedValue {
@@ -52,7 +53,7 @@ export class Signatures {
   readonly #ids: readonly string[];
   readonly #schemas: Schema[] = [];
   readonly #numbers = new Map<symbol | string, number>();
-  readonly #finders = new Map<Shape, Finder | null>();
+  readonly #finders = new WeakMap<Shape, Finder | null>();
 
   /** @param shapes of all messages and states. */
   constructor(shapes: readonly Shape[], ids: readonly string[]) {
@@ -115,6 +116,27 @@ export class Signatures {
       new Set(signers.flat()).size >= proves.needed &&
       haveOneEach(signers);
     return isProved || has(this.keyOf(signed));
+  }
+
+  /**
+   * The other certificates that can be put together from some of the signatures in one that names
+   * nobody, whoever has signed it.
+   */
+  partsOfCertificate({ schema, value }: SignedValue): readonly SignedValue[] {
+    const { proves } = this.#schemas[schema]!;
+    if (proves === null) return NOTHING;
+    const contents = value instanceof Set ? [...(value as ReadonlySet<object>)] : [value as object];
+    return this.certificates.flatMap(({ votes, needed, isMixed, schema: other }) => {
+      if (other === schema || votes !== proves.votes || needed > proves.needed) return [];
+      // Of a part of the contents, only one signature each is certain.
+      const fits = ({ length }: readonly object[]): boolean =>
+        length > 0 &&
+        (isMixed || length === 1) &&
+        (length === contents.length ? length <= needed : length === needed);
+      return subsetsOf(contents)
+        .filter(fits)
+        .map((some) => ({ schema: other, value: isMixed ? new Set(some) : some[0] }));
+    });
   }
 
   /** The nodes whose signatures under these contents are there. */

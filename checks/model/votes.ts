@@ -2,7 +2,7 @@
  * Votes: messages that a node only counts, as the model declares them. With `countsVotes` a node
  * hears as many at once as it needs, and keeps only its own.
  */
-import type { Model, NodeId } from "../../models/language/protocol.ts";
+import { equal, type Model, type NodeId } from "../../models/language/protocol.ts";
 import { UsageError } from "../common/errors.ts";
 import { type Field, hasSignatures, isSigned, type Shape } from "../schema/shape.ts";
 import { refusalIn } from "./forms.ts";
@@ -38,14 +38,24 @@ interface Counting {
 
 type State = Readonly<Record<string, unknown>>;
 
+/** A vote as a member of its set. */
+const memberOf = ({ has }: Votes, { by, payload }: Vote): unknown => {
+  if (has === "nodes") return by;
+  return has === "records" ? { by, ...payload } : (payload as State)[has.signed];
+};
+
+const setOf = (state: object, { field }: Votes): ReadonlySet<unknown> =>
+  (state as State)[field] as ReadonlySet<unknown>;
+
 /** The state of a node that has heard votes, besides its own. */
-export const withVotes = (state: object, { field, has }: Votes, votes: readonly Vote[]): object => {
-  const own = (state as State)[field] as ReadonlySet<unknown>;
-  const heard = votes.map(({ by, payload }) => {
-    if (has === "nodes") return by;
-    return has === "records" ? { by, ...payload } : (payload as State)[has.signed];
-  });
-  return { ...state, [field]: new Set([...own, ...heard]) };
+export const withVotes = (state: object, votes: Votes, heard: readonly Vote[]): object => ({
+  ...state,
+  [votes.field]: new Set([...setOf(state, votes), ...heard.map((vote) => memberOf(votes, vote))]),
+});
+
+export const holdsVote = (state: object, votes: Votes, vote: Vote): boolean => {
+  const member = memberOf(votes, vote);
+  return [...setOf(state, votes)].some((held) => equal(held, member));
 };
 
 /** The state of a node without the votes of others. */
@@ -53,7 +63,7 @@ export const withoutVotes = ({ id, receives }: Counting, state: object): object 
   const kept = new Map<string, unknown>();
   for (const { votes } of receives) {
     if (votes === null) continue;
-    const all = [...((state as State)[votes.field] as ReadonlySet<unknown>)];
+    const all = [...setOf(state, votes)];
     const byOf = (vote: unknown): unknown => (votes.has === "nodes" ? vote : (vote as Vote).by);
     kept.set(votes.field, new Set(all.filter((vote) => byOf(vote) === id)));
   }

@@ -10,6 +10,9 @@ export class Ballots {
   readonly #envelopes: EnvelopeTable;
   /** For each vote, the one with which its receiver would say the same. */
   readonly #alike: number[] = [];
+  readonly #direct: number[] = [];
+  /** By traitor and vote. */
+  readonly #forwarded: number[][] = [];
   /** For each vote, those with which others say the same, by sender. */
   readonly #casts = new Map<number, number[]>();
 
@@ -25,52 +28,90 @@ export class Ballots {
   of(envelope: number): number | null {
     const known = this.#alike[envelope];
     if (known !== undefined) return known;
-    const { votes, name } = this.#messageOf(envelope);
-    if (votes === null) return null;
-    if (!this.isCast(envelope))
-      throw new InvalidModel("a vote that is counted has to be signed by its sender", {
-        rule: name,
-      });
+    if (this.#messageOf(envelope).votes === null) return null;
     return (this.#alike[envelope] = this.#castBy(this.#envelopes.receiver(envelope), envelope));
+  }
+
+  /** The envelope in which the signer of a vote sends it; that of an unsigned vote is its own. */
+  direct(vote: number): number {
+    return (this.#direct[vote] ??= this.#castBy(this.#signerOf(vote), vote));
+  }
+
+  #signerOf(vote: number): number {
+    const { has } = this.#messageOf(vote).votes!;
+    if (typeof has === "string") return this.#envelopes.sender(vote);
+    const payload = this.#envelopes.payload(vote) as Record<string, { readonly by: string }>;
+    return this.#instance.indexOf.get(payload[has.signed]!.by)!;
+  }
+
+  /** The envelope in which a traitor passes on a signed vote; null if it is not signed. */
+  forwardedBy(traitor: number, vote: number): number | null {
+    if (typeof this.#messageOf(vote).votes!.has === "string") return null;
+    const { receiver, tag, intern } = this.#envelopes;
+    const known = (this.#forwarded[traitor] ??= []);
+    return (known[vote] ??= intern(
+      traitor,
+      receiver(vote),
+      tag(vote),
+      this.#envelopes.payload(vote),
+    ));
   }
 
   /** Whether it is a vote that its sender has signed, if anybody has. */
   isCast = (envelope: number): boolean =>
-    this.#messageOf(envelope).votes !== null &&
-    this.#castBy(this.#envelopes.sender(envelope), envelope) === envelope;
+    this.#messageOf(envelope).votes !== null && this.direct(envelope) === envelope;
 
-  /**
-   * The votes of an inbox, those for one thing together, in the order in which they are counted:
-   * first those that loyal nodes have sent, by sender, and then those of traitors, who vote for
-   * everything.
-   */
+  /** The votes of an inbox, those for one thing together, each in the order of `like`. */
   sorted(inbox: Inbox, traitors: readonly number[]): readonly (readonly number[])[] {
-    const sorted = new Map<number, number[]>();
-    for (const vote of inbox) {
-      const ballot = this.of(vote);
-      // A traitor votes for everything, whatever a loyal node in its place has sent.
-      if (ballot === null || traitors.includes(this.#envelopes.sender(vote))) continue;
-      const alike = sorted.get(ballot);
-      if (alike === undefined) sorted.set(ballot, [vote]);
-      else alike.push(vote);
-    }
-    for (const [ballot, alike] of sorted) alike.push(...this.castByAll(traitors, ballot));
-    return [...sorted.values()];
+    const [sent, forwarded] = this.#split(inbox, traitors);
+    const ballots = new Set([...sent, ...forwarded].map((vote) => this.of(vote)!));
+    return [...ballots].map((ballot) => this.#inOrder(ballot, sent, forwarded, traitors));
   }
 
-  /** The votes for the same as this one, in that order. */
+  /**
+   * The votes for the same as this one, in the order in which they are counted: those that loyal
+   * nodes have sent, by sender; those of traitors, who vote for everything; and those that they
+   * forward.
+   */
   like(vote: number, inbox: Inbox, traitors: readonly number[]): readonly number[] {
-    const ballot = this.of(vote);
-    const sent = Array.from(inbox).filter(
-      (other) => this.of(other) === ballot && !traitors.includes(this.#envelopes.sender(other)),
-    );
-    return [...sent, ...this.castByAll(traitors, vote)];
+    return this.#inOrder(this.of(vote)!, ...this.#split(inbox, traitors), traitors);
+  }
+
+  #inOrder(
+    ballot: number,
+    sent: readonly number[],
+    forwarded: readonly number[],
+    traitors: readonly number[],
+  ): readonly number[] {
+    const isFor = (vote: number): boolean => this.of(vote) === ballot;
+    const votes = [...sent.filter(isFor), ...this.castByAll(traitors, ballot)];
+    for (const copy of forwarded.filter(isFor))
+      if (votes.every((vote) => this.direct(vote) !== this.direct(copy))) votes.push(copy);
+    return votes;
+  }
+
+  /** The votes that loyal nodes have sent, and those of loyal nodes that traitors forward. */
+  #split(inbox: Inbox, traitors: readonly number[]): readonly [number[], number[]] {
+    const [sent, forwarded]: [number[], number[]] = [[], []];
+    for (const vote of inbox) {
+      if (this.of(vote) === null) continue;
+      const isOfTraitor = traitors.includes(this.#envelopes.sender(vote));
+      // What the shadow of a traitor has sent does not count.
+      if (this.isCast(vote)) {
+        if (!isOfTraitor) sent.push(vote);
+      } else if (isOfTraitor) forwarded.push(vote);
+      else
+        throw new InvalidModel("a vote that is counted has to be signed by its sender", {
+          rule: this.#messageOf(vote).name,
+        });
+    }
+    return [sent, forwarded];
   }
 
   /** The votes that count before one of them. */
   before(votes: readonly number[], last: number): readonly Vote[] {
     return votes.slice(0, votes.indexOf(last)).map((vote) => ({
-      by: this.#instance.nodes[this.#envelopes.sender(vote)]!.id,
+      by: this.#instance.nodes[this.#envelopes.sender(this.direct(vote))]!.id,
       payload: this.#envelopes.payload(vote) as object,
     }));
   }

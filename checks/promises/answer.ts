@@ -2,13 +2,17 @@
 import type { NumberedAction } from "../exploration/path.ts";
 import type { FoundStates } from "../search/found.ts";
 import type { Limited } from "./limited.ts";
+import { firedBy } from "../counterexamples/counterexample.ts";
+import type { Fallback } from "../results/report.ts";
+import type { Search } from "../search/search.ts";
+import { stepsFrom } from "./steps.ts";
 
 export type Answer =
   /** No state asks for what is promised. */
   | { readonly status: "never-due" }
   | { readonly status: "holds" }
-  /** Only a search that takes no states for one can tell. */
-  | { readonly status: "blurred" }
+  /** The reduced state graph cannot decide it. */
+  | { readonly status: "inconclusive"; readonly fallback: Fallback }
   /** Runs leave the bounds, or end at a limit, before the promise is kept or broken. */
   | { readonly status: "undecided"; readonly reason: string }
   | Violated;
@@ -29,9 +33,31 @@ export interface Lasso {
   readonly loop: readonly NumberedAction[];
 }
 
-/** Says why nothing follows from a run, by the first state in which it is cut short. */
-export const reasonOf = (found: FoundStates, limited: Limited, row: number): string => {
-  if (found.isOutside(row)) return "some runs leave the scenario's bounds before that";
-  const names = limited.names(found.columns(row));
-  return `some runs end at ${names.join(" and ")} before that`;
+/** Says why nothing follows from a run, by the state in which it is cut short. */
+export const reasonOf = (found: FoundStates, limited: Limited, row: number): string =>
+  row < 0 || row >= found.expanded || found.isOutside(row)
+    ? "some runs leave the scenario's bounds before that"
+    : `some runs end at ${limitsText(limited.tags(found.columns(row)))} before that`;
+
+/** Says why nothing follows from a cycle that is fair only because a limit is used up. */
+export const reasonOfLoop = (search: Search, limited: Limited, rows: readonly number[]): string => {
+  const inside = new Set(rows);
+  const steps = rows
+    .slice(0, MAX_NAMED)
+    .flatMap((row) => stepsFrom(search, row).filter(({ to }) => inside.has(to)));
+  const rules = new Set(
+    steps.map(({ action }) => firedBy(search.tables, action)?.name ?? action.kind),
+  );
+  const tags = limited.tags(search.found.columns(rows[0]!));
+  return (
+    `past ${limitsText(tags)}, a run can repeat ${[...rules].join(", ")} for ever. ` +
+    "A higher limit may only delay this cycle: to decide it, remove the limit (the network " +
+    `"latest" keeps the states finite), or list ${tags.join(" and ")} in unfair`
+  );
 };
+
+/** The most states of a cycle whose rules are named. */
+const MAX_NAMED = 1_000;
+
+const limitsText = (tags: readonly string[]): string =>
+  tags.map((tag) => `the limit of ${tag}`).join(" and ");

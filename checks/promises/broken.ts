@@ -1,5 +1,5 @@
 /** Tells how a promise is broken. The run is judged on plain values before it is shown. */
-import { follow } from "../counterexamples/counterexample.ts";
+import { follow, withoutIn } from "../counterexamples/counterexample.ts";
 import { breaksPromise, canReach, endlessTrace } from "../counterexamples/endless.ts";
 import { Interpreter } from "../counterexamples/interpreter.ts";
 import { withoutShadows, withShadows } from "../counterexamples/shadows.ts";
@@ -11,7 +11,7 @@ import type { Search } from "../search/search.ts";
 import type { Lasso, Violated } from "./answer.ts";
 import { trapOf } from "./trap-story.ts";
 
-/** The most worlds that are looked at again, to see that a trap is one. */
+/** The most worlds of a trap that are run again. `judgePossible` has confirmed all its rows. */
 const MAX_WORLDS = 1_000;
 
 /** @throws Error if the run does not break the promise on plain values: that is an engine bug. */
@@ -19,14 +19,13 @@ export const brokenPromise = (
   search: Search,
   claims: readonly Claim[],
   claim: Claim,
-  { row, lasso }: Violated,
+  violated: Violated,
 ): Counterexample => {
-  const { tables, found } = search;
+  const { lasso } = violated;
+  const { tables } = search;
   const { instance, envelopes } = tables;
   const interpreter = new Interpreter(instance, readsHistory(instance, claims), envelopes);
-  const stem = lasso === undefined ? found.pathTo(row) : pathAlong(search, lasso);
-  const loop = stem.actions.length;
-  const path = lasso === undefined ? stem : continued(stem, lasso.loop);
+  const { path, loop = path.actions.length } = runOf(search, violated);
   const worlds = follow(interpreter, path).map(({ world }) => world);
   const isBroken =
     lasso === undefined
@@ -42,8 +41,18 @@ export const brokenPromise = (
   return {
     ...endlessTrace(interpreter, shown, { claim, claims }, ending, !search.goesOn),
     minimal: lasso === undefined && !search.goesOn && instance.traitors === 0,
-    path: typed === null || search.goesOn ? null : pathText(typed),
+    path: typed === null || search.goesOn || withoutIn(instance).without ? null : pathText(typed),
   };
+};
+
+/** The path of a violation; for a lasso, also the number of actions before its loop. */
+export const runOf = (
+  search: Search,
+  { row, lasso }: Violated,
+): { readonly path: Path; readonly loop?: number } => {
+  if (lasso === undefined) return { path: search.found.pathTo(row) };
+  const stem = pathAlong(search, lasso);
+  return { path: continued(stem, lasso.loop), loop: stem.actions.length };
 };
 
 const pathAlong = ({ found, tables }: Search, { stem }: Lasso): Path => {

@@ -6,9 +6,10 @@ import { Interrupted } from "../common/errors.ts";
 import type { NumberedAction } from "../exploration/path.ts";
 import type { Search } from "../search/search.ts";
 import type { Lasso } from "./answer.ts";
-import { stepsFrom, type Step } from "./fair-loops.ts";
+import { stepsFrom, type Step } from "./steps.ts";
 import { Mark, type Pending } from "./pending.ts";
 import { ROWS_APART, type IsOver } from "./sweeps.ts";
+import type { Limited } from "./limited.ts";
 
 /** The most rows of one place at which a loop is begun, to find a short one. */
 const MAX_STARTS = 16;
@@ -19,12 +20,13 @@ interface Places {
   readonly staysAt: (row: number) => boolean;
   /** Components in which it can go round. */
   readonly loops: readonly (readonly number[])[];
+  readonly limited: Limited;
 }
 
 export const lassoTo = async (
   search: Search,
   pending: Pending,
-  { staysAt, loops: fair }: Places,
+  { staysAt, loops: fair, limited }: Places,
   isOver: IsOver,
 ): Promise<Lasso> => {
   const loopAt = new Map(fair.flatMap((rows) => rows.map((row) => [row, rows] as const)));
@@ -35,7 +37,7 @@ export const lassoTo = async (
     still === undefined
       ? ends
           .slice(0, MAX_STARTS)
-          .map((end) => ({ end, loop: loopFrom(search, loopAt.get(end)!, end) }))
+          .map((end) => ({ end, loop: loopFrom(search, limited, loopAt.get(end)!, end) }))
       : [{ end: still, loop: [] }];
   const { end, loop } = loops.reduce((best, one) =>
     one.loop.length < best.loop.length ? one : best,
@@ -99,6 +101,7 @@ const nearest = async (
  */
 const loopFrom = (
   search: Search,
+  limited: Limited,
   rows: readonly number[],
   home: number,
 ): readonly NumberedAction[] => {
@@ -110,22 +113,25 @@ const loopFrom = (
     return steps;
   };
   const owedAt = (row: number): ReadonlySet<string> =>
-    new Set(stepsAt(row).flatMap(({ settles }) => settles));
+    new Set([
+      ...stepsAt(row).flatMap(({ enables }) => enables),
+      ...limited.classes(search.found.columns(row)),
+    ]);
   const loop: Step[] = [];
   let owed = [...owedAt(home)];
   let at = home;
   const go = (steps: readonly Step[]): void => {
     for (const step of steps) {
       const here = owedAt(step.to);
-      owed = owed.filter((name) => here.has(name) && !step.settles.includes(name));
+      owed = owed.filter((name) => here.has(name) && !step.serves.includes(name));
       at = step.to;
     }
     loop.push(...steps);
   };
   /** The names that are still owed after a step. */
-  const leftAfter = ({ to, settles }: Step): number => {
+  const leftAfter = ({ to, serves }: Step): number => {
     const here = owedAt(to);
-    return owed.filter((name) => here.has(name) && !settles.includes(name)).length;
+    return owed.filter((name) => here.has(name) && !serves.includes(name)).length;
   };
   const wayTo = (gainOf: (step: Step) => number): readonly Step[] =>
     shortestWay(at, (row) => stepsAt(row).filter(({ to }) => inside.has(to)), gainOf);

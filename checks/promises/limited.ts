@@ -1,10 +1,12 @@
 /**
- * Finds what a limit of the scenario alone keeps from happening. A run that ends there says nothing
- * about a promise. Limits of requests, and of what is unfair, are facts: nobody asks again.
+ * Finds the timers and joint steps that only a used-up limit disables. A run that stays where there
+ * are any says nothing about a liveness property.
  */
+import { InvalidModel } from "../common/errors.ts";
 import { actionOf, kindOf, subjectOf, type Action } from "../exploration/actions.ts";
 import { entriesOf, type ReadEntry } from "../exploration/entries.ts";
-import { afterEntry } from "../exploration/path.ts";
+import { attempt } from "../exploration/offers.ts";
+import { afterEntry, sendsOf } from "../exploration/path.ts";
 import { isSame } from "../exploration/rest.ts";
 import type { Tables } from "../exploration/tables.ts";
 import { NONE } from "../network/events.ts";
@@ -15,24 +17,19 @@ export class Limited {
   readonly #pools: ReadonlySet<number>;
   /** For each environment, whether one of the limits is used up. */
   readonly #isSpent: boolean[] = [];
+  readonly #mayLose: boolean;
 
-  constructor(tables: Tables) {
+  /** @param mayLose whether the runs in question may lose what a step beyond its limit sends. */
+  constructor(tables: Tables, mayLose: boolean) {
     this.#tables = tables;
+    this.#mayLose = mayLose;
     const { nodes, joint } = tables.instance;
-    const timers = nodes.flatMap(({ index, inputs }) =>
-      inputs.flatMap(({ kind, budget }, subject) =>
-        kind === "timer" ? [{ action: { kind, node: index, subject } as const, budget }] : [],
-      ),
+    const inputs = nodes.flatMap(({ index, inputs }) =>
+      inputs.map(({ kind }, subject): Action => ({ kind, node: index, subject })),
     );
-    const steps = joint.map(({ node, budget }, subject) => ({
-      action: { kind: "joint" as const, node, subject },
-      budget,
-    }));
-    this.#pools = new Set(
-      [...timers, ...steps].flatMap(({ action, budget }) =>
-        budget >= 0 && tables.fairness.isOwed(action) ? [budget] : [],
-      ),
-    );
+    const steps = joint.map(({ node }, subject): Action => ({ kind: "joint", node, subject }));
+    const pools = [...inputs, ...steps].map((action) => tables.fairness.limitOf(action));
+    this.#pools = new Set(pools.filter((pool) => pool >= 0));
   }
 
   /** The actions that would change a state, if more were left of a limit. */
@@ -44,13 +41,16 @@ export class Limited {
     return this.#isSpent[around] ? [...this.#timers(columns), ...this.#jointSteps(columns)] : [];
   }
 
-  /** The names of the limits that are used up in a state. */
-  names(columns: readonly number[]): readonly string[] {
-    const { environment, instance, cells } = this.#tables;
-    const { left } = environment.value(columns[cells.length]!);
-    return [...this.#pools].flatMap((pool) =>
-      left[pool] === 0 ? [instance.budgets.pools[pool]!.name] : [],
-    );
+  /** The fairness classes that these actions would enable. */
+  classes(columns: readonly number[]): readonly string[] {
+    return this.in(columns).flatMap((action) => this.#tables.fairness.classesOf(action));
+  }
+
+  /** The tags whose limits disable an action in a state. */
+  tags(columns: readonly number[]): readonly string[] {
+    const { instance, fairness } = this.#tables;
+    const pools = new Set(this.in(columns).map((action) => fairness.limitOf(action)));
+    return [...pools].map((pool) => instance.budgets.pools[pool]!.excuse);
   }
 
   *#timers(columns: readonly number[]): Generator<Action> {
@@ -59,7 +59,8 @@ export class Limited {
       for (const entry of entriesOf(lists.pool.words, lists.listAt(node, columns))) {
         if (kindOf(entry.action) !== "timer" || entry.gate === null) continue;
         if (!environment.isShutBy(columns[cells.length]!, entry.gate, this.#pools)) continue;
-        if (this.#changes(columns, node, entry))
+        // An entry without a step stands for a rule that fails.
+        if (entry.step === NONE || this.#changes(columns, node, entry))
           yield { kind: "timer", node, subject: subjectOf(entry.action) };
       }
   }
@@ -76,10 +77,26 @@ export class Limited {
     }
   }
 
-  /** Whether an action would change anything but what is left of a limit. */
+  /**
+   * Whether an action would change anything but what is left of a limit. One that would leave the
+   * schema does: schemas often have room for just as many steps as the limit allows.
+   */
   #changes(columns: readonly number[], place: number, entry: ReadEntry): boolean {
-    const after = afterEntry(this.#tables, columns, place, { ...entry, gate: null });
-    return after !== null && !isSame(columns, after);
+    const tables = this.#tables;
+    const changes = attempt(() => {
+      const isLost =
+        this.#mayLose && sendsOf(tables, columns, entry).every(tables.fairness.isRepeatable);
+      const after = afterEntry(tables, columns, place, { ...entry, gate: null });
+      if (after === null) return false;
+      return isLost
+        ? !isSame(this.#withoutInboxes(columns), this.#withoutInboxes(after))
+        : !isSame(columns, after);
+    });
+    return changes instanceof InvalidModel || changes;
+  }
+
+  #withoutInboxes(columns: readonly number[]): readonly number[] {
+    return columns.map((id, column) => this.#tables.cells[column]?.standing(id) ?? id);
   }
 }
 

@@ -30,12 +30,16 @@ export class Pending {
   isEverDue = false;
   readonly #marks: Uint8Array;
   readonly #found: FoundStates;
-  readonly #isBlurred: boolean;
+  readonly #isSymmetric: boolean;
+  /** Whether an edge from a row to itself may be a step, and not only stuttering. */
+  readonly #countsSelfLoops: boolean;
 
   constructor(found: FoundStates, tables: ConstructorParameters<typeof View>[0], claim: Claim) {
     const { property, name } = claim;
     this.#found = found;
-    this.#isBlurred = tables.symmetry !== null;
+    const { traitors, scenario } = tables.instance;
+    this.#isSymmetric = tables.symmetry !== null;
+    this.#countsSelfLoops = this.#isSymmetric || traitors > 0 || scenario.countsVotes === true;
     this.#marks = new Uint8Array(found.size);
     const asked = [(...seen: readonly object[]) => property.holds(...seen)];
     if (property.kind === "leadsTo") asked.push((...seen) => property.due(...seen));
@@ -100,9 +104,10 @@ export class Pending {
           let [isStill, goesOn] = [true, false];
           for (let at = begin; at < end; at++) {
             const next = to[at]!;
-            // Among alike states, a step to the same row may lead to another state.
-            if (next === row && !this.#isBlurred) continue;
-            if ((flags[at]! & (FAULT | UNFAIR)) === 0) isStill = false;
+            if (next === row && !this.#countsSelfLoops) continue;
+            // Under symmetry, an edge to the same row may lead to another state of its orbit.
+            const changes = next !== row || this.#isSymmetric;
+            if (changes && (flags[at]! & (FAULT | UNFAIR)) === 0) isStill = false;
             if (next < 0) this.mark(row, Mark.open);
             else if ((marks[next]! & Mark.endless) !== 0) goesOn = true;
           }

@@ -1,9 +1,7 @@
 /** Explains an `alwaysPossible` violation: the rules that still fire, and paths to the goal. */
-import { InvalidModel } from "../common/errors.ts";
 import { eventOf, traceOf } from "../counterexamples/counterexample.ts";
 import type { Interpreter } from "../counterexamples/interpreter.ts";
-import { isFault, type Action } from "../exploration/actions.ts";
-import { attempt } from "../exploration/offers.ts";
+import { isFault, isUpToTraitors, type Action } from "../exploration/actions.ts";
 import { successors, type Path, type Successor } from "../exploration/path.ts";
 import type { Tables } from "../exploration/tables.ts";
 import { isSame } from "../exploration/rest.ts";
@@ -18,11 +16,12 @@ const MAX_STATES = 5_000;
 
 /** @param path from the start into the trap. */
 export const trapOf = (
-  { tables }: Search,
+  search: Search,
   claim: Claim,
   interpreter: Interpreter,
   path: Path,
 ): Trap => {
+  const { tables } = search;
   const states = statesOn(tables, path);
   const after = path.actions.length - 1;
   const before = states?.at(-2);
@@ -30,27 +29,26 @@ export const trapOf = (
   const way =
     before === undefined
       ? null
-      : wayTo(before, goal, (columns) => stepsWithoutFaults(tables, columns));
+      : wayTo(search, before, goal, (columns) => stepsWithoutFaults(tables, columns));
   const past = way && { ...path, actions: [...path.actions.slice(0, -1), ...way] };
   return {
     goesOn: states === null ? [] : rulesOfLoops(tables, states.at(-1)!),
     wayOut: past ? { after, steps: traceOf(interpreter, past).steps.slice(after) } : null,
-    ...(states !== null && escapeFrom(tables, states.at(-1)!, goal)),
+    ...(states !== null && escapeFrom(search, states.at(-1)!, goal)),
   };
 };
 
 /** Finds out whether faults or traitors could lead from a trap to the goal. */
 const escapeFrom = (
-  tables: Tables,
+  search: Search,
   trap: readonly number[],
   goal: StatePredicate,
 ): Pick<Trap, "escape"> => {
-  // These states may be beyond the bounds of the scenario, where rules need not work.
-  const way = attempt(() => wayTo(trap, goal, (columns) => successors(tables, columns)));
+  const way = wayTo(search, trap, goal, (columns) => successors(search.tables, columns));
   if (way === null) return { escape: "none" };
-  if (way === undefined || way instanceof InvalidModel) return {};
+  if (way === undefined) return {};
   if (way.some(isFault)) return { escape: "fault" };
-  return way.some(({ said }) => said !== undefined) ? { escape: "lie" } : {};
+  return way.some(isUpToTraitors) ? { escape: "lie" } : {};
 };
 
 /** The states on a path; null for one that goes on from a trace, whose actions have no numbers. */
@@ -63,22 +61,30 @@ const statesOn = (tables: Tables, path: Path): readonly (readonly number[])[] | 
   return path.numbers === null ? null : states;
 };
 
-/** The shortest path to the goal; null if there is none, undefined if none is near. */
+/** The shortest path to the goal; null if there is none, undefined if that is not known. */
 const wayTo = (
+  { found }: Search,
   from: readonly number[],
   goal: StatePredicate,
   stepsFrom: (columns: readonly number[]) => Iterable<Successor>,
 ): readonly Action[] | null | undefined => {
   const ways = new Map([[from.join(), { columns: from, way: [] as readonly Action[] }]]);
+  let isWhole = true;
   for (const { columns, way } of ways.values()) {
-    if (goal.holds(columns)) return way;
+    const row = found.rowOf(columns);
+    if (row >= 0 && goal.holds(columns)) return way;
     if (ways.size > MAX_STATES) return undefined;
+    // Beyond what the search has expanded, rules need not work and states may have no end.
+    if (row < 0 || row >= found.expanded || found.isOutside(row)) {
+      isWhole = false;
+      continue;
+    }
     for (const { action, columns: next } of stepsFrom(columns)) {
       const key = next.join();
       if (!ways.has(key)) ways.set(key, { columns: next, way: [...way, action] });
     }
   }
-  return null;
+  return isWhole ? null : undefined;
 };
 
 /** The rules that fire on loops which can be reached from a state without faults. */
@@ -107,5 +113,5 @@ const rulesOfLoops = (tables: Tables, from: readonly number[]): readonly string[
 const stepsWithoutFaults = (tables: Tables, columns: readonly number[]): readonly Successor[] =>
   [...successors(tables, columns)].filter(
     ({ action, columns: next }) =>
-      !isFault(action) && action.said === undefined && !isSame(columns, next),
+      !isFault(action) && !isUpToTraitors(action) && !isSame(columns, next),
   );

@@ -9,6 +9,7 @@ import type { Search } from "../search/search.ts";
 import { Limited } from "./limited.ts";
 import { reasonOf, type Answer } from "./answer.ts";
 import { sweep, type IsOver } from "./sweeps.ts";
+import type { FoundStates } from "../search/found.ts";
 
 const GOOD = 1;
 /** The states that follow are beyond the bounds. */
@@ -35,9 +36,8 @@ export const judgePossible = async (
         isAsked: (row) => marks[row] === 0,
         visit: (row, { to, flags, begin, end }) => {
           for (let at = begin; at < end; at++) {
-            const isFault = (flags[at]! & (FAULT | UNFAIR)) === FAULT;
             // A state that was not stored is beyond a limit.
-            if (isFault || (to[at]! < 0 ? OPEN : marks[to[at]!]) !== mark) continue;
+            if (isFault(flags[at]!) || (to[at]! < 0 ? OPEN : marks[to[at]!]) !== mark) continue;
             marks[row] = mark;
             return true;
           }
@@ -49,11 +49,38 @@ export const judgePossible = async (
   await spread(GOOD);
   // Rows outside the bounds are open, and are not judged themselves.
   if (!marks.includes(0)) return { status: "holds" };
-  const limited = new Limited(tables);
+  const limited = new Limited(tables, false);
+  let cut = -1;
   for (let row = marks.indexOf(0); row >= 0; row = marks.indexOf(0, row + 1))
-    if (limited.in(found.columns(row)).length > 0) marks[row] = OPEN;
-  if (marks.includes(OPEN)) await spread(OPEN);
+    if (limited.in(found.columns(row)).length > 0) {
+      marks[row] = OPEN;
+      if (cut < 0) cut = row;
+    }
+  // Also without an open row: a search budget leaves edges to states that were not stored.
+  await spread(OPEN);
   const row = marks.indexOf(0);
-  if (row >= 0) return { status: "violated", row };
-  return { status: "undecided", reason: reasonOf(found, limited, marks.indexOf(OPEN)) };
+  if (row < 0) return { status: "undecided", reason: reasonOf(found, limited, cut) };
+  expectTrap(found, row, (one) => found.holding(view, one) === 1);
+  return { status: "violated", row };
+};
+
+const isFault = (flags: number): boolean => (flags & (FAULT | UNFAIR)) === FAULT;
+
+/**
+ * Confirms a trap by a forward search, which the plain interpreter can only do for small ones.
+ * @throws Error if it reaches the goal or an unexplored state: that is an engine bug.
+ */
+const expectTrap = (found: FoundStates, first: number, isGoal: (row: number) => boolean): void => {
+  const isSeen = new Uint8Array(found.size).fill(1, first, first + 1);
+  const stack = [first];
+  for (let row = stack.pop(); row !== undefined; row = stack.pop()) {
+    if (row < 0 || row >= found.expanded || found.isOutside(row) || isGoal(row))
+      throw new Error("a trap of the state graph is not closed");
+    const { to, flags, begin, end } = found.edges(row);
+    for (let at = begin; at < end; at++) {
+      if (isFault(flags[at]!) || isSeen[to[at]!] === 1) continue;
+      isSeen[to[at]!] = 1;
+      stack.push(to[at]!);
+    }
+  }
 };

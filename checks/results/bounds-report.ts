@@ -14,6 +14,8 @@ export interface Cell {
    * counterexample may not be minimal.
    */
   readonly interrupted?: true;
+  /** What the verdict rests on, as in the report of a check. */
+  readonly assumptions?: readonly string[];
   /** The verdict that theory predicts; null if the model has no prediction. */
   readonly expected: Prediction | null;
   /** Null if nothing was computed. */

@@ -3,7 +3,7 @@
  */
 
 import type { StateGraph } from "./state-graph.ts";
-import type { Counterexample, Json } from "./trace.ts";
+import type { Counterexample, Json, Reduction } from "./trace.ts";
 
 export type { Counterexample, Json, Message, Read, Sent, Step, Why } from "./trace.ts";
 
@@ -53,6 +53,8 @@ export interface CheckOptions extends AskedLimits {
   readonly signal?: AbortSignal;
   /** Whether to continue after a violation, so that every property gets a status. */
   readonly goOn?: boolean;
+  /** Whether to verify `countsVotes` for every order of votes, however long it takes. */
+  readonly verifyVotes?: boolean;
   /** The number of counterexamples with different causal shapes to look for. Default: 1. */
   readonly counterexamples?: number;
   /** The number of sample traces to report if nothing is violated. Default: 0. */
@@ -61,7 +63,7 @@ export interface CheckOptions extends AskedLimits {
   readonly seek?: string;
   /** Starts the search where this trace ends, not in the initial states. */
   readonly from?: {
-    readonly counterexample: Pick<Counterexample, "initial" | "steps">;
+    readonly counterexample: Pick<Counterexample, "initial" | "steps" | "without">;
     /** The property that the trace violates, if any. */
     readonly property?: string;
   };
@@ -145,6 +147,12 @@ export interface CheckReport extends Stop {
   readonly warnings: readonly string[];
   /** Reasons why a result without violations says little, one line each. */
   readonly vacuity: readonly string[];
+  /** What the verdict rests on, unverified; each completes "assuming that". Absent if nothing. */
+  readonly assumptions?: readonly string[];
+  /** Reductions that the scenario asks for, and that were not used. Absent if there are none. */
+  readonly fallbacks?: readonly Fallback[];
+  /** Checks of the model itself that were made on a sample only. Absent if there are none. */
+  readonly sampled?: readonly string[];
   /** Null if nothing was searched. */
   readonly coverage: Coverage | null;
   readonly counterexample: Counterexample | null;
@@ -160,6 +168,14 @@ export interface CheckReport extends Stop {
   readonly samples: readonly Counterexample[];
   /** Set with the verdict `invalid-model`. */
   readonly problem: Problem | null;
+}
+
+/** A reduction that could have changed the verdict, so that the search ran without it. */
+export interface Fallback {
+  readonly reduction: Reduction;
+  /** The liveness property for which a second search ran; null: the whole check ran without it. */
+  readonly property: string | null;
+  readonly reason: string;
 }
 
 export interface RuleReport {

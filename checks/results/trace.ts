@@ -1,5 +1,9 @@
 /** The JSON form of traces. Trace files and scripts rely on it. */
 
+/** The fields of a scenario that make a search visit fewer states for the same verdict. */
+export const REDUCTIONS = ["symmetric", "countsVotes", "lossy"] as const;
+export type Reduction = (typeof REDUCTIONS)[number];
+
 export interface Counterexample {
   /**
    * The number of actions; in rounds, of messages that loyal nodes read, noticed silences included.
@@ -24,6 +28,8 @@ export interface Counterexample {
   readonly down?: readonly string[];
   /** Nodes that are cut off from all others before the first step; absent if there are none. */
   readonly apart?: readonly string[];
+  /** Reductions of the scenario that this trace is run without; absent if there are none. */
+  readonly without?: readonly Reduction[];
   /** For each node, which arrays in its states are lists and maps; absent in older traces. */
   readonly arrays?: Readonly<Record<string, ArrayKinds>>;
   /** Messages in flight before the first step. */

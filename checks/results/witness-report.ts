@@ -15,6 +15,8 @@ export interface WitnessReport extends Pick<
   | "seconds"
   | "stopped"
   | "memoryLimit"
+  | "assumptions"
+  | "fallbacks"
 > {
   readonly property: string;
   readonly status: "met" | "not-met" | "unknown";
@@ -25,7 +27,8 @@ export interface WitnessReport extends Pick<
 /** Makes it of the report of a check that sought a witness. */
 export const witnessOf = (report: CheckReport, property: string): WitnessReport => {
   const { version, model, digest, scenario, bug, parameters, counterexample } = report;
-  const { states, generated, depth, seconds, stopped, memoryLimit } = report;
+  const { states, generated, depth, seconds, stopped, memoryLimit, assumptions, fallbacks } =
+    report;
   const missed = report.verdict === "budget-exceeded" ? "unknown" : "not-met";
   return {
     version,
@@ -42,6 +45,8 @@ export const witnessOf = (report: CheckReport, property: string): WitnessReport 
     seconds,
     stopped,
     memoryLimit,
+    ...(assumptions && { assumptions }),
+    ...(fallbacks && { fallbacks }),
     witness: counterexample,
   };
 };

@@ -118,9 +118,10 @@ export class Search {
     await body(yieldNow);
     turns.reader.onWork = () => {};
     steps.onRun = () => {};
-    if (this.stopped === null) {
+    // A violation that was found before a budget of states or depth ran out is reported, too.
+    if (this.stopped === null || this.stopped === "states" || this.stopped === "depth") {
       for (const memo of [steps, joint, history]) memo.rerunSample();
-      obsolete.verify();
+      obsolete.verify(this.tables.symmetry?.generators ?? []);
     }
     this.#expander.addToCoverage();
     await yieldNow();

@@ -244,6 +244,7 @@ export const answerOf = ({
   adversary,
   parameters,
   stopped,
+  assumptions,
 }: CheckReport): Omit<
   Cell,
   "nodes" | "traitors" | "parameters" | "verdict" | "expected" | "figures"
@@ -256,6 +257,7 @@ export const answerOf = ({
   length: counterexample?.length ?? null,
   property,
   strategies: adversary?.strategies ?? null,
+  ...(assumptions !== undefined && { assumptions }),
   ...(stopped === "interrupt" && { interrupted: true }),
 });
 

@@ -8,6 +8,8 @@ import { agreeingModel } from "./remaining.ts";
 export interface Lies {
   /** The number of servers, whichever they are; null if unknown. Most models have no traitors. */
   readonly mayLie: number | "not-modelled" | null;
+  /** What the checks behind `mayLie` rest on; absent if nothing. */
+  readonly assumptions?: readonly string[];
   /** Two loyal servers that decide differently, since one more lies. */
   readonly betrayal: { readonly traitors: number; readonly run: Counterexample } | null;
 }
@@ -23,17 +25,22 @@ export const liesBorne = async (
   if (model.traitors === undefined) return { mayLie: "not-modelled", betrayal: null };
   // Quorums are no larger than where nobody lies. Two loyal servers are needed to disagree.
   const { parameters } = instanceOf(model, {});
+  const assumed = new Set<string>();
+  const assuming = () => assumed.size > 0 && { assumptions: [...assumed] };
   for (let traitors = 1; traitors <= servers - 2; traitors++) {
     const lying = { ...parameters, ...lies, [model.traitors]: traitors };
     const scenarios = { lies: { ...scenario, parameters: lying } };
-    const { counterexample, stopped } = valid(
-      await ask(agreeingModel({ ...model, scenarios }, agreement), {}),
-    );
+    const {
+      counterexample,
+      stopped,
+      assumptions = [],
+    } = valid(await ask(agreeingModel({ ...model, scenarios }, agreement), {}));
     if (counterexample !== null) {
       const betrayal = { traitors, run: withoutPlace(counterexample) };
-      return { mayLie: traitors - 1, betrayal };
+      return { mayLie: traitors - 1, ...assuming(), betrayal };
     }
     if (stopped !== null) return { mayLie: null, betrayal: null };
+    for (const assumption of assumptions) assumed.add(assumption);
   }
-  return { mayLie: servers - 2, betrayal: null };
+  return { mayLie: servers - 2, ...assuming(), betrayal: null };
 };

@@ -95,20 +95,20 @@ describe("a symmetric scenario", () => {
     expect(alike.states).toBeGreaterThanOrEqual(plain.states / 6);
   });
 
-  it("is refused where rules tell its nodes apart, and names the rule", async () => {
+  it("is searched plainly where rules tell its nodes apart, and names the rule", async () => {
     const first = (state: object, _: unknown, { self }: { self: string }) =>
       self === "node1" ? null : become(state as never);
     const partial = {
       ...calling,
       rules: { node: { ...calling.rules["node"], Begin: first } },
     } as unknown as Model;
-    expect((await check(partial, inAlike)).problem).toMatchObject({
-      rule: "node.Begin",
-      message: "it tells node1 from node2, and the scenario is symmetric",
-    });
+    const { fallbacks, states } = await check(partial, inAlike);
+    const reason = "node.Begin distinguishes node1 and node2";
+    expect(fallbacks).toEqual([{ reduction: "symmetric", property: null, reason }]);
+    expect(states).toBe((await check(partial, { scenario: "plain" })).states);
   });
 
-  it("is refused where a rule tells a node apart that only takes the part of others", async () => {
+  it("is searched plainly where a rule tells a node apart that only takes the part of others", async () => {
     // One leads: of three such states, which differ in who that is, the search has only one.
     const Begin = (state: object) => become({ ...state, called: true } as never);
     const Call = () => null;
@@ -125,13 +125,15 @@ describe("a symmetric scenario", () => {
       rules: { node: { Begin, Call, Stop } },
       scenarios: { alike: { ...calling.scenarios["alike"], limits: { Begin: 1 } } },
     } as unknown as Model;
-    expect((await check(stopping, inAlike)).problem).toMatchObject({ rule: "node.Stop" });
+    expect((await check(stopping, inAlike)).fallbacks?.[0]?.reason).toMatch(/^node.Stop /);
   });
 
-  it("is refused where a property tells its nodes apart", async () => {
+  it("is searched plainly where a property tells its nodes apart", async () => {
     const byPlace = always(called, (seen) => !seen.node[0]);
     const partial = { ...calling, properties: { "first-is-silent": byPlace } } as Model;
-    expect((await check(partial, inAlike)).problem?.rule).toBe("property first-is-silent");
+    expect((await check(partial, inAlike)).fallbacks?.[0]?.reason).toMatch(
+      /^property first-is-silent /,
+    );
   });
 
   it("is refused where nobody can be exchanged, or too many can", async () => {

@@ -8,7 +8,7 @@ import { SCENARIO } from "./names.ts";
 import type { Recipe } from "./recipe.ts";
 import { explore, type Answer } from "./reference.ts";
 import { faultInTrace } from "./replay.ts";
-import { systemOf, type System } from "./semantics.ts";
+import { systemOf, withDrops, type System } from "./semantics.ts";
 
 export type Engine = (model: Model, options: CheckOptions) => Promise<CheckReport>;
 /** Puts a mistake into the reference, to see whether it is found. */
@@ -37,22 +37,29 @@ export const compare = async (
     Object.entries(model.properties).filter(([name]) => recipe.judged?.includes(name) ?? true),
   );
   const bounds = scenario.within ? [scenario.within] : [];
-  const faithful = systemOf(model, scenario, [...Object.values(judged), ...bounds]);
-  const system = mistake(faithful, scenario);
   const cap = recipe.traitors > 0 ? MAX_WITH_TRAITORS : MAX_ACTIONS;
-  const answer = explore(system, judged, scenario, { cap, goOn: recipe.goesOn });
+  const explored = (one: Scenario) => {
+    const system = mistake(systemOf(model, one, [...Object.values(judged), ...bounds]), one);
+    return { system, answer: explore(system, judged, one, { cap, goOn: recipe.goesOn }) };
+  };
+  let { system, answer } = explored(scenario);
   // Nothing can be said of a model that cannot start in any of its ways.
   if (answer === null || answer.initial === 0) return { answer: null, differences: [] };
   try {
     const report = await engine(model, {
       ...(recipe.judged !== null && { properties: recipe.judged }),
       ...(recipe.goesOn && { goOn: true }),
+      // With each loss as an action there may be no end of states.
+      ...(recipe.lossy && { maxStates: 2 * cap }),
     });
+    if (report.fallbacks !== undefined) ({ system, answer } = explored(withDrops(scenario, model)));
+    if (answer === null) return { answer, differences: [] };
+    const expected = answer;
     const fault = faultInTrace(system, brokenProperty(model, report), report.counterexample);
     const isTold = (difference: string): boolean =>
-      recipe.traitors === 0 || !isOfLies(difference, answer, report);
+      recipe.traitors === 0 || !isOfLies(difference, expected, report);
     const figures = differencesBetween(answer, answerOf(report)).filter(isTold);
-    const lies = differenceInLies(recipe, judged, report);
+    const lies = report.fallbacks === undefined ? differenceInLies(recipe, judged, report) : null;
     return { answer, differences: [...figures, ...[fault, lies].filter((it) => it !== null)] };
   } catch (error) {
     return { answer, differences: [`the engine throws: ${String(error)}`] };
@@ -95,8 +102,11 @@ const answerOf = (report: CheckReport): Omit<Answer, "kinds"> => {
   const length = counterexample?.length ?? null;
   const fired = report.rules.flatMap(({ rule, fired }) => (fired ? [rule] : []));
   const problem = report.problem === null ? "" : ` (${report.problem.message})`;
+  // The reference does not look for joint steps that cannot happen; the law of clocks does.
+  const vacuity = report.vacuity.filter((reason) => !reason.includes("never happens:"));
+  const isOnlyThat = verdict === "vacuous" && vacuity.length === 0;
   return {
-    verdict: verdict + problem,
+    verdict: isOnlyThat ? "holds-within-bounds" : verdict + problem,
     property,
     states,
     initial,
@@ -111,7 +121,7 @@ const answerOf = (report: CheckReport): Omit<Answer, "kinds"> => {
       ]),
     ),
     fired: fired.toSorted(),
-    vacuity: report.vacuity.toSorted(),
+    vacuity: vacuity.toSorted(),
   };
 };
 

@@ -71,9 +71,10 @@ export const isFault = ({ kind, unsent }: Action): boolean => FAULTS.has(kind) |
 
 /** A run may end without it, as without a message that may be lost, or that a traitor may say. */
 export const isOptional = ({ isLossy }: System, action: Action): boolean =>
-  isFault(action) || (action.kind === "deliver" && (isLossy || isLie(action)));
+  isFault(action) || isUpToTraitor(action) || (action.kind === "deliver" && isLossy);
 
-const isLie = ({ from, next }: Action): boolean => from !== null && isTraitor(next, from);
+export const isUpToTraitor = ({ from, next, isInduced }: Action): boolean =>
+  isInduced === true || (from !== null && isTraitor(next, from));
 
 /** Nothing that has to happen can change the state any more. */
 export const isQuiescent = (system: System, world: World, actions: readonly Action[]): boolean =>

@@ -39,6 +39,17 @@ export const systemOf = (
   };
 };
 
+/** A lossy scenario with each loss as an action. */
+export const withDrops = ({ lossy, ...scenario }: Scenario, { vocabulary }: Model): Scenario =>
+  lossy &&
+  Object.values(vocabulary.roles).some(({ receives = {} }) => Object.keys(receives).length > 0)
+    ? {
+        ...scenario,
+        faults: { ...scenario.faults, drop: Infinity },
+        unused: [...(scenario.unused ?? []), "drop"],
+      }
+    : scenario;
+
 interface Start {
   readonly world: World;
   /** How each node started, or seems to have: the bound of starts speaks of traitors too. */

@@ -28,11 +28,12 @@ const tried = async (run: number): Promise<Tried | null> => {
   const { property, counterexample } = report;
   if (property === null || counterexample === null) return null;
   const { length, path } = counterexample;
-  if (length === 0 || length > MAX_STEPS) return null;
+  // Without a path it is a run of another scenario, in which each loss is an action.
+  if (path === null || length === 0 || length > MAX_STEPS) return null;
   const question = { property, length, most: MAX_WORLDS, ...(judged === null ? {} : { judged }) };
   const least = bruteForce(model, question);
   if (least === null) return null;
-  const { trace } = follow(model, path!, properties);
+  const { trace } = follow(model, path, properties);
   const isSame = JSON.stringify(trace.steps) === JSON.stringify(counterexample.steps);
   const [shown, best] = [costOf(counterexample).join(), least.best?.join()];
   const differences = [

@@ -35,7 +35,7 @@ const HOST =
 const LAYERS = `
   effect.ts common text transactions results source memory histories schema model properties network
   adversary rounds explanation exploration judging search limits.ts counterexamples composition
-  shortest promises answer check.ts counts.ts scenes conformance schedules suite reports replay.ts
+  shortest promises reductions answer check.ts counts.ts scenes conformance schedules suite reports replay.ts
   cli index.ts vitest vitest.ts
 `
   .trim()

@@ -171,7 +171,12 @@ const answered = async (
       const trace = reports.get(placeOf(cell.parameters))?.counterexample ?? null;
       const parameters = parametersFromJson(model, cell.parameters);
       const { bug } = options;
-      return trace && { trace, instance: instanceOf(model, { parameters, ...(bug && { bug }) }) };
+      return (
+        trace && {
+          trace,
+          instance: instanceOf(model, { parameters, without: trace.without, ...(bug && { bug }) }),
+        }
+      );
     });
     const cases = tellsCases
       ? await casesInCells(model, report, { ...limitsGiven(options), signal })

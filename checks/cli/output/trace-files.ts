@@ -107,7 +107,7 @@ export const writeCheck = (
   if (counterexample === null || trace === null) return destination.save("counterexample");
   const module =
     loaded.module === null ? `strategos/models/${model.name}` : specifierOf(folder, loaded.module);
-  const instance = instanceIn(model, report);
+  const instance = instanceIn(model, report, report.counterexample);
   const written = {
     instance,
     trace: counterexample,
@@ -163,7 +163,7 @@ export const writeTrace = (
   { document, schema }: Published,
 ): SavedTrace => {
   const { folder } = destination;
-  const instance = instanceIn(model, asked);
+  const instance = instanceIn(model, asked, trace);
   const page = pageOfTrace(asked, trace, instance, words);
   const title = titleOf(instance);
   const written = { instance, trace, title, end, document, schema, folder, page };
@@ -174,8 +174,10 @@ export const writeTrace = (
 const instanceIn = (
   model: Model,
   { scenario, bug, parameters }: Pick<CheckReport, "scenario" | "bug" | "parameters">,
+  trace: Pick<Counterexample, "without"> | null,
 ): Instance =>
   instanceOf(model, {
+    without: trace?.without,
     scenario,
     ...(bug !== null && { bug }),
     parameters: parametersFromJson(model, parameters),

@@ -2,6 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { Method, schemaField } from "./documents.ts";
 import { count, JsonValue, Text } from "./trace-document.ts";
+import { caveatFields } from "./caveat-fields.ts";
 
 export const Outcome = S.Literal("holds-within-bounds", "violated", "n/a");
 
@@ -10,6 +11,7 @@ const Cell = S.Struct({
   traitors: count,
   parameters: S.Record({ key: S.String, value: JsonValue }),
   verdict: S.Literal("holds-within-bounds", "violated", "budget-exceeded", "vacuous", "n/a"),
+  assumptions: caveatFields.assumptions,
   interrupted: S.optionalWith(
     S.Literal(true).annotations({
       description: "An interrupt came first: the verdict is unknown, or the trace not minimal.",

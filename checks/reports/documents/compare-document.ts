@@ -2,6 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { STATUSES } from "../../results/report.ts";
 import { count, Counterexample } from "./trace-document.ts";
+import { caveatFields } from "./caveat-fields.ts";
 
 const Server = S.Array(S.String);
 
@@ -50,6 +51,7 @@ const Compared = S.Struct({
       "How many servers may lie, so that no two others decide differently under the first " +
       "leader. `not-modelled` if the model has no traitors.",
   }),
+  assumptions: caveatFields.assumptions,
   betrayal: S.NullOr(S.Struct({ traitors: count, run: Counterexample })).annotations({
     description:
       "Two servers that decide differently, since one more lies; null if there are none.",

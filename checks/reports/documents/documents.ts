@@ -5,6 +5,7 @@
 import { Schema as S } from "@effect/schema";
 import { STATUSES, type CheckReport } from "../../results/report.ts";
 import { count, Counterexample, JsonValue, Said, Text } from "./trace-document.ts";
+import { caveatFields } from "./caveat-fields.ts";
 
 export const Verdict = S.Literal(
   "holds-within-bounds",
@@ -118,6 +119,7 @@ export const reportFields = {
     { default: () => [] },
   ),
   vacuity: S.optionalWith(S.Array(S.String), { default: () => [] }),
+  ...caveatFields,
   coverage: S.optionalWith(S.NullOr(Coverage), { default: () => null }),
   counterexample: S.NullOr(Counterexample),
   notLeast: S.optionalWith(
@@ -161,6 +163,8 @@ export const WitnessDocument = S.Struct({
   seconds: S.NonNegative,
   stopped: stopFields.stopped,
   memoryLimit: S.NullOr(S.Int),
+  assumptions: caveatFields.assumptions,
+  fallbacks: caveatFields.fallbacks,
   witness: S.NullOr(Counterexample),
 });
 

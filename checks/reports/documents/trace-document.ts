@@ -1,6 +1,6 @@
 /** Schema of a trace in JSON documents, and the schemas of its parts. */
 import { Schema as S } from "@effect/schema";
-import { ACTION_KINDS, type Json } from "../../results/trace.ts";
+import { ACTION_KINDS, REDUCTIONS, type Json } from "../../results/trace.ts";
 
 export const count = S.NonNegativeInt.annotations({ identifier: "Count", title: "a whole number" });
 export const Text = S.NullOr(S.String);
@@ -145,6 +145,12 @@ export const Counterexample = S.Struct({
   ),
   down: DownAtFirst,
   apart: ApartAtFirst,
+  without: S.optionalWith(
+    S.Array(S.Literal(...REDUCTIONS)).annotations({
+      description: "Reductions of the scenario that the trace is run without.",
+    }),
+    { exact: true },
+  ),
   arrays: S.optionalWith(
     S.Record({
       key: S.String,

@@ -40,7 +40,7 @@ export const foundBug = (
   const choice = choiceOf(famous);
   return {
     famous,
-    instance: instanceOf(model, choice),
+    instance: instanceOf(model, { ...choice, without: counterexample.without }),
     property,
     claim: propertyComment(counterexample.why?.source ?? "", property),
     changes: changesOf(model, famous.shown, sound),

@@ -10,12 +10,16 @@ export interface Vertex {
   readonly edges: readonly Edge[];
   /** What a limit of the scenario alone keeps from being settled here. */
   readonly limited: readonly string[];
+  /** Whether a limit disables any step here, also one whose messages a run may lose. */
+  readonly isCutShort: boolean;
 }
 
 interface Edge {
   readonly to: number;
   readonly isFault: boolean;
-  /** What the step settles that nobody may put off for ever; nothing for an unfair step. */
+  /** Whether fairness demands it. */
+  readonly isRequired: boolean;
+  /** The fairness classes of which it is a step, whether or not it is required. */
   readonly settles: readonly string[];
 }
 
@@ -29,7 +33,7 @@ export const isAlwaysPossible = (graph: readonly Vertex[]): Verdict => {
       graph[at]!.edges.flatMap(({ to, isFault }) => (isFault ? [] : [to])),
     ).map((at) => graph[at]!);
     if (reached.some(({ isKept, isOutside }) => isKept && !isOutside)) return "holds";
-    const isOpen = reached.some(({ isOutside, limited }) => isOutside || limited.length > 0);
+    const isOpen = reached.some(({ isOutside, isCutShort }) => isOutside || isCutShort);
     return isOpen ? "undecided" : "violated";
   });
   return worstOf(answers);
@@ -70,7 +74,7 @@ const reachedFrom = (
 const canStay = (graph: readonly Vertex[], home: number, withLimited: boolean): boolean => {
   const owedAt = (at: number): readonly string[] => {
     const { edges, limited } = graph[at]!;
-    const steps = edges.flatMap(({ settles }) => settles);
+    const steps = edges.flatMap(({ isRequired, settles }) => (isRequired ? settles : []));
     return withLimited ? [...steps, ...limited] : steps;
   };
   const owed = [...new Set(owedAt(home))];

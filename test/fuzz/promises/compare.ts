@@ -16,7 +16,7 @@ import { randomRecipe } from "../models.ts";
 import { SCENARIO } from "../names.ts";
 import type { Condition } from "../recipe.ts";
 import { goalOf } from "../scenarios.ts";
-import { systemOf } from "../semantics.ts";
+import { systemOf, withDrops } from "../semantics.ts";
 import { isAlwaysPossible, isKeptInTheEnd } from "./brute-force.ts";
 import { graphFor, placesOf } from "./graph.ts";
 
@@ -31,7 +31,7 @@ export interface Comparison {
 
 /** Null for a model that is too large. */
 export const comparePromises = async (model: Model, engine: Engine): Promise<Comparison | null> => {
-  const scenario = model.scenarios[SCENARIO]!;
+  const scenario = withDrops(model.scenarios[SCENARIO]!, model);
   const bounds = scenario.within ? [scenario.within] : [];
   const system = systemOf(model, scenario, [...Object.values(model.properties), ...bounds]);
   const places = placesOf(system, scenario, MAX_STATES);

@@ -32,14 +32,17 @@ export const placesOf = (
     const steps = (isOutside ? [] : system.actions(world)).map((action) => ({
       to: numberOf(action.next),
       isFault: isFault(action),
-      settles: isOwed(system, scenario, action) ? settledBy(action) : [],
+      isRequired: isOwed(system, scenario, action),
+      settles: settledBy(action),
     }));
+    const limited = isOutside ? [] : limitedIn(system, scenario, world);
     places.push({
       world,
       isInitial: at < starts,
       isOutside,
       edges: steps.filter(({ to }) => to !== at),
-      limited: isOutside ? [] : limitedIn(system, scenario, world).flatMap(settledBy),
+      isCutShort: limited.length > 0,
+      limited: limited.filter((action) => !onlyRepeats(scenario, world, action)).flatMap(settledBy),
     });
   }
   return places;
@@ -68,13 +71,36 @@ const isOwed = (system: System, { unfair = [] }: Scenario, action: Action): bool
 const settledBy = ({ kind, node, from, tag, payload, partners }: Action): readonly string[] => {
   const fields = keyOf(payload);
   const ofNode = `node ${node}`;
+  if (["drop", "duplicate", "crash", "power-loss", "partition", "one-way"].includes(kind))
+    return [];
   if (kind === "restart") return [ofNode];
   if (kind === "heal") return [kind];
   if (kind === "request") return [`request ${node} ${tag}`, ofNode];
   if (kind === "deliver" || kind === "discard")
     return [`message ${from} ${node} ${tag} ${fields}`, ofNode];
   const others = partners.map((partner) => partner.node).join();
-  return [`${kind} ${node} ${tag} ${fields} ${others}`, ofNode];
+  return [
+    kind === "joint" ? `joint ${node} ${tag} ${others}` : `timer ${node} ${tag} ${fields}`,
+    ofNode,
+  ];
+};
+
+/** Whether an action only sends messages that replace or equal their copies, and may all be lost. */
+const onlyRepeats = (
+  { network, faults }: Scenario,
+  world: World,
+  { sends, next }: Action,
+): boolean => {
+  const of = (given: unknown, tag: string) =>
+    typeof given === "object" ? (Object(given)[tag] ?? Object(given)["*"]) : given;
+  const apart = ({ cells, history }: World) => keyOf([cells.map(({ state }) => state), history]);
+  return (
+    apart(world) === apart(next) &&
+    sends.every(
+      ({ tag }) =>
+        ["set", "latest"].includes(of(network, tag)) && of(faults?.drop, tag) === Infinity,
+    )
+  );
 };
 
 /** The timers and joint steps that would change a world, if more were left of their limits. */

@@ -56,6 +56,8 @@ export interface Action {
   readonly side: readonly NodeId[];
   readonly partners: readonly { readonly node: NodeId; readonly state: object }[];
   readonly next: World;
+  /** Set for a timer that expires only since a traitor keeps silent. */
+  readonly isInduced?: boolean;
 }
 /** An action in which none of this plays a part. */
 export const NOTHING = {

@@ -80,6 +80,7 @@ interface Event {
   readonly from: NodeId | null;
   readonly tag: string;
   readonly payload: object;
+  readonly isInduced?: boolean;
   readonly fired: Fired;
 }
 
@@ -97,7 +98,15 @@ const eventsOf = (arena: Arena, world: World, at: number): readonly Event[] => [
   ...arena.nodes[at]!.unasked.flatMap((unasked): readonly Event[] => {
     if (!world.cells[at]!.up || isHeldUp(arena, world, at, unasked)) return [];
     const fired = fireUnasked(arena, world, at, unasked);
-    return fired === null ? [] : [{ ...unasked, from: null, fired }];
+    // With a loyal peer that is up and has sent nothing, it would be held up.
+    const cells = world.cells.map((cell) => ({ ...cell, up: true }));
+    const isInduced =
+      world.traitors.length > 0 &&
+      isHeldUp(arena, { ...world, cells, traitors: [] }, at, unasked) &&
+      !isHeldUp(arena, { ...world, cells }, at, unasked);
+    return fired === null
+      ? []
+      : [{ ...unasked, from: null, fired, ...(isInduced && { isInduced }) }];
   }),
 ];
 

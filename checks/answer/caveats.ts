@@ -1,0 +1,35 @@
+/** The parts of a report that qualify its verdict. */
+import type { Claim } from "../properties/claims.ts";
+import { assumptionsOfHolding, assumptionsOfObsolete } from "../reductions/assumptions.ts";
+import type { CheckReport } from "../results/report.ts";
+import type { JudgedSearch } from "../search/judged-search.ts";
+import { grouped } from "../common/counted.ts";
+import type { Promised } from "./promises.ts";
+
+interface Findings {
+  readonly promised: readonly Promised[];
+  /** What the verification of reductions had to assume. */
+  readonly unverified: readonly string[];
+  /** The claim that decides the verdict, if one is violated. */
+  readonly violated: Claim | undefined;
+}
+
+export const caveatsOf = (
+  { tables, stopped }: JudgedSearch,
+  claims: readonly Claim[],
+  { promised, unverified, violated }: Findings,
+): Pick<CheckReport, "assumptions" | "fallbacks" | "sampled"> => {
+  const holds = violated === undefined && stopped === null;
+  const assumptions = [
+    ...(holds ? [...unverified, ...assumptionsOfHolding(tables)] : []),
+    ...(holds || violated !== undefined ? assumptionsOfObsolete(tables, claims, violated) : []),
+  ];
+  const fallbacks = promised.flatMap((one) => one.fallbacks);
+  const { runs, repeated } = tables.steps.repeats;
+  const purity = `purity: ${grouped(repeated)} of ${grouped(runs)} calls of rules were repeated`;
+  return {
+    ...(assumptions.length > 0 && { assumptions }),
+    ...(fallbacks.length > 0 && { fallbacks }),
+    ...(holds && repeated < runs && { sampled: [purity] }),
+  };
+};

@@ -1,0 +1,45 @@
+/** Scenarios without some of their reductions, for the checks in which these are not sound. */
+import type { Model, Scenario } from "../../models/language/protocol.ts";
+import type { Reduction } from "../results/trace.ts";
+
+/** Thrown if a reduction could change the verdict. `check` then starts again without it. */
+export class NotReducible extends Error {
+  override readonly name = "NotReducible";
+  readonly reduction: Reduction;
+  constructor(reduction: Reduction, reason: string) {
+    super(reason);
+    this.reduction = reduction;
+  }
+}
+
+/** The error for a function of the model that does not commute with a permutation. */
+export const asymmetry = (
+  { nodes }: { readonly nodes: readonly { readonly index: number; readonly id: string }[] },
+  name: string,
+  permutation: readonly number[],
+): NotReducible => {
+  const moved = nodes.filter(({ index }) => permutation[index] !== index).map(({ id }) => id);
+  const listed = `${moved.slice(0, -1).join(", ")} and ${moved.at(-1)}`;
+  return new NotReducible("symmetric", `${name} distinguishes ${listed}`);
+};
+
+/** The scenario with the same runs, and without these reductions. */
+export const unreduced = (
+  { vocabulary }: Model,
+  scenario: Scenario,
+  without: readonly Reduction[],
+): Scenario => {
+  const rest: Scenario = {
+    ...scenario,
+    ...Object.fromEntries(without.map((name) => [name, undefined])),
+  };
+  const hasMessages = Object.values(vocabulary.roles).some(
+    ({ receives = {} }) => Object.keys(receives).length > 0,
+  );
+  if (scenario.lossy === rest.lossy || !hasMessages) return rest;
+  return {
+    ...rest,
+    faults: { ...rest.faults, drop: Infinity },
+    unused: [...(rest.unused ?? []), "drop"],
+  };
+};

@@ -1,0 +1,84 @@
+/** What a verdict rests on, and no search verifies. Each text completes "assuming that". */
+import type { Tables } from "../exploration/tables.ts";
+import type { Instance } from "../model/instance.ts";
+import { askedOf, type Claim } from "../properties/claims.ts";
+import { hasSignatures, partsOf, type Shape } from "../schema/shape.ts";
+import { stoppableSteps } from "./stopped-steps.ts";
+
+export const RECURSION = "the rules follow the recursion that the model declares";
+
+export const ONLY_COUNTING = "nodes only count votes (verified in part; --verify-votes does all)";
+
+/** The assumptions that could hide a violation. */
+export const assumptionsOfHolding = (tables: Tables): readonly string[] => [
+  ...stoppableSteps(tables.instance).map((tag) => `${tag} stops while a node cannot take part`),
+  ...(hasOpaqueCertificates(tables) ? ["certificates are threshold signatures"] : []),
+];
+
+/**
+ * Whether traitors have seen a certificate that names nobody, whose single signatures they could
+ * use: as votes, or in another certificate. They do not know whose these are.
+ */
+const hasOpaqueCertificates = ({ instance, learning }: Tables): boolean => {
+  const { certificates } = instance.signatures;
+  return certificates.some(
+    ({ schema, votes, needed, isMixed }) =>
+      learning.schemas.has(schema) &&
+      (isSentSingly(instance, votes) ||
+        isMixed ||
+        certificates.some(
+          (other) => other.votes === votes && (other.isMixed || other.needed > needed),
+        )),
+  );
+};
+
+const isSentSingly = ({ nodes, signatures }: Instance, votes: number): boolean => {
+  const has = (shape: Shape): boolean =>
+    (hasSignatures(shape) && signatures.schemaOf(shape) === votes) || partsOf(shape).some(has);
+  return nodes.some(({ receives }) => receives.some(({ shape }) => has(shape)));
+};
+
+/**
+ * An obsolete message leaves its inbox. That shows to a failure detector and to `inboxEmpty`, and
+ * makes a step stutter that only sends such messages.
+ * @param violated the claim that decides the verdict, if one is violated.
+ */
+export const assumptionsOfObsolete = (
+  tables: Tables,
+  claims: readonly Claim[],
+  violated: Claim | undefined,
+): readonly string[] => {
+  const { instance, observed, obsolete } = tables;
+  if (!obsolete.hasDropped) return [];
+  const isWaitedFor = instance.nodes.some(
+    ({ inputs, receives }) =>
+      inputs.some(({ detects }) => detects !== null) &&
+      receives.some((one) => one.obsolete !== null),
+  );
+  const seesStuttering =
+    violated === undefined
+      ? claims.some((claim) => askedOf(claim) === "run")
+      : ["final", "deadlock", "run"].includes(askedOf(violated));
+  return isWaitedFor || observed.dependsOnInbox || (seesStuttering && maySendInVain(tables))
+    ? ["obsolete messages are no longer in flight"]
+    : [];
+};
+
+/** Whether a step leaves its node as it is, and sends a message that may be obsolete. */
+const maySendInVain = ({ instance, steps, envelopes }: Tables): boolean => {
+  const mayBeObsolete = (envelope: number): boolean =>
+    instance.nodes[envelopes.receiver(envelope)]!.receives[envelopes.tag(envelope)]!.obsolete !==
+    null;
+  for (let step = 0; step < steps.size; step++) {
+    const event = steps.event(step);
+    const consumes = (event & 1) === 0 && envelopes.kind(event >> 1) !== "set";
+    if (
+      !consumes &&
+      steps.after(step) === steps.before(step) &&
+      steps.sends(step).some(mayBeObsolete)
+    )
+      return true;
+  }
+  // The memo of joint steps does not keep them.
+  return instance.joint.length > 0;
+};
