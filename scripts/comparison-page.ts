@@ -6,7 +6,13 @@ import { fileURLToPath } from "node:url";
 import { commandLine } from "../checks/common/command-line.ts";
 import { check } from "../checks/index.ts";
 import { GENERATED } from "../checks/reports/protocol-page/page.ts";
-import { cellsOf, COLUMNS, evidenceOf, HEADS } from "../checks/reports/terminal/compare-text.ts";
+import {
+  assumedOf,
+  cellsOf,
+  COLUMNS,
+  evidenceOf,
+  HEADS,
+} from "../checks/reports/terminal/compare-text.ts";
 import { sideBySideText } from "../checks/reports/terminal/side-by-side-text.ts";
 import { block, tableOf } from "../checks/reports/text/markdown.ts";
 import { comparedProtocol, type ComparedProtocol } from "../checks/suite/compare.ts";
@@ -28,6 +34,7 @@ export const comparisonPage = async (): Promise<string> => {
     WHAT,
     tableOf(HEADS, protocols.map(rowOf)).join("\n"),
     COLUMNS.map(([head, meaning]) => `- **${head}**: ${meaning}`).join("\n"),
+    ...protocols.flatMap(assumedOf),
     SAID,
     "## Which one?",
     CHOICE,

@@ -40,6 +40,7 @@ export interface CheckFlags extends ParameterFlags, AskedLimits {
   readonly bug?: string;
   readonly property?: readonly string[];
   readonly continue?: true;
+  readonly verifyVotes?: true;
   readonly from?: string;
   readonly dump?: string;
   readonly coverage?: true;
@@ -120,6 +121,7 @@ const optionsOf = async (
     parameters,
     method,
     goOn: flags.continue,
+    verifyVotes: flags.verifyVotes,
     counterexamples,
     samples: samples === true ? SAMPLES : samples,
     ...(from === undefined
@@ -149,7 +151,7 @@ const textOptionsOf = (answer: CheckResult): CheckTextOptions => {
   const replay = answer.trace === null ? [] : [commandLine("replay", answer.trace)];
   return {
     bounds: [
-      ...boundsOf(model, report.scenario),
+      ...boundsOf(model, report.scenario, report.fallbacks),
       ...(flags.from === undefined ? [] : [`from where ${flags.from} ends`]),
     ],
     inRounds: model.vocabulary.synchronous === true,

@@ -56,7 +56,7 @@ export const runWitness = async (
       : writeWitness(destination, found, model, { found: command, again });
   const around = {
     inRounds: model.vocabulary.synchronous === true,
-    bounds: boundsOf(model, report.scenario),
+    bounds: boundsOf(model, report.scenario, report.fallbacks),
     limits: limitsGiven(flags),
     again: [command, ...(found.witness === null ? [] : again(found.witness))],
   };

@@ -146,8 +146,8 @@ const failuresIn = (row: readonly CellTexts[], columnAxis: string): readonly Fai
   });
 };
 
-/** `holds`, `violated: 1 lie`. A trailing `*` marks a verdict by composition. */
-export const wordOf = ({ verdict, lies, method, interrupted }: Cell): string => {
+/** `holds`, `violated: 1 lie`. A trailing `*` marks composition, and `+` another assumption. */
+export const wordOf = ({ verdict, lies, method, interrupted, assumptions }: Cell): string => {
   if (interrupted) return verdict === "violated" ? "violated, interrupted" : "interrupted";
   const word = match(verdict)
     .with("holds-within-bounds", () => "holds")
@@ -155,7 +155,8 @@ export const wordOf = ({ verdict, lies, method, interrupted }: Cell): string => 
     .with("budget-exceeded", () => "unknown")
     .with("vacuous", "n/a", (same) => same)
     .exhaustive();
-  return method === "composition" ? `${word}*` : word;
+  if (method === "composition") return `${word}*`;
+  return assumptions === undefined ? word : `${word}+`;
 };
 
 /** `m = 1` if the value is the same in every cell, `m = traitors` if it follows an axis. */
@@ -182,6 +183,11 @@ const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly str
           `* by composition of sub-instances, ${counted(vectors, "outcome vector")} in all` +
             others,
         ]),
+    ...assumedIn("*", composed),
+    ...assumedIn(
+      "+",
+      cells.filter(({ method }) => method !== "composition"),
+    ),
     ...(has("holds-within-bounds")
       ? ["holds: within the bounds of its cell, which say nothing about larger ones"]
       : []),
@@ -193,6 +199,11 @@ const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly str
     ...(cells.some(({ interrupted }) => interrupted) ? [INTERRUPTED] : []),
   ];
 };
+
+const assumedIn = (mark: string, cells: readonly Cell[]): readonly string[] =>
+  [...new Set(cells.flatMap(({ assumptions = [] }) => assumptions))].map(
+    (assumption) => `${mark} assuming that ${assumption}`,
+  );
 
 const NOBODY = "n/a: fewer than two loyal nodes, so there is nobody to agree with";
 const NOT_ALLOWED = "n/a: the model does not allow these values together";

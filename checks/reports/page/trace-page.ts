@@ -9,6 +9,7 @@ import { titleOf } from "../text/titles.ts";
 import type { Excerpts, TracePage, TraceView } from "./document.ts";
 import { excerptsOf } from "./excerpts.ts";
 import { traceView } from "./trace-view.ts";
+import { assumingText, caveatNotes, type Caveats } from "../text/caveats.ts";
 
 /** Returns the command lines that reproduce a trace. */
 export type Again = (trace: Counterexample) => readonly string[];
@@ -24,7 +25,7 @@ export const pageOfCheck = (
   const view = (trace: Counterexample, title: string): TraceView =>
     traceView(trace, instance, {
       title,
-      end: `violates ${property ?? "nothing"}`,
+      end: `violates ${property ?? "nothing"}${assumingText(report)}`,
       isBad: true,
       commands: again(trace),
     });
@@ -49,12 +50,15 @@ const pageOf = (
 ): TracePage => ({
   kind: "trace",
   title: harmless(titleOf(instance)),
-  bounds: boundsTexts(asked.parameters, boundsOf(instance.model, asked.scenario)),
+  bounds: boundsTexts(asked.parameters, [
+    ...boundsOf(instance.model, asked.scenario, asked.fallbacks),
+    ...caveatNotes(asked),
+  ]),
   excerpts: excerptsIn(traces),
   traces,
 });
 
-export type Asked = Pick<CheckReport, "model" | "scenario" | "bug" | "parameters">;
+export type Asked = Pick<CheckReport, "model" | "scenario" | "bug" | "parameters"> & Caveats;
 
 const boundsTexts = (
   parameters: Readonly<Record<string, Json>>,

@@ -11,6 +11,7 @@ import { harmless } from "../text/terminal.ts";
 import { amountText, counterexampleText, violationText } from "./counterexample.ts";
 import { hasNightlyScenario, type Protocol } from "./protocol.ts";
 import { commentAbove } from "./source-comments.ts";
+import { assumingText } from "../text/caveats.ts";
 
 /** Paragraphs of Markdown. */
 export const scenariosText = (protocol: Protocol): readonly string[] => {
@@ -66,8 +67,9 @@ const boundsText = ({ model, source }: Protocol, scenario: string): string => {
 };
 
 const verdictText = (report: CheckReport, inRounds: boolean): string => {
-  if (report.verdict === "violated") return violationText(report, inRounds);
-  return report.verdict === "holds-within-bounds" ? "holds" : code(report.verdict);
+  const assuming = escaped(assumingText(report));
+  if (report.verdict === "violated") return violationText(report, inRounds) + assuming;
+  return (report.verdict === "holds-within-bounds" ? "holds" : code(report.verdict)) + assuming;
 };
 
 /** Cells for what the model expects, from the verdict on. */

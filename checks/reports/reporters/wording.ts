@@ -7,12 +7,16 @@ import { groupedBy } from "../../common/grouped.ts";
 import { nameOf } from "../../suite/names.ts";
 import { harmless, plain } from "../text/terminal.ts";
 import type { CheckResult, CheckAllReport } from "../../results/check-all-report.ts";
+import { assumingText, caveatNotes, uncheckedText } from "../text/caveats.ts";
 
 /** Width of counterexamples in documents, where no terminal sets one. */
 const WIDTH = 100;
 
-export const answerOf = ({ verdict, property }: CheckResult): string =>
-  property === null ? verdict : `${verdict}: ${property}`;
+export const answerOf = (result: CheckResult): string => {
+  const { verdict, property } = result;
+  const qualifiers = `${uncheckedText(result)}${assumingText(result)}`;
+  return `${property === null ? verdict : `${verdict}: ${property}`}${qualifiers}`;
+};
 
 export const figuresOf = ({ states, method, seconds, memory }: CheckResult): string => {
   const figures = `${statesText(states, method)}, ${secondsText(seconds)}`;
@@ -32,9 +36,15 @@ export const faultsOf = (result: CheckResult): readonly string[] => {
   ];
 };
 
-/** The warnings of all checks, escaped, each once and after the first check that has it. */
+/**
+ * The warnings of all checks, and the reductions that one had to run without; escaped, each once and
+ * after the first check that has it.
+ */
 export const warningsOf = ({ results }: CheckAllReport): readonly string[] => {
-  const all = results.flatMap((result) => result.warnings.map((text) => ({ result, text })));
+  const all = results.flatMap((result) => {
+    const fallbacks = result.fallbacks?.filter(({ property }) => property === null) ?? [];
+    return [...result.warnings, ...caveatNotes({ fallbacks })].map((text) => ({ result, text }));
+  });
   const alike = groupedBy(all, ({ result, text }) => `${result.model} ${text}`);
   return [...alike.values()].map(([first]) => harmless(`${nameOf(first!.result)}  ${first!.text}`));
 };

@@ -12,6 +12,7 @@ import { counted } from "../../common/counted.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { aligned, harmlessly, paint, wrapped, type Style } from "../text/terminal.ts";
 import { missingTracesText, type RequestedTraces } from "./missing-traces.ts";
+import { assumingText, caveatNotes, uncheckedText } from "../text/caveats.ts";
 
 /** Context that the report itself does not contain. */
 export interface CheckTextOptions {
@@ -49,6 +50,7 @@ export const checkText = (reported: CheckReport, surroundings: CheckTextOptions)
     [titleOf(report, around), ...boundsOf(report, around)],
     [
       ...verdictOf(report, around),
+      ...caveatNotes(report).map((text) => wrapped("  note: ", text, 4)),
       ...report.warnings.map((text) => wrapped("  warning: ", text, 4)),
     ],
     report.problem === null ? coverageText(report, around.hasAllCoverage) : problemOf(report),
@@ -81,7 +83,7 @@ const boundsOf = (report: CheckReport, { bounds }: CheckTextOptions): readonly s
 
 const verdictOf = (report: CheckReport, around: CheckTextOptions): readonly string[] => {
   const say = (style: Style, headline: string, sentence: string): readonly string[] => [
-    paint(style, headline),
+    paint(style, wrapped("", `${headline}${uncheckedText(report)}${assumingText(report)}`, 2)),
     wrapped("  ", sentence),
   ];
   const witnessed = report.properties.some(({ kind }) => asksForWitness(kind));

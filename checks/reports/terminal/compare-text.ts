@@ -5,6 +5,7 @@ import type { ComparedProtocol, Loss, Remaining } from "../../suite/compare.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { aligned, paint, wrapped } from "../text/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
+import { assumingText } from "../text/caveats.ts";
 
 /** The columns after the name of a protocol, and what they say. */
 export const COLUMNS: readonly (readonly [head: string, meaning: string])[] = [
@@ -64,6 +65,12 @@ export const cellsOf = (protocol: ComparedProtocol): readonly string[] => {
   ];
 };
 
+/** A sentence on what the column "may lie" of a protocol rests on; none if on nothing. */
+export const assumedOf = (protocol: ComparedProtocol): readonly string[] =>
+  protocol.assumptions === undefined
+    ? []
+    : [`In ${protocol.model} so many may lie${assumingText(protocol)}.`];
+
 export const comparisonText = (protocols: readonly ComparedProtocol[]): string =>
   `${[
     "what a decision takes in each protocol, and what faults take from it:",
@@ -74,6 +81,7 @@ export const comparisonText = (protocols: readonly ComparedProtocol[]): string =
     ]),
     "",
     ...COLUMNS.map(([head, meaning]) => wrapped(`${paint("strong", head)}: `, meaning, 2)),
+    ...protocols.flatMap(assumedOf).map((text) => wrapped("", text, 2)),
     "",
     "to see why, with the shortest run:",
     `  ${commandLine("compare", protocols[0]!.model)}`,
@@ -82,7 +90,11 @@ export const comparisonText = (protocols: readonly ComparedProtocol[]): string =
 /** One protocol: its shortest run, and who can still decide after which step of it. */
 export const comparedText = (protocol: ComparedProtocol): string => {
   const parts = [
-    [paint("strong", protocol.model), wrapped("", protocol.because)],
+    [
+      paint("strong", protocol.model),
+      wrapped("", protocol.because),
+      ...assumedOf(protocol).map((text) => wrapped("", text)),
+    ],
     ...evidenceOf(protocol),
   ];
   return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;

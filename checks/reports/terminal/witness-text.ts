@@ -9,6 +9,7 @@ import { counted, grouped } from "../../common/counted.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { harmless, harmlessly, paint, wrapped } from "../text/terminal.ts";
 import type { WitnessReport } from "../../results/witness-report.ts";
+import { assumingText, caveatNotes } from "../text/caveats.ts";
 
 /** Context that the report itself does not contain. */
 interface WitnessTextOptions {
@@ -42,7 +43,10 @@ export const witnessText = (
       `${paint("strong", model)}, scenario ${scenario}${variant}`,
       wrapped("bounds  ", [...given, ...bounds.map(harmless)].join("; ")),
     ],
-    answerOf(found, inRounds, limits),
+    [
+      ...answerOf(found, inRounds, limits),
+      ...caveatNotes(found).map((text) => wrapped("  note: ", harmless(text), 4)),
+    ],
     [wrapped("explored  ", figures)],
     ...(witness === null ? [] : [traceText(witness, words, inRounds)]),
     ...(witness === null
@@ -58,14 +62,15 @@ const answerOf = (
   limits: AskedLimits,
 ): readonly string[] => {
   const property = harmless(found.property);
+  const assuming = harmless(assumingText(found));
   const unit = inRounds ? "message" : "action";
   return match(found.status)
     .with("met", () => [
-      paint("good", `met: ${property}`),
+      paint("good", `met: ${property}${assuming}`),
       wrapped("  ", `After ${counted(found.witness?.length ?? 0, unit)}; no shorter way is there.`),
     ])
     .with("not-met", () => [
-      paint("doubtful", `not met: ${property}`),
+      paint("doubtful", `not met: ${property}${assuming}`),
       "  Every reachable state within these bounds was visited, and none is a witness.",
     ])
     .with("unknown", () => [

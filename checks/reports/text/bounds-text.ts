@@ -2,6 +2,8 @@
 import type { Faults, Model, Scenario } from "../../../models/language/protocol.ts";
 import { counted } from "../../common/counted.ts";
 import { print } from "../../schema/print.ts";
+import { unreduced } from "../../model/reductions.ts";
+import type { Fallback } from "../../results/report.ts";
 
 /** The network of a scenario. Models in synchronous rounds have no choice: it is `rounds`. */
 export type Network = NonNullable<Scenario["network"]> | "rounds";
@@ -9,14 +11,32 @@ export type Network = NonNullable<Scenario["network"]> | "rounds";
 export const networkOf = ({ vocabulary }: Model, { network = "bag" }: Scenario): Network =>
   vocabulary.synchronous ? "rounds" : network;
 
-/** Returns the bounds of a scenario, one clause each; none if the model has no such scenario. */
-export const boundsOf = (model: Model, name: string): readonly string[] => {
+/**
+ * Returns the bounds of a scenario, one clause each; none if the model has no such scenario.
+ * @param fallbacks of a check: the reductions that it has run without are left out.
+ */
+export const boundsOf = (
+  model: Model,
+  name: string,
+  fallbacks: readonly Fallback[] = [],
+): readonly string[] => {
   const scenario = model.scenarios[name];
   if (scenario === undefined) return [];
   const { synchronous, roles } = model.vocabulary;
   const hasMessages = Object.values(roles).some(({ receives = {} }) => !isEmpty(receives));
   const network = synchronous || hasMessages ? networkOf(model, scenario) : null;
-  return boundsText({ ...scenario, network });
+  // Without `lossy`, any message may still be lost.
+  const unused = fallbacks.filter(
+    ({ reduction, property }) => property === null && reduction !== "lossy",
+  );
+  return boundsText({
+    ...unreduced(
+      model,
+      scenario,
+      unused.map(({ reduction }) => reduction),
+    ),
+    network,
+  });
 };
 
 /** `nodes = 3`, for each parameter. */
