@@ -1,0 +1,43 @@
+/** A metamorphic law: a relation between checks of related models, which needs no reference. */
+import { type Dice, diceOf } from "../fuzz/dice.ts";
+
+export interface Law<Spec = unknown> {
+  /** In kebab-case, for the command line. */
+  readonly name: string;
+  readonly claim: string;
+  draw(dice: Dice): Spec;
+  /** Returns the kinds of cases that were compared; null if the model is skipped. Throws if broken. */
+  test(spec: Spec): Promise<readonly string[] | null>;
+  /** Kinds of cases without which the law would say little. */
+  readonly covers: readonly string[];
+  /** The number of models that is enough for that, by day. */
+  readonly byDay: number;
+}
+
+export const law = <Spec>(one: Law<Spec>): Law => one;
+
+/** A generator that needs more draws for one model is broken. */
+const MAX_DRAWS_EACH = 20;
+
+/**
+ * Tests a law on so many models, those that are skipped apart, and counts the kinds of cases.
+ * @throws Error with the spec of the first model that breaks it.
+ */
+export const obey = async (one: Law, seed: number, models: number, first = 1) => {
+  const cases = new Map<string, number>();
+  let compared = 0;
+  for (let run = first; compared < models; run++) {
+    if (run - first > MAX_DRAWS_EACH * models)
+      throw new Error(`${one.name} skips nearly all models`);
+    const spec = one.draw(diceOf(seed, run));
+    const kinds = await one.test(spec).catch((error: unknown) => {
+      const again = `npm run laws -- ${one.name} --seed ${seed} --from ${run} --models 1`;
+      const what = error instanceof Error ? error.message : String(error);
+      throw new Error(`${what}\n${JSON.stringify(spec)}\n${again}`, { cause: error });
+    });
+    if (kinds === null) continue;
+    compared++;
+    for (const kind of kinds) cases.set(kind, (cases.get(kind) ?? 0) + 1);
+  }
+  return cases;
+};

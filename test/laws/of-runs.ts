@@ -1,0 +1,141 @@
+/** Laws of fairness and of bounds: more runs, other names and search budgets hide no violation. */
+import { strict as assert } from "node:assert";
+import type { Dice } from "../fuzz/dice.ts";
+import { law } from "./law.ts";
+import {
+  checked,
+  expectSame,
+  expectStillViolated,
+  reference,
+  statusesOf,
+  varied,
+} from "./outcome.ts";
+import { modelOf, randomSpec } from "./table-models.ts";
+
+const MONOTONE = ["always", "alwaysStep", "eventually", "infinitelyOften", "leadsTo"] as const;
+
+/** Restarts are left out: they are fair, so that a budget for them removes runs. */
+const moreRunsOf = (dice: Dice, network: string): object =>
+  dice.pick([
+    { lossy: true },
+    { unfair: dice.some(["Ping", "Pong", "A", "B", "Pick"], 0.4) },
+    { unfair: ["Pong"] },
+    { faults: { drop: dice.pick([1, Infinity]) } },
+    { faults: { [dice.pick(["partition", "oneWay", "crashMidStep"])]: 1 } },
+    ["set", "latest"].includes(network) ? { resetsLinks: undefined } : { faults: { duplicate: 1 } },
+  ]);
+
+const moreRuns = law({
+  name: "more-runs",
+  claim: "loss, more faults and less fairness never turn a violation into holds",
+  draw: (dice) => {
+    const spec = randomSpec(dice, MONOTONE);
+    return { spec, more: moreRunsOf(dice, (spec.scenario as { network: string }).network) };
+  },
+  test: async ({ spec, more }) => {
+    const model = modelOf(spec);
+    const fewer = await reference(model);
+    if (fewer?.verdict !== "violated") return null;
+    return expectStillViolated(fewer, await checked(varied(model, more)));
+  },
+  covers: MONOTONE,
+  byDay: 200,
+});
+
+const traitors = law({
+  name: "traitors",
+  claim: "a traitor, who may do all that a loyal node does, never turns a violation into holds",
+  draw: (dice) => {
+    const spec = randomSpec(dice, MONOTONE);
+    // Traitors take part in no joint step, and their messages are in no inbox.
+    const { "joint.Meet": _, ...tables } = spec.tables;
+    const claims = spec.claims.map((claim) => ({ ...claim, readsInbox: false }));
+    const detector = dice.pick([{}, { perfect: ["Down"] }, { silence: ["Down"] }]);
+    return { ...spec, nodes: 2, tables, claims, scenario: { ...spec.scenario, ...detector } };
+  },
+  test: async (spec) => {
+    const loyal = await reference(modelOf(spec));
+    if (loyal?.verdict !== "violated") return null;
+    return expectStillViolated(loyal, await checked(modelOf({ ...spec, traitors: 1 })));
+  },
+  covers: MONOTONE,
+  byDay: 100,
+});
+
+const jointSteps = law({
+  name: "joint-steps",
+  claim: "a joint step that leaves its partner as it is equals a request",
+  draw: (dice) => {
+    const spec = randomSpec(dice);
+    const { network } = spec.scenario as { network: string };
+    return { ...spec, scenario: { network } };
+  },
+  test: async (spec) => {
+    const request = await reference(modelOf(spec));
+    return request && expectSame(await checked(modelOf({ ...spec, picksJointly: true })), request);
+  },
+  covers: ["violated", "holds-within-bounds"],
+  byDay: 150,
+});
+
+const budgets = law({
+  name: "budgets",
+  claim: "a search budget gives the unlimited verdict, or budget-exceeded",
+  draw: (dice) => {
+    const spec = { ...randomSpec(dice), nodes: 2 };
+    const more = dice.pick([{}, {}, { symmetric: true }, { lossy: true }]);
+    const budget = dice.chance(0.5)
+      ? { maxDepth: 1 + dice.below(5) }
+      : { maxStates: 1 + dice.below(30) };
+    return { spec, more, budget, goOn: dice.chance(0.5) };
+  },
+  test: async ({ spec, more, budget, goOn }) => {
+    const model = varied(modelOf(spec), more);
+    const whole = await reference(model);
+    if (whole === null) return null;
+    const part = await checked(model, { ...budget, goOn });
+    if (part.verdict !== "budget-exceeded") assert.equal(part.verdict, whole.verdict);
+    const known = statusesOf(part).filter((status) => !status.endsWith("unknown"));
+    assert.deepEqual(
+      known.filter((status) => !statusesOf(whole).includes(status)),
+      [],
+    );
+    return [part.verdict];
+  },
+  covers: ["budget-exceeded", "violated", "holds-within-bounds"],
+  byDay: 200,
+});
+
+const renaming = law({
+  name: "renaming",
+  claim: "renaming and reordering nodes changes nothing",
+  draw: (dice) => {
+    const spec = randomSpec(dice);
+    const claims = spec.claims.map((claim) =>
+      dice.chance(0.3) ? { ...claim, of: dice.below(2) } : claim,
+    );
+    const favours = {
+      part: dice.pick(["node.A", "node.Pong", "initial"]),
+      rank: 0,
+      x: dice.below(4),
+    };
+    const more = dice.pick([
+      {},
+      { symmetric: true },
+      { lossy: true },
+      { faults: { partition: 1 } },
+    ]);
+    return { spec: { ...spec, nodes: 2, claims, ...(dice.chance(0.5) && { favours }) }, more };
+  },
+  test: async ({ spec, more }) => {
+    const named = await reference(varied(modelOf(spec), more));
+    if (named === null) return null;
+    const renamed = await checked(varied(modelOf({ ...spec, isRenamed: true }), more));
+    assert.deepEqual([renamed.verdict, renamed.states], [named.verdict, named.states]);
+    return expectSame(renamed, named);
+  },
+  covers: ["violated", "holds-within-bounds"],
+  byDay: 100,
+});
+
+export const OF_RUNS = [moreRuns, traitors, jointSteps, budgets, renaming];

@@ -1,0 +1,53 @@
+/** Checks a generated model, and compares what two checks say of it. */
+import { strict as assert } from "node:assert";
+import { recordedOf } from "../../checks/counterexamples/recorded.ts";
+import { replayTrace } from "../../checks/counterexamples/replay.ts";
+import { check, type CheckOptions, type CheckReport } from "../../checks/index.ts";
+import type { Model, Scenario } from "../../models/language/protocol.ts";
+
+/** Larger models are skipped. Many generated ones have no end. */
+export const MAX_STATES = 600;
+
+/** The model with more fields in its only scenario; faults are added to those that it has. */
+export const varied = (model: Model, more: object): Model => {
+  const [one, other] = [model.scenarios["one"]!, more as Partial<Scenario>];
+  const faults = { ...one.faults, ...other.faults };
+  return { ...model, scenarios: { one: { ...one, ...other, faults } } };
+};
+
+/** Gives every property a status. A counterexample has to replay from its JSON. */
+export const checked = async (model: Model, options: CheckOptions = {}): Promise<CheckReport> => {
+  const report = await check(model, { goOn: true, maxStates: MAX_STATES, ...options });
+  const trace = recordedOf(report, Object.keys(model.properties));
+  if (trace !== null)
+    assert.equal(replayTrace(model, JSON.parse(JSON.stringify(trace))).outcome, "violates");
+  for (const reason of report.vacuity) assert.doesNotMatch(reason, / {2}/);
+  return report;
+};
+
+/** The report of a model that is valid and small enough to be the reference; otherwise null. */
+export const reference = async (model: Model, options: CheckOptions = {}) => {
+  const report = await checked(model, options);
+  return report.stopped === null && report.problem === null ? report : null;
+};
+
+export const statusesOf = ({ properties, problem }: CheckReport): readonly string[] =>
+  problem === null
+    ? properties.map(({ name, status }) => `${name} ${status}`)
+    : [`invalid: ${problem.rule}: ${problem.message}`];
+
+/** A reduced check says what the plain one says. Returns whether it fell back, and the verdict. */
+export const expectSame = (reduced: CheckReport, plain: CheckReport): readonly string[] => {
+  assert.deepEqual(statusesOf(reduced), statusesOf(plain));
+  assert.equal(reduced.verdict === "violated", plain.verdict === "violated");
+  return [reduced.fallbacks === undefined ? "reduced" : "fell back", plain.verdict];
+};
+
+/** What is violated with fewer runs does not hold with more. Returns the kinds compared. */
+export const expectStillViolated = (fewer: CheckReport, more: CheckReport): readonly string[] =>
+  fewer.properties.flatMap(({ name, kind, status }, at) => {
+    if (status !== "violated" || ["atQuiescence", "noDeadlock", "alwaysPossible"].includes(kind))
+      return [];
+    assert.notEqual(more.properties[at]?.status, "holds", `${name} holds with more runs`);
+    return [kind];
+  });

@@ -1,0 +1,228 @@
+/**
+ * Small models whose rules are tables. Each begins as a pattern that is hard on fairness or on a
+ * reduction, and some of its entries are then drawn anew.
+ */
+import { Schema as S } from "@effect/schema";
+import * as language from "../../models/language/protocol.ts";
+import { become, int, type Model, NodeId, type Property } from "../../models/language/protocol.ts";
+import type { Dice } from "../fuzz/dice.ts";
+
+type Target = "from" | "hub" | "nodes" | "self";
+/** The next value of `x`, and perhaps a message. */
+type Entry = readonly [x: number, to?: Target, tag?: "Ping" | "Pong", value?: number];
+/** By `role.Tag`, then by `x` and the event's `value`, as in `"01"`. No entry: not enabled. */
+type Tables = Record<string, Record<string, Entry>>;
+
+export const KINDS = [
+  ...(["always", "sometimes", "atQuiescence", "noDeadlock", "alwaysStep"] as const),
+  ...(["alwaysPossible", "eventually", "infinitelyOften", "leadsTo"] as const),
+];
+
+interface Claim {
+  readonly kind: (typeof KINDS)[number];
+  /** About every node, some node, or the one with this rank. */
+  readonly of: "every" | "some" | number;
+  readonly x: number;
+  readonly readsInbox: boolean;
+}
+
+export interface Spec {
+  readonly nodes: number;
+  readonly tables: Tables;
+  /** The values of `x` with which a node may start. */
+  readonly starts: readonly number[];
+  readonly pings: boolean;
+  readonly claims: readonly Claim[];
+  readonly scenario: object;
+  /** `Pick` is a request, or a joint step with the hub that leaves the hub as it is. */
+  readonly picksJointly?: boolean;
+  /** Messages to a node are obsolete where `x` has this value. */
+  readonly obsoleteAt?: number;
+  /** A function that treats the node of one rank differently, at one value of `x`. */
+  readonly favours?: { readonly part: string; readonly rank: number; readonly x: number };
+  /** Ranks and roles are in the reverse order, and roles have other names. */
+  readonly isRenamed?: boolean;
+  readonly traitors?: number;
+}
+
+const ECHO: Tables = { "hub.Ping": { "00": [0, "from", "Pong"] } };
+const PATTERNS: readonly Tables[] = [
+  // Messages keep a node busy, and neither of two timers is enabled all the time.
+  {
+    ...ECHO,
+    "node.Pong": { "00": [1, "from", "Ping"], "10": [0, "from", "Ping"] },
+    "node.A": { "00": [2] },
+    "node.B": { "10": [2] },
+  },
+  // One value of a request makes progress, and the other does not.
+  { "node.Pick": { "00": [1], "10": [0], "01": [2], "11": [2] } },
+  { "hub.Ping": { "00": [0] }, "node.Pick": { "00": [0, "hub", "Ping"], "01": [2] } },
+  // A message is sent once, or again and again.
+  { ...ECHO, "node.Pong": { "00": [2] } },
+  { ...ECHO, "node.Pong": { "00": [2] }, "node.A": { "00": [0, "hub", "Ping"] } },
+  // A node waits for the hub, or for its failure detector.
+  { "node.Pong": { "00": [2] }, "node.Down": { "00": [2] } },
+  // Others move a node from one timer to the other, while messages keep it busy.
+  {
+    ...ECHO,
+    "node.Pong": { "00": [0, "from", "Ping"], "10": [1, "from", "Ping"] },
+    "joint.Meet": { "00": [1], "10": [0] },
+    "node.A": { "00": [2] },
+    "node.B": { "10": [2] },
+  },
+  // A node declines a message for a while.
+  {
+    "node.A": { "00": [1, "self", "Pong"] },
+    "node.B": { "10": [3] },
+    "node.Pong": { "30": [2] },
+  },
+  // Counters.
+  { "node.A": { "00": [1], "10": [3], "30": [2] } },
+];
+
+const RULES = ["node.Pong", "node.A", "node.B", "node.Pick", "hub.Ping", "hub.A", "joint.Meet"];
+const XS = [0, 1, 2, 3];
+
+export const randomSpec = (dice: Dice, kinds: readonly Claim["kind"][] = KINDS): Spec => {
+  const tables = structuredClone(dice.pick(PATTERNS));
+  for (let left = dice.pick([0, 1, 2, 4, 8]); left > 0; left--) {
+    const rule = dice.pick(RULES);
+    const hasValue = !/\.[AB]$/.test(rule);
+    const [key, x] = [`${dice.pick(XS)}${hasValue ? dice.pick([0, 0, 1]) : 0}`, dice.pick(XS)];
+    const to = dice.pick<Target>(["from", "hub", "nodes", "self"]);
+    const sent = [to, dice.pick(["Ping", "Pong"] as const), dice.pick([0, 0, 1])] as const;
+    tables[rule] = { ...tables[rule], [key]: dice.chance(0.4) ? [x, ...sent] : [x] };
+  }
+  const claims = Array.from({ length: 1 + dice.below(2) }, () => ({
+    kind: dice.pick(kinds),
+    of: dice.pick(["every", "some"] as const),
+    x: dice.pick([2, 2, 2, 1, 3]),
+    readsInbox: dice.chance(0.1),
+  }));
+  const scenario = {
+    network: dice.pick(["bag", "bag", "set", "latest", "fifo", "queue"]),
+    limits: dice.chance(0.25) ? { [dice.pick(["A", "B", "Pick"])]: 1 + dice.below(2) } : {},
+    ...(dice.chance(0.15) && { caps: { inFlight: 1 + dice.below(2) } }),
+    ...(dice.chance(0.1) && { faults: { crash: 1, restart: dice.below(2) } }),
+  };
+  const starts = dice.chance(0.8) ? [0] : [0, dice.pick(XS)];
+  return { nodes: 1 + dice.below(2), tables, starts, pings: dice.chance(0.7), claims, scenario };
+};
+
+// The vocabulary differs from spec to spec, so that the compiler cannot know it.
+// oxlint-disable-next-line typescript/no-explicit-any
+export type Any = any;
+
+const State = S.Struct({ x: int(0, 3) });
+const valued = { value: int(0, 1) };
+const receives = { Ping: valued, Pong: valued };
+const NODE = {
+  state: State,
+  durable: [],
+  receives,
+  timers: { A: {}, B: {}, Down: { peer: NodeId } },
+  requests: { Pick: valued },
+};
+const HUB = { state: State, durable: [], receives, timers: { A: {} } };
+
+export const modelOf = (spec: Spec): Model => {
+  const { tables, favours, isRenamed = false, picksJointly = false } = spec;
+  const [node, hub] = isRenamed ? ["peer", "centre"] : ["node", "hub"];
+  const roles = isRenamed ? { [hub]: HUB, [node]: NODE } : { [node]: NODE, [hub]: HUB };
+  const { model, observe, to }: Any = language.vocabulary({
+    parameters: S.Struct({ traitors: int(0, 1) }),
+    roles,
+    history: S.Struct({ marked: S.Boolean }),
+  } as Any);
+  const rankOf = ({ self, nodes }: Any): number =>
+    (isRenamed ? nodes[node].toReversed() : nodes[node]).indexOf(self);
+  const isFavoured = (part: string, x: number, context: Any): boolean =>
+    favours?.part === part && favours.x === x && favours.rank === rankOf(context);
+  const rule =
+    (name: string) =>
+    ({ x }: Any, { value = 0, from, peer }: Any, context: Any) => {
+      const { self, nodes } = context;
+      const entry = isFavoured(name, x, context) ? [2] : tables[name]?.[`${x}${value}`];
+      if (entry === undefined || (peer !== undefined && peer !== nodes[hub][0])) return null;
+      const [next, target, tag, sent = 0] = entry as Entry;
+      const targets = { from: from ?? nodes[hub], hub: nodes[hub], nodes: nodes[node], self };
+      return become({ x: next }, ...(target ? [to(targets[target], tag, { value: sent })] : []));
+    };
+  const rulesOf = (role: string, tags: readonly string[]) =>
+    Object.fromEntries(tags.map((tag) => [tag, rule(`${role}.${tag}`)]));
+  const joint = { role: node, with: hub, partners: 1, fields: valued };
+  const Choose = (own: Any, [other]: Any, event: Any, context: Any) => {
+    const outcome = rule("node.Pick")(own, event, context);
+    return outcome && { node: outcome, partners: [become(other)] };
+  };
+  // The hub moves a node: the step is not that node's own.
+  const Meet = (own: Any, [other]: Any, { value, partners }: Any, context: Any) => {
+    const outcome = rule("joint.Meet")(other, { value }, { ...context, self: partners[0] });
+    return outcome && { node: become(own), partners: [outcome] };
+  };
+  const marks = (history: Any, _: Any, step: Any) =>
+    isFavoured("history", step.before.x, step) ? { marked: true } : history;
+  const isObsolete = ({ x }: Any, _: Any, context: Any): boolean =>
+    x === spec.obsoleteAt && !isFavoured("obsolete", x, context);
+  return model({
+    name: "table",
+    source: "generated",
+    traitors: "traitors",
+    population: () => ({ [node]: spec.nodes, [hub]: 1 }),
+    initial: {
+      [node]: (context: Any) =>
+        (isFavoured("initial", favours?.x ?? 0, context) ? [favours!.x] : spec.starts).map((x) =>
+          become({ x }, ...(spec.pings ? [to(context.nodes[hub], "Ping", { value: 0 })] : [])),
+        ),
+      [hub]: () => [become({ x: 0 })],
+    },
+    rules: {
+      [node]: {
+        ...rulesOf("node", ["Ping", "Pong", "A", "B", "Down", "Pick"]),
+        ...(picksJointly && { Pick: () => null }),
+      },
+      [hub]: rulesOf("hub", ["Ping", "Pong", "A"]),
+    },
+    joint: {
+      ...(picksJointly && { Choose: { ...joint, rule: Choose } }),
+      ...(tables["joint.Meet"] && { Meet: { ...joint, role: hub, with: node, rule: Meet } }),
+    },
+    ...(spec.obsoleteAt !== undefined && { obsolete: { [node]: { Pong: isObsolete } } }),
+    history: { initial: { marked: false }, record: { [node]: marks } },
+    properties: {
+      ...Object.fromEntries(
+        spec.claims.map((claim, at) => [
+          `${claim.kind}-${at}`,
+          propertyOf(claim, observe, node, isRenamed),
+        ]),
+      ),
+      ...(favours?.part === "history" && {
+        unmarked: language.always(
+          observe({ history: ({ marked }: Any) => marked }),
+          ({ history }: Any) => !history,
+        ),
+      }),
+    },
+    scenarios: { one: { parameters: { traitors: spec.traitors ?? 0 }, ...spec.scenario } },
+  });
+};
+
+const propertyOf = (claim: Claim, observe: Any, role: string, isReversed: boolean): Property => {
+  const { kind, of, x: goal, readsInbox } = claim;
+  const seen = observe({
+    [role]: ({ x }: Any, standing: Any) =>
+      readsInbox && x === 0 && standing.inboxEmpty ? goal : x,
+  });
+  const is =
+    (x: number) =>
+    (all: Any): boolean => {
+      const xs: number[] = isReversed ? all[role].toReversed() : all[role];
+      return typeof of === "number" ? xs[of] === x : xs[of]((one) => one === x);
+    };
+  const isGoal = is(goal);
+  if (kind === "always") return language.always(seen, (all) => !isGoal(all));
+  if (kind === "leadsTo") return language.leadsTo(seen, is(goal === 1 ? 0 : 1), isGoal);
+  if (kind === "alwaysStep")
+    return language.alwaysStep(seen, (one, two) => !(is(0)(one) && isGoal(two)));
+  return language[kind](seen, isGoal);
+};
