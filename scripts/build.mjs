@@ -34,6 +34,7 @@ const PAGES = "node_modules/vite/bin/vite.js";
 
 const inputs = digestOf(INPUTS);
 if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== inputs) {
+  const modules = modulesByName();
   if (![COMPILER, PAGES, "node_modules/rolldown"].every((tool) => existsSync(tool))) refuse();
   rmSync("dist", { recursive: true, force: true });
   await Promise.all([
@@ -41,7 +42,7 @@ if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== inputs) {
     run("scripts/bundle.mjs"),
     run(PAGES, "build", "--config", "pages/vite.config.ts"),
   ]);
-  writeModelsByName();
+  for (const [name, file] of modules) if (dirname(file) !== "models") writeReExport(name, file);
   const program = "dist/checks/cli/main.js";
   // npm sets the executable bit only when it links a program for the first time.
   chmodSync(program, 0o755);
@@ -63,18 +64,40 @@ function refuse() {
   process.exit(["ci", "install"].includes(process.env.npm_command ?? "") ? 0 : 1);
 }
 
-/** Writes re-exports, since `strategos/models/NAME` does not contain the folder of a protocol. */
-function writeModelsByName() {
-  for (const file of filesAt("models").filter((path) => dirname(path) !== "models")) {
-    const [name, path] = [basename(file, ".ts"), relative("models", file).replace(/ts$/, "js")];
-    const hasDefault = /^export default/m.test(readFileSync(file, "utf8"));
-    const text = `export * from "./${path}";\n`;
-    for (const end of ["js", "d.ts"])
-      writeFileSync(
-        `dist/models/${name}.${end}`,
-        hasDefault ? `${text}export { default } from "./${path}";\n` : text,
-      );
-  }
+/**
+ * The file behind each `strategos/models/NAME`. A module in a folder `shared` may be named after
+ * its model, which keeps the name. Any other two files of one name end the build.
+ */
+function modulesByName() {
+  const files = filesAt("models").filter((file) => file.endsWith(".ts"));
+  const names = new Set(files.map((file) => basename(file, ".ts")));
+  return new Map(
+    [...names].map((name) => {
+      const named = files.filter((file) => basename(file, ".ts") === name);
+      const unshared = named.filter((file) => basename(dirname(file)) !== "shared");
+      const [file = "", other] = unshared.length > 0 ? unshared : named;
+      if (other === undefined) return [name, file];
+      console.error(`${file} and ${other} would both be strategos/models/${name}: rename one`);
+      process.exit(1);
+    }),
+  );
+}
+
+/**
+ * Makes a module available as `strategos/models/NAME`, which does not contain its folder.
+ *
+ * @param {string} name
+ * @param {string} file
+ */
+function writeReExport(name, file) {
+  const path = relative("models", file).replace(/ts$/, "js");
+  const hasDefault = /^export default/m.test(readFileSync(file, "utf8"));
+  const text = `export * from "./${path}";\n`;
+  for (const end of ["js", "d.ts"])
+    writeFileSync(
+      `dist/models/${name}.${end}`,
+      hasDefault ? `${text}export { default } from "./${path}";\n` : text,
+    );
 }
 
 /** @param {readonly string[]} paths of files and folders */

@@ -32,9 +32,9 @@ export const moduleFile = (name: string): string =>
 /** All modules that can be imported as `strategos/models/NAME`, with their files. */
 export const modelFiles = (): Readonly<Record<string, string>> => {
   const [folder, end] = [dirname(dirname(moduleFile("models/language/protocol"))), /\.[jt]s$/];
-  const files = readdirSync(folder, { encoding: "utf8", recursive: true })
-    .filter((file) => end.test(file) && !file.endsWith(".d.ts"))
-    .map((file) => [`strategos/models/${basename(file).replace(end, "")}`, join(folder, file)]);
+  const files = [...filesByName(folder)]
+    .filter(([name]) => end.test(name) && !name.endsWith(".d.ts"))
+    .map(([name, file]) => [`strategos/models/${name.replace(end, "")}`, file]);
   return Object.fromEntries(files);
 };
 
@@ -42,11 +42,19 @@ export const modelFiles = (): Readonly<Record<string, string>> => {
  * Finds a file by name in a folder and its subfolders. Without one, returns its path directly in
  * the folder.
  */
-export const fileNamed = (name: string, folder: string): string => {
+export const fileNamed = (name: string, folder: string): string =>
+  filesByName(folder).get(name) ?? join(folder, name);
+
+/**
+ * The files in a folder and its subfolders. Of several with one name it keeps the least nested: a
+ * model, and not its namesake in `shared`.
+ */
+const filesByName = (folder: string): ReadonlyMap<string, string> => {
   const files = existsSync(folder)
     ? readdirSync(folder, { encoding: "utf8", recursive: true })
     : [];
-  return join(folder, files.find((file) => basename(file) === name) ?? name);
+  const deepestFirst = files.toSorted((a, b) => b.split(sep).length - a.split(sep).length);
+  return new Map(deepestFirst.map((file) => [basename(file), join(folder, file)]));
 };
 
 /**
