@@ -8,10 +8,11 @@ import { minify } from "rolldown/utils";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 
-/** Entry points: modules that users import by path, and the processes of the command line. */
+/** Entry points: modules that users import by path, and what the command line starts. */
 const entries = [
   "checks/cli/main",
   "checks/cli/jobs/worker",
+  "checks/cli/watchdog-thread",
   "checks/index",
   "checks/vitest",
   "checks/effect",

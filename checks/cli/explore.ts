@@ -2,27 +2,14 @@
 import type { Model } from "../../models/language/protocol.ts";
 import type { CheckOptions, CheckReport, Pile, Progress } from "../results/report.ts";
 import { warnOfPile } from "../reports/text/pile-text.ts";
+import { DUPLICATE_MS, INTERRUPTED } from "./watchdog.ts";
 import { exitWith } from "./process-exit.ts";
 import { progressLine, type ProgressLine } from "../reports/terminal/progress.ts";
-
-/** Exit status of a process ended by SIGINT: 128 + 2. */
-const INTERRUPTED = 130;
 
 export interface Interrupt {
   readonly signal: AbortSignal;
   readonly stopListening: () => void;
 }
-
-/**
- * A second SIGINT within this time counts as the same Ctrl-C: a parent such as npx may forward it.
- */
-const DUPLICATE_MS = 300;
-
-/**
- * Delay before SIGINT is handled. By then most rules have run once, so that one with an endless
- * loop has blocked the process already, and Ctrl-C still kills it.
- */
-const LISTEN_AFTER_MS = 100;
 
 /** Removes the previous listener, which a failed command may have left behind. */
 let stopLast = (): void => {};
@@ -40,12 +27,8 @@ export const onInterrupt = (): Interrupt => {
     else if (performance.now() - first > DUPLICATE_MS) exitWith(INTERRUPTED);
     controller.abort();
   };
-  // A rule with an endless loop blocks the listener. Until it is added, Ctrl-C kills the process.
-  const listens = setTimeout(() => process.on("SIGINT", listener), LISTEN_AFTER_MS).unref();
-  const stopListening = (): void => {
-    clearTimeout(listens);
-    process.off("SIGINT", listener);
-  };
+  process.on("SIGINT", listener);
+  const stopListening = (): void => void process.off("SIGINT", listener);
   stopLast = stopListening;
   return { signal: controller.signal, stopListening };
 };

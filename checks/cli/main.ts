@@ -5,6 +5,7 @@
 import * as nodeModule from "node:module";
 import { cacheFolder } from "../source/places.ts";
 import { exitWith, reportUnexpectedExits } from "./process-exit.ts";
+import { watchInterrupts } from "./watchdog.ts";
 
 // Available since Node 22.1. It ignores a folder that is not writable.
 const enableCompileCache: unknown = Reflect.get(nodeModule, "enableCompileCache");
@@ -28,8 +29,10 @@ const flushed = (stream: NodeJS.WriteStream): Promise<void> =>
     stream.write("", () => resolve());
   });
 
-// Not in the command itself, which also runs inside other processes.
+// Not in the commands themselves, which also run inside other processes. `linearize` runs no code
+// of the user's, so it does without the watchdog's thread and its 10 MiB.
 if (process.argv[2] === "linearize") (await import("./small-memory.ts")).preferSmallMemory();
+else watchInterrupts();
 
 reportUnexpectedExits();
 endWhenNobodyReads(process.stdout);

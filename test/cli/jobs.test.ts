@@ -108,7 +108,9 @@ describe.concurrent("a run of several processes", () => {
 
   it("prints the results so far after Ctrl-C", async () => {
     const cwd = temporaryFolder();
-    const endless = shared('process.kill(process.ppid, "SIGINT");').map((line) =>
+    // Once only, though the rule is called twice: a second Ctrl-C would end the process.
+    const once = 'if (!globalThis.sent) globalThis.sent = process.kill(process.ppid, "SIGINT");';
+    const endless = shared(once).map((line) =>
       line.replace(": 3)", ": 1e9)").replace("nodes !== 2 || n < 3", "true"),
     );
     write(cwd, "shared.ts", ...endless);

@@ -1,5 +1,6 @@
 /** Whatever ends the process before there is an answer is no success, and is told in one line. */
 import { describe, expect, it } from "vitest";
+import { sized } from "../night.ts";
 import { counter } from "./counter.ts";
 import { strategos, temporaryFolder, write } from "./strategos.ts";
 
@@ -41,13 +42,34 @@ describe("a module that", () => {
       "strategos: rule.ts:8 ended the process, so there is no answer\n",
     ]);
   });
+});
 
-  it("never returns is stopped by Ctrl-C, even inside a rule", async () => {
-    const endless = counter().map((line) =>
-      line.replace("count < c.", "process.send!({}) && (() => { for (;;); })() || count < c."),
+describe.concurrent("a rule that never returns", () => {
+  /**
+   * Writes a model whose rule presses Ctrl-C again and again, so that no test depends on how soon
+   * the program is ready for it.
+   */
+  const pressing = (periodMs: number): string => {
+    const wait = (ms: number) =>
+      `Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${ms})`;
+    const press = 'process.kill(process.pid, "SIGINT")';
+    const loop = `${wait(400)}; for (;;) { ${press}; ${wait(periodMs)}; }`;
+    const lines = counter().map((line) =>
+      line.replace("count < c.", `(count === 1 && (() => { ${loop} })()) || count < c.`),
     );
-    write(folder, "endless.ts", ...endless);
-    const { status, out } = await strategos(["check", "endless.ts"], { cwd: folder });
-    expect({ status, out }).toEqual({ status: null, out: "" });
+    return write(temporaryFolder(), "endless.ts", ...lines);
+  };
+
+  it.each(["check", "check --all", "simulate"])("is ended by Ctrl-C twice: %s", async (command) => {
+    const ended = await strategos([...command.split(" "), pressing(400)]);
+    expect(ended).toEqual({ status: null, out: "", err: "" });
+  });
+
+  it.runIf(sized(false, true))("is ended ten seconds after one Ctrl-C", async () => {
+    expect(await strategos(["check", pressing(60_000)])).toEqual({
+      status: null,
+      out: "",
+      err: "strategos: no reaction to Ctrl-C in 10 s; a rule may never return\n",
+    });
   });
 });

@@ -1,0 +1,48 @@
+/**
+ * Entry point of the thread that receives SIGINT (see `watchdog.ts`). It passes the first Ctrl-C on
+ * to the main thread. The process is killed by a second one, or if the main thread stays blocked.
+ */
+import { writeSync } from "node:fs";
+import { runInNewContext } from "node:vm";
+import { parentPort, workerData } from "node:worker_threads";
+import type { WatchdogData } from "./watchdog.ts";
+
+/** Far longer than any step of a search, so that only a blocked process loses its report. */
+const GRACE_SECONDS = 10;
+/** The most copies of one Ctrl-C that are absorbed: each parent process may forward one. */
+const DUPLICATES = 3;
+
+const { duplicateMs, received } = workerData as WatchdogData;
+
+const sleep = (ms: number): void =>
+  void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+
+/**
+ * Runs a task until it returns or SIGINT arrives. `breakOnSigint` is the only way in which a thread
+ * can receive a signal. Outside all such calls, SIGINT kills the process.
+ */
+const untilSigint = (task: () => void): void => {
+  try {
+    runInNewContext("task()", { task }, { breakOnSigint: true });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ERR_SCRIPT_EXECUTION_INTERRUPTED") throw error;
+  }
+};
+
+let firstAt: number | undefined;
+
+/** A signal ends only the innermost `untilSigint`, so each level of nesting absorbs a duplicate. */
+const forwardInterrupt = (duplicates: number): void => {
+  untilSigint(() => (duplicates > 0 ? forwardInterrupt(duplicates - 1) : sleep(Infinity)));
+  // On every level, since a duplicate may have ended the inner one before it got here.
+  parentPort?.postMessage("SIGINT", []);
+  firstAt ??= performance.now();
+  sleep(firstAt + duplicateMs - performance.now());
+};
+
+forwardInterrupt(DUPLICATES);
+sleep(GRACE_SECONDS * 1_000);
+if (Atomics.load(received, 0) === 0) {
+  writeSync(2, `strategos: no reaction to Ctrl-C in ${GRACE_SECONDS} s; a rule may never return\n`);
+  process.kill(process.pid, "SIGINT");
+}
