@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
+import { TEST_TIMEOUT_MS } from "./test/processes.ts";
 
 /** For the project's own code: see `test/native-source.mjs`. */
 const asNodeImportsIt = {
@@ -26,8 +27,8 @@ export default defineConfig({
     // Texts are compared as they are in a pipe, whatever the terminal of the tests asks for.
     env: { FORCE_COLOR: "0" },
     // Ends what hangs, and nothing that is slow: a machine may be busy with other things.
-    testTimeout: 600_000,
-    hookTimeout: 600_000,
+    testTimeout: TEST_TIMEOUT_MS,
+    hookTimeout: TEST_TIMEOUT_MS,
     coverage: { include: ["models/**/*.ts", "checks/**/*.ts"], reporter: ["text-summary", "html"] },
   },
 });

@@ -1,11 +1,11 @@
 /** CONTRIBUTING.md adds a protocol: its steps, done in a copy of this repository. */
-import { execFile } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { promisify, stripVTControlCharacters } from "node:util";
+import { stripVTControlCharacters } from "node:util";
 import { beforeAll, describe, expect, it } from "vitest";
 import { root, temporaryFolder } from "./cli/strategos.ts";
 import { blocksOf, changed, pageAt } from "./docs/page.ts";
+import { runNode } from "./processes.ts";
 
 const SOURCES = ["models", "checks", "impl", "scripts", "test"];
 const FILES = [
@@ -25,8 +25,9 @@ const write = (name: string, text: string): void => {
 /** What a program prints in the copy. Rejects if it fails. */
 const run = async (program: string, ...args: readonly string[]): Promise<string> => {
   const command = [join("node_modules", program), ...args];
-  const { stdout } = await promisify(execFile)(process.execPath, command, { cwd: copy });
-  return stripVTControlCharacters(stdout);
+  const { status, out, err } = await runNode(command, { cwd: copy });
+  if (status !== 0) throw new Error(`${program} failed:\n${out}${err}`);
+  return stripVTControlCharacters(out);
 };
 
 /** In place of pages that need the other protocols. */

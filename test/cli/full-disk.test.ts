@@ -1,9 +1,8 @@
 /** Where a file may not grow, as on a full disk, nothing is left of what was to be written. */
-import { execFile } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { expect, it } from "vitest";
+import { ended, start } from "../processes.ts";
 import { counter } from "./counter.ts";
 import { root, temporaryFolder, write } from "./strategos.ts";
 
@@ -13,10 +12,8 @@ const main = join(root, "dist/checks/cli/main.js");
 const runWithin = async (most: number, folder: string, ...args: readonly string[]) => {
   const limited = ['ulimit -f "$1"; shift; exec "$@"', "bash", String(most)];
   const command = ["-c", ...limited, process.execPath, main, ...args];
-  const ended = await promisify(execFile)("bash", command, { cwd: folder }).catch(
-    (failure: { readonly code: number; readonly stderr: string }) => failure,
-  );
-  return { status: "code" in ended ? ended.code : 0, err: ended.stderr };
+  const { status, err } = await ended(start("bash", command, { cwd: folder }));
+  return { status, err };
 };
 
 const tooLarge = (option: string) => ({

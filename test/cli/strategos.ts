@@ -1,5 +1,4 @@
 /** Runs the built command line as a user would, and folders for what it reads and writes. */
-import { spawn } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
@@ -7,15 +6,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { inject, vi } from "vitest";
 import { run } from "../../checks/cli/run.ts";
+import { ended, start, type Ended } from "../processes.ts";
 
 export const root: string = fileURLToPath(new URL("../..", import.meta.url));
 export const main: string = join(root, "dist/checks/cli/main.js");
-
-export interface Ended {
-  readonly status: number | null;
-  readonly out: string;
-  readonly err: string;
-}
 
 export interface Conditions {
   readonly cwd?: string;
@@ -32,23 +26,18 @@ export interface Conditions {
 export const strategos = (
   args: readonly string[],
   { cwd = root, isInterrupted = false, closeOutput, freeMemory, env }: Conditions = {},
-): Promise<Ended> =>
-  new Promise((resolve, reject) => {
-    const told = isInterrupted ? LISTENING : [];
-    const command = [...machineOf(freeMemory), ...told, main, ...args];
-    const child = spawn(process.execPath, command, {
-      cwd,
-      env: { ...process.env, ...env },
-      stdio: ["pipe", "pipe", "pipe", "ipc"],
-    });
-    let [out, err] = ["", ""];
-    child.stdout?.on("data", (chunk) => (out += chunk));
-    child.stderr?.on("data", (chunk) => (err += chunk));
-    if (closeOutput) child.stdout?.destroy();
-    child.once("message", () => child.kill("SIGINT"));
-    child.on("error", reject);
-    child.on("close", (status) => resolve({ status, out, err }));
+): Promise<Ended> => {
+  const told = isInterrupted ? LISTENING : [];
+  const command = [...machineOf(freeMemory), ...told, main, ...args];
+  const child = start(process.execPath, command, {
+    cwd,
+    env: { ...process.env, ...env },
+    stdio: ["pipe", "pipe", "pipe", "ipc"],
   });
+  if (closeOutput) child.stdout?.destroy();
+  child.once("message", () => child.kill("SIGINT"));
+  return ended(child);
+};
 
 /** Arguments of Node for a program that tells when a signal would be heard. */
 const LISTENING = [

@@ -1,9 +1,9 @@
 /** `check --watch`, as a process that is left running while files are saved. */
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { start } from "../processes.ts";
 import { main, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 const folder = temporaryFolder();
@@ -36,9 +36,9 @@ class Watch {
   constructor(...args: readonly string[]) {
     // On one way out, so that texts come in their order.
     const command = ["-c", 'exec "$@" 2>&1', "sh", process.execPath, main, "check", ...args];
-    this.#child = spawn("sh", [...command, "--watch"], { cwd: folder });
+    this.#child = start("sh", [...command, "--watch"], { cwd: folder });
     this.#ended = once(this.#child, "close");
-    this.#child.stdout.on("data", (chunk) => (this.#text += chunk));
+    this.#child.stdout!.on("data", (chunk) => (this.#text += chunk));
     running.push(this);
   }
 
@@ -50,7 +50,7 @@ class Watch {
   async until(pattern: RegExp): Promise<string> {
     while (!pattern.test(this.#text)) {
       if (this.#child.exitCode !== null) throw new Error(`it has ended: ${this.#text}`);
-      await Promise.race([once(this.#child.stdout, "data"), this.#ended]);
+      await Promise.race([once(this.#child.stdout!, "data"), this.#ended]);
     }
     const text = this.#text;
     this.#text = "";

@@ -1,9 +1,9 @@
 /** A project of a user's, in a folder of its own, where the package is installed. */
-import { spawn } from "node:child_process";
 import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { inject } from "vitest";
 import { root, temporaryFolder } from "../cli/strategos.ts";
+import { ended, start } from "../processes.ts";
 
 export interface Printed {
   /** What went to the terminal, on both ways there. */
@@ -56,19 +56,14 @@ export class Project {
     chmodSync(file, 0o755);
   }
 
-  #shell(script: string): Promise<string> {
+  async #shell(script: string): Promise<string> {
     const path = [this.#programs, process.env["PATH"]].join(delimiter);
-    return new Promise((resolve, reject) => {
-      const shell = spawn("sh", ["-c", `exec 2>&1\n${script}`], {
-        cwd: this.folder,
-        env: { ...process.env, PATH: path, NO_COLOR: "1", FORCE_COLOR: undefined },
-        stdio: ["ignore", "pipe", "inherit"],
-      });
-      let text = "";
-      shell.stdout.on("data", (chunk) => (text += chunk));
-      shell.on("error", reject);
-      shell.on("close", () => resolve(text));
+    const shell = start("sh", ["-c", `exec 2>&1\n${script}`], {
+      cwd: this.folder,
+      env: { ...process.env, PATH: path, NO_COLOR: "1", FORCE_COLOR: undefined },
+      stdio: ["ignore", "pipe", "inherit"],
     });
+    return (await ended(shell)).out;
   }
 }
 

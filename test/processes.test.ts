@@ -1,0 +1,28 @@
+/**
+ * That no test leaves a process behind. Each process here inherits the output of the first one,
+ * which closes only when the last of them has ended.
+ */
+import { once } from "node:events";
+import { expect, it } from "vitest";
+import { ended, start } from "./processes.ts";
+
+/** A shell and a child of it, which ignore all signals that can be ignored. */
+const STUBBORN = ["-c", "trap '' INT TERM HUP; sleep 9999 & echo started; wait"];
+
+it("kills a child and its descendants when their time is up", async () => {
+  expect(await ended(start("sh", STUBBORN, { timeout: 1 }))).toMatchObject({ status: null });
+});
+
+it("kills them when the process that started them is killed", async () => {
+  const script = `
+    import { start } from ${JSON.stringify(new URL("processes.ts", import.meta.url))};
+    start("sh", ${JSON.stringify(STUBBORN)}, { stdio: "inherit" });
+    console.log("guarded");`;
+  const args = ["--import", "tsx", "--input-type=module", "--eval", script];
+  const parent = start(process.execPath, args);
+  const end = ended(parent);
+  let printed = "";
+  while (printed.split("\n").length < 3) printed += await once(parent.stdout!, "data");
+  parent.kill("SIGKILL");
+  expect(await end).toMatchObject({ status: null, out: expect.stringContaining("started") });
+});
