@@ -105,7 +105,7 @@ describe("a report of tests", () => {
 describe("npm run mutants", () => {
   const [first, second] = MUTANTS;
 
-  it("runs all mutants, or those chosen with --only", () => {
+  it("runs all mutants, or those chosen with --only and --from", () => {
     const asked = (...args: readonly string[]) => {
       const request = readArguments(args, MUTANTS);
       return typeof request === "string" ? request : request.mutants;
@@ -115,6 +115,8 @@ describe("npm run mutants", () => {
     expect(asked("--only", `${first!.name}s`)).toBe(
       `unknown mutant "${first!.name}s"; did you mean "${first!.name}"? (see --list)`,
     );
+    expect(asked("--from", second!.name)).toEqual(MUTANTS.slice(1));
+    expect(asked("--from", "nobody")).toMatch(/^unknown mutant "nobody"/);
     expect(asked("--quick")).toMatch(/^Unknown option '--quick'[^\n]*$/);
   });
 

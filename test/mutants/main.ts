@@ -2,16 +2,16 @@
  * Makes one mistake in the engine after the other, and names the test that notices each. All of it
  * happens in a copy of the repository: the work tree is never touched.
  *
- *     npm run mutants                             all of them
- *     npm run mutants -- --only every-row-is-new  one, or some
- *     npm run mutants -- --list                   their names
+ *     npm run mutants                 all of them
+ *     npm run mutants -- --only NAME  one, or some
+ *     npm run mutants -- --from NAME  this one and all after it, to resume a run
+ *     npm run mutants -- --list       their names
  */
 import { fileURLToPath } from "node:url";
 import { MUTANTS } from "./catalogue.ts";
 import { StaleMutant } from "./mutant.ts";
 import { readArguments, type Request } from "./request.ts";
-import { endTests } from "./tests.ts";
-import { MutantRunner, UnsoundTests, type MutantResult } from "./runner.ts";
+import { MutantRunner, type MutantResult } from "./runner.ts";
 import { documentOf, lineOf, summary } from "./text.ts";
 import { Workshop } from "./workshop.ts";
 
@@ -19,10 +19,7 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 
 /** Nothing is left behind, however it ends. */
 const cleanUpWith = (workshop: Workshop): void => {
-  process.on("exit", () => {
-    endTests();
-    workshop.remove();
-  });
+  process.on("exit", () => workshop.remove());
   for (const [signal, status] of [
     ["SIGINT", 130],
     ["SIGTERM", 143],
@@ -38,8 +35,6 @@ const tryAll = async ({ mutants, isJson }: Request): Promise<readonly MutantResu
   for (const mutant of mutants) workshop.assertFits(mutant);
   const runner = new MutantRunner(workshop);
   const say = (line: string): void => (isJson ? undefined : console.log(line));
-  const files = [...new Set(mutants.flatMap(({ tests }) => tests))];
-  say(`${await runner.assertSound(files)} tests pass in ${files.length} files without a mutant`);
   const trials: MutantResult[] = [];
   for (const mutant of mutants) {
     const trial = await runner.try(mutant);
@@ -65,7 +60,7 @@ const main = async (): Promise<number> => {
     if (trials.some(({ outcome }) => outcome === "error")) return 2;
     return trials.every(({ outcome }) => outcome === "killed") ? 0 : 1;
   } catch (error) {
-    if (!(error instanceof StaleMutant) && !(error instanceof UnsoundTests)) throw error;
+    if (!(error instanceof StaleMutant)) throw error;
     console.error(`mutants: ${error.message}`);
     return 2;
   }

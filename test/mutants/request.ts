@@ -22,17 +22,21 @@ export const readArguments = (
       args: [...args],
       options: {
         only: { type: "string", multiple: true },
+        from: { type: "string" },
         json: flag,
         list: flag,
         help: { ...flag, short: "h" },
       },
     });
-    const { only, json, list, help } = values;
+    const { only, from, json, list, help } = values;
     const names = all.map(({ name }) => name);
-    const unknown = only?.find((name) => !names.includes(name));
+    const unknown = [...(only ?? []), from].find(
+      (name) => name !== undefined && !names.includes(name),
+    );
     if (unknown !== undefined)
       return `unknown mutant "${unknown}"; did you mean "${closest(unknown, names)}"? (see --list)`;
-    const mutants = all.filter(({ name }) => only?.includes(name) ?? true);
+    const rest = from === undefined ? all : all.slice(names.indexOf(from));
+    const mutants = rest.filter(({ name }) => only?.includes(name) ?? true);
     const print = help ? HELP : list ? listing(mutants, json) : null;
     return { mutants, isJson: json, print };
   } catch (error) {

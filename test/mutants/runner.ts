@@ -30,28 +30,23 @@ const EVERYTHING = [
   "test/fuzz",
 ];
 
-/** Without mistakes the tests have to pass, or nothing is learnt from a failure. */
-export class UnsoundTests extends Error {
-  override name = "UnsoundTests";
+/** With a mutant, a test may take this much longer than its whole run took without one. */
+const SLOWDOWN = { factor: 3, seconds: 30 };
+
+interface Baseline {
+  readonly outcome: Outcome;
+  readonly seconds: number;
 }
 
 export class MutantRunner {
   readonly #workshop: Workshop;
-  #everythingPasses: Promise<void> | null = null;
+  /** The run without a mutant, for each list of files. */
+  readonly #baselines = new Map<string, Baseline>();
 
   constructor(workshop: Workshop) {
     this.#workshop = workshop;
   }
 
-  /** How many tests pass. @throws UnsoundTests */
-  async assertSound(files: readonly string[]): Promise<number> {
-    const outcome = await runTests(this.#workshop.folder, files);
-    if (outcome.kind === "passed") return outcome.tests;
-    const what = outcome.kind === "failed" ? `"${outcome.test}" in ${outcome.file}` : outcome.why;
-    throw new UnsoundTests(`the tests do not pass without a mutant: ${what}`);
-  }
-
-  /** @throws UnsoundTests */
   async try(mutant: Mutant): Promise<MutantResult> {
     const since = performance.now();
     const { name, class: kind, file } = mutant;
@@ -66,20 +61,41 @@ export class MutantRunner {
       late: outcome.kind === "failed" && outcome.late,
       elsewhere,
       why: outcome.kind === "broken" ? outcome.why : null,
-      seconds: (performance.now() - since) / 1_000,
+      seconds: secondsSince(since),
     };
   }
 
   async #outcomeOf(mutant: Mutant): Promise<readonly [Outcome, boolean]> {
-    const { folder } = this.#workshop;
     // One file at a time, so that the test that is named does not depend on which was faster.
     for (const file of mutant.tests) {
-      const outcome = await this.#workshop.withMistake(mutant, () => runTests(folder, [file]));
+      const outcome = await this.#runWith(mutant, [file]);
       if (outcome.kind !== "passed") return [outcome, false];
     }
-    await (this.#everythingPasses ??= this.assertSound(EVERYTHING).then(() => undefined));
-    return [await this.#workshop.withMistake(mutant, () => runTests(folder, EVERYTHING)), true];
+    return [await this.#runWith(mutant, EVERYTHING), true];
+  }
+
+  /** Runs tests with a mutant. If they fail without it too, nothing is known: that is `broken`. */
+  async #runWith(mutant: Mutant, files: readonly string[]): Promise<Outcome> {
+    const { outcome, seconds } = await this.#baselineOf(files);
+    if (outcome.kind !== "passed") {
+      const what = outcome.kind === "failed" ? `"${outcome.test}" in ${outcome.file}` : outcome.why;
+      return { kind: "broken", why: `the tests do not pass without a mutant: ${what}` };
+    }
+    const limit = Math.ceil(SLOWDOWN.factor * seconds + SLOWDOWN.seconds);
+    return this.#workshop.withMistake(mutant, () => runTests(this.#workshop.folder, files, limit));
+  }
+
+  async #baselineOf(files: readonly string[]): Promise<Baseline> {
+    const [key, since] = [files.join(), performance.now()];
+    const baseline = this.#baselines.get(key) ?? {
+      outcome: await runTests(this.#workshop.folder, files),
+      seconds: secondsSince(since),
+    };
+    this.#baselines.set(key, baseline);
+    return baseline;
   }
 }
+
+const secondsSince = (since: number): number => (performance.now() - since) / 1_000;
 
 const OUTCOMES = { passed: "survived", failed: "killed", broken: "error" } as const;

@@ -1,7 +1,7 @@
 /** Runs tests in a copy of the repository, up to the first that fails. */
-import { spawn, type ChildProcess } from "node:child_process";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { runNode } from "../processes.ts";
 
 export type Outcome =
   | { readonly kind: "passed"; readonly tests: number }
@@ -13,12 +13,6 @@ export type Outcome =
     }
   /** No test has failed, and yet they have not passed: nothing is known. */
   | { readonly kind: "broken"; readonly why: string };
-
-/** In which the tests of one file must have ended; all of them take longer. */
-const MAX_SECONDS_A_FILE = 60;
-const MAX_SECONDS = 400;
-/** In which each single test must have. */
-const MAX_SECONDS_A_TEST = 90;
 
 /** What Vitest's JSON reporter tells, as far as it is looked at. */
 export interface Told {
@@ -36,31 +30,28 @@ export interface Told {
   }[];
 }
 
-/** The run that is going on, with all the processes that it has started. */
-let running: ChildProcess | null = null;
-
-export const endTests = (): void => {
-  if (running?.pid === undefined || running.exitCode !== null) return;
-  try {
-    process.kill(-running.pid, "SIGKILL");
-  } catch {
-    // It has ended by itself in the meantime.
-  }
-};
-
-export const runTests = async (folder: string, files: readonly string[]): Promise<Outcome> => {
+/**
+ * @param seconds the time limit of each test, by default that of `npm test`. The whole run is
+ * killed after twice as long, since Vitest cannot stop a test that never yields.
+ */
+export const runTests = async (
+  folder: string,
+  files: readonly string[],
+  seconds = Infinity,
+): Promise<Outcome> => {
   const report = join(folder, "report.json");
   rmSync(report, { force: true });
-  const seconds = files.length === 1 ? MAX_SECONDS_A_FILE : MAX_SECONDS;
-  const { isLate, complaint } = await runVitest(folder, files, seconds, [
-    "--reporter=json",
-    `--outputFile=${report}`,
-    "--bail=1",
-    `--testTimeout=${MAX_SECONDS_A_TEST * 1_000}`,
-  ]);
-  if (isLate) return { kind: "broken", why: `no end within ${seconds} s` };
-  if (!existsSync(report)) return { kind: "broken", why: `no report: ${complaint}` };
-  return outcomeOf(JSON.parse(readFileSync(report, "utf8")) as Told, folder, complaint);
+  const vitest = join(folder, "node_modules/vitest/vitest.mjs");
+  const options = ["--no-cache", "--bail=1", "--reporter=json", `--outputFile=${report}`];
+  const limit = seconds === Infinity ? [] : [`--testTimeout=${seconds * 1_000}`];
+  const { status, err } = await runNode([vitest, "run", ...files, ...options, ...limit], {
+    cwd: folder,
+    stdio: ["ignore", "ignore", "pipe"],
+    timeout: 2 * seconds * 1_000,
+  });
+  if (status === null) return { kind: "broken", why: `killed, or no end within ${2 * seconds} s` };
+  if (!existsSync(report)) return { kind: "broken", why: `no report: ${firstLine(err)}` };
+  return outcomeOf(JSON.parse(readFileSync(report, "utf8")) as Told, folder, firstLine(err));
 };
 
 /** @param complaint what Vitest had to say beside its report. */
@@ -77,43 +68,6 @@ export const outcomeOf = (told: Told, folder: string, complaint: string): Outcom
     return { kind: "passed", tests: told.numPassedTests };
   return { kind: "broken", why: complaint === "" ? "there was no test" : complaint };
 };
-
-interface Ended {
-  readonly isLate: boolean;
-  /** The first line of what it had to say of itself. */
-  readonly complaint: string;
-}
-
-const runVitest = (
-  folder: string,
-  files: readonly string[],
-  seconds: number,
-  options: readonly string[],
-): Promise<Ended> =>
-  new Promise((resolve) => {
-    const vitest = join(folder, "node_modules/vitest/vitest.mjs");
-    const args = [vitest, "run", ...files, "--root", folder, "--no-cache", ...options];
-    // A group of its own: Vitest's workers have to end with it.
-    const child = spawn(process.execPath, args, {
-      cwd: folder,
-      detached: true,
-      stdio: ["ignore", "ignore", "pipe"],
-    });
-    running = child;
-    let [said, isLate] = ["", false];
-    child.stderr.on("data", (text: Buffer) => (said += text.toString()));
-    const timer = setTimeout(() => {
-      isLate = true;
-      endTests();
-    }, seconds * 1_000);
-    const end = (complaint: string): void => {
-      clearTimeout(timer);
-      running = null;
-      resolve({ isLate, complaint });
-    };
-    child.on("error", (error) => end(error.message));
-    child.on("close", () => end(firstLine(said)));
-  });
 
 const firstLine = (text: string): string =>
   text

@@ -8,6 +8,7 @@ notices each. The work tree is not touched.
 Usage: npm run mutants -- [options]
 
   --only NAME  only this mutant; may be given again
+  --from NAME  this mutant and all after it, to resume a run
   --list       what mutants there are
   --json       one JSON document
   --help       this text
@@ -17,7 +18,7 @@ not found in the engine, tests fail without a mutant, or a mutant ends otherwise
 
 Examples:
   npm run mutants
-  npm run mutants -- --only every-row-is-new --only first-word-of-a-row-is-enough`;
+  npm run mutants -- --only every-wide-row-is-new --only first-word-of-a-row-is-enough`;
 
 export const lineOf = (trial: MutantResult): string => {
   const { outcome, name, class: kind, seconds } = trial;

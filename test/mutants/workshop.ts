@@ -4,16 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mistaken, type Mutant } from "./mutant.ts";
 
-const FOLDERS = ["models", "checks", "impl", "pages", "test", "bench"];
-const FILES = /^(?:package\.json|tsconfig.*\.json|vitest\.config\.ts)$/;
+/** Not copied. A test that used `dist` would not see the mutant, so it had better fail. */
+const LEFT_OUT = new Set([".git", "node_modules", "dist", "out", "coverage"]);
 
 export class Workshop {
   readonly folder = fs.mkdtempSync(join(tmpdir(), "strategos-mutants-"));
 
-  /** @param root of the repository. What was built there stays behind: no test here may use it. */
+  /** @param root of the repository. */
   fill(root: string): void {
-    const files = fs.readdirSync(root).filter((name) => FILES.test(name));
-    for (const name of [...FOLDERS, ...files])
+    for (const name of fs.readdirSync(root).filter((one) => !LEFT_OUT.has(one)))
       fs.cpSync(join(root, name), join(this.folder, name), { recursive: true });
     fs.symlinkSync(join(root, "node_modules"), join(this.folder, "node_modules"), "junction");
   }
@@ -35,7 +34,7 @@ export class Workshop {
   }
 
   remove(): void {
-    // What was writing there has just been ended, and may be about to write once more.
+    // Tests that are still running may write there in the meantime.
     fs.rmSync(this.folder, { recursive: true, force: true, maxRetries: 9, retryDelay: 50 });
   }
 
