@@ -1,8 +1,16 @@
 /** All measurements, in the order in which a round takes them. */
+import pbft from "../models/traitors/pbft.ts";
 import type { Case } from "./case.ts";
-import { LOCAL_STATES, LONG } from "./long.ts";
+import { LOCAL_STATES, LONG, SHORT } from "./long.ts";
 
 /** Published counts: by TLC for two-phase commit, by Stateright for Paxos. */
+const TWO_PHASE_3 = {
+  model: "two-phase",
+  scenario: "rms-3",
+  states: 288,
+  generated: 1_146,
+  depth: 11,
+} as const;
 const TWO_PHASE_7 = {
   model: "two-phase",
   scenario: "rms-7",
@@ -68,33 +76,49 @@ const RAFT_TWO_TERMS = {
 } as const;
 export const RAFT: Case = { name: "Raft", explorer: "engine", ...RAFT_TWO_TERMS };
 const SPIN_RAFT: Case = { name: "SPIN, Raft", explorer: "spin", ...RAFT_TWO_TERMS };
-/** Four replicas, each of them a traitor once. */
-const SMALL_PBFT: Case = {
-  name: "PBFT, 2 views",
-  explorer: "engine",
-  model: "pbft",
-  scenario: "two-views",
-  states: 55_230,
-  generated: 137_275,
-  depth: 21,
-  when: "always",
+/** Four replicas, each of them a traitor once. The model pins the number of states. */
+const pbftCase = (name: string, scenario: string, when: Case["when"]): Case => {
+  const expected = pbft.scenarios[scenario]?.expect;
+  const states = expected?.verdict === "holds-within-bounds" ? expected.states : undefined;
+  if (states === undefined) throw new Error(`pbft pins no number of states for ${scenario}`);
+  return { name: `PBFT, ${name}`, explorer: "engine", model: "pbft", scenario, states, when };
 };
-export const PBFT: Case = {
-  name: "PBFT, 3 views",
-  explorer: "engine",
-  model: "pbft",
-  scenario: "three-views",
-  states: 2_598_010,
-  generated: 7_473_937,
-  depth: 29,
-  when: "full, once",
-};
+export const PBFT: Case = pbftCase("3 views", "three-views", "full, once");
 export const PLAIN: Case = {
   name: "plain, TwoPhase 7",
   explorer: "plain",
   ...TWO_PHASE_7,
   when: "always",
 };
+
+/** With `--smoke`, it stands in for the larger sizes of two-phase commit. */
+export const TINY: Case = { name: "TwoPhase 3", explorer: "engine", ...TWO_PHASE_3, when: "smoke" };
+export const TINY_RAFT: Case = {
+  name: "Raft, 1 term",
+  explorer: "engine",
+  model: "raft",
+  scenario: "one-term",
+  states: 8_356,
+  when: "smoke",
+};
+/** Every explorer but SPIN on every model that it is measured on, at a small size. */
+const SMOKE: readonly Case[] = [
+  TINY,
+  { ...TINY, name: "ceiling, TwoPhase 3", explorer: "ceiling" },
+  { ...TINY, name: "plain, TwoPhase 3", explorer: "plain" },
+  {
+    ...PAXOS,
+    name: "Paxos 1",
+    scenario: "clients-1",
+    states: 265,
+    generated: 482,
+    depth: 14,
+    when: "smoke",
+  },
+  TINY_RAFT,
+  pbftCase("1 view", "one-view", "smoke"),
+  ...SHORT,
+];
 
 export const CASES: readonly Case[] = [
   SMALL,
@@ -106,9 +130,10 @@ export const CASES: readonly Case[] = [
   PAXOS,
   RAFT,
   SPIN_RAFT,
-  SMALL_PBFT,
+  pbftCase("2 views", "two-views", "always"),
   PBFT,
   PLAIN,
   ...LONG,
   LOCAL_STATES,
+  ...SMOKE,
 ];

@@ -7,7 +7,6 @@
  * that are not breadth-first, and each result has its own `runs`.
  */
 import { aimsOf, type Aim } from "./aims.ts";
-import { LARGE, MIDDLE } from "./cases.ts";
 import type { EdgesRead } from "./edges.ts";
 import type { HistoryJudged } from "./histories.ts";
 import type { Phases } from "./phases.ts";
@@ -17,6 +16,9 @@ import type { Result } from "./result.ts";
 import type { Catch } from "./simulate.ts";
 import type { Start } from "./start.ts";
 
+/** A measurement, with the name of the case on which it was taken. */
+type Named<Measured> = Measured & { readonly name: string };
+
 export interface Document {
   readonly version: 2;
   readonly node: string;
@@ -25,9 +27,9 @@ export interface Document {
   /** In the order of the table. Only `correct` can fail a run. */
   readonly results: readonly Result[];
   /** A profile of the largest model by phase; null if it was skipped. */
-  readonly phases: Phases | null;
+  readonly phases: Named<Phases> | null;
   /** One more pass over all edges of a graph; null if it was skipped. */
-  readonly edges: EdgesRead | null;
+  readonly edges: Named<EdgesRead> | null;
   /** Promises judged after a search; empty if they were skipped. */
   readonly promises: readonly PromisesJudged[];
   /** Long histories of clients; empty if they were skipped. */
@@ -55,7 +57,7 @@ const row = (cells: readonly string[]): string =>
   cells
     .map((cell, at) => {
       const width = WIDTHS[at] ?? 0;
-      return width < 0 ? cell.padEnd(-width) : cell.padStart(width);
+      return width < 0 ? cell.padEnd(-width) : ` ${cell}`.padStart(width);
     })
     .join("");
 
@@ -96,8 +98,8 @@ export const rowOf = (result: Result): string =>
 export const readText = ({ nanoseconds, bytes }: Reads): string =>
   `read: ${nanoseconds.toFixed(1)} ns, one of four bytes at random among ${bytes / 2 ** 20} MiB`;
 
-export const phaseTexts = ({ seconds, parts }: Phases): readonly string[] => [
-  `${LARGE.name} by phase, ${seconds.toFixed(2)} seconds with the profiler:`,
+export const phaseTexts = ({ name, seconds, parts }: Named<Phases>): readonly string[] => [
+  `${name} by phase, ${seconds.toFixed(2)} seconds with the profiler:`,
   ...parts.map(
     ({ phase, share, nanoseconds }) =>
       `  ${phase.padEnd(12)}${(100 * share).toFixed(1).padStart(5)} %` +
@@ -105,8 +107,8 @@ export const phaseTexts = ({ seconds, parts }: Phases): readonly string[] => [
   ),
 ];
 
-export const edgesText = ({ edges, searching, reading }: EdgesRead): string =>
-  `${MIDDLE.name}: all ${edges.toLocaleString("en")} edges are read again in ` +
+export const edgesText = ({ name, edges, searching, reading }: Named<EdgesRead>): string =>
+  `${name}: all ${edges.toLocaleString("en")} edges are read again in ` +
   `${reading.toFixed(2)} seconds of CPU time, ${(reading / searching).toFixed(2)} of its search`;
 
 export const promisesText = (judged: PromisesJudged): string => {

@@ -16,7 +16,7 @@ export interface HistoryJudged {
   readonly bytes: number;
 }
 
-const SIZE = { clients: 8, calls: 10_000 };
+const CLIENTS = 8;
 
 /**
  * @param root of the repository, which has been built.
@@ -25,10 +25,12 @@ const SIZE = { clients: 8, calls: 10_000 };
 export const measureHistories = async (
   root: string,
   compiled: string,
+  calls: number,
 ): Promise<readonly HistoryJudged[]> => {
   const folder = mkdtempSync(join(tmpdir(), "strategos-histories-"));
   const [file, probe] = [join(folder, "history.jsonl"), join(folder, "probe.mjs")];
   const program = ["--import", probe, join(root, "dist/checks/cli/main.js")];
+  const size = { clients: CLIENTS, calls };
   const judged: HistoryJudged[] = [];
   try {
     writeFileSync(
@@ -37,7 +39,7 @@ export const measureHistories = async (
         'process.on("exit", () => process.stderr.write(String(peakMemory())));\n',
     );
     for (const object of OBJECTS) {
-      writeFileSync(file, jsonLinesOf(simulated(1, { object, ...SIZE })));
+      writeFileSync(file, jsonLinesOf(simulated(1, { object, ...size })));
       const since = performance.now();
       const { status, stdout, stderr } = await run(process.execPath, [
         ...program,
@@ -46,7 +48,7 @@ export const measureHistories = async (
       ]);
       if (status !== 0) throw new Error(`expected a linearizable ${object}:\n${stdout}${stderr}`);
       const seconds = (performance.now() - since) / 1_000;
-      judged.push({ object, ...SIZE, seconds, bytes: Number(stderr) });
+      judged.push({ object, ...size, seconds, bytes: Number(stderr) });
     }
     return judged;
   } finally {

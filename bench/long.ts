@@ -1,56 +1,58 @@
 /** Cases with an extreme shape. Their counts follow from it. */
+import { grouped } from "../checks/common/counted.ts";
 import type { Case } from "./case.ts";
 
-const SENDERS = 13;
-const WHEELS = 6;
-const WIDTH = 100_000;
-const HOURS = 12;
-const LOCALS = 1_000_000;
-
 const shared = { explorer: "engine", when: "full, once" } as const;
-/** Two states for each number (turn, turned), and one more for each carry. */
-const numbers = 2 * 10 ** WHEELS - 1 + (10 ** WHEELS - 10) / 9;
+
+const hub = (senders: number): Case => ({
+  ...shared,
+  name: `Hub, ${senders} senders`,
+  model: "hub",
+  scenario: `senders-${senders}`,
+  // Each message is unsent, in flight or received; the first two have a successor.
+  states: 3 ** senders,
+  generated: 1 + 2 * senders * 3 ** (senders - 1),
+  depth: 2 * senders + 1,
+});
+
+/** The counts of a model whose states form one path. */
+const path = (states: number) => ({ states, generated: states, depth: states });
+
+const chain = (wheels: number): Case => ({
+  ...shared,
+  name: `Chain, ${wheels} digits`,
+  model: "chain",
+  scenario: `wheels-${wheels}`,
+  // Two states for each number (turn, turned), and one more for each carry.
+  ...path(2 * 10 ** wheels - 1 + (10 ** wheels - 10) / 9),
+});
+
+const fan = (width: number, hours: number): Case => ({
+  ...shared,
+  name: `Fan of ${grouped(width)}`,
+  model: "fan",
+  scenario: `width-${width}`,
+  // In every hour there is no choice yet, or one message in flight, or one received.
+  states: (1 + 2 * width) * (hours + 1),
+  generated: 1 + 2 * width * (hours + 1) + (1 + 2 * width) * hours,
+  depth: hours + 3,
+});
+
+const locals = (name: string, length: number): Case => ({
+  ...shared,
+  name: `${name} local states`,
+  model: "locals",
+  scenario: `length-${length}`,
+  ...path(length),
+});
 
 /** Few local states and many global ones: they measure the search, not protocol code. */
-export const LONG: readonly Case[] = [
-  {
-    ...shared,
-    name: "Hub, 13 senders",
-    model: "hub",
-    scenario: `senders-${SENDERS}`,
-    // Each message is unsent, in flight or received; the first two have a successor.
-    states: 3 ** SENDERS,
-    generated: 1 + 2 * SENDERS * 3 ** (SENDERS - 1),
-    depth: 2 * SENDERS + 1,
-  },
-  {
-    ...shared,
-    name: "Chain, 6 digits",
-    model: "chain",
-    scenario: `wheels-${WHEELS}`,
-    states: numbers,
-    generated: numbers,
-    depth: numbers,
-  },
-  {
-    ...shared,
-    name: "Fan of 100,000",
-    model: "fan",
-    scenario: `width-${WIDTH}`,
-    // In every hour there is no choice yet, or one message in flight, or one received.
-    states: (1 + 2 * WIDTH) * (HOURS + 1),
-    generated: 1 + 2 * WIDTH * (HOURS + 1) + (1 + 2 * WIDTH) * HOURS,
-    depth: HOURS + 3,
-  },
-];
+export const LONG: readonly Case[] = [hub(13), chain(6), fan(100_000, 12)];
 
 /** A new local state in every step: measures calls of rules, encoding and interning. */
-export const LOCAL_STATES: Case = {
-  ...shared,
-  name: "Million local states",
-  model: "locals",
-  scenario: `length-${LOCALS}`,
-  states: LOCALS,
-  generated: LOCALS,
-  depth: LOCALS,
-};
+export const LOCAL_STATES: Case = locals("Million", 1_000_000);
+
+/** All these shapes at small sizes. */
+export const SHORT: readonly Case[] = [hub(9), chain(4), fan(1_000, 2), locals("1,000", 1_000)].map(
+  (of) => ({ ...of, when: "smoke" }),
+);

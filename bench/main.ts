@@ -4,6 +4,7 @@
  *
  *     npm run bench                  everything, in about three minutes
  *     npm run bench -- --quick       only what takes less than seconds, measured once
+ *     npm run bench -- --smoke       every benchmark at a tiny size, to see that it runs
  *     npm run bench -- --json        prints a JSON document
  *     npm run bench -- --spin-all    adds other variants of SPIN
  *     npm run bench -- --only hub    only cases with this in their name: "TwoPhase 9", "phase"
@@ -31,7 +32,7 @@ import {
   rowOf,
   type Document,
 } from "./document.ts";
-import { LARGE, MIDDLE } from "./cases.ts";
+import { LARGE, MIDDLE, TINY } from "./cases.ts";
 import type { EdgesRead } from "./edges.ts";
 import type { Phases } from "./phases.ts";
 import type { PromisesJudged } from "./promises.ts";
@@ -74,7 +75,7 @@ const readArguments = (): Options | string => {
   const flag = { type: "boolean", default: false } as const;
   try {
     const only = { type: "string", default: "" } as const;
-    const names = { json: flag, quick: flag, "spin-all": flag, only };
+    const names = { json: flag, quick: flag, smoke: flag, "spin-all": flag, only };
     return parseArgs({ options: names }).values;
   } catch (error) {
     return String(error instanceof Error ? error.message : error).split("\n")[0]!;
@@ -89,24 +90,30 @@ const compile = async (): Promise<void> => {
   if (status !== 0) throw new Error(`bench does not compile:\n${stdout}`);
 };
 
-const phasesOf = async ({ quick, only }: Options): Promise<Phases | null> => {
-  const name = `${LARGE.name} by phase`;
-  if (quick || !name.toLowerCase().includes(only.toLowerCase())) return null;
-  return (await answerOf(`${COMPILED}/phases.js`, [LARGE.scenario])) as Phases;
+const phasesOf = async ({ quick, smoke, only }: Options): Promise<Document["phases"]> => {
+  const { name, scenario } = smoke ? TINY : LARGE;
+  if (quick || !`${name} by phase`.toLowerCase().includes(only.toLowerCase())) return null;
+  return { name, ...((await answerOf(`${COMPILED}/phases.js`, [scenario])) as Phases) };
 };
 
-const edgesOf = async ({ quick, only }: Options): Promise<EdgesRead | null> => {
+const edgesOf = async ({ quick, smoke, only }: Options): Promise<Document["edges"]> => {
   if (quick || !"edges".includes(only.toLowerCase())) return null;
-  return (await answerOf(`${COMPILED}/edges.js`, [MIDDLE.scenario])) as EdgesRead;
+  const { name, scenario } = smoke ? TINY : MIDDLE;
+  return { name, ...((await answerOf(`${COMPILED}/edges.js`, [scenario])) as EdgesRead) };
 };
 
-const promisesOf = async ({ quick, only }: Options): Promise<readonly PromisesJudged[]> => {
+const promisesOf = async ({ quick, smoke, only }: Options): Promise<readonly PromisesJudged[]> => {
   if (quick || !"promises".includes(only.toLowerCase())) return [];
-  return (await answerOf(`${COMPILED}/promises.js`, [])) as readonly PromisesJudged[];
+  return (await answerOf(
+    `${COMPILED}/promises.js`,
+    smoke ? ["--smoke"] : [],
+  )) as readonly PromisesJudged[];
 };
 
-const historiesOf = async ({ only }: Options): Promise<readonly HistoryJudged[]> =>
-  "histories".includes(only.toLowerCase()) ? measureHistories(ROOT, COMPILED) : [];
+const historiesOf = async ({ smoke, only }: Options): Promise<readonly HistoryJudged[]> =>
+  "histories".includes(only.toLowerCase())
+    ? measureHistories(ROOT, COMPILED, smoke ? 100 : 10_000)
+    : [];
 
 const textOf = ({
   read,

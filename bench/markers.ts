@@ -9,6 +9,7 @@
  */
 export const PHASES = [
   "successors",
+  "symmetry",
   "hashing",
   "probing",
   "appending",

@@ -1,15 +1,10 @@
 /** Takes one measurement in its own process: `measure.js EXPLORER MODEL SCENARIO` prints JSON. */
 import { getHeapStatistics } from "node:v8";
-import type { Model } from "../models/language/protocol.ts";
 import { check } from "../checks/index.ts";
-import pbft from "../models/traitors/pbft.ts";
-import paxos from "../test/reference/paxos.ts";
-import twoPhase from "../test/reference/two-phase.ts";
 import { exploreTwoPhase } from "./ceiling.ts";
-import { longModels } from "./long-models.ts";
+import { MODELS } from "./models.ts";
 import { peakMemory } from "./peak-memory.ts";
 import { explorePlainly } from "./plain.ts";
-import raft from "./raft.ts";
 
 export interface Measurement {
   readonly verdict: string;
@@ -51,11 +46,8 @@ const measure = async (explorer: string, name: string, scenario: string): Promis
   return { ...found, peak: peakMemory() };
 };
 
-const modelNamed = (name: string): Model =>
-  ({ paxos, pbft, raft, "two-phase": twoPhase, ...longModels })[name]!;
-
 const explore = (explorer: string, name: string, scenario: string): Found => {
-  const model = modelNamed(name);
+  const model = MODELS[name]!;
   const { parameters } = model.scenarios[scenario]!;
   const since = performance.now();
   const secondsSince = (): number => (performance.now() - since) / 1_000;
@@ -88,7 +80,7 @@ const search = async (name: string, scenario: string): Promise<Found> => {
     last = performance.now();
     collecting += last - looked;
   };
-  const { verdict, states, generated, depth } = await check(modelNamed(name), {
+  const { verdict, states, generated, depth } = await check(MODELS[name]!, {
     scenario,
     onProgress,
   });

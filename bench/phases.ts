@@ -4,6 +4,7 @@
  * phases:
  *
  * - `successors`: reads rows, walks transition lists, builds successors
+ * - `symmetry`: replaces successors by their representatives, in symmetric scenarios
  * - `hashing`: hashes successors, and drops recent duplicates
  * - `probing`: prefetches and reads slots of the visited set, and compares rows
  * - `appending`: writes new rows and slots

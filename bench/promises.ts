@@ -1,11 +1,12 @@
 /**
- * How long it takes to judge promises after a search: `promises.js` prints JSON. Search and judging
- * are measured in one process, so that their ratio can be compared between machines.
+ * How long it takes to judge promises after a search: `promises.js` prints JSON, with `--smoke` for
+ * tiny models. Search and judging are measured in one process, so that their ratio can be compared
+ * between machines.
  */
 import { judgePromise } from "../checks/promises/judge.ts";
 import { alwaysPossible, eventually, type Model } from "../models/language/protocol.ts";
 import twoPhase from "../test/reference/two-phase.ts";
-import { MIDDLE } from "./cases.ts";
+import { MIDDLE, RAFT, TINY, TINY_RAFT } from "./cases.ts";
 import raft from "./raft.ts";
 import { cpuSeconds, searched } from "./searched.ts";
 
@@ -47,9 +48,10 @@ const measure = async (
   return { model: name, states: search.states, searching, judging, bytesPerState };
 };
 
+const [commit, consensus] = process.argv.includes("--smoke") ? [TINY, TINY_RAFT] : [MIDDLE, RAFT];
 console.log(
   JSON.stringify([
-    await measure(MIDDLE.name, twoPhase, MIDDLE.scenario, ["rm", "committed", "aborted"]),
-    await measure("Raft", raft, "two-terms", ["server", "leader"]),
+    await measure(commit.name, twoPhase, commit.scenario, ["rm", "committed", "aborted"]),
+    await measure(consensus.name, raft, consensus.scenario, ["server", "leader"]),
   ]),
 );

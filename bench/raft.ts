@@ -11,7 +11,10 @@ const model: Model = {
     "log-matching": raft.properties["log-matching"]!,
     "votes-once": raft.properties["votes-once"]!,
   },
-  scenarios: { "two-terms": bounds },
+  scenarios: {
+    "two-terms": bounds,
+    "one-term": { ...bounds, limits: { ...bounds.limits, ElectionTimeout: 1 } },
+  },
   bugs: {},
 };
 export default model;

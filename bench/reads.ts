@@ -1,7 +1,7 @@
 /**
  * Measures one independent random read of four bytes, which bounds the speed of a memory-bound
  * search. Addresses do not depend on earlier reads, so that cache misses overlap as in the engine.
- * `reads.js` prints JSON.
+ * `reads.js` prints JSON; with `--smoke` the array is tiny, and the result means nothing.
  */
 import { freemem } from "node:os";
 
@@ -13,6 +13,7 @@ export interface Reads {
 
 const LARGE_BITS = 28;
 const SMALL_BITS = 26;
+const SMOKE_BITS = 10;
 const COUNT = 1 << 25;
 
 const sumOf = (numbers: Int32Array, bits: number, count: number): number => {
@@ -25,8 +26,7 @@ const sumOf = (numbers: Int32Array, bits: number, count: number): number => {
   return sum;
 };
 
-const measure = (): Reads => {
-  const bits = freemem() > 8 * 2 ** LARGE_BITS ? LARGE_BITS : SMALL_BITS;
+const measure = (bits: number): Reads => {
   // Unwritten memory maps to a single page of zeros, which would stay in the cache.
   const numbers = new Int32Array(2 ** bits).fill(1);
   sumOf(numbers, bits, COUNT >> 3);
@@ -37,4 +37,5 @@ const measure = (): Reads => {
   return { nanoseconds, bytes: numbers.byteLength };
 };
 
-console.log(JSON.stringify(measure()));
+const fitting = freemem() > 8 * 2 ** LARGE_BITS ? LARGE_BITS : SMALL_BITS;
+console.log(JSON.stringify(measure(process.argv.includes("--smoke") ? SMOKE_BITS : fitting)));

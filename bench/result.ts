@@ -62,9 +62,14 @@ export const resultOf = (
   };
 };
 
-/** SPIN prints transitions with seven digits only. */
-const isRight = (of: Case, { verdict, states, generated, depth }: Measurement): boolean =>
-  verdict === "holds-within-bounds" &&
-  states === of.states &&
-  Math.abs(generated - of.generated) <= (of.explorer === "spin" ? of.generated / 1e6 : 0) &&
-  (depth === null || depth === of.depth);
+const isRight = (of: Case, { verdict, states, generated, depth }: Measurement): boolean => {
+  const expected = of.generated ?? generated;
+  // SPIN prints transitions with seven digits only.
+  const tolerance = of.explorer === "spin" ? expected / 1e6 : 0;
+  return (
+    verdict === "holds-within-bounds" &&
+    states === of.states &&
+    Math.abs(generated - expected) <= tolerance &&
+    (depth === null || depth === (of.depth ?? depth))
+  );
+};

@@ -10,6 +10,7 @@ import type { Spin } from "./spin.ts";
 export interface Options {
   readonly json: boolean;
   readonly quick: boolean;
+  readonly smoke: boolean;
   readonly "spin-all": boolean;
   readonly only: string;
 }
@@ -29,14 +30,14 @@ export const inRounds = async (
   compiled: string,
   spin: Spin | null,
 ): Promise<{ readonly read: Reads; readonly results: readonly Result[] }> => {
-  const rounds = options.quick ? 1 : ROUNDS;
+  const rounds = options.quick || options.smoke ? 1 : ROUNDS;
   const entries = CASES.filter((of) => isWanted(of, options)).flatMap((of) =>
     of.explorer === "spin" ? entriesOfSpin(of, spin) : [entryOf(of, compiled)],
   );
   const reads: Reads[] = [];
   for (let round = 1; round <= rounds; round++) {
     say(`round ${round} of ${rounds}`);
-    reads.push((await answerOf(`${compiled}/reads.js`, [])) as Reads);
+    reads.push((await answerOf(`${compiled}/reads.js`, options.smoke ? ["--smoke"] : [])) as Reads);
     for (const { of, measure, measurements } of entries) {
       if (round > 1 && of.when === "full, once") continue;
       say(`round ${round} of ${rounds}: ${of.name}`);
@@ -53,9 +54,10 @@ export const inRounds = async (
   return { read, results };
 };
 
-const isWanted = ({ name, when }: Case, { quick, only }: Options): boolean =>
+const isWanted = ({ name, when }: Case, { quick, smoke, only }: Options): boolean =>
   name.toLowerCase().includes(only.toLowerCase()) &&
-  (when === "always" || (when === "quick") === quick);
+  (when === "smoke") === smoke &&
+  (smoke || when === "always" || (when === "quick") === quick);
 
 /** Measures in a new process, so that its peak memory is its own. */
 const entryOf = (of: Case, compiled: string): Entry => ({

@@ -22,11 +22,10 @@ const SEED = 1;
 const RUNS = 1_000;
 const STEPS = 200;
 
-export const catchesOf = ({ quick, only }: Options): readonly Catch[] => {
+export const catchesOf = ({ quick, smoke, only }: Options): readonly Catch[] => {
   if (quick || !TITLE.includes(only.toLowerCase())) return [];
-  return catalogue.flatMap((model) =>
-    Object.keys(model.bugs).map((bug) => catchOf(model, bug, RUNS)),
-  );
+  const models = smoke ? catalogue.slice(0, 1) : catalogue;
+  return models.flatMap((model) => Object.keys(model.bugs).map((bug) => catchOf(model, bug, RUNS)));
 };
 
 /** Unlike `simulate`, continues after the first schedule that finds the bug. */

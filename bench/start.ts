@@ -18,7 +18,7 @@ const ROUNDS = 9;
 
 /** @param root of the repository, which has been built. */
 export const measureStarts = async (
-  { quick, only }: Options,
+  { quick, smoke, only }: Options,
   root: string,
 ): Promise<readonly Start[]> => {
   if (!TITLE.includes(only.toLowerCase())) return [];
@@ -39,7 +39,7 @@ export const measureStarts = async (
   };
   const measured = new Map(Object.keys(commands).map((name) => [name, [] as number[]]));
   try {
-    for (let round = 0; round < (quick ? 1 : ROUNDS); round++) {
+    for (let round = 0; round < (quick || smoke ? 1 : ROUNDS); round++) {
       writeFileSync(file, `${lock}// ${round}\n`);
       for (const [name, args] of Object.entries(commands)) {
         const since = performance.now();

@@ -7,8 +7,8 @@ import { resultOf } from "../../bench/result.ts";
 const found = (of: Case, seconds: number) => ({
   verdict: "holds-within-bounds",
   states: of.states,
-  generated: of.generated,
-  depth: of.depth,
+  generated: of.generated ?? 0,
+  depth: of.depth ?? null,
   seconds,
   peak: of.states * 40,
   arrays: { reserved: of.states * 30, held: of.states * 20 },
@@ -60,7 +60,7 @@ describe("a result", () => {
   });
 
   it("has the cost of a transition in random reads", () => {
-    const seconds = (LARGE.generated * 32) / 1e9;
+    const seconds = (LARGE.generated! * 32) / 1e9;
     expect(result(LARGE, seconds).readsPerTransition).toBeCloseTo(3.2);
   });
 });

@@ -26,7 +26,7 @@ describe("the table of bugs that schedules find", () => {
   });
 
   it("is skipped if only other cases are selected", () => {
-    const asked = { json: false, quick: false, "spin-all": false, only: "hub" };
+    const asked = { json: false, quick: false, smoke: false, "spin-all": false, only: "hub" };
     expect(catchTexts(catchesOf(asked))).toEqual([]);
   });
 });

@@ -1,0 +1,15 @@
+/** The models that are measured, by the names that cases give them. */
+import type { Model } from "../models/language/protocol.ts";
+import pbft from "../models/traitors/pbft.ts";
+import paxos from "../test/reference/paxos.ts";
+import twoPhase from "../test/reference/two-phase.ts";
+import { longModels } from "./long-models.ts";
+import raft from "./raft.ts";
+
+export const MODELS: Readonly<Record<string, Model>> = {
+  paxos,
+  pbft,
+  raft,
+  "two-phase": twoPhase,
+  ...longModels,
+};
