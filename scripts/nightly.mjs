@@ -1,41 +1,45 @@
 // Runs everything that takes too long for each change. One at a time, since each may need all
 // memory. All of them run even if one fails; then the exit status is 1.
+//
+//     npm run nightly                  all stages (nightly-stages.mjs)
+//     npm run nightly -- fuzz mutants  these stages
+//     npm run nightly -- --smoke       each at a tiny size, to see that it runs
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { STAGES } from "./nightly-stages.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-const strategos = "dist/checks/cli/main.js";
 
-/** @type {readonly { args: readonly string[]; env?: Readonly<Record<string, string>> }[]} */
-const explorations = [
-  { args: [strategos, "check", "--all", "--nightly"] },
-  { args: [strategos, "check", "test/reference/two-phase.ts", "--scenario", "rms-9"] },
-  { args: [strategos, "check", "test/reference/paxos.ts", "--scenario", "clients-3"] },
-  // The normal tests with larger sizes (test/night.ts).
-  { args: ["node_modules/vitest/vitest.mjs", "run"], env: { STRATEGOS_NIGHT: "1" } },
-  { args: ["--import", "tsx", "test/fuzz/main.ts", "--runs", "20000"] },
-  { args: ["--import", "tsx", "test/mutants/main.ts"] },
-  { args: ["scripts/try-package.mjs"] },
-];
+const words = process.argv.slice(2);
+const names = words.filter((word) => word !== "--smoke");
+const unknown = names.find((name) => !Object.hasOwn(STAGES, name));
+if (unknown !== undefined) {
+  const known = Object.keys(STAGES).join(", ");
+  console.error(`nightly: expected --smoke or a stage (${known}), actual "${unknown}"`);
+  process.exit(2);
+}
+const stages = Object.entries(STAGES).filter(
+  ([name]) => names.length === 0 || names.includes(name),
+);
 
 /** @param {number} since */
 const minutesSince = (since) => `${((performance.now() - since) / 60_000).toFixed(1)} min`;
 
 const began = performance.now();
-const failed = explorations.filter(({ args, env }) => {
-  const line = `node ${args.join(" ")}`;
-  console.log(`\n$ ${line}`);
+const failed = stages.filter(([name, stage]) => {
+  const args = [...stage.args, ...(words.includes("--smoke") ? stage.smoke : [])];
+  console.log(`\n$ node ${args.join(" ")}`);
   const since = performance.now();
   const { status, signal, error } = spawnSync(process.execPath, args, {
     cwd: root,
     stdio: "inherit",
-    env: { ...process.env, ...env },
+    env: { ...process.env, ...stage.env },
   });
   const outcome = error?.message ?? signal ?? `exit status ${status}`;
-  console.log(`nightly: ${line}: ${outcome} after ${minutesSince(since)}`);
+  console.log(`nightly: ${name}: ${outcome} after ${minutesSince(since)}`);
   return status !== 0;
 });
 
-const passed = explorations.length - failed.length;
-console.log(`\nnightly: ${passed} of ${explorations.length} passed in ${minutesSince(began)}`);
+const passed = stages.length - failed.length;
+console.log(`\nnightly: ${passed} of ${stages.length} passed in ${minutesSince(began)}`);
 process.exitCode = failed.length === 0 ? 0 : 1;

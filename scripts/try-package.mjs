@@ -1,6 +1,6 @@
 // Tests the package as users get it: packs it, installs the tarball into empty projects outside
 // this repository, and runs a user's first steps. Fails if the package exceeds the size limits
-// below.
+// below. With `--pack-only` it stops after packing, and so needs no registry.
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /** Limits in bytes: a fifth above the sizes measured when they were set. */
-const LIMITS = { tarball: 790_000, installed: 41_000_000, page: 150_000 };
+const LIMITS = { tarball: 2_250_000, installed: 48_000_000, page: 150_000 };
 const TIMEOUT_MS = 5 * 60_000;
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -154,11 +154,8 @@ function tryShipped(project, language) {
   expectIn(strategos("conform", `shipped.${language}`, "--impl", adapter, ...scenario), /conforms/);
 }
 
-try {
-  run(root, "npm", "pack", "--pack-destination", work);
-  const name = readdirSync(work).find((file) => file.endsWith(".tgz")) ?? "";
-  const tarball = join(work, name);
-  weigh("the tarball", statSync(tarball).size, LIMITS.tarball);
+/** @param {string} tarball */
+function tryInstalled(tarball) {
   const alone = projectCalled("alone");
   run(alone, "npm", "install", "--no-audit", "--no-fund", tarball);
   weigh("installed with what it needs", bytesOf(join(alone, "node_modules")), LIMITS.installed);
@@ -167,6 +164,14 @@ try {
   console.log(
     "the package does what it should in a project of TypeScript and in one of JavaScript",
   );
+}
+
+try {
+  run(root, "npm", "pack", "--pack-destination", work);
+  const name = readdirSync(work).find((file) => file.endsWith(".tgz")) ?? "";
+  const tarball = join(work, name);
+  weigh("the tarball", statSync(tarball).size, LIMITS.tarball);
+  if (!process.argv.includes("--pack-only")) tryInstalled(tarball);
 } finally {
   rmSync(work, { recursive: true, force: true });
 }

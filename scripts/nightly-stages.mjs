@@ -1,0 +1,40 @@
+// The stages of `npm run nightly`, in their order.
+
+/**
+ * @typedef {object} Stage
+ * @property {readonly string[]} args for Node.
+ * @property {readonly string[]} smoke further arguments, with which it ends within seconds.
+ * @property {Readonly<Record<string, string>>} [env]
+ */
+
+const CHECK = ["dist/checks/cli/main.js", "check"];
+const FEW_STATES = ["--max-states", "100", "--expect", "budget-exceeded"];
+
+/** @type {Readonly<Record<string, Stage>>} */
+export const STAGES = {
+  catalogue: { args: [...CHECK, "--all", "--nightly"], smoke: ["le-lann"] },
+  "two-phase": {
+    args: [...CHECK, "test/reference/two-phase.ts", "--scenario", "rms-9"],
+    smoke: FEW_STATES,
+  },
+  paxos: {
+    args: [...CHECK, "test/reference/paxos.ts", "--scenario", "clients-3"],
+    smoke: FEW_STATES,
+  },
+  // The normal tests with larger sizes (test/night.ts).
+  tests: {
+    args: ["node_modules/vitest/vitest.mjs", "run"],
+    env: { STRATEGOS_NIGHT: "1" },
+    smoke: ["test/night.test.ts"],
+  },
+  fuzz: {
+    args: ["--import", "tsx", "test/fuzz/main.ts", "--runs", "20000"],
+    smoke: ["--runs", "1"],
+  },
+  mutants: {
+    args: ["--import", "tsx", "test/mutants/main.ts"],
+    smoke: ["--only", "every-wide-row-is-new"],
+  },
+  bench: { args: ["--import", "tsx", "bench/main.ts"], smoke: ["--smoke"] },
+  package: { args: ["scripts/try-package.mjs"], smoke: ["--pack-only"] },
+};
