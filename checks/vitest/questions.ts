@@ -2,7 +2,7 @@
 import type { Model } from "../../models/language/protocol.ts";
 import { check } from "../check.ts";
 import { refuseOthers, refuseWitness } from "../properties/witnesses.ts";
-import type { CheckOptions, CheckReport } from "../results/report.ts";
+import type { CheckOptions, CheckReport, PropertyReport } from "../results/report.ts";
 import { warnOfPile } from "../reports/text/pile-text.ts";
 import { counted } from "../common/counted.ts";
 import { unitOf, type Answer } from "./answer.ts";
@@ -14,18 +14,32 @@ const checked = (model: Model, options: CheckOptions): Promise<CheckReport> =>
     ...options,
   });
 
-const HOLDS = "it holds within these bounds";
-
 export const holding = async (model: Model, options: CheckOptions): Promise<Answer> => {
   const report = await checked(model, options);
-  const violated = `it violates ${report.property}${lengthText(model, report)}`;
-  const found = report.verdict === "violated" ? violated : HOLDS;
+  const found = foundText(model, report);
   return { model, options, report, asked: "hold", isSo: isHolding(report), found };
 };
 
-const isHolding = ({ verdict }: CheckReport): boolean | null => {
-  if (verdict === "holds-within-bounds") return true;
+const isHolding = (report: CheckReport): boolean | null => {
+  const { verdict } = report;
+  if (verdict === "holds-within-bounds") return uncovered(report).length === 0 ? true : null;
   return verdict === "violated" ? false : null;
+};
+
+/**
+ * Properties that need not hold although the verdict is `holds-within-bounds`: kinds that cannot be
+ * checked in rounds, and with a bug, all but the property that it breaks.
+ */
+const uncovered = ({ properties }: CheckReport): readonly PropertyReport[] =>
+  properties.filter(({ status }) => ["not-judged", "undecided", "violated"].includes(status));
+
+const foundText = (model: Model, report: CheckReport): string => {
+  if (report.verdict === "violated")
+    return `it violates ${report.property}${lengthText(model, report)}`;
+  const names = uncovered(report).map(({ name, status }) => `${name} (${status})`);
+  return names.length === 0
+    ? "it holds within these bounds"
+    : `the verdict does not cover ${names.join(", ")}; the option properties selects what counts`;
 };
 
 /** @param property undefined: any property will do. */
@@ -39,8 +53,7 @@ export const violating = async (
   const options = property === undefined ? more : { ...more, properties: [property] };
   const report = await checked(model, options);
   const asked = `violate ${property ?? "a property"}${withinText(model, within)}`;
-  const violated = `it violates ${report.property}${lengthText(model, report)}`;
-  const found = report.verdict === "violated" ? violated : HOLDS;
+  const found = foundText(model, report);
   return { model, options, report, asked, isSo: isEndingWithin(report, within), found };
 };
 
