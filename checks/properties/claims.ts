@@ -1,7 +1,6 @@
 /** The properties that a check judges, and what settles each. */
 import type { Property } from "../../models/language/protocol.ts";
 import type { Instance } from "../model/instance.ts";
-import { UsageError } from "../common/errors.ts";
 import { judgeable } from "../model/judgeable.ts";
 import { named } from "../model/named.ts";
 import { KINDS, type Asked } from "../model/kinds.ts";
@@ -33,21 +32,6 @@ export const claimsOf = (
     outOfReach: beyond.has(name),
     decides: chosen !== undefined || bug === null || bug.breaks === name,
   }));
-};
-
-/**
- * The claims for schedules of some steps, which can violate or meet all but promises.
- * @throws UsageError if there are only promises.
- */
-export const claimsOfSchedules = (...asked: Parameters<typeof claimsOf>): readonly Claim[] => {
-  const claims = claimsOf(...asked);
-  const [promise] = claims;
-  if (promise === undefined || claims.some((claim) => askedOf(claim) !== "run")) return claims;
-  const { name, property } = promise;
-  const what = `property "${name}" of ${asked[0].model.name}`;
-  throw new UsageError(
-    `${what}: ${property.kind} is about runs without end, and a schedule ends; use check`,
-  );
 };
 
 /** The kind of moment at which a claim is judged: any state, a step, a final state, ... */

@@ -20,8 +20,15 @@ export interface SimulateReport extends Pick<
   "version" | "model" | "digest" | "scenario" | "bug" | "parameters" | "seconds"
 > {
   readonly verdict: "nothing-found" | "violated" | "budget-exceeded" | "invalid-model";
-  /** All properties that were judged. */
+  /** All properties that were checked. The verdict says nothing about others. */
   readonly properties: readonly { readonly name: string }[];
+  /**
+   * The liveness properties among them. They were checked only in states in which a run can stay
+   * for ever, and not on cycles.
+   */
+  readonly partlyChecked: readonly { readonly name: string }[];
+  /** Properties that were asked for, and not checked at all. */
+  readonly notChecked: readonly NotChecked[];
   /** The violated property. */
   readonly property: string | null;
   readonly random: {
@@ -36,6 +43,19 @@ export interface SimulateReport extends Pick<
   /** Locally minimal: another one may be shorter. */
   readonly counterexample: Counterexample | null;
   readonly problem: Problem | null;
+}
+
+export const NOT_CHECKED_REASONS = ["not-quiescent", "other-expected", "rounds"] as const;
+
+export interface NotChecked {
+  readonly name: string;
+  /**
+   * - `not-quiescent`: it is checked in states in which a run can stay for ever, and no schedule
+   *   reached one that decides it;
+   * - `other-expected`: the bug or the scenario is known to violate another property;
+   * - `rounds`: its kind cannot be checked in synchronous rounds.
+   */
+  readonly reason: (typeof NOT_CHECKED_REASONS)[number];
 }
 
 /** Coverage of all schedules as they were drawn, before any was minimised. */

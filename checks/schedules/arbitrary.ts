@@ -3,12 +3,14 @@ import * as fc from "fast-check";
 import type { Model } from "../../models/language/protocol.ts";
 import { UsageError } from "../common/errors.ts";
 import { instanceOf } from "../model/instance.ts";
-import { claimsOfSchedules, isViolation } from "../properties/claims.ts";
+import { askedOf, claimsOf, isViolation } from "../properties/claims.ts";
 import type { CheckOptions, Counterexample, Json } from "../results/report.ts";
 import { changedBy } from "../explanation/endings.ts";
 import { pathText } from "../exploration/path.ts";
+import { mayEndIn } from "../exploration/rest.ts";
 import { drawSchedule } from "./draw.ts";
 import { StateJudge } from "../judging/state-judge.ts";
+import { isLiveness, LivenessChecker } from "./liveness.ts";
 import { Random } from "./random.ts";
 import { shrinkCandidates, wrongsOf } from "./shrink.ts";
 import type { StopWhen } from "./walk.ts";
@@ -26,8 +28,16 @@ export interface Schedule {
   readonly trace: Counterexample;
   /** The state of every node after 0, 1, 2, ... steps, as JSON. Computed on each access. */
   readonly states: readonly Readonly<Record<string, Json>>[];
-  /** Properties that the last step violates: a schedule ends with its first violation. */
+  /**
+   * Properties that are violated at its end. A schedule ends with its first safety violation; it
+   * violates a liveness property if a fair run can stay in its last state without the goal.
+   */
   readonly violated: readonly string[];
+  /**
+   * Properties about which `violated` says nothing: liveness properties and those of quiescence if
+   * the schedule does not end at rest, and kinds that cannot be checked in synchronous rounds.
+   */
+  readonly notChecked: readonly string[];
 }
 
 export interface ScheduleChoice extends Pick<CheckOptions, "scenario" | "bug" | "parameters"> {
@@ -51,7 +61,7 @@ export const scheduleArbitrary = (
   if (!Number.isInteger(steps) || steps < 0)
     throw new UsageError(`steps: expected a whole number, actual ${String(steps)}`);
   const instance = instanceOf(model, chosen);
-  const claims = claimsOfSchedules(instance, undefined, chosen.parameters !== undefined);
+  const claims = claimsOf(instance, undefined, chosen.parameters !== undefined);
   const walker = new Walker(instance, claims);
   const judging = new StateJudge(walker.tables, claims);
   return new Schedules(walker, judging, steps);
@@ -62,6 +72,7 @@ class Schedules extends fc.Arbitrary<Schedule> {
   readonly #walker: Walker;
   readonly #judging: StateJudge;
   readonly #steps: number;
+  readonly #liveness: readonly LivenessChecker[];
   #violated: readonly string[] = [];
 
   constructor(walker: Walker, judging: StateJudge, steps: number) {
@@ -69,6 +80,9 @@ class Schedules extends fc.Arbitrary<Schedule> {
     this.#walker = walker;
     this.#judging = judging;
     this.#steps = steps;
+    this.#liveness = walker.claims
+      .filter(isLiveness)
+      .map((claim) => new LivenessChecker(walker, judging, claim));
   }
 
   override generate(mrng: fc.Random): fc.Value<Schedule> {
@@ -96,7 +110,22 @@ class Schedules extends fc.Arbitrary<Schedule> {
   };
 
   #valueOf(walked: WalkedPath): fc.Value<Schedule> {
-    return new fc.Value(new Walked(this.#walker, walked, this.#violated), undefined);
+    const { instance, claims, tables } = this.#walker;
+    const { columns, moves } = walked.moments.at(-1)!;
+    const isAtRest = mayEndIn(tables, columns, moves) && !this.#judging.isOutside(columns);
+    const safety = claims.filter(
+      (claim) => !isLiveness(claim) && (isAtRest || askedOf(claim) !== "final"),
+    );
+    const [violated, checked] = [[...this.#violated], safety.map(({ name }) => name)];
+    for (const checker of this.#liveness) {
+      const result = checker.resultsAlong(walked).at(-1);
+      if (result !== null) checked.push(checker.claim.name);
+      if (result === "violated") violated.push(checker.claim.name);
+    }
+    const notChecked = Object.keys(instance.model.properties).filter(
+      (name) => !checked.includes(name),
+    );
+    return new fc.Value(new Walked(this.#walker, walked, { violated, notChecked }), undefined);
   }
 }
 
@@ -106,14 +135,20 @@ class Walked implements Schedule {
   readonly length: number;
   readonly wrongs: number;
   readonly violated: readonly string[];
+  readonly notChecked: readonly string[];
   readonly walked: WalkedPath;
   readonly #walker: Walker;
   #trace: Counterexample | null = null;
 
-  constructor(walker: Walker, walked: WalkedPath, violated: readonly string[]) {
+  constructor(
+    walker: Walker,
+    walked: WalkedPath,
+    { violated, notChecked }: Pick<Schedule, "violated" | "notChecked">,
+  ) {
     this.#walker = walker;
     this.walked = walked;
     this.violated = violated;
+    this.notChecked = notChecked;
     this.path = pathText(walked)!;
     this.length = walker.lengthOf(walked);
     this.wrongs = wrongsOf(walked);

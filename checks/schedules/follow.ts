@@ -2,16 +2,14 @@
 import type { Model } from "../../models/language/protocol.ts";
 import { namesOf } from "../answer/asked.ts";
 import { UsageError } from "../common/errors.ts";
-import { endingOf, endlessTrace } from "../counterexamples/endless.ts";
-import { Interpreter } from "../counterexamples/interpreter.ts";
-import { pathText, type Path } from "../exploration/path.ts";
 import { instanceOf } from "../model/instance.ts";
-import { askedOf, claimsOf, isViolation, readsHistory, type Claim } from "../properties/claims.ts";
+import { claimsOf, isViolation, type Claim } from "../properties/claims.ts";
 import type { CheckOptions, Counterexample, Json } from "../results/report.ts";
 import { toJsonRecord } from "../schema/to-json.ts";
 import { StateJudge, type Moment } from "../judging/state-judge.ts";
+import { isLiveness, LivenessChecker } from "./liveness.ts";
 import { walk, type PickMove } from "./walk.ts";
-import { Walker } from "./walker.ts";
+import { Walker, type WalkedPath } from "./walker.ts";
 
 export interface Followed {
   readonly version: 1;
@@ -61,7 +59,11 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   if (taken < actions.length) refuseBeyond(judging, last!, taken + 1, settled);
   const wrong = settled.filter(isViolation);
   const decided = wrong.find(({ decides }) => decides);
-  const broken = decided === undefined ? brokenBy(walker, walked) : null;
+  // With a bug, its property comes before all others.
+  const liveness = claims
+    .filter((one) => isLiveness(one) && (one.decides || settled.length === 0))
+    .toSorted((a, b) => Number(b.decides) - Number(a.decides));
+  const broken = decided === undefined ? firstViolated(walker, judging, walked, liveness) : null;
   const claim = decided ?? wrong[0] ?? settled[0] ?? null;
   const answer = { ...namesOf(model, choice), parameters: toJsonRecord(instance.parameters) };
   if (broken !== null) return { ...answer, outcome: "violates", ...broken };
@@ -73,19 +75,17 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   };
 };
 
-/** The first promise that a path breaks: it ends in a trap, or goes round from some state on. */
-const brokenBy = (
-  { instance, claims, tables: { envelopes } }: Walker,
-  path: Path,
+/** The first of some liveness properties that a path violates. Outside the bounds none is. */
+const firstViolated = (
+  walker: Walker,
+  judging: StateJudge,
+  path: WalkedPath,
+  claims: readonly Claim[],
 ): Pick<Followed, "property" | "trace"> | null => {
-  const promises = claims.filter((claim) => claim.decides && askedOf(claim) === "run");
-  if (promises.length === 0 || instance.traitors > 0) return null;
-  const interpreter = new Interpreter(instance, readsHistory(instance, claims), envelopes);
-  for (const claim of promises) {
-    const ending = endingOf(interpreter, claim, path);
-    if (ending === null || ending === undefined) continue;
-    const trace = endlessTrace(interpreter, path, { claim, claims }, ending);
-    return { property: claim.name, trace: { ...trace, path: pathText(path) } };
+  if (judging.isOutside(path.moments.at(-1)!.columns)) return null;
+  for (const claim of claims) {
+    const trace = new LivenessChecker(walker, judging, claim).counterexampleOf(path);
+    if (trace) return { property: claim.name, trace };
   }
   return null;
 };

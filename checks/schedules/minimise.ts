@@ -1,10 +1,11 @@
 /** Minimises the path to a violation that was found at random. */
 import type { Action } from "../exploration/actions.ts";
 import { minimal } from "../common/minimal.ts";
-import type { Claim } from "../properties/claims.ts";
+import { isViolation, type Claim } from "../properties/claims.ts";
 import type { StateJudge } from "../judging/state-judge.ts";
+import type { LivenessChecker } from "./liveness.ts";
 import { shrinkCandidates } from "./shrink.ts";
-import { sameAction, walk, type StopWhen } from "./walk.ts";
+import { sameAction, walk, type PickMove, type StopWhen } from "./walk.ts";
 import type { WalkedPath, Walker } from "./walker.ts";
 
 /**
@@ -19,7 +20,30 @@ export const minimised = (
 ): WalkedPath =>
   walker.instance.inRounds
     ? withFewerLies(walker, judging, path, claim)
-    : withFewerActions(walker, judging, path, claim);
+    : withFewerActions(path, (picks) => {
+        let isViolated = false;
+        const taken = walk(walker, judging, { initial: path.initial, picks }, (moment) => {
+          isViolated = judging.settled(moment).includes(claim);
+          return isViolated;
+        });
+        return isViolated ? taken : null;
+      });
+
+/** Like `minimised`, for a liveness property. The path violates no safety property on its way. */
+export const minimisedForLiveness = (
+  walker: Walker,
+  judging: StateJudge,
+  path: WalkedPath,
+  checker: LivenessChecker,
+): WalkedPath =>
+  withFewerActions(path, (picks) => {
+    let isUnsafe = false;
+    const taken = walk(walker, judging, { initial: path.initial, picks }, (moment) => {
+      isUnsafe = judging.settled(moment).some((one) => one.decides && isViolation(one));
+      return isUnsafe;
+    });
+    return isUnsafe ? null : checker.violatingPrefix(taken);
+  });
 
 const withFewerLies = (
   walker: Walker,
@@ -34,22 +58,12 @@ const withFewerLies = (
   return path;
 };
 
+/** @param play runs the picks that are enabled, up to the violation; null if there is none. */
 const withFewerActions = (
-  walker: Walker,
-  judging: StateJudge,
   path: WalkedPath,
-  claim: Claim,
+  play: (picks: readonly PickMove[]) => WalkedPath | null,
 ): WalkedPath => {
-  /** Runs those of the actions that are enabled, up to the violation; null if there is none. */
-  const violating = (actions: readonly Action[]): WalkedPath | null => {
-    let isViolated = false;
-    const picks = actions.map(sameAction);
-    const taken = walk(walker, judging, { initial: path.initial, picks }, (moment) => {
-      isViolated = judging.settled(moment).includes(claim);
-      return isViolated;
-    });
-    return isViolated ? taken : null;
-  };
+  const violating = (actions: readonly Action[]) => play(actions.map(sameAction));
   const least = minimal(path.actions, (actions) => violating(actions)?.actions ?? null);
   return violating(least) ?? path;
 };

@@ -39,6 +39,8 @@ export const simulate = async (
     ...namesOf(model, options),
     parameters: {},
     properties: [],
+    partlyChecked: [],
+    notChecked: [],
     property: null,
     random: { seed, runs, steps, done: 0 },
     coverage: NOTHING,
@@ -74,7 +76,7 @@ const answerOf = async (
   const nothing = stopped === null ? ("nothing-found" as const) : ("budget-exceeded" as const);
   return {
     verdict: found === null ? nothing : ("violated" as const),
-    properties: simulation.properties,
+    ...simulation.checked,
     property: found?.claim.name ?? null,
     random: { ...random, done: simulation.done },
     coverage: simulation.coverage,

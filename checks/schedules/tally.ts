@@ -9,6 +9,8 @@ import { wrongsOf } from "./shrink.ts";
 import type { WalkedPath, Walker } from "./walker.ts";
 
 export class Tally {
+  /** Whether any state was at rest, though a fault may have followed. */
+  hasSeenRest = false;
   readonly #walker: Walker;
   readonly #judging: StateJudge;
   readonly #states = new Set<string>();
@@ -37,6 +39,7 @@ export class Tally {
   state(moment: Moment): void {
     const { columns } = moment;
     this.#last = moment;
+    this.hasSeenRest ||= this.#hasRested();
     if (this.#states.size >= MAX_STATES || this.knows(columns)) return;
     this.#states.add(columns.join());
     for (const rule of idleRules(this.#walker.tables, moment)) this.#count(this.#rules, rule);

@@ -22,7 +22,8 @@ export const walk = (
   const moves: Move[] = [];
   let { columns } = walker.starts[initial]!;
   let possible = walker.moves(columns);
-  let isOver = stopWhen({ before: null, columns, moves: possible });
+  const moments: Moment[] = [{ before: null, columns, moves: possible }];
+  let isOver = stopWhen(moments[0]!);
   for (const pick of picks) {
     if (isOver || possible.length === 0 || judging.isOutside(columns)) break;
     const move = pick(possible, columns);
@@ -31,9 +32,10 @@ export const walk = (
     const before = columns;
     ({ columns } = move);
     possible = walker.moves(columns);
-    isOver = stopWhen({ before, columns, moves: possible });
+    moments.push({ before, columns, moves: possible });
+    isOver = stopWhen(moments.at(-1)!);
   }
-  return walker.pathOf(initial, moves);
+  return walker.pathOf(initial, moves, moments);
 };
 
 /** Picks a given action if it is enabled. */

@@ -8,6 +8,7 @@ import { isFault } from "../exploration/actions.ts";
 import { pathFrom, type NumberedAction, type Path, type Successor } from "../exploration/path.ts";
 import { distinctStarts, type Start } from "../exploration/starts.ts";
 import { countingTables, tablesOf, type Tables } from "../exploration/tables.ts";
+import type { Moment } from "../judging/state-judge.ts";
 import type { Instance } from "../model/instance.ts";
 import { readsHistory, type Claim } from "../properties/claims.ts";
 import { movesIn } from "../search/moves.ts";
@@ -21,6 +22,8 @@ export interface Move extends NumberedAction, Successor {
 
 export interface WalkedPath extends Path {
   readonly moves: readonly Move[];
+  /** Its states, the initial one first: one more than moves. */
+  readonly moments: readonly Moment[];
 }
 
 export class Walker {
@@ -50,8 +53,13 @@ export class Walker {
   }
 
   /** @param initial the number of the initial state. */
-  pathOf(initial: number, moves: readonly Move[]): WalkedPath {
-    return { ...pathFrom(this.starts[initial]!, initial, moves), moves };
+  pathOf(initial: number, moves: readonly Move[], moments: readonly Moment[]): WalkedPath {
+    return { ...pathFrom(this.starts[initial]!, initial, moves), moves, moments };
+  }
+
+  /** The first moves of a path. */
+  prefixOf({ initial, moves, moments }: WalkedPath, length: number): WalkedPath {
+    return this.pathOf(initial, moves.slice(0, length), moments.slice(0, length + 1));
   }
 
   /** Steps of the trace. Turns of traitors are none: they only compute what would be the truth. */

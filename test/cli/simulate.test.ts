@@ -17,8 +17,9 @@ describe("simulate", () => {
     expect(out).toContain("asked   300 schedules of at most 200 steps, seed 1\n");
     expect(out).toContain(
       "\nnothing found\n" +
-        "  No schedule that was drawn violates anything; of others nothing is known.\n" +
-        "  A simulation can show that there are violations, and never that there are none.\n",
+        "  No schedule that was drawn violates what was checked; of others nothing is known.\n" +
+        "  A simulation can show that there are violations, and never that there are none.\n" +
+        "  Checked only where schedules came to rest, and not on cycles: learns-the-decision.\n",
     );
     expect(out).toMatch(/^played {2}300 schedules, [\d,]+ steps, [\d,]+ states, /m);
     expect(out).toContain(

@@ -1,6 +1,5 @@
 /** `strategos simulate MODEL`: runs random schedules of models that are too large to explore. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { KINDS } from "../../model/kinds.ts";
 import { isWitnessIn } from "../../properties/witnesses.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { boundsOf } from "../../reports/text/bounds-text.ts";
@@ -100,15 +99,14 @@ const expectedOf = (model: Model, { scenario, bug }: SimulateReport): string | n
   const { expect } = model.scenarios[scenario] ?? {};
   const ofScenario = expect?.verdict === "violated" ? expect.property : null;
   const breaks = bug === null ? ofScenario : (model.bugs[bug]?.breaks ?? null);
-  if (breaks === null || (bug !== null && isWitnessIn(model, breaks, scenario))) return null;
-  // Schedules end, and cannot break a promise.
-  const { kind } = model.properties[breaks]!;
-  return KINDS[kind].asked === "run" ? null : breaks;
+  return breaks === null || (bug !== null && isWitnessIn(model, breaks, scenario)) ? null : breaks;
 };
 
-const statusOf = ({ verdict, property }: SimulateReport, expected: string | null): ExitStatus => {
+const statusOf = (report: SimulateReport, expected: string | null): ExitStatus => {
+  const { verdict, property, properties, notChecked } = report;
   if (verdict === "budget-exceeded") return 3;
-  return property === expected ? 0 : 1;
+  const isVacuous = properties.length === 0 && notChecked.length > 0;
+  return property === expected && !isVacuous ? 0 : 1;
 };
 
 const choicesOf = (

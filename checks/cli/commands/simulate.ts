@@ -7,8 +7,10 @@ import { asTyped, collected, once, seconds } from "../input/values.ts";
 const note = `
 What is found is made smaller, until no action can be left out of it; that nothing is found says
 little: the schedules are random, and there are more. In rounds, with traitors or without, turns
-and lies are drawn. The exit status is 0 where nothing is
-violated, or where what is known of the scenario or the bug is; 1 otherwise; 3 where time ran out.
+and lies are drawn. Liveness properties are checked only where a schedule comes to rest, and not on
+cycles; the report names every property that was not checked. The exit status is 0 where nothing is
+violated, or where what is known of the scenario or the bug is; 1 otherwise, and if no property
+could be checked; 3 where time ran out.
 `;
 
 export const addSimulate = (program: Command, done: (status: number) => void): void => {

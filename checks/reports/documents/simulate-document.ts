@@ -1,13 +1,28 @@
 /** Schema of the JSON document of `simulate`. */
 import { Schema as S } from "@effect/schema";
+import { NOT_CHECKED_REASONS } from "../../results/simulate-report.ts";
 import { askedFields, fileFields, Problem } from "./documents.ts";
 import { count, Counterexample, Text } from "./trace-document.ts";
+
+const Names = S.Array(S.Struct({ name: S.String }));
 
 export const SimulateDocument = S.Struct({
   ...fileFields,
   ...askedFields,
   verdict: S.Literal("nothing-found", "violated", "budget-exceeded", "invalid-model"),
-  properties: S.optionalWith(S.Array(S.Struct({ name: S.String })), { default: () => [] }),
+  properties: S.optionalWith(Names, { default: () => [] }),
+  partlyChecked: S.optionalWith(
+    Names.annotations({
+      description: "Liveness properties: checked where a run can stay for ever, and not on cycles.",
+    }),
+    { default: () => [] },
+  ),
+  notChecked: S.optionalWith(
+    S.Array(S.Struct({ name: S.String, reason: S.Literal(...NOT_CHECKED_REASONS) })).annotations({
+      description: "Properties about which the verdict says nothing.",
+    }),
+    { default: () => [] },
+  ),
   property: Text,
   random: S.Struct({
     seed: count,

@@ -1,7 +1,12 @@
 /** Renders the report of `simulate` for a terminal. */
 import { match } from "ts-pattern";
 import { print } from "../../schema/print.ts";
-import { MAX_STATES, type SimulateReport } from "../../results/simulate-report.ts";
+import {
+  MAX_STATES,
+  NOT_CHECKED_REASONS,
+  type NotChecked,
+  type SimulateReport,
+} from "../../results/simulate-report.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 import { secondsText } from "../text/figures.ts";
 import { counted, grouped } from "../../common/counted.ts";
@@ -32,7 +37,7 @@ export const simulateText = (report: SimulateReport, around: SimulateTextOptions
       : traceText(harmlessReport(counterexample), { title: "found", end }, around.inRounds);
   const parts = [
     headOf(report, around),
-    verdictOf(report, around),
+    [...verdictOf(report, around), ...gapsOf(report)],
     coverageOf(report, around),
     trace,
     [
@@ -82,6 +87,8 @@ const verdictOf = (
   { expected }: SimulateTextOptions,
 ): readonly string[] => {
   const { verdict, property, random, stopped } = report;
+  const isComplete = gapsOf(report).length === 0;
+  const checked = isComplete ? "anything" : "what was checked";
   const found = `Schedule ${grouped(random.done)} violates it; below is what matters of it.`;
   return match(verdict)
     .with("violated", () => [
@@ -89,8 +96,8 @@ const verdictOf = (
       wrapped("  ", found),
     ])
     .with("nothing-found", () => [
-      paint(expected === null ? "good" : "doubtful", "nothing found"),
-      wrapped("  ", `No schedule that was drawn violates anything; of others nothing is known.`),
+      paint(expected === null && isComplete ? "good" : "doubtful", "nothing found"),
+      wrapped("  ", `No schedule that was drawn violates ${checked}; of others nothing is known.`),
       wrapped("  ", DOUBT),
     ])
     .with("budget-exceeded", () => [
@@ -104,6 +111,32 @@ const verdictOf = (
     ])
     .with("invalid-model", () => [paint("bad", "invalid model")])
     .exhaustive();
+};
+
+const WHY_NOT_CHECKED: Readonly<Record<NotChecked["reason"], string>> = {
+  "not-quiescent": "no schedule came to rest, except at a limit or bound of the scenario",
+  "other-expected": "another property is expected to be violated (--property selects one)",
+  rounds: "this is not supported in synchronous rounds",
+};
+
+/** Names the properties that were checked only in part, or not at all. */
+const gapsOf = ({ partlyChecked, notChecked, property }: SimulateReport): readonly string[] => {
+  const line = (what: string, some: readonly { readonly name: string }[]): readonly string[] =>
+    some.length === 0
+      ? []
+      : [wrapped("  ", harmless(`${what}: ${some.map(({ name }) => name).join(", ")}.`))];
+  return [
+    ...line(
+      "Checked only where schedules came to rest, and not on cycles",
+      partlyChecked.filter(({ name }) => name !== property),
+    ),
+    ...NOT_CHECKED_REASONS.flatMap((reason) =>
+      line(
+        `Not checked, since ${WHY_NOT_CHECKED[reason]}`,
+        notChecked.filter((one) => one.reason === reason),
+      ),
+    ),
+  ];
 };
 
 const coverageOf = (report: SimulateReport, around: SimulateTextOptions): readonly string[] => {

@@ -1,0 +1,69 @@
+/** What `simulate` prints of liveness properties, and its exit status. */
+import { describe, expect, it } from "vitest";
+import { strategosHere, temporaryFolder, write } from "./strategos.ts";
+
+const folder = temporaryFolder();
+write(
+  folder,
+  "job.ts",
+  `import { always, become, eventually, Schema as S, vocabulary } from "strategos/model";
+const Phase = S.Literal("new", "busy", "done");
+const { model, observe, rules } = vocabulary({
+  parameters: S.Struct({ after: Phase }),
+  roles: { job: { state: S.Struct({ phase: Phase }), timers: { Run: {} } } },
+});
+const phases = observe({ job: ({ phase }) => phase });
+const Run = ({ phase }, _, { parameters: { after } }) =>
+  phase === "done" ? null : become({ phase: phase === "new" ? "busy" : after });
+export default model({
+  name: "job", source: "none", population: () => ({ job: 1 }),
+  initial: { job: () => [become({ phase: "new" })] },
+  rules: { job: rules.job({ Run }) },
+  properties: {
+    sane: always(phases, ({ job }) => job.length === 1),
+    done: eventually(phases, ({ job }) => job[0] === "done"),
+  },
+  scenarios: {
+    ends: { parameters: { after: "done" } },
+    stuck: { parameters: { after: "busy" } },
+    loops: { parameters: { after: "new" } },
+  },
+  bugs: {
+    stuck: { breaks: "done", in: "stuck", length: 1 },
+    loops: { breaks: "done", in: "loops", length: 2 },
+  },
+});`,
+);
+
+const strategos = async (line: string) => {
+  const { status, out } = await strategosHere(line.split(" "), { cwd: folder });
+  return { status, out: out.replaceAll(/\n +/g, " ") };
+};
+
+describe("simulate with a liveness property", () => {
+  it.each([
+    ["--scenario stuck", 1, "violated: done"],
+    ["--bug stuck", 0, "as expected of the bug stuck"],
+    ["--bug loops", 1, "property: expected done, actual none"],
+    ["--scenario ends", 0, "Checked only where schedules came to rest, and not on cycles: done."],
+    ["--scenario loops", 0, "No schedule that was drawn violates what was checked;"],
+    ["--scenario loops", 0, "except at a limit or bound of the scenario: done."],
+    ["--scenario loops --property done", 1, "Not checked, since no schedule came to rest"],
+  ])("%s exits with %i: %s", async (options, status, text) => {
+    expect(await strategos(`simulate job.ts --runs 3 ${options}`)).toEqual({
+      status,
+      out: expect.stringContaining(text),
+    });
+  });
+
+  it("writes a counterexample that replays, from its file and by its path", async () => {
+    const { out } = await strategos("simulate job.ts --bug stuck --out found");
+    const commands = out.match(/replay (?:job\.ts --path \S+ --bug stuck|\S+\.json)/g)!;
+    expect(commands).toHaveLength(2);
+    for (const command of commands)
+      expect(await strategos(command)).toEqual({
+        status: 0,
+        out: expect.stringContaining("violates done"),
+      });
+  });
+});
