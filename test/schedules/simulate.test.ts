@@ -47,15 +47,15 @@ const NOT_FOUND: ReadonlySet<string> = new Set([
   "kafka-isr ignores-epochs",
   "zookeeper-new-leader enters-before-it-writes",
 ]);
-/** Schedules end, and cannot break a promise about runs without end. */
-const breaksPromise = ({ bugs, properties }: Model, bug: string): boolean =>
+/** Schedules find only some violations of liveness: none that needs a cycle. */
+const breaksLiveness = ({ bugs, properties }: Model, bug: string): boolean =>
   KINDS[properties[bugs[bug]!.breaks]!.kind].asked === "run";
 
 /** By day each sixteenth of those that are found, since 1,000 schedules may take long. */
 const bugs = catalogue
   .flatMap((model) =>
     Object.keys(model.bugs)
-      .filter((bug) => isAskedNow(model, { bug }) && !breaksPromise(model, bug))
+      .filter((bug) => isAskedNow(model, { bug }) && !breaksLiveness(model, bug))
       .map((bug) => ({ name: model.name, bug })),
   )
   .filter(({ name, bug }, at) => sized(at % 16 === 0 && !NOT_FOUND.has(`${name} ${bug}`), true));
