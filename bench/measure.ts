@@ -71,11 +71,13 @@ const search = async (name: string, scenario: string): Promise<Found> => {
     const now = performance.now();
     gap = Math.max(gap, now - last);
     last = now;
-    if (frontier > 0 && now < looked + LOOKS_APART_MS) return;
+    // Liveness checks go on reporting an empty frontier. A collection each time would starve them.
+    const isOver = frontier === 0 && held === null;
+    if (!isOver && now < looked + LOOKS_APART_MS) return;
     reserved = Math.max(reserved, process.memoryUsage().arrayBuffers);
     looked = performance.now();
-    if (frontier > 0) return;
-    // An empty frontier: the search is over, and its arrays are still held.
+    if (!isOver) return;
+    // The search is over, and its arrays are still held.
     held = outsideHeap() - before;
     last = performance.now();
     collecting += last - looked;
