@@ -2,7 +2,7 @@
  * Measures speed and memory of the engine beside other explorers on the same models: a plain one,
  * one written by hand for a single model, and SPIN.
  *
- *     npm run bench                  everything, in about three minutes
+ *     npm run bench                  all but `simulate`, in some minutes
  *     npm run bench -- --quick       only what takes less than seconds, measured once
  *     npm run bench -- --smoke       every benchmark at a tiny size, to see that it runs
  *     npm run bench -- --json        prints a JSON document
@@ -52,6 +52,8 @@ const main = async (): Promise<number> => {
     console.error(`bench: ${options}`);
     return 2;
   }
+  // It never yields, so Ctrl-C ends it only while nobody listens for that.
+  const catches = catchesOf(options);
   heedInterruptions();
   await compile();
   const measured = await withSpin(SPIN_TEXTS, options["spin-all"], async (spin) => ({
@@ -64,7 +66,7 @@ const main = async (): Promise<number> => {
   const promises = await promisesOf(options);
   const histories = await historiesOf(options);
   const document = documentOf(
-    { ...measured, phases, edges, promises, histories, starts, catches: catchesOf(options) },
+    { ...measured, phases, edges, promises, histories, starts, catches },
     process.version,
   );
   console.log(options.json ? JSON.stringify(document, null, 2) : textOf(document));

@@ -22,8 +22,9 @@ const SEED = 1;
 const RUNS = 1_000;
 const STEPS = 200;
 
+/** Only if it is asked for by name: the whole catalogue takes far longer than all other cases. */
 export const catchesOf = ({ quick, smoke, only }: Options): readonly Catch[] => {
-  if (quick || !TITLE.includes(only.toLowerCase())) return [];
+  if (quick || (only === "" && !smoke) || !TITLE.includes(only.toLowerCase())) return [];
   const models = smoke ? catalogue.slice(0, 1) : catalogue;
   return models.flatMap((model) => Object.keys(model.bugs).map((bug) => catchOf(model, bug, RUNS)));
 };

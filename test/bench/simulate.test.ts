@@ -25,8 +25,8 @@ describe("the table of bugs that schedules find", () => {
     ]);
   });
 
-  it("is skipped if only other cases are selected", () => {
-    const asked = { json: false, quick: false, smoke: false, "spin-all": false, only: "hub" };
+  it.each(["hub", ""])("is skipped unless it is selected: --only %j", (only) => {
+    const asked = { json: false, quick: false, smoke: false, "spin-all": false, only };
     expect(catchTexts(catchesOf(asked))).toEqual([]);
   });
 });
