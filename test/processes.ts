@@ -11,6 +11,19 @@ export interface Ended {
 /** The time limit of a test: what runs longer belongs to one that has failed. */
 export const TEST_TIMEOUT_MS = 600_000;
 
+/** The process groups of the children that are running. */
+const groups = new Set<number>();
+
+/** Kills all children now, for whoever must be rid of them before this process has ended. */
+export const killChildren = (): void => {
+  for (const group of groups)
+    try {
+      process.kill(-group, "SIGKILL");
+    } catch {
+      // It has ended in the meantime.
+    }
+};
+
 /**
  * Like `spawn`, but the child and all its descendants are killed when its output has closed, after
  * `timeout` milliseconds, and when this process ends, even by SIGKILL. For that the child leads a
@@ -22,14 +35,17 @@ export const start = (
   { timeout = TEST_TIMEOUT_MS, ...options }: SpawnOptions = {},
 ): ChildProcess => {
   const child = spawn(command, args, { ...options, detached: true });
-  if (child.pid === undefined) return child;
-  const guard = spawn("/bin/sh", ["-c", `read _; kill -s KILL -- -${child.pid}`], {
+  const group = child.pid;
+  if (group === undefined) return child;
+  groups.add(group);
+  const guard = spawn("/bin/sh", ["-c", `read _; kill -s KILL -- -${group}`], {
     detached: true,
     stdio: ["pipe", "ignore", "ignore"],
   });
   const kill = (): void => void guard.stdin.destroy();
   const timer = timeout === Infinity ? undefined : setTimeout(kill, timeout);
   return child.on("close", () => {
+    groups.delete(group);
     clearTimeout(timer);
     kill();
   });

@@ -8,6 +8,7 @@
  *     npm run mutants -- --list       their names
  */
 import { fileURLToPath } from "node:url";
+import { killChildren } from "../processes.ts";
 import { MUTANTS } from "./catalogue.ts";
 import { StaleMutant } from "./mutant.ts";
 import { readArguments, type Request } from "./request.ts";
@@ -19,7 +20,10 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 
 /** Nothing is left behind, however it ends. */
 const cleanUpWith = (workshop: Workshop): void => {
-  process.on("exit", () => workshop.remove());
+  process.on("exit", () => {
+    killChildren();
+    workshop.remove();
+  });
   for (const [signal, status] of [
     ["SIGINT", 130],
     ["SIGTERM", 143],

@@ -34,7 +34,7 @@ export class Workshop {
   }
 
   remove(): void {
-    // Tests that are still running may write there in the meantime.
+    // What was writing there has just been ended, and may be about to write once more.
     fs.rmSync(this.folder, { recursive: true, force: true, maxRetries: 9, retryDelay: 50 });
   }
 
