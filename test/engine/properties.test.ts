@@ -8,7 +8,17 @@ import {
   within,
   type Observed,
 } from "../../models/language/protocol.ts";
-import { avoids, counted, counter, graph, seen, statusOf, stepsOf, type Place } from "./toys.ts";
+import {
+  avoids,
+  counted,
+  counter,
+  graph,
+  seen,
+  standing,
+  statusOf,
+  stepsOf,
+  type Place,
+} from "./toys.ts";
 
 const reaches = (place: Place) => sometimes(seen, ({ walker }) => walker.includes(place));
 const endsAt = (...ends: readonly Place[]) =>
@@ -103,6 +113,12 @@ describe("quiescence", () => {
   it("is not delayed by a crash that is still possible", async () => {
     const report = await check(graph({}, { faults: { crash: 1 }, properties: { ends: endsAt() } }));
     expect(report).toMatchObject({ verdict: "violated", counterexample: { length: 0 } });
+  });
+
+  it("is judged before a crash that would hide the violation", async () => {
+    const ends = atQuiescence(standing, ({ walker }) => !walker.includes("a"));
+    const report = await check(graph({}, { faults: { crash: 1 }, properties: { ends } }));
+    expect(report).toMatchObject({ verdict: "violated", property: "ends" });
   });
 
   it("comes earlier if a node has crashed", async () => {
