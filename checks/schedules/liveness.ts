@@ -42,7 +42,10 @@ export class LivenessChecker {
     this.#goal = new StatePredicate(tables, `property ${name}`, property);
     this.#trigger =
       property.kind === "leadsTo"
-        ? new StatePredicate(tables, `property ${name}`, { observation, holds: property.due })
+        ? new StatePredicate(tables, `property ${name}`, {
+            observation,
+            holds: (...seen) => property.due(...seen),
+          })
         : null;
   }
 
