@@ -21,6 +21,10 @@ export const judgeable = (model: Model, chosen: readonly string[] | undefined) =
   return known;
 };
 
+/** The names of the selected properties that cannot be judged. */
+export const unjudgeable = (model: Model, chosen?: readonly string[]): readonly string[] =>
+  withUnjudged(model, chosen, []).map(({ name }) => name);
+
 /** @throws UsageError if the property cannot be judged yet. */
 export const assertJudgeable = (model: Model, name: string): void => {
   const property = model.properties[name]!;

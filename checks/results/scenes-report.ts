@@ -17,6 +17,8 @@ export interface ScenesReport extends Stop {
   readonly verdict: Verdict;
   /** Properties that the model's own rule violates, or witnesses that it does not meet. */
   readonly failing: readonly string[];
+  /** Properties that the verdict does not cover, as rounds do not support them. Absent if none. */
+  readonly notChecked?: readonly string[];
   /** `givers` give the orders that the others have to obey; `readers` read and decide. */
   readonly givers: readonly string[];
   readonly readers: readonly string[];

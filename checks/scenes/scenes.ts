@@ -10,6 +10,7 @@ import { OutOfMemory, UsageError } from "../common/errors.ts";
 import { JudgedSearch } from "../search/judged-search.ts";
 import { host } from "../common/host.ts";
 import { hasCountedStrategies, MAX_SEARCHED, planOf } from "../answer/plan.ts";
+import { unjudgeable } from "../model/judgeable.ts";
 import { instanceOf, type Instance } from "../model/instance.ts";
 import { claimsOf, isViolation, isWitness, type Claim } from "../properties/claims.ts";
 import { toJsonRecord } from "../schema/to-json.ts";
@@ -30,8 +31,10 @@ export const scenes = async (model: Model, options: ScenesOptions = {}): Promise
   const { parameters } = options;
   const instance = instanceOf(model, parameters === undefined ? {} : { parameters });
   const table = new SceneTable(instance, model.scenes);
+  const notChecked = unjudgeable(model);
   const named = {
     ...blank,
+    ...(notChecked.length > 0 && { notChecked }),
     model: model.name,
     parameters: toJsonRecord(instance.parameters),
     givers: table.givers.map(({ id }) => id),

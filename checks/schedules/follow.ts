@@ -2,6 +2,7 @@
 import type { Model } from "../../models/language/protocol.ts";
 import { namesOf } from "../answer/asked.ts";
 import { UsageError } from "../common/errors.ts";
+import { unjudgeable } from "../model/judgeable.ts";
 import { instanceOf } from "../model/instance.ts";
 import { claimsOf, isViolation, type Claim } from "../properties/claims.ts";
 import type { CheckOptions, Counterexample, Json } from "../results/report.ts";
@@ -23,6 +24,11 @@ export interface Followed {
   /** The first declared property that is violated at the end; else the first witness met there. */
   readonly property: string | null;
   readonly trace: Counterexample;
+  /**
+   * Properties that could not be checked on a path that violates nothing: kinds that synchronous
+   * rounds do not support, and an `alwaysPossible` if too many states follow. Absent if none.
+   */
+  readonly notChecked?: readonly string[];
 }
 
 export type FollowOptions = Pick<CheckOptions, "scenario" | "bug" | "parameters" | "properties">;
@@ -63,31 +69,41 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const liveness = claims
     .filter((one) => isLiveness(one) && (one.decides || settled.length === 0))
     .toSorted((a, b) => Number(b.decides) - Number(a.decides));
-  const broken = decided === undefined ? firstViolated(walker, judging, walked, liveness) : null;
+  const { broken, tooLarge } = checkLiveness(walker, judging, walked, decided ? [] : liveness);
   const claim = decided ?? wrong[0] ?? settled[0] ?? null;
   const answer = { ...namesOf(model, choice), parameters: toJsonRecord(instance.parameters) };
   if (broken !== null) return { ...answer, outcome: "violates", ...broken };
+  const notChecked = wrong.length > 0 ? [] : [...unjudgeable(model, properties), ...tooLarge];
   return {
     ...answer,
+    ...(notChecked.length > 0 && { notChecked }),
     outcome: claim === null ? "holds" : isViolation(claim) ? "violates" : "meets",
     property: claim?.name ?? null,
     trace: claim === null ? walker.traceOf(walked) : walker.counterexampleOf(walked, claim),
   };
 };
 
-/** The first of some liveness properties that a path violates. Outside the bounds none is. */
-const firstViolated = (
+interface LivenessResult {
+  /** The first property that the path violates. */
+  readonly broken: Pick<Followed, "property" | "trace"> | null;
+  /** Properties for which too many states follow the path to tell. */
+  readonly tooLarge: readonly string[];
+}
+
+/** A path that ends outside the bounds violates no liveness property. */
+const checkLiveness = (
   walker: Walker,
   judging: StateJudge,
   path: WalkedPath,
   claims: readonly Claim[],
-): Pick<Followed, "property" | "trace"> | null => {
-  if (judging.isOutside(path.moments.at(-1)!.columns)) return null;
-  for (const claim of claims) {
+): LivenessResult => {
+  const tooLarge: string[] = [];
+  for (const claim of judging.isOutside(path.moments.at(-1)!.columns) ? [] : claims) {
     const trace = new LivenessChecker(walker, judging, claim).counterexampleOf(path);
-    if (trace) return { property: claim.name, trace };
+    if (trace) return { broken: { property: claim.name, trace }, tooLarge };
+    if (trace === undefined) tooLarge.push(claim.name);
   }
-  return null;
+  return { broken: null, tooLarge };
 };
 
 /** Whether a claim ends the path: nothing after a violation means anything. */

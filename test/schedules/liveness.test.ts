@@ -1,7 +1,7 @@
 /** Liveness properties on schedules, and that a property which was not checked is always named. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { check, follow, replay, scheduleArbitrary, simulate } from "../../checks/index.ts";
+import { check, follow, replay, scenes, scheduleArbitrary, simulate } from "../../checks/index.ts";
 import "../../checks/vitest.ts";
 import {
   always,
@@ -189,6 +189,11 @@ describe("a liveness property in synchronous rounds", () => {
   it("is named by simulate and by schedules", async () => {
     expect((await simulated(model)).notChecked).toEqual([{ name: "live", reason: "rounds" }]);
     expect(fc.sample(scheduleArbitrary(model), 1)).toMatchObject([{ notChecked: ["live"] }]);
+  });
+
+  it("is named by a followed path and by scenes", async () => {
+    expect(follow(model, "0")).toMatchObject({ outcome: "holds", notChecked: ["live"] });
+    expect(await scenes(model)).toMatchObject({ notChecked: ["live"] });
   });
 
   it("fails the matchers, unless it is left out", async () => {

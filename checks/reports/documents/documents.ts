@@ -206,6 +206,10 @@ export const ScenesDocument = S.Struct({
   outcome: S.Literal("chain", "no-chain", "vacuous", "budget-exceeded"),
   verdict: Verdict.annotations({ description: "Of the model's own rule." }),
   failing: S.Array(S.String).annotations({ description: "Properties, by the model's own rule." }),
+  notChecked: S.optionalWith(
+    S.Array(S.String).annotations({ description: "Properties that could not be checked." }),
+    { exact: true },
+  ),
   givers: S.Array(S.String).annotations({ description: "Nodes whose order is to be obeyed." }),
   readers: S.Array(S.String).annotations({ description: "Nodes that read, and decide." }),
   scenes: count,
@@ -248,4 +252,8 @@ export const PathDocument = S.Struct({
   outcome: S.Literal("violates", "meets", "holds"),
   property: Text,
   trace: Counterexample,
+  notChecked: S.optionalWith(
+    S.Array(S.String).annotations({ description: "Properties that could not be checked." }),
+    { exact: true },
+  ),
 });

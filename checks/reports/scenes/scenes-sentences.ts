@@ -99,6 +99,7 @@ const someRule = (report: ScenesReport): string => {
     `Among ${counted(scenes, "scene")} and ${counted(views, "view")}, no chain of equal views`,
     `leads from one order of a loyal ${givers.join(" and ")} to another.`,
     `So what the nodes read suffices for some decision rule, ${own}.`,
+    ...(report.notChecked ? [`Not checked in rounds: ${report.notChecked.join(", ")}.`] : []),
     ...(tooManyCases ? ["There are too many cases to show why; ask about fewer nodes."] : []),
   ].join(" ");
 };

@@ -12,7 +12,7 @@ interface PathTextOptions {
 }
 
 export const pathText = (
-  { model, scenario, bug, parameters, outcome, property, trace }: Followed,
+  { model, scenario, bug, parameters, outcome, property, trace, notChecked = [] }: Followed,
   { inRounds, bounds }: PathTextOptions,
 ): string => {
   const given = Object.entries(parameters).map(([name, value]) => `${name} = ${print(value)}`);
@@ -29,6 +29,7 @@ export const pathText = (
       wrapped("bounds  ", harmless([...given, ...bounds].join("; "))),
     ],
     traceText(harmlessReport(trace), words, inRounds),
+    ...(notChecked.length > 0 ? [[wrapped("not checked  ", harmless(notChecked.join(", ")))]] : []),
   ];
   return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
 };
