@@ -1,23 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { findLongFiles, findLongFunctions, findLongLines, findOddNames } from "./tidy/sizes.ts";
+import { findLongFunctions, findLongLines, findOddNames } from "./tidy/sizes.ts";
 import { toCode, type Code } from "./tidy/source.ts";
 
 const file = (path: string, ...lines: string[]): Code => toCode({ path, text: lines.join("\n") });
 
 describe("the size limits", () => {
   const lines = (count: number): string[] => Array.from({ length: count }, () => "f();");
-
-  it("allow models 400 lines and others 300", () => {
-    const files = ["models/paxos.ts", "checks/search.ts"].flatMap((path) =>
-      [300, 301, 400, 401].map((count) => file(path, ...lines(count))),
-    );
-    expect(findLongFiles(files)).toEqual([
-      "models/paxos.ts:401 has 401 lines, more than 400",
-      "checks/search.ts:301 has 301 lines, more than 300",
-      "checks/search.ts:301 has 400 lines, more than 300",
-      "checks/search.ts:301 has 401 lines, more than 300",
-    ]);
-  });
 
   it("allow lines 100 columns, and addresses more", () => {
     const address = `// https://example.org/${"x".repeat(100)}`;

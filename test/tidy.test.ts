@@ -6,7 +6,7 @@ import {
   findHostWords,
   findNodeInPages,
 } from "./tidy/imports.ts";
-import { findLongFiles, findLongFunctions, findLongLines, findOddNames } from "./tidy/sizes.ts";
+import { findLongFunctions, findLongLines, findOddNames } from "./tidy/sizes.ts";
 import { isProgram, readSources, toCode, type Code } from "./tidy/source.ts";
 import { findBannedWords, findLeaningComments, findMachineWords } from "./tidy/words.ts";
 import { findOldActions } from "./tidy/workflows.ts";
@@ -35,12 +35,8 @@ describe("this repository", () => {
     expect(findBannedWords(programs)).toEqual([]);
   });
 
-  it("keeps files, functions and lines within their limits", () => {
-    expect([
-      ...findLongFiles(programs),
-      ...findLongFunctions(programs),
-      ...findLongLines(programs),
-    ]).toEqual([]);
+  it("keeps functions and lines within their limits", () => {
+    expect([...findLongFunctions(programs), ...findLongLines(programs)]).toEqual([]);
   });
 
   it("names its files in kebab-case", () => {

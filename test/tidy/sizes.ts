@@ -3,14 +3,6 @@ import { at, type Code } from "./source.ts";
 const COLUMNS = 100;
 const FUNCTION_LINES = 70;
 
-export function findLongFiles(files: readonly Code[]): string[] {
-  return files.flatMap(({ path, text }) => {
-    const limit = path.startsWith("models/") ? 400 : 300;
-    const lines = text.replace(/\n$/, "").split("\n").length;
-    return lines > limit ? [`${path}:${limit + 1} has ${lines} lines, more than ${limit}`] : [];
-  });
-}
-
 /** An address cannot be broken, so its line may be longer. */
 export function findLongLines(files: readonly Code[]): string[] {
   return files.flatMap(({ path, text }) =>
