@@ -8,7 +8,7 @@ import type { Promised } from "./promises.ts";
 
 interface Findings {
   readonly promised: readonly Promised[];
-  /** What the verification of reductions had to assume. */
+  /** Assumptions that the verification of reductions had to make. */
   readonly unverified: readonly string[];
   /** The claim that decides the verdict, if one is violated. */
   readonly violated: Claim | undefined;

@@ -1,4 +1,4 @@
-/** Runs the searches of one check: the first, and those without a reduction that it needs besides. */
+/** Runs the searches of one check: the first, and any that it needs without a reduction. */
 import { OutsideSchema } from "../common/errors.ts";
 import { host } from "../common/host.ts";
 import { distinctStarts, type Start } from "../exploration/starts.ts";
@@ -34,6 +34,8 @@ export const searches = (
       [],
       plain.scenario.symmetric === true,
     );
+    const { equivariance } = search.tables;
+    if (equivariance !== undefined) equivariance.isExhaustive = options.verifyReductions === true;
     await search.run(watching(search, options), startFor(plain, claims, search, options));
     return search;
   };

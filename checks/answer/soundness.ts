@@ -1,6 +1,6 @@
 /**
- * Holds the reductions of a finished search to one rule: each gives the verdict of the plain search,
- * or is not used, or is named as an assumption.
+ * Holds the reductions of a finished search to one rule: each gives the verdict of the plain
+ * search, or is not used, or is named as an assumption.
  */
 import { NotReducible } from "../model/reductions.ts";
 import { runOf } from "../promises/broken.ts";
@@ -48,7 +48,7 @@ export const verifyReductions = async (
   }
   if (!claimsMore) return [];
   const isVerified = await search.finish(options, (isOver) =>
-    verifyCountedVotes(search, claims, options.verifyVotes === true, isOver),
+    verifyCountedVotes(search, claims, options.verifyReductions === true, isOver),
   );
   return isVerified === false ? [ONLY_COUNTING] : [];
 };

@@ -1,7 +1,8 @@
 /**
  * Verifies that the rules of a symmetric search commute with permutations of its nodes. Each new
  * input of a memo is run again under generators of the group. These runs are new inputs in turn, so
- * every memo is closed under the group, and the check is exact.
+ * every memo is closed under the group, and the check is exact. It calls rules as often as a plain
+ * search would, which for joint steps of five nodes can be ten times the cost of the search.
  */
 import { InvalidModel, OutsideSchema } from "../common/errors.ts";
 import type { JointStep } from "../model/joint-steps.ts";
@@ -31,13 +32,27 @@ interface Pending {
   readonly commutes: (generator: GroupGenerator) => boolean;
 }
 
+/** The inputs that are verified exactly. Of later ones it is each 16th, without its orbit. */
+const MAX_EXACT = 2 ** 21;
+const SAMPLED_EACH = 2 ** 4;
+
+/** The extent of the check. */
+export interface Equivariance {
+  /** Set to verify all inputs, however many. */
+  isExhaustive: boolean;
+  isSampled: boolean;
+}
+
 /** From now on the memos throw `NotReducible` for a function that tells symmetric nodes apart. */
-export const verifyEquivariance = (sources: Sources, images: readonly Images[]): void => {
+export const verifyEquivariance = (sources: Sources, images: readonly Images[]): Equivariance => {
   const { instance, steps, joint, history } = sources;
   const generators = images.map((one) => new GroupGenerator(sources, one));
   const worklist: Pending[] = [];
-  let isBusy = false;
+  const extent = { isExhaustive: false, isSampled: false };
+  let [isBusy, inputs, skipped] = [false, 0, 0];
   const verify = (name: Pending["name"], commutes: Pending["commutes"]): void => {
+    extent.isSampled ||= ++inputs > MAX_EXACT && !extent.isExhaustive;
+    if (extent.isSampled && (isBusy || ++skipped % SAMPLED_EACH > 0)) return;
     worklist.push({ name, commutes });
     if (isBusy) return;
     isBusy = true;
@@ -76,9 +91,12 @@ export const verifyEquivariance = (sources: Sources, images: readonly Images[]):
   history.onInput = (before, step, after) =>
     verify(
       () =>
-        `history.${typeof step === "number" ? nameOf(steps.node(step), steps.event(step)) : step.step.name}`,
+        typeof step === "number"
+          ? `history.${nameOf(steps.node(step), steps.event(step))}`
+          : `history.${step.step.name}`,
       (generator) => generator.keepsHistory(before, step, after),
     );
+  return extent;
 };
 
 /** A function that fails only on the permuted input does not commute either. */

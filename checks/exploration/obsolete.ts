@@ -10,13 +10,19 @@ import type { Instance, Message, Node } from "../model/instance.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import { print } from "../schema/print.ts";
 import type { StepMemo } from "./steps.ts";
-import type { Images } from "./images.ts";
 import { asymmetry } from "../model/reductions.ts";
 
 interface Sources {
   readonly instance: Instance;
   readonly envelopes: EnvelopeTable;
   readonly steps: StepMemo;
+}
+
+/** A permutation of the nodes, with its effect on ids. */
+interface Images {
+  readonly permutation: readonly number[];
+  localOf(node: number, local: number): number;
+  envelopeOf(envelope: number): number;
 }
 
 /** The claim for one kind of message at one node. */

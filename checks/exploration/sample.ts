@@ -33,7 +33,7 @@ export class Sample<T> {
   }
 }
 
-/** Of calls that may be sampled, the first ones are all repeated, and then each 16th. */
+/** The first numerous calls are all repeated, and then each 16th. */
 const ALL_REPEATED = 2 ** 15;
 const REPEATED_EACH = 2 ** 4;
 

@@ -20,7 +20,7 @@ import { Symmetry } from "./symmetry.ts";
 import { TransitionMemo } from "./transitions.ts";
 import { MenuEffects } from "../rounds/menu-effects.ts";
 import { Turns } from "../rounds/turns.ts";
-import { verifyEquivariance } from "./equivariance.ts";
+import { type Equivariance, verifyEquivariance } from "./equivariance.ts";
 import { Forwarding } from "../adversary/forwarding.ts";
 
 export interface Tables {
@@ -50,6 +50,8 @@ export interface Tables {
   readonly observed: { dependsOnInbox: boolean };
   /** Null unless states that differ in an exchange of nodes count as one. */
   readonly symmetry: Symmetry | null;
+  /** Set where the memos verify the symmetry. */
+  readonly equivariance?: Equivariance;
 }
 
 /** The traitors of a state, which are the same in all its cells. Without nodes there are none. */
@@ -72,8 +74,7 @@ export const tablesOf = (
   const tables = tablesOver(base, keepsHistory, false);
   if (!isSymmetric) return tables;
   const symmetry = new Symmetry(tables);
-  verifyEquivariance(tables, symmetry.generators);
-  return { ...tables, symmetry };
+  return { ...tables, symmetry, equivariance: verifyEquivariance(tables, symmetry.generators) };
 };
 
 /**

@@ -25,7 +25,7 @@ const methodsOf = (wrap: (native: Method) => Method) => ({
 });
 const [NATIVE, BY_VALUE] = [methodsOf((native) => native), methodsOf(byValue)];
 
-/** Switches all sets and maps of the process; protocol code is synchronous, so none else notices. */
+/** Switches all sets and maps of the process. Protocol code is synchronous: no other notices. */
 export const compareByValue = (isOn: boolean): void => {
   const methods = isOn ? BY_VALUE : NATIVE;
   sets.has = methods.setHas;

@@ -2,9 +2,11 @@
 import type { NodeId, Outcome } from "../../models/language/protocol.ts";
 import { InvalidModel, type FaultPlace } from "../common/errors.ts";
 import { accepts } from "../schema/explain.ts";
-import type { Shape } from "../schema/shape.ts";
+import { hasSignatures, type Shape } from "../schema/shape.ts";
 import { type AnyRule, checkedOutcome } from "./apply.ts";
 import type { Signatures, SignedValue } from "./signatures.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
 
 interface Handler {
   readonly name: string;
@@ -55,11 +57,11 @@ const genuine = (
   const checked: AnyRule = (state, event, context) => {
     const outcome = checkedOutcome(rule(state, event, context), place);
     if (outcome === null) return null;
-    const given = [
+    const given = (): readonly SignedValue[] => [
       ...signatures.within(node.shape, state),
       ...(eventShape === null ? [] : signatures.within(eventShape, event)),
     ];
-    expectGenuine(parts, context.self, given, outcome, place);
+    expectGenuine(parts, context.self, { state, given }, outcome, place);
     return outcome;
   };
   const { written = rule } = rule as { readonly written?: AnyRule };
@@ -75,21 +77,22 @@ export const uncheckedOf = (rule: AnyRule): AnyRule =>
   (rule as { readonly unchecked?: AnyRule }).unchecked ?? rule;
 
 /**
- * @param given the signed values that the node has from others.
+ * @param before the state of the node, and the signed values that it has from others.
  * @param signers the nodes that sign in this step: several in a joint one.
  * @throws InvalidModel if it has sent or kept any other signature that is not its own.
  */
 export const expectGenuine = (
   { signatures, nodes, indexOf }: Parts,
   self: NodeId,
-  given: readonly SignedValue[],
+  before: { readonly state?: object; readonly given: () => readonly SignedValue[] },
   { state, sends }: Outcome<object>,
   place: FaultPlace,
   signers: readonly NodeId[] = [self],
 ): void => {
   if (signatures.isEmpty) return;
   let keys: ReadonlySet<string> | undefined;
-  const has = (key: string): boolean => (keys ??= new Set(given.map(signatures.keyOf))).has(key);
+  const has = (key: string): boolean =>
+    (keys ??= new Set(before.given().map(signatures.keyOf))).has(key);
   const expect = (field: string, shape: Shape | undefined, value: unknown): void => {
     // A value outside its schema is reported where it is encoded.
     if (shape === undefined || !accepts(shape, value)) return;
@@ -99,7 +102,14 @@ export const expectGenuine = (
     const message = `${self} signs for others: it has no ${signatures.lacking(forged)}`;
     throw new InvalidModel(`${message}, or only of another schema`, { ...place, field });
   };
-  expect("state", nodes[indexOf.get(self)!]!.shape, state);
+  const { shape } = nodes[indexOf.get(self)!]!;
+  const [old, next] = [before.state, state] as readonly (Fields | undefined)[];
+  // Most steps keep most fields, whose signatures were genuine before.
+  if (shape.kind === "struct" && !hasSignatures(shape)) {
+    for (const field of shape.fields)
+      if (next?.[field.name] !== old?.[field.name])
+        expect("state", field.shape, next?.[field.name]);
+  } else expect("state", shape, state);
   for (const [at, { to, tag, payload }] of sends.entries()) {
     const receiver = nodes[indexOf.get(to[0] ?? "") ?? -1];
     const number = receiver?.tagNumber.get(tag);

@@ -23,7 +23,7 @@ export const initialOutcomes = (instance: Instance): readonly (readonly Outcome<
     const outcomes = outcomesOf(instance.model, role, context);
     if (!(FROM_RUN in instance.model.initial[role]!))
       for (const outcome of outcomes)
-        expectGenuine(instance, id, [], outcome, { rule: `initial.${role}` });
+        expectGenuine(instance, id, { given: () => [] }, outcome, { rule: `initial.${role}` });
     return startsDown ? outcomes.map(({ state }) => ({ state, sends: [] })) : outcomes;
   });
 

@@ -71,7 +71,7 @@ export const askJointly = (
   return given.map((outcome, at) => {
     const checked = checkedOutcome(outcome, place);
     if (checked === null) throw new InvalidModel("expected become(...), actual null", place);
-    expectGenuine(instance, acting[at]!.id, seen, checked, place, signers);
+    expectGenuine(instance, acting[at]!.id, { given: () => seen }, checked, place, signers);
     return checked;
   });
 };

@@ -76,7 +76,10 @@ export class Knowledge {
     return { certificate, needed };
   }
 
-  /** The schemas of votes that a message shows as they are. Counted votes are passed on by `Forwarding`. */
+  /**
+   * The schemas of votes that a message shows as they are. Counted votes are passed on by
+   * `Forwarding`.
+   */
   readonly #shownIn = ({ shape, votes }: Message): readonly number[] => {
     const { signatures } = this.#instance;
     const isCounted = votes !== null && typeof votes.has === "object";

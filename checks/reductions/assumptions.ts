@@ -1,4 +1,4 @@
-/** What a verdict rests on, and no search verifies. Each text completes "assuming that". */
+/** The assumptions of a verdict, which no search verifies. Each text completes "assuming that". */
 import type { Tables } from "../exploration/tables.ts";
 import type { Instance } from "../model/instance.ts";
 import { askedOf, type Claim } from "../properties/claims.ts";
@@ -7,10 +7,12 @@ import { stoppableSteps } from "./stopped-steps.ts";
 
 export const RECURSION = "the rules follow the recursion that the model declares";
 
-export const ONLY_COUNTING = "nodes only count votes (verified in part; --verify-votes does all)";
+const IN_PART = "(verified in part; --verify-reductions does all)";
+export const ONLY_COUNTING = `nodes only count votes ${IN_PART}`;
 
 /** The assumptions that could hide a violation. */
 export const assumptionsOfHolding = (tables: Tables): readonly string[] => [
+  ...(tables.equivariance?.isSampled === true ? [`the rules are symmetric ${IN_PART}`] : []),
   ...stoppableSteps(tables.instance).map((tag) => `${tag} stops while a node cannot take part`),
   ...(hasOpaqueCertificates(tables) ? ["certificates are threshold signatures"] : []),
 ];

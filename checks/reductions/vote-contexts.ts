@@ -1,6 +1,6 @@
 /**
- * What a search with counted votes has met of one node: for each of its local states, the votes that
- * had been sent to it, and the other events that were tried.
+ * Indexes a search with counted votes by the local states of one node: the votes that had been sent
+ * to it in each, and the other events that were tried there.
  */
 import type { Tables } from "../exploration/tables.ts";
 import { Declined } from "../memory/declined.ts";
@@ -19,7 +19,7 @@ export interface SentVotes {
 
 /** The events at a local state. */
 export interface Events {
-  /** Those that are not counted, and that may depend on the votes which the node holds. */
+  /** Events that are not counted, and that may depend on the votes which the node holds. */
   readonly others: readonly number[];
   /** One vote for each thing that anybody may vote for. */
   readonly ballots: readonly number[];

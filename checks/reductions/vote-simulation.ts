@@ -8,7 +8,6 @@ import { attempt } from "../exploration/offers.ts";
 import type { Tables } from "../exploration/tables.ts";
 import { InvalidModel } from "../common/errors.ts";
 import type { Node } from "../model/instance.ts";
-import { kindOfNetwork } from "../model/network-kinds.ts";
 import { NotReducible } from "../model/reductions.ts";
 import { messageEvent, NONE } from "../network/events.ts";
 import { areSameSends } from "../network/same-sends.ts";
@@ -123,8 +122,13 @@ export class VoteSimulation {
     if (first instanceof InvalidModel) return [];
     const step = this.#step(pair, event);
     if (first === NONE && step === NONE) return [];
+    // A step that only changes the votes stutters in the search, and still satisfies fairness.
+    const isHidden = (): boolean =>
+      this.#needsProgress &&
+      steps.after(first) === pair.counted &&
+      steps.after(step) !== pair.single;
     const after =
-      first === NONE || step === NONE
+      first === NONE || step === NONE || isHidden()
         ? null
         : this.#follow(pair, inboxes, step, [{ step: first, local: steps.after(first) }]);
     if (after !== null) return after;
@@ -177,8 +181,7 @@ export class VoteSimulation {
     first: Steps,
   ): readonly Pair[] | null {
     const single = this.#tables.steps.after(step);
-    const isExact = (some: Steps): boolean =>
-      endOf(pair, some) === this.#views.withOwnVotes(single);
+    const isExact = (some: Steps): boolean => this.#views.keepsOwn(endOf(pair, some), single);
     if (isExact(first) && this.#matches(pair, step, first))
       return [this.#pairOf(pair, endOf(pair, first), single)];
     const ends = new Set<number>();
@@ -200,7 +203,9 @@ export class VoteSimulation {
     return [...ends].map((counted) => this.#pairOf(pair, counted, single));
   }
 
-  /** Some steps, and all ways to go on by counting votes with at most so many sends; shortest first. */
+  /**
+   * Some steps, and all ways to go on by counting votes with at most so many sends; shortest first.
+   */
   *#continuations(pair: Pair, sent: SentVotes, first: Steps, sends: number): Generator<Steps> {
     const { steps } = this.#tables;
     const queue = [first];
@@ -221,7 +226,7 @@ export class VoteSimulation {
     }
   }
 
-  /** What the search can do in a local state with the votes of an inbox, and those of traitors. */
+  /** The steps of the search in a local state with the votes of an inbox, and those of traitors. */
   #counts(pair: Pair, { inbox }: SentVotes, local: number) {
     const { ballots, lists } = this.#tables;
     const traitors = this.#traitorsOf(pair);
@@ -287,12 +292,9 @@ export class VoteSimulation {
     });
   }
 
+  /** A vote that is delivered again does not count: the node may lose it again, for ever. */
   #canTake(pair: Pair, vote: number): boolean {
-    const { steps, envelopes, instance } = this.#tables;
-    const step = this.#step(pair, messageEvent(vote));
-    if (step === NONE || !pair.received.includes(vote)) return step !== NONE;
-    const { tag } = this.#node.receives[envelopes.tag(vote)]!;
-    return kindOfNetwork(instance.scenario, tag) === "set" && steps.after(step) !== pair.single;
+    return !pair.received.includes(vote) && this.#step(pair, messageEvent(vote)) !== NONE;
   }
 
   #pairOf(before: Pair, counted: number, single: number): Pair {

@@ -1,5 +1,11 @@
 /** Compares local states of a node apart from the votes that they hold. */
-import type { Context, NodeId, Observation, Standing } from "../../models/language/protocol.ts";
+import {
+  type Context,
+  equal,
+  type NodeId,
+  type Observation,
+  type Standing,
+} from "../../models/language/protocol.ts";
 import type { Tables } from "../exploration/tables.ts";
 import type { Look } from "../model/ask.ts";
 import { guardedContext } from "../model/guarded.ts";
@@ -7,7 +13,8 @@ import type { Node } from "../model/instance.ts";
 import { readBy } from "../model/observed.ts";
 import { holdsVote, withoutVotes } from "../model/votes.ts";
 import { askedOf, type Claim } from "../properties/claims.ts";
-import { print } from "../schema/print.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
 
 interface Observer {
   readonly name: string;
@@ -22,8 +29,8 @@ export class VoteViews {
   readonly #tables: Tables;
   readonly #node: Node;
   readonly #observers: readonly Observer[];
-  readonly #rests: string[] = [];
-  readonly #own: number[] = [];
+  /** The fields that hold votes. */
+  readonly #fields: ReadonlySet<string>;
   readonly #seen: (readonly string[])[] = [];
 
   constructor(tables: Tables, node: Node, claims: readonly Claim[]) {
@@ -38,6 +45,7 @@ export class VoteViews {
     ];
     this.#tables = tables;
     this.#node = node;
+    this.#fields = new Set(node.receives.flatMap(({ votes }) => votes?.field ?? []));
     this.#observers = all.filter(({ observation }) => observation[node.role] !== undefined);
     this.allowsSeveral = all.every(
       ({ observation, seesSteps }) => !seesSteps || observation["history"] === undefined,
@@ -46,17 +54,21 @@ export class VoteViews {
 
   /** Whether two states are equal in all fields but their sets of votes. */
   areAlike(one: number, other: number): boolean {
-    return one === other || this.#restOf(one) === this.#restOf(other);
+    const [these, those] = [one, other].map(
+      (local) => this.#tables.steps.state(this.#node.index, local) as Fields,
+    );
+    return (
+      one === other ||
+      Object.keys({ ...these, ...those }).every(
+        (name) => this.#fields.has(name) || equal(these![name], those![name]),
+      )
+    );
   }
 
-  /** The state without the votes of other nodes. */
-  withOwnVotes(local: number): number {
-    const { steps } = this.#tables;
-    const { index } = this.#node;
-    return (this.#own[local] ??= steps.internState(
-      index,
-      withoutVotes(this.#node, steps.state(index, local)),
-    ));
+  /** Whether a state is another one without the votes of other nodes. */
+  keepsOwn(counted: number, single: number): boolean {
+    const stateOf = (local: number): object => this.#tables.steps.state(this.#node.index, local);
+    return counted === single || equal(stateOf(counted), withoutVotes(this.#node, stateOf(single)));
   }
 
   /** Whether a vote is in its set. */
@@ -67,7 +79,9 @@ export class VoteViews {
     return holdsVote(steps.state(this.#node.index, local), votes!, { by: from, payload });
   }
 
-  /** The name of a property or bound that sees a difference between two states; null if none does. */
+  /**
+   * The name of a property or bound that sees a difference between two states; null if none does.
+   */
   distinguishing(one: number, other: number): string | null {
     const [these, those] = [this.#seenOf(one), this.#seenOf(other)];
     return this.#observers.find((_, at) => these[at] !== those[at])?.name ?? null;
@@ -81,15 +95,6 @@ export class VoteViews {
         .join(),
     );
     return seen.filter((text, at) => at > 0 && text !== seen[at - 1]).length <= 1;
-  }
-
-  #restOf(local: number): string {
-    const { index, receives } = this.#node;
-    return (this.#rests[local] ??= print(
-      Object.entries(this.#tables.steps.state(index, local)).filter(([name]) =>
-        receives.every(({ votes }) => votes?.field !== name),
-      ),
-    ));
   }
 
   #seenOf(local: number): readonly string[] {

@@ -14,7 +14,7 @@ export interface Cell {
    * counterexample may not be minimal.
    */
   readonly interrupted?: true;
-  /** What the verdict rests on, as in the report of a check. */
+  /** The assumptions of the verdict, as in the report of a check. */
   readonly assumptions?: readonly string[];
   /** The verdict that theory predicts; null if the model has no prediction. */
   readonly expected: Prediction | null;

@@ -53,8 +53,8 @@ export interface CheckOptions extends AskedLimits {
   readonly signal?: AbortSignal;
   /** Whether to continue after a violation, so that every property gets a status. */
   readonly goOn?: boolean;
-  /** Whether to verify `countsVotes` for every order of votes, however long it takes. */
-  readonly verifyVotes?: boolean;
+  /** Whether to verify `symmetric` and `countsVotes` completely, however long it takes. */
+  readonly verifyReductions?: boolean;
   /** The number of counterexamples with different causal shapes to look for. Default: 1. */
   readonly counterexamples?: number;
   /** The number of sample traces to report if nothing is violated. Default: 0. */
@@ -147,7 +147,7 @@ export interface CheckReport extends Stop {
   readonly warnings: readonly string[];
   /** Reasons why a result without violations says little, one line each. */
   readonly vacuity: readonly string[];
-  /** What the verdict rests on, unverified; each completes "assuming that". Absent if nothing. */
+  /** Unverified premises of the verdict; each completes "assuming that". Absent if nothing. */
   readonly assumptions?: readonly string[];
   /** Reductions that the scenario asks for, and that were not used. Absent if there are none. */
   readonly fallbacks?: readonly Fallback[];

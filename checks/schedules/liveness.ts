@@ -14,6 +14,7 @@ import { StatePredicate } from "../judging/state-predicate.ts";
 import { askedOf, readsHistory, type Claim } from "../properties/claims.ts";
 import type { Counterexample } from "../results/report.ts";
 import type { WalkedPath, Walker } from "./walker.ts";
+import { withFewestLies } from "../counterexamples/shadows.ts";
 
 /** The result for a run that stays in a state for ever; null if no fair run is known to. */
 type Result = "holds" | "violated" | null;
@@ -74,7 +75,10 @@ export class LivenessChecker {
   counterexampleOf(path: Path): Counterexample | null | undefined {
     const { claim } = this;
     // As a replay of the stored trace would see it: without the steps of traitors' shadows.
-    const run = endOf(this.#interpreter, this.#walker.traceOf(path));
+    const run = endOf(
+      this.#interpreter,
+      this.#walker.traceOf(withFewestLies(this.#walker.tables, path)),
+    );
     const ending = endingOf(this.#interpreter, claim, run);
     if (ending === null || ending === undefined) return ending;
     const { claims } = this.#walker;

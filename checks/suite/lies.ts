@@ -8,7 +8,7 @@ import { agreeingModel } from "./remaining.ts";
 export interface Lies {
   /** The number of servers, whichever they are; null if unknown. Most models have no traitors. */
   readonly mayLie: number | "not-modelled" | null;
-  /** What the checks behind `mayLie` rest on; absent if nothing. */
+  /** The assumptions of the checks behind `mayLie`; absent if there are none. */
   readonly assumptions?: readonly string[];
   /** Two loyal servers that decide differently, since one more lies. */
   readonly betrayal: { readonly traitors: number; readonly run: Counterexample } | null;

@@ -13,6 +13,7 @@ import { harmlessReport } from "../reports/text/harmless-report.ts";
 import { harmless, wrapped } from "../reports/text/terminal.ts";
 import { againText } from "./again.ts";
 import type { Answer } from "./answer.ts";
+import { caveatNotes } from "../reports/text/caveats.ts";
 
 export const failureText = (answer: Answer, isNot: boolean): string => {
   const { model, asked, isSo } = answer;
@@ -33,7 +34,7 @@ const circumstancesOf = ({ model, options, report }: Answer): readonly string[] 
   const { scenario, bug, parameters, states, method, generated, depth, verdict } = report;
   const given = parametersText(parameters);
   const variant = bug === null ? "" : `, with the bug ${bug}`;
-  const bounds = [...given, ...boundsOf(model, scenario)].join("; ");
+  const bounds = [...given, ...boundsOf(model, scenario, report.fallbacks)].join("; ");
   const figures = `${statesText(states, method)}, ${grouped(generated)} generated, depth ${depth}`;
   // `check` reports a witness that is reached as `violated`, which would confuse here.
   const verdictRow = options.seek === undefined ? [["verdict   ", verdict] as const] : [];
@@ -42,6 +43,7 @@ const circumstancesOf = ({ model, options, report }: Answer): readonly string[] 
     ["scenario  ", `${scenario}${variant}`] as const,
     ["bounds    ", bounds] as const,
     ["explored  ", figures] as const,
+    ...caveatNotes(report).map((note) => ["note      ", note] as const),
     ...report.warnings.map((text) => ["warning   ", text] as const),
   ];
   return rows.map(([label, text]) => wrapped(label, harmless(text)));

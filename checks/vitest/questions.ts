@@ -6,13 +6,17 @@ import type { CheckOptions, CheckReport, PropertyReport } from "../results/repor
 import { warnOfPile } from "../reports/text/pile-text.ts";
 import { counted } from "../common/counted.ts";
 import { unitOf, type Answer } from "./answer.ts";
+import { assumingText, warnOfAssumptions } from "../reports/text/caveats.ts";
 
-/** Warns of messages that pile up: the test might time out, and would not say why. */
-const checked = (model: Model, options: CheckOptions): Promise<CheckReport> =>
-  check(model, {
-    onPile: (pile) => warnOfPile(model.name, pile),
-    ...options,
-  });
+/**
+ * Warns of messages that pile up, since the test might time out and not say why; and of what a
+ * verdict assumes, since a matcher that passes prints nothing.
+ */
+const checked = async (model: Model, options: CheckOptions): Promise<CheckReport> => {
+  const report = await check(model, { onPile: (pile) => warnOfPile(model.name, pile), ...options });
+  warnOfAssumptions(report);
+  return report;
+};
 
 export const holding = async (model: Model, options: CheckOptions): Promise<Answer> => {
   const report = await checked(model, options);
@@ -35,10 +39,10 @@ const uncovered = ({ properties }: CheckReport): readonly PropertyReport[] =>
 
 const foundText = (model: Model, report: CheckReport): string => {
   if (report.verdict === "violated")
-    return `it violates ${report.property}${lengthText(model, report)}`;
+    return `it violates ${report.property}${lengthText(model, report)}${assumingText(report)}`;
   const names = uncovered(report).map(({ name, status }) => `${name} (${status})`);
   return names.length === 0
-    ? "it holds within these bounds"
+    ? `it holds within these bounds${assumingText(report)}`
     : `the verdict does not cover ${names.join(", ")}; the option properties selects what counts`;
 };
 

@@ -25,10 +25,11 @@ export const ownKey = <K>(collection: { keys(): Iterable<K> }, key: K): K => {
 };
 
 /** Whether a value is a record, a list, a set or a map. Instances of classes have an identity. */
-const isData = (value: unknown): boolean =>
-  typeof value === "object" && value !== null && DATA.includes(Object.getPrototypeOf(value));
-
-const DATA: readonly unknown[] = [Object, Array, Set, Map].map(({ prototype }) => prototype);
+const isData = (value: unknown): boolean => {
+  if (typeof value !== "object" || value === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === Object.prototype || prototype === null || kindOf(value) !== "record";
+};
 
 type Fields = Readonly<Record<string, unknown>>;
 

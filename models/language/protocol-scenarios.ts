@@ -131,7 +131,7 @@ export interface Scenario<
   /**
    * Counts \`votes\` where they are needed: a node takes its next step as soon as enough of them
    * have been sent, and traitors vote for whatever helps. States then hold no votes on their way,
-   * and none that were heard. Every run is covered; but a traitor may vote for two values at once.
+   * and none that were heard. The check verifies that nodes do nothing else with them.
    */
   readonly countsVotes?: true;
   /**

@@ -108,7 +108,7 @@ describe("a symmetric scenario", () => {
     expect(states).toBe((await check(partial, { scenario: "plain" })).states);
   });
 
-  it("is searched plainly where a rule tells a node apart that only takes the part of others", async () => {
+  it("is searched plainly where a rule tells a node apart that no stored state has", async () => {
     // One leads: of three such states, which differ in who that is, the search has only one.
     const Begin = (state: object) => become({ ...state, called: true } as never);
     const Call = () => null;

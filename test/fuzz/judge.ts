@@ -73,7 +73,7 @@ export const isFault = ({ kind, unsent }: Action): boolean => FAULTS.has(kind) |
 export const isOptional = ({ isLossy }: System, action: Action): boolean =>
   isFault(action) || isUpToTraitor(action) || (action.kind === "deliver" && isLossy);
 
-export const isUpToTraitor = ({ from, next, isInduced }: Action): boolean =>
+const isUpToTraitor = ({ from, next, isInduced }: Action): boolean =>
   isInduced === true || (from !== null && isTraitor(next, from));
 
 /** Nothing that has to happen can change the state any more. */

@@ -35,8 +35,8 @@ const HOST =
 const LAYERS = `
   effect.ts common text transactions results source memory histories schema model properties network
   adversary rounds explanation exploration judging search limits.ts counterexamples composition
-  shortest promises reductions answer check.ts counts.ts scenes conformance schedules suite reports replay.ts
-  cli index.ts vitest vitest.ts
+  shortest promises reductions answer check.ts counts.ts scenes conformance schedules suite reports
+  replay.ts cli index.ts vitest vitest.ts
 `
   .trim()
   .split(/\s+/);
@@ -60,6 +60,8 @@ function forbidden(from: string, to: string, clause: string): string | null {
   if (folder !== "models" && folder !== "checks" && folder !== "impl") return null;
   if (LANGUAGE.test(from)) return LANGUAGE.test(to) ? null : "the language imports nothing of ours";
   if (to === "models/language/protocol.ts") return null;
+  // `ownKey` is no word of the language.
+  if (to === "models/language/collections.ts" && from === "checks/model/by-value.ts") return null;
   // Histories are judged without the schema library, which the rest of the language loads.
   if (to === "models/language/objects.ts" && from.startsWith("checks/histories/")) return null;
   if (from === CATALOGUE) return target === "models" ? null : "the catalogue imports models only";

@@ -40,7 +40,7 @@ export interface CheckFlags extends ParameterFlags, AskedLimits {
   readonly bug?: string;
   readonly property?: readonly string[];
   readonly continue?: true;
-  readonly verifyVotes?: true;
+  readonly verifyReductions?: true;
   readonly from?: string;
   readonly dump?: string;
   readonly coverage?: true;
@@ -121,7 +121,7 @@ const optionsOf = async (
     parameters,
     method,
     goOn: flags.continue,
-    verifyVotes: flags.verifyVotes,
+    verifyReductions: flags.verifyReductions,
     counterexamples,
     samples: samples === true ? SAMPLES : samples,
     ...(from === undefined

@@ -38,7 +38,10 @@ export const addCheck = (program: Command, done: (status: number) => void): void
   command
     .option("--from <FILE>", "go on from the end of a trace", once("--from", asTyped))
     .option("--continue", "go on after the first violation, so that every property has its status")
-    .option("--verify-votes", "verify countsVotes for every order of votes, however long it takes");
+    .option(
+      "--verify-reductions",
+      "verify symmetric and countsVotes completely, however long it takes",
+    );
   addLimits(command);
   addOutputs(command);
   addReporter(command, "with --all: ")

@@ -37,8 +37,8 @@ export const faultsOf = (result: CheckResult): readonly string[] => {
 };
 
 /**
- * The warnings of all checks, and the reductions that one had to run without; escaped, each once and
- * after the first check that has it.
+ * The warnings of all checks, and the reductions that one had to run without; escaped, each once
+ * and after the first check that has it.
  */
 export const warningsOf = ({ results }: CheckAllReport): readonly string[] => {
   const all = results.flatMap((result) => {

@@ -1,6 +1,7 @@
 /** The words that qualify a verdict, wherever one is shown. */
 import type { CheckReport } from "../../results/report.ts";
 import { listed } from "./listed.ts";
+import { harmless } from "./terminal.ts";
 
 export type Caveats = Pick<CheckReport, "assumptions" | "fallbacks" | "sampled">;
 
@@ -16,6 +17,15 @@ export const uncheckedText = ({
   const names = properties.flatMap(({ name, status }) => (status === "not-judged" ? [name] : []));
   const isPass = verdict === "holds-within-bounds";
   return isPass && names.length > 0 ? `, with ${listed(names)} not checked` : "";
+};
+
+/**
+ * Prints the verdict to standard error if it assumes anything, where nothing else would show it.
+ */
+export const warnOfAssumptions = (report: CheckReport): void => {
+  const { model, scenario, verdict, assumptions } = report;
+  if (assumptions === undefined) return;
+  process.stderr.write(`${harmless(`${model}, ${scenario}: ${verdict}${assumingText(report)}`)}\n`);
 };
 
 /** One sentence for each reduction that was not used, and for each check on a sample. */

@@ -85,7 +85,9 @@ const settledBy = ({ kind, node, from, tag, payload, partners }: Action): readon
   ];
 };
 
-/** Whether an action only sends messages that replace or equal their copies, and may all be lost. */
+/**
+ * Whether an action only sends messages that replace or equal their copies, and may all be lost.
+ */
 const onlyRepeats = (
   { network, faults }: Scenario,
   world: World,
