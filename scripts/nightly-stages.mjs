@@ -31,6 +31,7 @@ export const STAGES = {
     args: ["--import", "tsx", "test/fuzz/main.ts", "--runs", "20000"],
     smoke: ["--runs", "1"],
   },
+  laws: { args: ["--import", "tsx", "test/laws/main.ts"], smoke: ["--models", "1"] },
   mutants: {
     args: ["--import", "tsx", "test/mutants/main.ts"],
     smoke: ["--only", "every-wide-row-is-new"],

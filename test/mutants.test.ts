@@ -34,8 +34,10 @@ describe("the mutants", () => {
     expect(CLASSES.filter((kind) => !shown.has(kind))).toEqual([]);
   });
 
-  it("change files of checks or pages, and name existing tests", () => {
-    expect(MUTANTS.filter(({ file }) => !/^(?:checks|pages)\//.test(file))).toEqual([]);
+  it("change files of checks, pages or the language, and name existing tests", () => {
+    expect(
+      MUTANTS.filter(({ file }) => !/^(?:checks|pages|models\/language)\//.test(file)),
+    ).toEqual([]);
     const tests = new Set(MUTANTS.flatMap((mutant) => mutant.tests));
     expect([...tests].filter((file) => !existsSync(pathOf(file)))).toEqual([]);
     expect(MUTANTS.filter(({ tests: own }) => own.length === 0)).toEqual([]);

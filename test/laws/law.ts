@@ -6,7 +6,7 @@ export interface Law<Spec = unknown> {
   readonly name: string;
   readonly claim: string;
   draw(dice: Dice): Spec;
-  /** Returns the kinds of cases that were compared; null if the model is skipped. Throws if broken. */
+  /** Returns the kinds of cases that it compared, or null to skip the model. Throws if broken. */
   test(spec: Spec): Promise<readonly string[] | null>;
   /** Kinds of cases without which the law would say little. */
   readonly covers: readonly string[];

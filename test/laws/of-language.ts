@@ -1,4 +1,4 @@
-/** Laws of the language: two ways to say the same have one verdict, and nothing passes unchecked. */
+/** Laws of the language: two ways to say the same have one verdict. */
 import { strict as assert } from "node:assert";
 import { Schema as S } from "@effect/schema";
 import * as language from "../../models/language/protocol.ts";
@@ -32,7 +32,7 @@ const CODINGS = {
 /** Each asks whether the node has seen a key. `key` makes a new, equal one at each call. */
 const LOOKUPS: Readonly<Record<string, (node: Any, key: () => unknown) => boolean>> = {
   has: ({ seen }, key) => seen.has(key()),
-  "has of a copy": ({ seen }, key) => new Set([...seen]).has(key()),
+  "has of a copy": ({ seen }, key) => new Set(seen).has(key()),
   "has after add": (_, key) => add(empty, key()).has(key()),
   size: ({ seen }, key) => new Set([...seen, key()]).size === seen.size,
   delete: ({ seen }, key) => new Set(seen).delete(key()),

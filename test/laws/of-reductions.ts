@@ -60,12 +60,7 @@ const countedVotes = law({
     const plain = await reference(model, limits);
     if (plain === null) return null;
     const more = { countsVotes: true, ...(spec.isSymmetric && { symmetric: true }) };
-    const { faults, ...scenario } = varied(model, more).scenarios["one"]!;
-    const one = Object.keys(faults!).length === 0 ? scenario : { ...scenario, faults: faults! };
-    return expectSame(
-      await checked({ ...model, scenarios: { one } }, { maxStates: Infinity }),
-      plain,
-    );
+    return expectSame(await checked(varied(model, more), { maxStates: Infinity }), plain);
   },
   covers: ["reduced", "fell back", "violated", "holds-within-bounds"],
   byDay: 200,

@@ -125,15 +125,8 @@ const NODE = {
 };
 const HUB = { state: State, durable: [], receives, timers: { A: {} } };
 
-export const modelOf = (spec: Spec): Model => {
-  const { tables, favours, isRenamed = false, picksJointly = false } = spec;
-  const [node, hub] = isRenamed ? ["peer", "centre"] : ["node", "hub"];
-  const roles = isRenamed ? { [hub]: HUB, [node]: NODE } : { [node]: NODE, [hub]: HUB };
-  const { model, observe, to }: Any = language.vocabulary({
-    parameters: S.Struct({ traitors: int(0, 1) }),
-    roles,
-    history: S.Struct({ marked: S.Boolean }),
-  } as Any);
+/** Returns the rule behind a name of the tables. */
+const rulesIn = ({ tables, favours, isRenamed }: Spec, to: Any, node: string, hub: string) => {
   const rankOf = ({ self, nodes }: Any): number =>
     (isRenamed ? nodes[node].toReversed() : nodes[node]).indexOf(self);
   const isFavoured = (part: string, x: number, context: Any): boolean =>
@@ -148,6 +141,19 @@ export const modelOf = (spec: Spec): Model => {
       const targets = { from: from ?? nodes[hub], hub: nodes[hub], nodes: nodes[node], self };
       return become({ x: next }, ...(target ? [to(targets[target], tag, { value: sent })] : []));
     };
+  return { rule, isFavoured };
+};
+
+export const modelOf = (spec: Spec): Model => {
+  const { tables, favours, isRenamed = false, picksJointly = false } = spec;
+  const [node, hub] = isRenamed ? ["peer", "centre"] : ["node", "hub"];
+  const roles = isRenamed ? { [hub]: HUB, [node]: NODE } : { [node]: NODE, [hub]: HUB };
+  const { model, observe, to }: Any = language.vocabulary({
+    parameters: S.Struct({ traitors: int(0, 1) }),
+    roles,
+    history: S.Struct({ marked: S.Boolean }),
+  } as Any);
+  const { rule, isFavoured } = rulesIn(spec, to, node, hub);
   const rulesOf = (role: string, tags: readonly string[]) =>
     Object.fromEntries(tags.map((tag) => [tag, rule(`${role}.${tag}`)]));
   const joint = { role: node, with: hub, partners: 1, fields: valued };
@@ -224,5 +230,5 @@ const propertyOf = (claim: Claim, observe: Any, role: string, isReversed: boolea
   if (kind === "leadsTo") return language.leadsTo(seen, is(goal === 1 ? 0 : 1), isGoal);
   if (kind === "alwaysStep")
     return language.alwaysStep(seen, (one, two) => !(is(0)(one) && isGoal(two)));
-  return language[kind](seen, isGoal);
+  return (language as Any)[kind](seen, isGoal);
 };

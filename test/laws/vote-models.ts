@@ -97,13 +97,10 @@ const vocabularyOf = ({ holds, values, hazards }: VoteSpec): Any => {
   } as Any);
 };
 
-export const voteModelOf = (spec: VoteSpec): Model => {
-  const { holds, quorum } = spec;
-  const { model, observe, to } = vocabularyOf(spec);
-  const has = (hazard: VoteSpec["hazards"][number]): boolean => spec.hazards.includes(hazard);
-  const payloadOf = (by: string, value: number) =>
-    ({ nodes: {}, records: { value }, signed: { vote: { by, value } } })[holds];
-  const castOf = (vote: Any) => (holds === "nodes" ? { by: vote, value: 0 } : vote);
+const castOf = (vote: Any) => (typeof vote === "string" ? { by: vote, value: 0 } : vote);
+
+const learnerOf = ({ holds, quorum, hazards }: VoteSpec, to: Any) => {
+  const has = (hazard: VoteSpec["hazards"][number]): boolean => hazards.includes(hazard);
   const count = (node: Any, value: number, { nodes }: Any, ...sends: Any[]) => {
     const same = [...node.votes]
       .map(castOf)
@@ -130,7 +127,6 @@ export const voteModelOf = (spec: VoteSpec): Model => {
     const thanks = has("answers the last voter") && context.nodes.voter.includes(by);
     return count({ ...node, votes }, value, context, ...(thanks ? [to(by, "Thanks")] : []));
   };
-  const waits = has("waits to be ready") || has("does not count again when ready");
   const Timeout = (node: Any, _: Any, context: Any) => {
     if (node.decided !== null) return null;
     if (!node.ready) {
@@ -141,6 +137,16 @@ export const voteModelOf = (spec: VoteSpec): Model => {
       return become({ ...node, decided: 0 });
     return has("a timer clears the votes") ? become({ ...node, votes: empty }) : null;
   };
+  return { Vote, Timeout };
+};
+
+export const voteModelOf = (spec: VoteSpec): Model => {
+  const { holds } = spec;
+  const { model, observe, to } = vocabularyOf(spec);
+  const has = (hazard: VoteSpec["hazards"][number]): boolean => spec.hazards.includes(hazard);
+  const payloadOf = (by: string, value: number) =>
+    ({ nodes: {}, records: { value }, signed: { vote: { by, value } } })[holds];
+  const waits = has("waits to be ready") || has("does not count again when ready");
   const Cast = (node: Any, { value, whom }: Any, { self, nodes }: Any) => {
     const isAddressed = has("a voter addresses one learner");
     if (
@@ -184,7 +190,7 @@ export const voteModelOf = (spec: VoteSpec): Model => {
           Thanks: (node: Any) => become({ ...node, thanked: true }),
         }),
       },
-      learner: { Vote, Timeout },
+      learner: learnerOf(spec, to),
     },
     ...(has("votes are obsolete after the decision") && {
       obsolete: { learner: ({ decided }: Any) => decided !== null },
@@ -217,5 +223,5 @@ const propertyOf = (
   if (kind === "always") return language.always(seen, isSafe);
   if (kind === "leadsTo") return language.leadsTo(seen, (all) => deciders(all) > 0, allDecide);
   if (kind === "alwaysStep") return language.alwaysStep(seen, (_, after) => isSafe(after));
-  return language[kind](seen, allDecide);
+  return (language as Any)[kind](seen, allDecide);
 };

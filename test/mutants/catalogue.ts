@@ -10,6 +10,7 @@ import { REPORTS } from "./of-reports.ts";
 import { ROUNDS } from "./of-rounds.ts";
 import { TABLES } from "./of-tables.ts";
 import { TRAITORS } from "./of-traitors.ts";
+import { SOUNDNESS } from "./of-soundness.ts";
 
 export const MUTANTS: readonly Mutant[] = [
   ...TABLES,
@@ -21,5 +22,6 @@ export const MUTANTS: readonly Mutant[] = [
   ...ANSWERS,
   ...COUNTEREXAMPLES,
   ...PROMISES,
+  ...SOUNDNESS,
   ...REPORTS,
 ];

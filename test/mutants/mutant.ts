@@ -21,6 +21,7 @@ export const CLASSES = [
   "cross-check dropped",
   "fault not as it is",
   "promise misjudged",
+  "unsound verdict",
 ] as const;
 export type Class = (typeof CLASSES)[number];
 

@@ -126,8 +126,8 @@ export const ANSWERS: readonly Mutant[] = [
     name: "rules-are-asked-once",
     class: "cross-check dropped",
     file: "checks/exploration/steps.ts",
-    find: "this.#expectSame(node, local, event, run, place);",
-    replace: "",
+    find: "if (!equal(answer, again))",
+    replace: "if (false)",
     tests: ["test/engine/invalid-rules.test.ts"],
   },
   {

@@ -89,7 +89,7 @@ export const FAULTS: readonly Mutant[] = [
     name: "perfect-timer-does-not-listen",
     class: "gate in the memo",
     file: "checks/exploration/detection.ts",
-    find: "if (isHeard && !seesCuts) return null;",
+    find: "if (isHeard && !seesCuts) return [];",
     replace: "",
     tests: NODES,
   },

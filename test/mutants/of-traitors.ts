@@ -42,8 +42,8 @@ export const TRAITORS: readonly Mutant[] = [
     name: "traitor-never-seems-down",
     class: "gate in the memo",
     file: "checks/exploration/detection.ts",
-    find: "if (!isLoyal) return {};",
-    replace: "if (!isLoyal) return null;",
+    find: ': [{ kind: "induced", gate: {} }];',
+    replace: ": [];",
     tests: ALONE,
   },
   {

@@ -1,0 +1,77 @@
+/** Laws of the commands beside `check`: they agree with it, or say what they have left out. */
+import { strict as assert } from "node:assert";
+import { Schema as S } from "@effect/schema";
+import { bounds, simulate } from "../../checks/index.ts";
+import { always, become, int, vocabulary } from "../../models/language/protocol.ts";
+import { law } from "./law.ts";
+import { checked, reference } from "./outcome.ts";
+import { type Any, modelOf, randomSpec } from "./table-models.ts";
+
+const simulation = law({
+  name: "simulate",
+  claim: "simulate violates only what check violates, and names what it does not check",
+  draw: (dice) => randomSpec(dice),
+  test: async (spec) => {
+    const model = modelOf(spec);
+    const whole = await reference(model);
+    if (whole === null) return null;
+    const drawn = await simulate(model, { runs: 5, steps: 20 });
+    const named = [...drawn.properties, ...drawn.notChecked].map(({ name }) => name);
+    assert.deepEqual(named.toSorted(), Object.keys(model.properties).toSorted());
+    for (const { name, kind, status } of whole.properties) {
+      if (name === drawn.property) assert.equal(status, "violated");
+      const isLiveness = /^(alwaysPossible|eventually|infinitelyOften|leadsTo)$/.test(kind);
+      const isQualified = [...drawn.partlyChecked, ...drawn.notChecked].some(
+        (one) => one.name === name,
+      );
+      if (drawn.verdict === "nothing-found" && isLiveness) assert.ok(isQualified, name);
+    }
+    return [drawn.verdict];
+  },
+  covers: ["violated", "nothing-found"],
+  byDay: 100,
+});
+
+const grid = law({
+  name: "bounds",
+  claim: "a cell of bounds is violated just if check finds a violation",
+  draw: (dice) => {
+    const nodes = 1 + dice.below(2);
+    return { nodes, traitors: dice.below(nodes + 1), clients: dice.below(3) };
+  },
+  test: async ({ nodes, traitors, clients }) => {
+    const role = { state: S.Struct({ fooled: S.Boolean }), receives: { Lie: {} } };
+    const parameters = S.Struct({ nodes: int(1, 3), traitors: int(0, 2) });
+    const { model, observe }: Any = vocabulary({
+      parameters,
+      roles: { server: role, client: role },
+    });
+    const both = (part: unknown) => ({ server: part, client: part });
+    const gullible = model({
+      name: "gullible",
+      source: "generated",
+      traitors: "traitors",
+      // The parameter `nodes` counts one role only.
+      population: ({ nodes: server }: Any) => ({ server, client: clients }),
+      initial: both(() => [become({ fooled: false })]),
+      rules: both({ Lie: () => become({ fooled: true }) }),
+      properties: {
+        wary: always(
+          observe(both(({ fooled }: Any) => fooled)),
+          (seen: Any) => !Object.values(seen).flat().includes(true),
+        ),
+      },
+      scenarios: { one: { parameters: { nodes, traitors } } },
+    });
+    const [{ verdict }, { cells }] = [
+      await checked(gullible),
+      await bounds(gullible, { nodes, traitors }),
+    ];
+    assert.equal(cells[0]!.verdict === "violated", verdict === "violated");
+    return [cells[0]!.verdict];
+  },
+  covers: ["violated", "n/a"],
+  byDay: 40,
+});
+
+export const OF_COMMANDS = [simulation, grid];

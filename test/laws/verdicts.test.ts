@@ -1,0 +1,172 @@
+/** The right verdict, and its words, for one small model at each edge that the laws explore. */
+import { describe, expect, it } from "vitest";
+import { check } from "../../checks/index.ts";
+import { recordedOf } from "../../checks/counterexamples/recorded.ts";
+import { assumingText, caveatNotes } from "../../checks/reports/text/caveats.ts";
+import { checked, varied } from "./outcome.ts";
+import { modelOf, type Spec } from "./table-models.ts";
+import { voteModelOf, type VoteSpec } from "./vote-models.ts";
+
+type Claim = Spec["claims"][number];
+
+const table = (kind: Claim["kind"], tables: Spec["tables"], more: Partial<Spec> = {}) => {
+  const claims = [{ kind, of: "every", x: 2, readsInbox: false }] as const;
+  return modelOf({ nodes: 1, starts: [0], pings: true, scenario: {}, tables, claims, ...more });
+};
+const verdictOf = async (...asked: Parameters<typeof checked>) => (await checked(...asked)).verdict;
+
+const ECHO = { "hub.Ping": { "00": [0, "from", "Pong"] } } as const;
+const LIVELOCK = {
+  ...ECHO,
+  "node.Pong": { "00": [1, "from", "Ping"], "10": [0, "from", "Ping"] },
+  "node.A": { "00": [2] },
+  "node.B": { "10": [2] },
+} as const;
+const COUNTER = { "node.A": { "00": [1], "10": [3], "30": [2] } } as const;
+
+describe("fairness", () => {
+  it.each([{}, { lossy: true }, { unfair: ["Pong"] }, { faults: { drop: Infinity } }])(
+    "lets messages keep a node from its timers: %o",
+    async (scenario) => {
+      expect(await verdictOf(table("eventually", LIVELOCK, { scenario }))).toBe("violated");
+    },
+  );
+
+  it("lets a traitor keep a node busy with messages that change nothing", async () => {
+    const tables = {
+      "node.Pong": { "00": [0], "10": [1] },
+      "node.A": { "00": [2] },
+      "node.B": { "10": [2] },
+      "joint.Meet": { "00": [1], "10": [0] },
+    } as const;
+    const claims = [{ kind: "eventually", of: "some", x: 2, readsInbox: false }] as const;
+    const spec = { nodes: 2, claims, pings: false };
+    expect(await verdictOf(table("eventually", tables, spec))).toBe("holds-within-bounds");
+    expect(await verdictOf(table("eventually", tables, { ...spec, traitors: 1 }))).toBe("violated");
+  });
+
+  it.each(["eventually", "atQuiescence", "noDeadlock", "alwaysPossible"] as const)(
+    "does not make a failure detector suspect a traitor: %s",
+    async (kind) => {
+      const tables = { ...ECHO, "node.Pong": { "00": [2] }, "node.Down": { "00": [2] } } as const;
+      const spec = { nodes: 2, scenario: { perfect: ["Down"] } };
+      expect(await verdictOf(table(kind, tables, spec))).toBe("holds-within-bounds");
+      expect(await verdictOf(table(kind, tables, { ...spec, traitors: 1 }))).toBe("violated");
+    },
+  );
+
+  it("does not choose the fields of a joint step", async () => {
+    const tables = { "node.Pick": { "00": [1], "10": [0], "01": [2], "11": [2] } } as const;
+    expect(await verdictOf(table("eventually", tables, { picksJointly: true }))).toBe("violated");
+  });
+});
+
+describe("a limit", () => {
+  it("that hides whether a cycle is fair is named, with the cycle and the ways out", async () => {
+    const tables = {
+      ...ECHO,
+      "node.Pong": { "00": [0, "from", "Ping"] },
+      "hub.A": { "00": [0, "self", "Pong"] },
+      "hub.Pong": { "00": [0] },
+    } as const;
+    const scenario = { limits: { A: 2 } };
+    const [reason] = (await checked(table("eventually", tables, { scenario }))).vacuity;
+    expect(reason).toMatch(/the limit of A, a run can repeat hub.Ping, node.Pong for ever.*unfair/);
+    expect((await checked(table("alwaysPossible", tables, { scenario }))).vacuity).toEqual([
+      "alwaysPossible-0 is undecided: some runs end at the limit of A before that",
+    ]);
+  });
+
+  it("of depth closes no trap", async () => {
+    const model = table("alwaysPossible", COUNTER, { nodes: 2 });
+    expect(await verdictOf(model, { maxDepth: 3 })).toBe("budget-exceeded");
+    expect(await verdictOf(model)).toBe("holds-within-bounds");
+  });
+});
+
+describe("a lossy network", () => {
+  const tables = { ...ECHO, "node.Pong": { "00": [2] } } as const;
+  const model = table("alwaysPossible", tables, { scenario: { lossy: true } });
+
+  it("offers no way to a goal through a lost message", async () => {
+    const report = await checked(model);
+    expect(report.counterexample).toMatchObject({ without: ["lossy"], path: null, length: 1 });
+    expect(caveatNotes(report)).toEqual([
+      "lossy is not used for alwaysPossible-0: it depends on which messages are lost",
+    ]);
+  });
+
+  it("is continued from a trace with drops", async () => {
+    const { counterexample } = await check(model);
+    expect(await verdictOf(model, { from: { counterexample: counterexample! } })).toBe("violated");
+  });
+});
+
+describe("symmetry", () => {
+  const scenario = { symmetric: true };
+
+  it.each(["always", "alwaysStep", "eventually", "alwaysPossible"] as const)(
+    "is not used for a property about one node: %s",
+    async (kind) => {
+      const claims = [{ kind, of: 2, x: 1, readsInbox: false }];
+      const report = await checked(
+        table(kind, COUNTER, { nodes: 3, claims, scenario, pings: false }),
+      );
+      expect(caveatNotes(report)).toEqual([
+        expect.stringMatching(`^symmetric is not used: property ${kind}-0 distinguishes node`),
+      ]);
+    },
+  );
+
+  it("does not hide a false claim of obsolete", async () => {
+    const tables = {
+      "node.A": { "00": [1, "self", "Pong"] },
+      "node.B": { "10": [3] },
+      "node.Pong": { "30": [2] },
+    } as const;
+    const report = await checked(table("always", tables, { nodes: 2, obsoleteAt: 1, scenario }));
+    expect(report.problem?.rule).toBe("obsolete.node.Pong");
+  });
+});
+
+describe("counted votes", () => {
+  const counted = (more: Partial<VoteSpec>, scenario: object = {}) => {
+    const spec = { holds: "records", voters: 3, learners: 2, quorum: 2, values: 2 } as const;
+    const one = { parameters: { traitors: 0 }, countsVotes: true, ...scenario };
+    return voteModelOf({ ...spec, hazards: [], kinds: ["always"], scenario: one, ...more });
+  };
+  const limits = { maxStates: Infinity, goOn: false };
+
+  it("are verified, and then need no assumption", async () => {
+    const report = await checked(counted({}), limits);
+    expect([report.verdict, assumingText(report), caveatNotes(report)]).toEqual([
+      "holds-within-bounds",
+      "",
+      [],
+    ]);
+  });
+
+  it.each([
+    ["counts all values", "learner.Vote depends on more than the number of equal votes"],
+    ["a timer reads the votes", "learner.Timeout depends on the votes that its node holds"],
+    ["a property reads the votes", "property always reads the votes that a learner holds"],
+  ] as const)("are delivered where a node %s", async (hazard, reason) => {
+    const report = await checked(counted({ hazards: [hazard] }), limits);
+    expect([report.verdict, report.fallbacks?.[0]?.reason]).toEqual(["violated", reason]);
+  });
+
+  it("are delivered where a restart loses them", async () => {
+    const spec = { voters: 2, learners: 1, values: 1, kinds: ["eventually"] } as const;
+    const model = counted(spec, { faults: { crash: { learner: 1 }, restart: 1 } });
+    const report = await checked(model, limits);
+    expect(report.verdict).toBe("violated");
+    expect(recordedOf(report, ["eventually"])?.counterexample.without).toEqual(["countsVotes"]);
+  });
+
+  it("are forwarded by a traitor if they are signed", async () => {
+    const spec = { holds: "signed", voters: 2, learners: 3, quorum: 3, values: 1 } as const;
+    const model = counted({ ...spec, hazards: ["a voter addresses one learner"] });
+    const report = await checked(varied(model, { parameters: { traitors: 1 } }), limits);
+    expect([report.verdict, report.fallbacks]).toEqual(["violated", undefined]);
+  });
+});
