@@ -18,7 +18,7 @@ import { claimsOf, type Claim } from "./properties/claims.ts";
 import { withUnjudged } from "./model/judgeable.ts";
 import { locateRules } from "./source/locate.ts";
 import { MAX_DRAWN, UNSTOPPED, type CheckOptions, type CheckReport } from "./results/report.ts";
-import { findBroken, judgePromises } from "./answer/promises.ts";
+import { findBroken, judgePromises, type Promised } from "./answer/promises.ts";
 import { unfiredRules } from "./answer/coverage.ts";
 import { samplesOf } from "./answer/samples.ts";
 import { coveredBy, reportOf, violationOf } from "./answer/searched.ts";
@@ -28,6 +28,8 @@ import { NotReducible } from "./model/reductions.ts";
 import type { Reduction } from "./results/trace.ts";
 import { caveatsOf } from "./answer/caveats.ts";
 import { hasSymmetricStart, searches } from "./answer/searches.ts";
+import { emptyPromises } from "./answer/statuses.ts";
+import { RelayedVote } from "./network/votes.ts";
 
 /**
  * Explores every behaviour of a model within the bounds of a scenario, and judges its properties.
@@ -79,6 +81,8 @@ const exploredSoundly = async (
     return await explored(instance, claims, options);
   } catch (error) {
     if (error instanceof NotReducible) return again(error.reduction, error.message);
+    if (error instanceof RelayedVote)
+      return again("countsVotes", `${error.rule}: ${error.message}`);
     const isFault = error instanceof InvalidModel || error instanceof OutsideSchema;
     if (!isFault || instance.scenario.symmetric !== true || hasSymmetricStart(instance))
       throw error;
@@ -118,21 +122,32 @@ const explored = async (
   // The report is built before `findCounterexamples` continues the search for more counterexamples.
   const answer = reportOf(claims, search, covered, promised);
   const count = options.counterexamples ?? 1;
-  const toTell = hasComparablePaths(search, options) ? search : await searchWithout(["symmetric"]);
+  const plain = hasComparablePaths(search, options) ? search : await searchWithout(["symmetric"]);
+  // Without symmetry, a budget may run out before the violation is reached.
+  const toTell = plain.judge.hasSeenEnough ? plain : search;
   const violation =
     (await findCounterexamples(instance, claims, toTell, { count, watching: options })) ??
     findBroken(claims, promised);
   const memoryLimit = memoryLimitOf(limits, answer.stopped);
   const isFine = answer.verdict === "holds-within-bounds" && violation === null;
   const samples = isFine ? samplesOf(claims, search, options.samples ?? 0) : [];
-  const caveats = caveatsOf(search, claims, { promised, unverified, violated: violation?.claim });
+  const caveats = caveatsOf(search, claims, {
+    promised,
+    unverified,
+    holdsAny: answer.properties.some(({ status }) => status === "holds"),
+    violated: violation?.claim,
+  });
   const report = {
     ...answer,
     ...caveats,
     samples,
     ...(violation === null ? {} : violationOf(violation)),
   };
-  return { ...plan, ...(isPartial(options) ? withoutVacuity(report) : report), memoryLimit };
+  return {
+    ...plan,
+    ...(isPartial(options) ? withoutVacuity(report, promised) : report),
+    memoryLimit,
+  };
 };
 
 /**
@@ -153,12 +168,16 @@ const hasComparablePaths = (
 const isPartial = ({ seek, from }: CheckOptions): boolean =>
   seek !== undefined || from !== undefined;
 
-/** Removes findings of vacuity: in a part, unmet witnesses and unused rules are expected. */
-const withoutVacuity = (report: ReturnType<typeof reportOf>) => ({
-  ...report,
-  vacuity: [],
-  verdict: report.verdict === "vacuous" ? ("holds-within-bounds" as const) : report.verdict,
-});
+/** In a part, unmet witnesses and unused rules are expected; an undecided property is no pass. */
+const withoutVacuity = (report: ReturnType<typeof reportOf>, promised: readonly Promised[]) => {
+  const vacuity = emptyPromises(promised.filter(({ answer }) => answer?.status === "undecided"));
+  const isExcused = report.verdict === "vacuous" && vacuity.length === 0;
+  return {
+    ...report,
+    vacuity,
+    verdict: isExcused ? ("holds-within-bounds" as const) : report.verdict,
+  };
+};
 
 /** Report fields of a check that stops before its search. */
 const unexplored = (instance: Instance, claims: readonly Claim[]): Partial<CheckReport> => ({

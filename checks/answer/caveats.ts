@@ -10,6 +10,8 @@ interface Findings {
   readonly promised: readonly Promised[];
   /** Assumptions that the verification of reductions had to make. */
   readonly unverified: readonly string[];
+  /** Whether the report says of any property that it holds. */
+  readonly holdsAny: boolean;
   /** The claim that decides the verdict, if one is violated. */
   readonly violated: Claim | undefined;
 }
@@ -17,12 +19,23 @@ interface Findings {
 export const caveatsOf = (
   { tables, stopped }: JudgedSearch,
   claims: readonly Claim[],
-  { promised, unverified, violated }: Findings,
+  { promised, unverified, holdsAny, violated }: Findings,
 ): Pick<CheckReport, "assumptions" | "fallbacks" | "sampled"> => {
   const holds = violated === undefined && stopped === null;
+  const ofViolation = violated === undefined ? [] : assumptionsOfObsolete(tables, claims, violated);
+  const ofHolding =
+    holds || holdsAny
+      ? [
+          ...unverified,
+          ...assumptionsOfHolding(tables),
+          ...assumptionsOfObsolete(tables, claims, undefined),
+        ]
+      : [];
   const assumptions = [
-    ...(holds ? [...unverified, ...assumptionsOfHolding(tables)] : []),
-    ...(holds || violated !== undefined ? assumptionsOfObsolete(tables, claims, violated) : []),
+    ...ofViolation,
+    ...ofHolding
+      .filter((text) => !ofViolation.includes(text))
+      .map((text) => (holds ? text : `${text} (for the properties that hold)`)),
   ];
   const fallbacks = promised.flatMap((one) => one.fallbacks);
   const { runs, repeated } = tables.steps.repeats;

@@ -82,22 +82,31 @@ interface Run {
 export const breaksPromise = (interpreter: Interpreter, claim: Claim, run: Run): boolean => {
   const { worlds, loop } = run;
   const { instance } = interpreter;
+  const { kept, isOwed } = obligationAfter(interpreter, claim, worlds);
+  const closes = worlds[loop] !== undefined && isSameWorld(instance, worlds[loop], worlds.at(-1)!);
+  return isOwed && kept < loop && closes && isFair(interpreter, run);
+};
+
+/**
+ * The last of some worlds with the goal, or -1; and whether the property was triggered after it.
+ */
+export const obligationAfter = (
+  interpreter: Interpreter,
+  claim: Claim,
+  worlds: readonly World[],
+) => {
   const seen = worlds.map((world) => interpreter.snapshot(world));
   const kept = seen.findLastIndex((snapshot) => !settles(snapshot, claim));
   const isOwed = seen.some((snapshot, at) => at > kept && isDue(snapshot, claim, at === 0));
-  const closes = worlds[loop] !== undefined && isSameWorld(instance, worlds[loop], worlds.at(-1)!);
-  return isOwed && kept < loop && closes && isFair(interpreter, run);
+  return { kept, isOwed };
 };
 
 /** Whether the loop of a run is fair. A run that only a limit of the scenario stops is not. */
 const isFair = (interpreter: Interpreter, { worlds, actions, loop }: Run): boolean => {
   const { instance, envelopes } = interpreter;
   const fairness = new Fairness(instance, envelopes);
-  const classify = (world: World, action: Action): Classes => {
-    const { world: after, sends } = interpreter.take(world, action);
-    const changesState = !isSameWorld(instance, world, after);
-    return fairness.classify({ action, changesState, sends }, world.traitors);
-  };
+  const classify = (world: World, action: Action): Classes =>
+    fairness.classify(interpreter.transition(world, action), world.traitors);
   if (loop === actions.length && limitedIn(interpreter, worlds[loop]!, true).length > 0)
     return false;
   const starvation = new Starvation();

@@ -34,6 +34,8 @@ import {
   type World,
 } from "./world.ts";
 import { Forwarding } from "../adversary/forwarding.ts";
+import type { Transition } from "../exploration/fairness.ts";
+import { retransmits } from "../exploration/retransmission.ts";
 
 export class Interpreter {
   readonly instance: Instance;
@@ -168,8 +170,17 @@ export class Interpreter {
   /** Whether only actions that a run may end without could still change the world. */
   isQuiescent(world: World): boolean {
     for (const action of this.#lastingMoves(world))
-      if (!isSameWorld(this.instance, world, this.take(world, action).world)) return false;
-    return true;
+      if (this.transition(world, action).changesState) return false;
+    return !(
+      this.envelopes.isLossy &&
+      retransmits(Array.from(this.moves(world), (action) => this.transition(world, action)))
+    );
+  }
+
+  /** An enabled action with its effect. */
+  transition(world: World, action: Action): Transition {
+    const { world: after, sends } = this.take(world, action);
+    return { action, changesState: !isSameWorld(this.instance, world, after), sends };
   }
 
   #isPossible(world: World, action: Action): boolean {

@@ -4,7 +4,7 @@ import { earlierInQueue } from "../network/inbox.ts";
 import { Ballots } from "../network/votes.ts";
 import { follow, type PlainPath } from "./counterexample.ts";
 import type { Interpreter } from "./interpreter.ts";
-import { Impossible, isSameWorld, type World } from "./world.ts";
+import { Impossible, type World } from "./world.ts";
 
 /** The most votes that `deliverVotes` delivers; rules may answer votes with votes for ever. */
 const MAX_VOTES = 1_000;
@@ -66,12 +66,12 @@ export class UnreducedRun {
 
   /** Delivers the votes in flight, as far as they change anything. */
   deliverVotes(): void {
-    const { instance, envelopes } = this.#plain;
+    const { envelopes } = this.#plain;
     const isVote = ({ kind, node, subject }: Action): boolean =>
       (kind === "deliver" || kind === "discard") &&
       this.#reduced.instance.nodes[node]!.receives[envelopes.tag(subject)]!.votes !== null;
     const changes = (action: Action): boolean =>
-      !isSameWorld(instance, this.world, this.#plain.take(this.world, action).world);
+      this.#plain.transition(this.world, action).changesState;
     for (let left = MAX_VOTES; left > 0; left--) {
       const next = [...this.#plain.moves(this.world)].find((one) => isVote(one) && changes(one));
       if (next === undefined) return;

@@ -45,6 +45,8 @@ interface SampledRun {
 export class JointMemo {
   readonly #sources: Sources;
   readonly guards: JointGuards;
+  /** The envelopes sent by steps that change no local state. */
+  readonly bareSends = new Set<number>();
   /** Called for each input that has just been memoised, with the local states of its nodes. */
   onInput:
     | ((number: number, locals: readonly number[], effect: JointEffect | null) => void)
@@ -114,6 +116,8 @@ export class JointMemo {
         rule: step.name,
       }),
     );
+    if (answer !== null && isEqual(answer.after, locals))
+      for (const sent of answer.sends) this.bareSends.add(sent);
     if (this.#sample.takesNext()) this.#sample.keep({ step, locals, answer });
     return answer;
   }

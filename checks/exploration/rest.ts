@@ -1,7 +1,8 @@
 /** Quiescence: no action changes the state, except those that a run may end without. */
 import { isLeftToChance, type Action, type Kind } from "./actions.ts";
-import type { Successor } from "./path.ts";
+import { sendsOf, successors, type Successor } from "./path.ts";
 import { traitorsOf, type Tables } from "./tables.ts";
+import { retransmits } from "./retransmission.ts";
 
 type Sources = Pick<Tables, "envelopes" | "cells" | "coalitions">;
 
@@ -19,6 +20,17 @@ export const isAtRest = (
       isSame(columns, after),
   );
 };
+
+/** Whether a state that `isAtRest` would not be if lost messages left the network. */
+export const isRetransmitting = (tables: Tables, from: readonly number[]): boolean =>
+  tables.envelopes.isLossy &&
+  retransmits(
+    Array.from(successors(tables, from), ({ action, columns, entry }) => ({
+      action,
+      changesState: !isSame(from, columns),
+      sends: sendsOf(tables, from, entry),
+    })),
+  );
 
 /** Whether a run may end in a state. In rounds it ends when nobody has a turn any more. */
 export const mayEndIn = (

@@ -4,6 +4,7 @@ import type { Tables } from "../exploration/tables.ts";
 import { KINDS } from "../model/kinds.ts";
 import { askedOf, type Claim } from "../properties/claims.ts";
 import { StatePredicate } from "./state-predicate.ts";
+import { isRetransmitting } from "../exploration/rest.ts";
 
 export class ClaimChecker {
   readonly claim: Claim;
@@ -34,7 +35,12 @@ export class ClaimChecker {
         return !this.#predicate.holds(columns);
       // A predicate for final states may throw in others, so `isAtRest` comes first.
       case "final":
-        return !isOutside && isAtRest() && !this.#predicate.holds(columns);
+        return (
+          !isOutside &&
+          isAtRest() &&
+          !this.#predicate.holds(columns) &&
+          !isRetransmitting(this.#tables, columns)
+        );
       case "deadlock":
         return !isOutside && isStuck(this.#tables, columns) && !this.#predicate.holds(columns);
       case "step":

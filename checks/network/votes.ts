@@ -5,6 +5,9 @@ import { castBy, type Vote } from "../model/votes.ts";
 import type { EnvelopeTable } from "./envelopes.ts";
 import type { Inbox } from "./inbox.ts";
 
+/** A loyal node sends a vote that another has signed. Only single deliveries can follow that. */
+export class RelayedVote extends InvalidModel {}
+
 export class Ballots {
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
@@ -101,7 +104,7 @@ export class Ballots {
         if (!isOfTraitor) sent.push(vote);
       } else if (isOfTraitor) forwarded.push(vote);
       else
-        throw new InvalidModel("a vote that is counted has to be signed by its sender", {
+        throw new RelayedVote("a vote that is counted has to be signed by its sender", {
           rule: this.#messageOf(vote).name,
         });
     }

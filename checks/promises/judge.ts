@@ -9,6 +9,9 @@ import { Mark, Pending } from "./pending.ts";
 import type { IsOver } from "./sweeps.ts";
 import { judgePossible } from "./traps.ts";
 import type { Fallback } from "../results/report.ts";
+import { follow } from "../counterexamples/counterexample.ts";
+import { obligationAfter } from "../counterexamples/endless.ts";
+import { Interpreter } from "../counterexamples/interpreter.ts";
 
 /** @throws Interrupted if a limit is reached. */
 export const judgePromise = async (
@@ -37,14 +40,24 @@ const DEPENDS_ON = {
   countsVotes: "it depends on which votes are still in flight",
 } as const;
 
+/** Undefined unless the search continues a trace. */
+const isOwedAfterTrace = ({ goesOn, found, tables }: Search, claim: Claim): boolean | undefined => {
+  if (!goesOn) return undefined;
+  const interpreter = new Interpreter(tables.instance, tables.history.isKept, tables.envelopes);
+  const worlds = follow(interpreter, found.pathTo(0)).map(({ world }) => world);
+  return obligationAfter(interpreter, claim, worlds).isOwed;
+};
+
 /**
  * A liveness property is violated if it is pending where a fair run can stay for ever: in a state
  * without a required step, or on a fair cycle.
  */
 const judgeRuns = async (search: Search, claim: Claim, isOver: IsOver): Promise<Answer> => {
   const { found, tables } = search;
-  const pending = new Pending(found, tables, claim);
-  if (!pending.isEverDue) return { status: "never-due" };
+  const pending = new Pending(found, tables, claim, isOwedAfterTrace(search, claim));
+  // An `eventually` is always triggered, unless the trace before the search has met its goal.
+  if (!pending.isEverDue)
+    return { status: claim.property.kind === "eventually" ? "holds" : "never-due" };
   await pending.findEndless(isOver);
   if (!pending.hasAny(Mark.endless | Mark.still | Mark.open)) return { status: "holds" };
   await pending.findOwed(isOver);

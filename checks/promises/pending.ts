@@ -34,7 +34,13 @@ export class Pending {
   /** Whether an edge from a row to itself may be a step, and not only stuttering. */
   readonly #countsSelfLoops: boolean;
 
-  constructor(found: FoundStates, tables: ConstructorParameters<typeof View>[0], claim: Claim) {
+  /** @param isOwedAtStart for a search that continues a trace, whether that has triggered it. */
+  constructor(
+    found: FoundStates,
+    tables: ConstructorParameters<typeof View>[0],
+    claim: Claim,
+    isOwedAtStart?: boolean,
+  ) {
     const { property, name } = claim;
     this.#found = found;
     const { traitors, scenario } = tables.instance;
@@ -49,7 +55,9 @@ export class Pending {
       asked.map((holds) => ({ name: `property ${name}`, holds })),
     );
     const isDue = (row: number, bits: number): boolean => {
-      if (property.kind === "eventually") return row < found.starts.length;
+      if (row < found.starts.length && (isOwedAtStart ?? property.kind === "eventually"))
+        return true;
+      if (property.kind === "eventually") return false;
       return property.kind === "infinitelyOften" || (bits & 2) !== 0;
     };
     for (let row = 0; row < found.size; row++) {

@@ -3,17 +3,42 @@ import type { Tables } from "../exploration/tables.ts";
 import type { Instance } from "../model/instance.ts";
 import { askedOf, type Claim } from "../properties/claims.ts";
 import { hasSignatures, partsOf, type Shape } from "../schema/shape.ts";
-import { stoppableSteps } from "./stopped-steps.ts";
+import { stoppableSteps, stoppedSteps } from "./stopped-steps.ts";
 
 export const RECURSION = "the rules follow the recursion that the model declares";
 
-const IN_PART = "(verified in part; --verify-reductions does all)";
+const IN_PART = "(verified in part; check --verify-reductions does all)";
 export const ONLY_COUNTING = `nodes only count votes ${IN_PART}`;
+
+/**
+ * The assumptions of random schedules, which follow the reductions of a scenario and verify none.
+ * @param isViolated whether a schedule violates a property. Only counted votes can add runs.
+ */
+export const assumptionsOfSchedules = (
+  instance: Instance,
+  isViolated: boolean,
+): readonly string[] => {
+  const { scenario, nodes } = instance;
+  const hasObsolete = nodes.some(({ receives }) =>
+    receives.some(({ obsolete }) => obsolete !== null),
+  );
+  const used = [
+    ...(scenario.countsVotes ? ["countsVotes"] : []),
+    ...(scenario.lossy && !isViolated ? ["lossy"] : []),
+    ...(hasObsolete && !isViolated ? ["obsolete"] : []),
+  ];
+  return [
+    ...used.map((name) => `${name} changes no verdict (check verifies that)`),
+    ...(isViolated ? [] : [...stoppedSteps(instance), ...stoppableSteps(instance)].map(stopsText)),
+  ];
+};
+
+const stopsText = (tag: string): string => `${tag} stops while a node cannot take part`;
 
 /** The assumptions that could hide a violation. */
 export const assumptionsOfHolding = (tables: Tables): readonly string[] => [
   ...(tables.equivariance?.isSampled === true ? [`the rules are symmetric ${IN_PART}`] : []),
-  ...stoppableSteps(tables.instance).map((tag) => `${tag} stops while a node cannot take part`),
+  ...stoppableSteps(tables.instance).map(stopsText),
   ...(hasOpaqueCertificates(tables) ? ["certificates are threshold signatures"] : []),
 ];
 
@@ -67,13 +92,16 @@ export const assumptionsOfObsolete = (
 };
 
 /** Whether a step leaves its node as it is, and sends a message that may be obsolete. */
-const maySendInVain = ({ instance, steps, envelopes }: Tables): boolean => {
+const maySendInVain = ({ instance, steps, envelopes, joint }: Tables): boolean => {
   const mayBeObsolete = (envelope: number): boolean =>
     instance.nodes[envelopes.receiver(envelope)]!.receives[envelopes.tag(envelope)]!.obsolete !==
     null;
   for (let step = 0; step < steps.size; step++) {
     const event = steps.event(step);
-    const consumes = (event & 1) === 0 && envelopes.kind(event >> 1) !== "set";
+    const consumes =
+      (event & 1) === 0 &&
+      envelopes.kind(event >> 1) !== "set" &&
+      !steps.sends(step).includes(event >> 1);
     if (
       !consumes &&
       steps.after(step) === steps.before(step) &&
@@ -81,6 +109,5 @@ const maySendInVain = ({ instance, steps, envelopes }: Tables): boolean => {
     )
       return true;
   }
-  // The memo of joint steps does not keep them.
-  return instance.joint.length > 0;
+  return [...joint.bareSends].some(mayBeObsolete);
 };

@@ -3,8 +3,7 @@
  * in flight, which only shows where something counts them.
  */
 import { NotReducible } from "../model/reductions.ts";
-import { isLeftToChance } from "../exploration/actions.ts";
-import { sendsOf, successors } from "../exploration/path.ts";
+import { isRetransmitting } from "../exploration/rest.ts";
 import { askedOf } from "../properties/claims.ts";
 import type { JudgedSearch } from "../search/judged-search.ts";
 
@@ -17,14 +16,7 @@ export const verifyLossy = ({ tables, found, judge }: JudgedSearch, claimsMore: 
   if (lossy !== true) return;
   if (caps !== undefined && found.outside.length > 0 && claimsMore)
     throw new NotReducible("lossy", "lost messages would count against the caps");
-  for (const [claim, { row }] of judge.settled) {
-    if (askedOf(claim) !== "final") continue;
-    // In a quiescent state, a step that sends can only repeat what is in flight.
-    const resends = [...successors(tables, found.columns(row))].some(
-      ({ action, entry }) =>
-        !isLeftToChance(action, true) && sendsOf(tables, found.columns(row), entry).length > 0,
-    );
-    if (resends)
+  for (const [claim, { row }] of judge.settled)
+    if (askedOf(claim) === "final" && isRetransmitting(tables, found.columns(row)))
       throw new NotReducible("lossy", "a node that repeats a lost message is not quiescent");
-  }
 };

@@ -9,6 +9,7 @@ import type { Node } from "../model/instance.ts";
 import { messageEvent } from "../network/events.ts";
 import { print } from "../schema/print.ts";
 import { InvalidModel } from "../common/errors.ts";
+import { NotReducible } from "../model/reductions.ts";
 
 /** The votes in one inbox. */
 export interface SentVotes {
@@ -100,9 +101,11 @@ export class VoteContexts {
     const { ballots } = this.#tables;
     const tried = (this.#tried.get(local) ?? []).toSorted((a, b) => a - b);
     const messages = tried.filter((event) => (event & 1) === 0).map((event) => event >> 1);
+    const obsolete = this.#perishable.filter((envelope) => this.isObsolete(local, envelope));
+    for (const envelope of obsolete) this.#expectObsoleteCopies(local, envelope);
     const uncounted = new Set([
       ...messages.filter((envelope) => ballots.of(envelope) === null),
-      ...this.#perishable.filter((envelope) => this.isObsolete(local, envelope)),
+      ...obsolete,
     ]);
     return {
       others: [
@@ -111,6 +114,18 @@ export class VoteContexts {
       ],
       ballots: [...new Set(messages.flatMap((envelope) => ballots.of(envelope) ?? []))],
     };
+  }
+
+  /** A vote that is sent to a node stands for the copies that traitors could forward to it. */
+  #expectObsoleteCopies(local: number, vote: number): void {
+    const { instance, ballots, envelopes } = this.#tables;
+    if (instance.traitors === 0 || !ballots.isCast(vote)) return;
+    const copies = instance.nodes.flatMap(({ index }) =>
+      index === this.node.index ? [] : (ballots.forwardedBy(index, vote) ?? []),
+    );
+    if (copies.every((copy) => this.isObsolete(local, copy))) return;
+    const { name } = this.node.receives[envelopes.tag(vote)]!;
+    throw new NotReducible("countsVotes", `obsolete.${name} depends on who forwards a vote`);
   }
 
   #isIgnored(local: number, envelope: number): boolean {

@@ -89,16 +89,16 @@ export class VoteSimulation {
       (vote) =>
         direct.has(vote) ||
         coalitions[pair.coalition]!.has(envelopes.sender(vote)) ||
-        (!this.#isLive(pair, vote) &&
+        (this.#mayHaveLeft(pair, vote) &&
           ![...direct].some((other) => this.#exclusive.exclude(vote, other))),
     );
   }
 
-  /** Whether a vote is not obsolete, whoever delivers it. */
-  #isLive(pair: Pair, vote: number): boolean {
+  /** Whether a vote is obsolete as its signer sends it, or as a traitor forwards it. */
+  #mayHaveLeft(pair: Pair, vote: number): boolean {
     const { ballots } = this.#tables;
     const forwarded = this.#traitorsOf(pair).flatMap((by) => ballots.forwardedBy(by, vote) ?? []);
-    return [vote, ...forwarded].every((form) => !this.#contexts.isObsolete(pair.counted, form));
+    return [vote, ...forwarded].some((form) => this.#contexts.isObsolete(pair.counted, form));
   }
 
   /** The votes that loyal nodes have sent, those of traitors, and all that traitors may forward. */
@@ -298,10 +298,9 @@ export class VoteSimulation {
   }
 
   #pairOf(before: Pair, counted: number, single: number): Pair {
-    const pair = { ...before, counted, single };
     const isKept = (vote: number): boolean =>
-      this.#isLive(pair, vote) || this.#views.holds(single, vote);
-    return { ...pair, received: pair.received.filter(isKept) };
+      !this.#contexts.isObsolete(counted, vote) || this.#views.holds(single, vote);
+    return { ...before, counted, single, received: before.received.filter(isKept) };
   }
 }
 

@@ -16,6 +16,10 @@ import { askedOf, type Claim } from "../properties/claims.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
+const STANDINGS: readonly Standing[] = [true, false].flatMap((up) =>
+  [true, false].map((inboxEmpty) => ({ up, inboxEmpty })),
+);
+
 interface Observer {
   readonly name: string;
   readonly observation: Observation;
@@ -101,12 +105,11 @@ export class VoteViews {
     const { index, role, context, faults, startsDown } = this.#node;
     const mayBeDown = startsDown || faults.crash >= 0 || faults.powerLoss >= 0;
     return (this.#seen[local] ??= this.#observers.map(({ observation }) =>
-      (mayBeDown ? [true, false] : [true])
-        .map((up) => {
+      STANDINGS.filter(({ up }) => up || mayBeDown)
+        .map((one) => {
           const standing: Context & Standing = guardedContext({
             ...context,
-            up,
-            inboxEmpty: false,
+            ...one,
           });
           const look = () =>
             (observation[role] as Look)(this.#tables.steps.state(index, local), standing);

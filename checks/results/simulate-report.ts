@@ -17,7 +17,7 @@ export interface SimulateOptions extends Pick<
 
 export interface SimulateReport extends Pick<
   CheckReport,
-  "version" | "model" | "digest" | "scenario" | "bug" | "parameters" | "seconds"
+  "version" | "model" | "digest" | "scenario" | "bug" | "parameters" | "seconds" | "assumptions"
 > {
   readonly verdict: "nothing-found" | "violated" | "budget-exceeded" | "invalid-model";
   /** All properties that were checked. The verdict says nothing about others. */

@@ -9,6 +9,7 @@ import { instanceOf } from "../model/instance.ts";
 import { toJsonRecord } from "../schema/to-json.ts";
 import type { RunCoverage, SimulateOptions, SimulateReport } from "../results/simulate-report.ts";
 import { Simulation, type Found } from "./simulation.ts";
+import { assumptionsOfSchedules } from "../reductions/assumptions.ts";
 
 const RUNS = 1_000;
 const STEPS = 200;
@@ -53,7 +54,14 @@ export const simulate = async (
     const simulation = new Simulation(instance, options, named.random);
     const answer = await answerOf(simulation, options, named.random);
     const parameters = toJsonRecord(instance.parameters);
-    return { ...named, parameters, ...answer, seconds: host.now() - since };
+    const assumptions = assumptionsOfSchedules(instance, answer.verdict === "violated");
+    return {
+      ...named,
+      parameters,
+      ...answer,
+      ...(assumptions.length > 0 && { assumptions }),
+      seconds: host.now() - since,
+    };
   } catch (error) {
     if (!(error instanceof InvalidModel)) throw error;
     const problem = problemOf(model, options.bug, error);

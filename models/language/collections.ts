@@ -20,15 +20,25 @@ export const each = <K, T>(keys: Iterable<K>, value: T): ReadonlyMap<K, T> => {
 
 /** The key or member of a collection that equals a value; the value itself if there is none. */
 export const ownKey = <K>(collection: { keys(): Iterable<K> }, key: K): K => {
-  if (isData(key)) for (const own of collection.keys()) if (equal(own, key)) return own;
+  if (typeof key === "object" && key !== null && isData(key, MAX_DEPTH))
+    for (const own of collection.keys()) if (equal(own, key)) return own;
   return key;
 };
 
-/** Whether a value is a record, a list, a set or a map. Instances of classes have an identity. */
-const isData = (value: unknown): boolean => {
-  if (typeof value !== "object" || value === null) return false;
+const MAX_DEPTH = 32;
+
+/**
+ * Whether a value is a tree of records, lists, sets and maps. Instances of classes and objects with
+ * cycles, which no state can hold, keep their identity.
+ */
+const isData = (value: unknown, depth: number): boolean => {
+  if (typeof value !== "object" || value === null) return true;
   const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === Object.prototype || prototype === null || kindOf(value) !== "record";
+  const kind = kindOf(value);
+  if (depth === 0 || (kind === "record" && prototype !== Object.prototype && prototype !== null))
+    return false;
+  const parts = kind === "collection" ? [...(value as Iterable<unknown>)] : Object.values(value);
+  return parts.every((part) => isData(part, depth - 1));
 };
 
 type Fields = Readonly<Record<string, unknown>>;

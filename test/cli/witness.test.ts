@@ -102,7 +102,7 @@ describe("check --from", () => {
     expect(steps.slice(0, before.length)).toEqual(before);
     const { status, out: text } = await strategos(from);
     expect(status).toBe(0);
-    expect(flat(text)).toContain("whether less would do was not found out");
+    expect(flat(text)).toContain("it may not be minimal");
   });
 
   it("takes scenario, bug and parameters from the trace, and its model only", async () => {

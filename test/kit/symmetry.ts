@@ -71,7 +71,7 @@ export const usesOrderInSteps = async (model: Model, role: string): Promise<bool
   const { roles } = model.vocabulary;
   const { ordered: _, ...unordered } = roles[role]!;
   const [scenario] = Object.values(model.scenarios);
-  const { problem } = await check(
+  const { fallbacks = [] } = await check(
     {
       ...model,
       vocabulary: { ...model.vocabulary, roles: { ...roles, [role]: unordered } },
@@ -80,7 +80,7 @@ export const usesOrderInSteps = async (model: Model, role: string): Promise<bool
     },
     { scenario: "alike" },
   );
-  return problem?.rule?.startsWith("joint.") ?? false;
+  return fallbacks.some(({ reason }) => reason.startsWith("joint."));
 };
 
 const isEquivariant = (instance: Instance, question: Question, rename: Rename): boolean => {

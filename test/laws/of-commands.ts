@@ -10,7 +10,10 @@ import { type Any, modelOf, randomSpec } from "./table-models.ts";
 const simulation = law({
   name: "simulate",
   claim: "simulate violates only what check violates, and names what it does not check",
-  draw: (dice) => randomSpec(dice),
+  draw: (dice) => {
+    const spec = randomSpec(dice);
+    return { ...spec, scenario: { ...spec.scenario, ...(dice.chance(0.3) && { lossy: true }) } };
+  },
   test: async (spec) => {
     const model = modelOf(spec);
     const whole = await reference(model);

@@ -82,18 +82,18 @@ const budgets = law({
   name: "budgets",
   claim: "a search budget gives the unlimited verdict, or budget-exceeded",
   draw: (dice) => {
-    const spec = { ...randomSpec(dice), nodes: 2 };
-    const more = dice.pick([{}, {}, { symmetric: true }, { lossy: true }]);
+    const spec = { ...randomSpec(dice), nodes: dice.pick([2, 2, 3]) };
+    const more = dice.pick([{}, { symmetric: true }, { symmetric: true }, { lossy: true }]);
     const budget = dice.chance(0.5)
       ? { maxDepth: 1 + dice.below(5) }
       : { maxStates: 1 + dice.below(30) };
-    return { spec, more, budget, goOn: dice.chance(0.5) };
+    return { spec, more, budget, goOn: dice.chance(0.5), counterexamples: 1 + dice.below(2) };
   },
-  test: async ({ spec, more, budget, goOn }) => {
+  test: async ({ spec, more, budget, ...options }) => {
     const model = varied(modelOf(spec), more);
     const whole = await reference(model);
     if (whole === null) return null;
-    const part = await checked(model, { ...budget, goOn });
+    const part = await checked(model, { ...budget, ...options });
     if (part.verdict !== "budget-exceeded") assert.equal(part.verdict, whole.verdict);
     const known = statusesOf(part).filter((status) => !status.endsWith("unknown"));
     assert.deepEqual(

@@ -1,11 +1,12 @@
 /** The right verdict, and its words, for one small model at each edge that the laws explore. */
 import { describe, expect, it } from "vitest";
-import { check } from "../../checks/index.ts";
+import { check, simulate } from "../../checks/index.ts";
 import { recordedOf } from "../../checks/counterexamples/recorded.ts";
 import { assumingText, caveatNotes } from "../../checks/reports/text/caveats.ts";
 import { checked, varied } from "./outcome.ts";
 import { modelOf, type Spec } from "./table-models.ts";
 import { voteModelOf, type VoteSpec } from "./vote-models.ts";
+import { always } from "../../models/language/protocol.ts";
 
 type Claim = Spec["claims"][number];
 
@@ -92,13 +93,65 @@ describe("a lossy network", () => {
     const report = await checked(model);
     expect(report.counterexample).toMatchObject({ without: ["lossy"], path: null, length: 1 });
     expect(caveatNotes(report)).toEqual([
-      "lossy is not used for alwaysPossible-0: it depends on which messages are lost",
+      "lossy is replaced by explicit drops for alwaysPossible-0: " +
+        "it depends on which messages are lost",
     ]);
+  });
+
+  it("is not quiescent while a node retransmits", async () => {
+    const retrying = { ...tables, "node.A": { "00": [0, "hub", "Ping"] } } as const;
+    const one = table("atQuiescence", retrying, { scenario: { lossy: true, network: "latest" } });
+    expect(await verdictOf(one)).toBe("holds-within-bounds");
+    expect(await simulate(one, { runs: 20 })).toMatchObject({
+      verdict: "nothing-found",
+      assumptions: ["lossy changes no verdict (check verifies that)"],
+    });
   });
 
   it("is continued from a trace with drops", async () => {
     const { counterexample } = await check(model);
     expect(await verdictOf(model, { from: { counterexample: counterexample! } })).toBe("violated");
+  });
+});
+
+describe("a search that continues a trace", () => {
+  /** The trace leads from 0 through 1 to 3. */
+  const continued = async (
+    kind: Claim["kind"],
+    x: number,
+    tables: Spec["tables"],
+    scenario = {},
+  ) => {
+    const claims = [{ kind, of: "every", x, readsInbox: false }] as const;
+    const toThree = [{ ...claims[0], kind: "always", x: 3 }] as const;
+    const { counterexample } = await check(table(kind, tables, { claims: toThree, pings: false }));
+    const model = table(kind, tables, { claims, pings: false, scenario });
+    return (await check(model, { from: { counterexample: counterexample! } })).verdict;
+  };
+  const STOPS = { "node.A": { "00": [1], "10": [3] } } as const;
+
+  it("knows what the trace has triggered, and what it has met", async () => {
+    expect(await continued("leadsTo", 2, STOPS)).toBe("violated");
+    expect(await continued("eventually", 1, STOPS)).toBe("holds-within-bounds");
+  });
+
+  it("does not pass what a limit leaves undecided", async () => {
+    expect(await continued("eventually", 2, COUNTER, { limits: { A: 2 } })).toBe("vacuous");
+  });
+});
+
+describe("sets and maps", () => {
+  it("keep the identity of objects with cycles", async () => {
+    const walks = (): boolean => {
+      const [one, other] = [{ next: {} }, { next: {} }];
+      [one.next, other.next] = [other, one];
+      return new Set([one, other, one]).size === 2;
+    };
+    const model = {
+      ...table("always", {}),
+      properties: { walks: always({ node: () => 0 }, walks) },
+    };
+    expect(await verdictOf(model)).toBe("holds-within-bounds");
   });
 });
 
@@ -117,6 +170,13 @@ describe("symmetry", () => {
       ]);
     },
   );
+
+  it("keeps a violation that the search without it does not reach within the budget", async () => {
+    const model = table("always", COUNTER, { nodes: 3, scenario, pings: false });
+    const { states, verdict } = await checked(model, { goOn: false });
+    const limits = { goOn: false, maxStates: states, counterexamples: 2 };
+    expect([verdict, await verdictOf(model, limits)]).toEqual(["violated", "violated"]);
+  });
 
   it("does not hide a false claim of obsolete", async () => {
     const tables = {
@@ -150,8 +210,17 @@ describe("counted votes", () => {
     ["counts all values", "learner.Vote depends on more than the number of equal votes"],
     ["a timer reads the votes", "learner.Timeout depends on the votes that its node holds"],
     ["a property reads the votes", "property always reads the votes that a learner holds"],
-  ] as const)("are delivered where a node %s", async (hazard, reason) => {
-    const report = await checked(counted({ hazards: [hazard] }), limits);
+    [
+      "a property reads the votes and the inbox",
+      "property always reads the votes that a learner holds",
+    ],
+  ] as const)("are delivered where: %s", async (hazard, reason) => {
+    const report = await checked(
+      counted({
+        hazards: hazard.endsWith("inbox") ? [hazard, "a voter addresses one learner"] : [hazard],
+      }),
+      limits,
+    );
     expect([report.verdict, report.fallbacks?.[0]?.reason]).toEqual(["violated", reason]);
   });
 
@@ -161,6 +230,20 @@ describe("counted votes", () => {
     const report = await checked(model, limits);
     expect(report.verdict).toBe("violated");
     expect(recordedOf(report, ["eventually"])?.counterexample.without).toEqual(["countsVotes"]);
+  });
+
+  it.each([
+    {
+      hazards: ["forwarded votes are obsolete", "votes are thrown away until it is ready"],
+      kinds: ["eventually"],
+      learners: 1,
+    },
+    { hazards: ["what the first voter sends is obsolete"], voters: 2, quorum: 3 },
+  ] as const)("are delivered where $hazards", async (more) => {
+    const model = counted({ holds: "signed", values: 1, ...more }, { parameters: { traitors: 1 } });
+    const plain = await checked(varied(model, { countsVotes: undefined }), limits);
+    const { verdict, fallbacks } = await checked(model, limits);
+    expect([verdict, fallbacks?.[0]?.reduction]).toEqual([plain.verdict, "countsVotes"]);
   });
 
   it("are forwarded by a traitor if they are signed", async () => {

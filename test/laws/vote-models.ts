@@ -33,6 +33,10 @@ const HAZARDS = [
   "learners vote too",
   "votes are obsolete after the decision",
   "votes are durable",
+  "a property reads the votes and the inbox",
+  "votes are thrown away until it is ready",
+  "forwarded votes are obsolete",
+  "what the first voter sends is obsolete",
 ] as const;
 
 export interface VoteSpec {
@@ -99,6 +103,15 @@ const vocabularyOf = ({ holds, values, hazards }: VoteSpec): Any => {
 
 const castOf = (vote: Any) => (typeof vote === "string" ? { by: vote, value: 0 } : vote);
 
+const isIgnored = (
+  hazards: VoteSpec["hazards"],
+  from: string,
+  by: string,
+  { nodes }: Any,
+): boolean =>
+  (hazards.includes("forwarded votes are obsolete") && from !== by) ||
+  (hazards.includes("what the first voter sends is obsolete") && from === nodes.voter[0]);
+
 const learnerOf = ({ holds, quorum, hazards }: VoteSpec, to: Any) => {
   const has = (hazard: VoteSpec["hazards"][number]): boolean => hazards.includes(hazard);
   const count = (node: Any, value: number, { nodes }: Any, ...sends: Any[]) => {
@@ -122,7 +135,8 @@ const learnerOf = ({ holds, quorum, hazards }: VoteSpec, to: Any) => {
         (one) =>
           one.by === by && (one.value === value || !has("a voter is counted for each value")),
       );
-    if (node.decided !== null || isKnown) return null;
+    if (isKnown || node.decided !== null || isIgnored(hazards, from, by, context)) return null;
+    if (!node.ready && has("votes are thrown away until it is ready")) return become(node);
     const votes = add(node.votes, holds === "nodes" ? by : { by, value });
     const thanks = has("answers the last voter") && context.nodes.voter.includes(by);
     return count({ ...node, votes }, value, context, ...(thanks ? [to(by, "Thanks")] : []));
@@ -140,13 +154,30 @@ const learnerOf = ({ holds, quorum, hazards }: VoteSpec, to: Any) => {
   return { Vote, Timeout };
 };
 
+const observationOf = ({ hazards }: VoteSpec) => {
+  const has = (hazard: VoteSpec["hazards"][number]): boolean => hazards.includes(hazard);
+  return {
+    learner: ({ decided, votes }: Any, standing: Any) => {
+      if (has("a property reads the votes") && votes.size === 1) return 1;
+      if (
+        has("a property reads the votes and the inbox") &&
+        votes.size === 1 &&
+        standing.inboxEmpty
+      )
+        return 1;
+      return has("a property reads the inbox") && !standing.inboxEmpty ? null : decided;
+    },
+    ...(has("the history reads the votes") && { history: ({ mixed }: Any) => mixed }),
+  };
+};
+
 export const voteModelOf = (spec: VoteSpec): Model => {
   const { holds } = spec;
   const { model, observe, to } = vocabularyOf(spec);
   const has = (hazard: VoteSpec["hazards"][number]): boolean => spec.hazards.includes(hazard);
   const payloadOf = (by: string, value: number) =>
     ({ nodes: {}, records: { value }, signed: { vote: { by, value } } })[holds];
-  const waits = has("waits to be ready") || has("does not count again when ready");
+  const waits = spec.hazards.some((hazard) => hazard.endsWith("ready"));
   const Cast = (node: Any, { value, whom }: Any, { self, nodes }: Any) => {
     const isAddressed = has("a voter addresses one learner");
     if (
@@ -160,13 +191,7 @@ export const voteModelOf = (spec: VoteSpec): Model => {
       to(receivers, "Vote", payloadOf(self, value)),
     );
   };
-  const seen = observe({
-    learner: ({ decided, votes }: Any, standing: Any) => {
-      if (has("a property reads the votes") && votes.size === 1) return 1;
-      return has("a property reads the inbox") && !standing.inboxEmpty ? null : decided;
-    },
-    ...(has("the history reads the votes") && { history: ({ mixed }: Any) => mixed }),
-  });
+  const seen = observe(observationOf(spec));
   const start = { decided: null, ready: !waits, round: 0, votes: empty };
   return model({
     name: "votes",
@@ -192,8 +217,11 @@ export const voteModelOf = (spec: VoteSpec): Model => {
       },
       learner: learnerOf(spec, to),
     },
-    ...(has("votes are obsolete after the decision") && {
-      obsolete: { learner: ({ decided }: Any) => decided !== null },
+    ...(spec.hazards.some((hazard) => hazard.includes("obsolete")) && {
+      obsolete: {
+        learner: ({ decided }: Any, { from, vote }: Any, context: Any) =>
+          decided !== null || isIgnored(spec.hazards, from, vote?.by ?? from, context),
+      },
     }),
     history: {
       initial: { mixed: false },

@@ -92,8 +92,8 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     name: "final-predicate-is-asked-before-the-end",
     class: "quiescence counts faults",
     file: "checks/judging/claim-checker.ts",
-    find: "!isOutside && isAtRest() && !this.#predicate.holds(columns)",
-    replace: "!isOutside && !this.#predicate.holds(columns) && isAtRest()",
+    find: "isAtRest() &&",
+    replace: "(this.#predicate.holds(columns), isAtRest()) &&",
     tests: SIMULATED,
   },
   {

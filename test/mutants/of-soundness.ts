@@ -184,6 +184,14 @@ export const SOUNDNESS: readonly Mutant[] = [
     tests: runs,
   },
   {
+    name: "a-budget-loses-a-symmetric-violation",
+    class: "unsound verdict",
+    file: "checks/check.ts",
+    find: "plain.judge.hasSeenEnough ? plain : search",
+    replace: "plain",
+    tests: runs,
+  },
+  {
     name: "a-limit-is-named-where-it-is-not-used-up",
     class: "unsound verdict",
     file: "checks/promises/traps.ts",

@@ -36,7 +36,7 @@ describe("the text of a check with traitors", () => {
     const part = { verdict: "budget-exceeded", property: null, counterexample: null } as const;
     const many = flat(textOf({ ...part, stopped: "strategies" }));
     const slow = flat(textOf({ ...part, stopped: "time", method: "composition" }));
-    expect(many).toContain("Stopped by the number of strategies at depth 7, with states left to ");
+    expect(many).toContain("Stopped by the number of strategies at depth 7, before the check ");
     expect(slow).toContain(
       "Stopped by --timeout with sub-instances left to compute. " +
         "No violation among the 61 outcome vectors found so far; the rest is unknown.",
@@ -81,7 +81,7 @@ describe("the text of a check with traitors", () => {
     expect(text).toContain("fails after 2 messages; no shorter way leads to it.");
     const stopped = { ...threeGenerals.counterexample!, minimal: false };
     expect(flat(textOf({ counterexample: stopped }))).toContain(
-      "fails with 1 lie, after 2 messages; whether less would do was not found out.",
+      "fails with 1 lie, after 2 messages; it may not be minimal.",
     );
     expect(text).toContain("counterexample: no lies, 2 messages read; no traitors");
     expect(text).not.toContain("adversary");

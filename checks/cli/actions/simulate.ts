@@ -64,7 +64,7 @@ export const runSimulate = async (name: string, flags: SimulateFlags): Promise<E
     inRounds: model.vocabulary.synchronous === true,
     isBounded: isBounded(model, report),
     hasOtherParameters,
-    bounds: boundsOf(model, report.scenario),
+    bounds: boundsOf(model, report.scenario, [{ reduction: "symmetric", property: null }]),
     expected,
     again: [
       found,

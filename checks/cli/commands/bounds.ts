@@ -15,7 +15,7 @@ values of its other parameters, unless --nodes is given.
 Below the verdicts stand the figures that the model has, such as probabilities.
 Limits apply to each cell by itself, and --max-memory to each of the processes that check them.
 The exit status is 0 where all is as the theory predicts, or nothing is predicted; 1 where a cell
-differs; 3 where only a budget ran out.
+differs or is vacuous; 3 where only a budget ran out.
 `;
 
 export const addBounds = (program: Command, done: (status: number) => void): void => {

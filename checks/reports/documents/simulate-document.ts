@@ -3,6 +3,7 @@ import { Schema as S } from "@effect/schema";
 import { NOT_CHECKED_REASONS } from "../../results/simulate-report.ts";
 import { askedFields, fileFields, Problem } from "./documents.ts";
 import { count, Counterexample, Text } from "./trace-document.ts";
+import { caveatFields } from "./caveat-fields.ts";
 
 const Names = S.Array(S.Struct({ name: S.String }));
 
@@ -24,6 +25,7 @@ export const SimulateDocument = S.Struct({
     { default: () => [] },
   ),
   property: Text,
+  assumptions: caveatFields.assumptions,
   random: S.Struct({
     seed: count,
     runs: count,

@@ -146,7 +146,7 @@ const failuresIn = (row: readonly CellTexts[], columnAxis: string): readonly Fai
   });
 };
 
-/** `holds`, `violated: 1 lie`. A trailing `*` marks composition, and `+` another assumption. */
+/** `holds`, `violated: 1 lie`. A trailing `*` marks composition, and `†` another assumption. */
 export const wordOf = ({ verdict, lies, method, interrupted, assumptions }: Cell): string => {
   if (interrupted) return verdict === "violated" ? "violated, interrupted" : "interrupted";
   const word = match(verdict)
@@ -156,7 +156,7 @@ export const wordOf = ({ verdict, lies, method, interrupted, assumptions }: Cell
     .with("vacuous", "n/a", (same) => same)
     .exhaustive();
   if (method === "composition") return `${word}*`;
-  return assumptions === undefined ? word : `${word}+`;
+  return assumptions === undefined ? word : `${word}†`;
 };
 
 /** `m = 1` if the value is the same in every cell, `m = traitors` if it follows an axis. */
@@ -185,7 +185,7 @@ const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly str
         ]),
     ...assumedIn("*", composed),
     ...assumedIn(
-      "+",
+      "†",
       cells.filter(({ method }) => method !== "composition"),
     ),
     ...(has("holds-within-bounds")

@@ -5,6 +5,7 @@ import { harmlessReport } from "../text/harmless-report.ts";
 import { documentReporter, type Again, type Reporter } from "./reporter.ts";
 import type { CheckAllReport, CheckResult, NightlyCheck } from "../../results/check-all-report.ts";
 import {
+  answerOf,
   faultsOf,
   INTERRUPTED,
   isInterrupted,
@@ -15,6 +16,7 @@ import {
   RUN_NAME,
 } from "./wording.ts";
 import { labelOf } from "../../suite/names.ts";
+import { qualifiersOf } from "../text/caveats.ts";
 
 /**
  * @param folder of the run, relative to the root of the repository. Null omits source places: the
@@ -92,7 +94,13 @@ const caseOf = (result: CheckResult, again: string, folder: string | null): read
   const place = ok || folder === null ? null : placeFrom(sourceOf(result), folder);
   const time = seconds.toFixed(3);
   const names = attributes({ classname: model, name: labelOf(result), time, ...place });
-  if (ok) return [`    <testcase${names}/>`];
+  if (ok && qualifiersOf(result) === "") return [`    <testcase${names}/>`];
+  if (ok)
+    return [
+      `    <testcase${names}>`,
+      `      <system-out>${escaped(answerOf(result))}</system-out>`,
+      "    </testcase>",
+    ];
   const faults = faultsOf(result);
   const picture = pictureOf(result);
   const said = [

@@ -3,7 +3,7 @@ import { groupedBy } from "../../common/grouped.ts";
 import { longestWithin } from "../../schema/cut.ts";
 import { memoryText, secondsText, statesText } from "../text/figures.ts";
 import { grouped } from "../../common/counted.ts";
-import { cellCode, block, code } from "../text/markdown.ts";
+import { cellCode, block, code, escaped } from "../text/markdown.ts";
 import { harmless } from "../text/terminal.ts";
 import { gridOfResults } from "./grid-of-results.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
@@ -11,6 +11,7 @@ import { documentReporter, type Again, type Reporter } from "./reporter.ts";
 import { type CheckResult } from "../../results/check-all-report.ts";
 import { faultsOf, hasFailed, isInterrupted, pictureOf, summaryOf, warningsOf } from "./wording.ts";
 import { labelOf } from "../../suite/names.ts";
+import { qualifiersOf } from "../text/caveats.ts";
 
 /** GitHub drops job summaries above 1 MiB, and other steps may write to the same one. */
 const MAX_BYTES = 1_000_000;
@@ -99,7 +100,8 @@ const rowOf = (result: CheckResult): string => {
   const { verdict, property, method, states, counterexample, seconds, memory, ok } = result;
   const cells = [
     cellCode(labelOf(result)),
-    property === null ? verdict : `${verdict}: ${cellCode(property)}`,
+    (property === null ? verdict : `${verdict}: ${cellCode(property)}`) +
+      escaped(qualifiersOf(result)),
     method === "search" ? grouped(states) : statesText(states, method),
     counterexample === null ? "" : grouped(counterexample.length),
     secondsText(seconds),

@@ -7,15 +7,14 @@ import { groupedBy } from "../../common/grouped.ts";
 import { nameOf } from "../../suite/names.ts";
 import { harmless, plain } from "../text/terminal.ts";
 import type { CheckResult, CheckAllReport } from "../../results/check-all-report.ts";
-import { assumingText, caveatNotes, uncheckedText } from "../text/caveats.ts";
+import { caveatNotes, qualifiersOf } from "../text/caveats.ts";
 
 /** Width of counterexamples in documents, where no terminal sets one. */
 const WIDTH = 100;
 
 export const answerOf = (result: CheckResult): string => {
   const { verdict, property } = result;
-  const qualifiers = `${uncheckedText(result)}${assumingText(result)}`;
-  return `${property === null ? verdict : `${verdict}: ${property}`}${qualifiers}`;
+  return (property === null ? verdict : `${verdict}: ${property}`) + qualifiersOf(result);
 };
 
 export const figuresOf = ({ states, method, seconds, memory }: CheckResult): string => {

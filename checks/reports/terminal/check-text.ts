@@ -12,7 +12,7 @@ import { counted } from "../../common/counted.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { aligned, harmlessly, paint, wrapped, type Style } from "../text/terminal.ts";
 import { missingTracesText, type RequestedTraces } from "./missing-traces.ts";
-import { assumingText, caveatNotes, uncheckedText } from "../text/caveats.ts";
+import { caveatNotes, qualifiersOf } from "../text/caveats.ts";
 
 /** Context that the report itself does not contain. */
 export interface CheckTextOptions {
@@ -83,7 +83,7 @@ const boundsOf = (report: CheckReport, { bounds }: CheckTextOptions): readonly s
 
 const verdictOf = (report: CheckReport, around: CheckTextOptions): readonly string[] => {
   const say = (style: Style, headline: string, sentence: string): readonly string[] => [
-    paint(style, wrapped("", `${headline}${uncheckedText(report)}${assumingText(report)}`, 2)),
+    paint(style, wrapped("", headline + qualifiersOf(report), 2)),
     wrapped("  ", sentence),
   ];
   const witnessed = report.properties.some(({ kind }) => asksForWitness(kind));
@@ -144,7 +144,7 @@ const violationOf = (report: CheckReport, { inRounds, goesOn }: CheckTextOptions
   if (counterexample?.trap !== undefined && minimal)
     return `${fails} after ${steps}: from there on it is out of reach. No shorter way leads there.`;
   const how = lies === 0 ? `after ${steps}` : `with ${liesText(lies)}, after ${steps}`;
-  if (!minimal) return `${fails} ${how}; whether less would do was not found out.`;
+  if (!minimal) return `${fails} ${how}; it may not be minimal.`;
   const rest = report.notLeast === null ? "" : NOT_LEAST[report.notLeast];
   return lies === 0
     ? `${fails} ${how}; no shorter way leads to it${rest}.`
@@ -166,7 +166,7 @@ const stopOf = (report: CheckReport, limits: CheckTextOptions["limits"]): string
   const { depth, states, method } = report;
   const left =
     method === "search"
-      ? `at depth ${depth}, with states left to explore`
+      ? `at depth ${depth}, before the check was complete`
       : "with sub-instances left to compute";
   return (
     `Stopped by ${stopText(report, limits)} ${left}. ` +

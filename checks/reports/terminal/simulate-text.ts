@@ -12,6 +12,7 @@ import { secondsText } from "../text/figures.ts";
 import { counted, grouped } from "../../common/counted.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { harmless, harmlessly, paint, wrapped } from "../text/terminal.ts";
+import { assumingText } from "../text/caveats.ts";
 
 /** Context that the report itself does not contain. */
 interface SimulateTextOptions {
@@ -87,16 +88,17 @@ const verdictOf = (
   { expected }: SimulateTextOptions,
 ): readonly string[] => {
   const { verdict, property, random, stopped } = report;
+  const headline = (text: string): string => wrapped("", harmless(text + assumingText(report)), 2);
   const isComplete = gapsOf(report).length === 0;
   const checked = isComplete ? "anything" : "what was checked";
   const found = `Schedule ${grouped(random.done)} violates it; below is what matters of it.`;
   return match(verdict)
     .with("violated", () => [
-      paint("bad", `violated: ${harmless(property ?? "")}`),
+      paint("bad", headline(`violated: ${property ?? ""}`)),
       wrapped("  ", found),
     ])
     .with("nothing-found", () => [
-      paint(expected === null && isComplete ? "good" : "doubtful", "nothing found"),
+      paint(expected === null && isComplete ? "good" : "doubtful", headline("nothing found")),
       wrapped("  ", `No schedule that was drawn violates ${checked}; of others nothing is known.`),
       wrapped("  ", DOUBT),
     ])
@@ -151,7 +153,9 @@ const coverageOf = (report: SimulateReport, around: SimulateTextOptions): readon
     counted(random.done, "schedule"),
     counted(steps, "step"),
     known,
-    ...(wrongs > 0 ? [`${grouped(wrongs)} faults or lies`] : []),
+    ...(wrongs > 0
+      ? [`${grouped(wrongs)} ${wrongs === 1 ? "fault or lie" : "faults or lies"}`]
+      : []),
     secondsText(seconds),
   ];
   const met = witnesses.map(({ property, runs }) => `${property} in ${counted(runs, "schedule")}`);

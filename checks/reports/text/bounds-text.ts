@@ -18,7 +18,7 @@ export const networkOf = ({ vocabulary }: Model, { network = "bag" }: Scenario):
 export const boundsOf = (
   model: Model,
   name: string,
-  fallbacks: readonly Fallback[] = [],
+  fallbacks: readonly Pick<Fallback, "reduction" | "property">[] = [],
 ): readonly string[] => {
   const scenario = model.scenarios[name];
   if (scenario === undefined) return [];

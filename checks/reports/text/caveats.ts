@@ -9,14 +9,17 @@ export type Caveats = Pick<CheckReport, "assumptions" | "fallbacks" | "sampled">
 export const assumingText = ({ assumptions = [] }: Pick<Caveats, "assumptions">): string =>
   assumptions.length === 0 ? "" : `, assuming that ${assumptions.join(", and that ")}`;
 
-/** `, except for NAME (not checked)`, to follow "holds"; empty if all was checked. */
-export const uncheckedText = ({
-  verdict,
-  properties,
-}: Pick<CheckReport, "verdict" | "properties">): string => {
-  const names = properties.flatMap(({ name, status }) => (status === "not-judged" ? [name] : []));
-  const isPass = verdict === "holds-within-bounds";
-  return isPass && names.length > 0 ? `, with ${listed(names)} not checked` : "";
+/** `, with NAME not checked, assuming that ...`, to follow the verdict of a check; mostly empty. */
+export const qualifiersOf = (
+  report: Pick<CheckReport, "verdict" | "properties" | "assumptions">,
+): string => {
+  const names = report.properties.flatMap(({ name, status }) =>
+    status === "not-judged" ? [name] : [],
+  );
+  const isPass = report.verdict === "holds-within-bounds";
+  return (
+    (isPass && names.length > 0 ? `, with ${listed(names)} not checked` : "") + assumingText(report)
+  );
 };
 
 /**
@@ -28,11 +31,17 @@ export const warnOfAssumptions = (report: CheckReport): void => {
   process.stderr.write(`${harmless(`${model}, ${scenario}: ${verdict}${assumingText(report)}`)}\n`);
 };
 
+const NOT_USED = {
+  symmetric: "symmetric is not used",
+  countsVotes: "countsVotes is not used",
+  lossy: "lossy is replaced by explicit drops",
+};
+
 /** One sentence for each reduction that was not used, and for each check on a sample. */
 export const caveatNotes = ({ fallbacks = [], sampled = [] }: Caveats): readonly string[] => [
   ...fallbacks.map(
     ({ reduction, property, reason }) =>
-      `${reduction} is not used${property === null ? "" : ` for ${property}`}: ${reason}`,
+      `${NOT_USED[reduction]}${property === null ? "" : ` for ${property}`}: ${reason}`,
   ),
   ...sampled.map((text) => `sampled ${text}`),
 ];
