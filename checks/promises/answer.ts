@@ -48,7 +48,8 @@ export const reasonOfLoop = (search: Search, limited: Limited, rows: readonly nu
   const rules = new Set(
     steps.map(({ action }) => firedBy(search.tables, action)?.name ?? action.kind),
   );
-  const tags = limited.tags(search.found.columns(rows[0]!));
+  // A limit may disable its action in only some states of the cycle.
+  const tags = [...new Set(rows.flatMap((row) => limited.tags(search.found.columns(row))))];
   return (
     `past ${limitsText(tags)}, a run can repeat ${[...rules].join(", ")} for ever. ` +
     "A higher limit may only delay this cycle: to decide it, remove the limit (the network " +

@@ -78,6 +78,18 @@ describe("a limit", () => {
     ]);
   });
 
+  it("is named although it disables its timer in only a part of the cycle", async () => {
+    const tables = {
+      "joint.Meet": { "00": [1], "10": [0], "20": [0], "21": [0] },
+      "node.A": { "00": [3] },
+      "node.B": { "10": [2] },
+    } as const;
+    const claims = [{ kind: "infinitelyOften", of: "some", x: 3, readsInbox: false }] as const;
+    const spec = { claims, pings: false, scenario: { limits: { B: 1 } } };
+    const [reason] = (await checked(table("infinitelyOften", tables, spec))).vacuity;
+    expect(reason).toMatch(/past the limit of B, a run can repeat joint.Meet.*list B in unfair/);
+  });
+
   it("of depth closes no trap", async () => {
     const model = table("alwaysPossible", COUNTER, { nodes: 2 });
     expect(await verdictOf(model, { maxDepth: 3 })).toBe("budget-exceeded");
