@@ -1,13 +1,13 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
-import { TEST_TIMEOUT_MS } from "./test/processes.ts";
+import { TEST_TIMEOUT_MS } from "./test/support/processes.ts";
 
-/** For the project's own code: see `test/native-source.mjs`. */
+/** For the project's own code: see `test/support/native-source.mjs`. */
 const asNodeImportsIt = {
   execArgv: [
     "--enable-source-maps",
     "--import",
-    "./test/native-source.mjs",
+    "./test/support/native-source.mjs",
     // In MiB: searches leave much garbage, and fewer collections of more save some percent.
     "--max-semi-space-size=64",
   ],
@@ -17,7 +17,7 @@ const asNodeImportsIt = {
 export default defineConfig({
   test: {
     include: ["test/**/*.test.ts"],
-    globalSetup: "test/folders.ts",
+    globalSetup: "test/support/folders.ts",
     // Workers and signals behave in a forked process as they do for users.
     pool: "forks",
     maxWorkers: availableParallelism(),

@@ -3,7 +3,7 @@
  * prints JSON, for a scenario of two-phase commit. Search and reading are measured in one process,
  * so that their ratio can be compared between machines.
  */
-import type { JudgedSearch } from "../checks/search/judged-search.ts";
+import type { JudgedSearch } from "../checks/engine/search/judged-search.ts";
 import twoPhase from "../test/reference/two-phase.ts";
 import { cpuSeconds, searched } from "./searched.ts";
 

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { OBJECTS, type ObjectKind } from "../checks/histories/history.ts";
-import { jsonLinesOf, simulated } from "../test/histories/simulated.ts";
+import { OBJECTS, type ObjectKind } from "../checks/histories/linearizability/history.ts";
+import { jsonLinesOf, simulated } from "../test/histories/linearizability/simulated.ts";
 import { run } from "./command.ts";
 
 export interface HistoryJudged {

@@ -1,5 +1,5 @@
 /** Cases with an extreme shape. Their counts follow from it. */
-import { grouped } from "../checks/common/counted.ts";
+import { grouped } from "../checks/base/counted.ts";
 import type { Case } from "./case.ts";
 
 const shared = { explorer: "engine", when: "full, once" } as const;

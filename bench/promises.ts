@@ -3,7 +3,7 @@
  * tiny models. Search and judging are measured in one process, so that their ratio can be compared
  * between machines.
  */
-import { judgePromise } from "../checks/promises/judge.ts";
+import { judgePromise } from "../checks/engine/liveness/judge.ts";
 import { alwaysPossible, eventually, type Model } from "../models/language/protocol.ts";
 import twoPhase from "../test/reference/two-phase.ts";
 import { MIDDLE, RAFT, TINY, TINY_RAFT } from "./cases.ts";

@@ -1,8 +1,8 @@
 /** A whole search, timed, for what is measured on the graph that it leaves. */
-import { host } from "../checks/common/host.ts";
+import { host } from "../checks/base/host/host.ts";
 import { instanceOf } from "../checks/model/instance.ts";
-import { claimsOf } from "../checks/properties/claims.ts";
-import { JudgedSearch } from "../checks/search/judged-search.ts";
+import { claimsOf } from "../checks/model/properties/claims.ts";
+import { JudgedSearch } from "../checks/engine/search/judged-search.ts";
 import type { Model } from "../models/language/protocol.ts";
 
 const NO_LIMITS = {

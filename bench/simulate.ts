@@ -1,6 +1,6 @@
 /** Measures which bugs of the catalogue random schedules find, and how soon. */
 import { instanceOf } from "../checks/model/instance.ts";
-import { Simulation } from "../checks/schedules/simulation.ts";
+import { Simulation } from "../checks/analyses/simulate/simulation.ts";
 import { catalogue } from "../models/index.ts";
 import type { Model } from "../models/language/protocol.ts";
 import type { Options } from "./rounds.ts";

@@ -1,11 +1,11 @@
 /** The library: check a model from a program or a test. */
-export { bounds, type BoundsOptions, type CellSize } from "./suite/bounds.ts";
+export { bounds, type BoundsOptions, type CellSize } from "./analyses/bounds/bounds.ts";
 export type { BoundsReport, Cell } from "./results/bounds-report.ts";
-export { check } from "./check.ts";
-export { checkAll, type CheckAllOptions, type RunningCheck } from "./suite/check-all.ts";
+export { check } from "./analyses/check/check.ts";
+export { checkAll, type CheckAllOptions, type RunningCheck } from "./analyses/suite/check-all.ts";
 export type { CheckAllReport, CheckResult, Shard } from "./results/check-all-report.ts";
-export { counts, type Counts } from "./counts.ts";
-export { conform, type ConformOptions } from "./conformance/conform.ts";
+export { counts, type Counts } from "./analyses/check/counts.ts";
+export { conform, type ConformOptions } from "./analyses/conform/conform.ts";
 export type {
   ConformResult,
   Difference,
@@ -13,7 +13,7 @@ export type {
   Reaction,
   ToldEvent,
 } from "./results/conform-report.ts";
-export { judge } from "./histories/judge.ts";
+export { judge } from "./histories/linearizability/judge.ts";
 export type {
   Call,
   Guarantee,
@@ -21,10 +21,10 @@ export type {
   JudgeOptions,
   ObjectKind,
   Operation,
-} from "./histories/history.ts";
-export { CannotHappen, InvalidModel, UsageError } from "./common/errors.ts";
+} from "./histories/linearizability/history.ts";
+export { CannotHappen, InvalidModel, UsageError } from "./base/errors.ts";
 export { replay, type Replay } from "./replay.ts";
-export type { Trace } from "./counterexamples/recorded.ts";
+export type { Trace } from "./semantics/traces/recorded.ts";
 export type {
   CheckOptions,
   CheckReport,
@@ -37,11 +37,15 @@ export type {
   Step,
   Verdict,
 } from "./results/report.ts";
-export { scheduleArbitrary, type Schedule, type ScheduleChoice } from "./schedules/arbitrary.ts";
-export { follow, type Followed, type FollowOptions } from "./schedules/follow.ts";
+export {
+  scheduleArbitrary,
+  type Schedule,
+  type ScheduleChoice,
+} from "./analyses/simulate/arbitrary.ts";
+export { follow, type Followed, type FollowOptions } from "./analyses/simulate/follow.ts";
 export type { SimulateOptions, SimulateReport } from "./results/simulate-report.ts";
-export { simulate } from "./schedules/simulate.ts";
-export { scenes } from "./scenes/scenes.ts";
+export { simulate } from "./analyses/simulate/simulate.ts";
+export { scenes } from "./analyses/scenes/scenes.ts";
 export type {
   Ballot,
   Case,
@@ -55,4 +59,4 @@ export {
   type Anomaly,
   type TransactionsOptions,
   type TransactionsReport,
-} from "./transactions/judge.ts";
+} from "./histories/transactions/judge.ts";

@@ -1,8 +1,8 @@
 /** `replay`: runs a recorded trace against the current text of its model. */
 import type { Model } from "../models/language/protocol.ts";
-import { replayTrace } from "./counterexamples/replay.ts";
-import type { Trace } from "./counterexamples/recorded.ts";
-import { CannotHappen } from "./common/errors.ts";
+import { replayTrace } from "./semantics/traces/replay.ts";
+import type { Trace } from "./semantics/traces/recorded.ts";
+import { CannotHappen } from "./base/errors.ts";
 import { storyOf } from "./reports/trace/story.ts";
 import { harmless } from "./reports/text/terminal.ts";
 

@@ -34,11 +34,10 @@ const SHARED = new Set(["fast-check", "jiti", "vitest"]);
 
 /**
  * Folders of `checks` that every search needs: as one file they load faster than as thirty.
- * `memory` is apart, since `linearize` needs it and nothing else of the engine.
+ * `base/memory` is apart, since `linearize` needs it and nothing else of the engine.
  */
 const ENGINE =
-  "model|properties|network|adversary|rounds|explanation|exploration|judging|search|" +
-  "counterexamples";
+  /checks.(?:model.(?!schema)|semantics|engine.(?!composition|shortest|liveness|reductions))/;
 
 const { output } = await build({
   cwd: root,
@@ -54,8 +53,8 @@ const { output } = await build({
       includeDependenciesRecursively: false,
       groups: [
         { name: "effect", test: /node_modules.@effect.schema/ },
-        { name: "memory", test: /checks.memory./ },
-        { name: "engine", test: new RegExp(`checks.(?:${ENGINE}).`) },
+        { name: "memory", test: /checks.base.memory./ },
+        { name: "engine", test: ENGINE },
       ],
     },
   },

@@ -3,7 +3,7 @@
  * decides something, and what faults take from it, with the runs.
  */
 import { fileURLToPath } from "node:url";
-import { commandLine } from "../checks/common/command-line.ts";
+import { commandLine } from "../checks/base/command-line.ts";
 import { check } from "../checks/index.ts";
 import { GENERATED } from "../checks/reports/protocol-page/page.ts";
 import {
@@ -15,8 +15,8 @@ import {
 } from "../checks/reports/terminal/compare-text.ts";
 import { sideBySideText } from "../checks/reports/terminal/side-by-side-text.ts";
 import { block, tableOf } from "../checks/reports/text/markdown.ts";
-import { comparedProtocol, type ComparedProtocol } from "../checks/suite/compare.ts";
-import { sideBySide } from "../checks/suite/side-by-side.ts";
+import { comparedProtocol, type ComparedProtocol } from "../checks/analyses/compare/compare.ts";
+import { sideBySide } from "../checks/analyses/compare/side-by-side.ts";
 import { agreements, capAndBase, leftOut } from "../models/compare.ts";
 import { catalogue, groups } from "../models/index.ts";
 

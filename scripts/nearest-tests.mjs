@@ -2,39 +2,21 @@
 // those that import one of them, and those in the test folder for its folder.
 //
 //     npm run test:near
-//     npm run test:near -- checks/shortest/least.ts
+//     npm run test:near -- checks/engine/shortest/least.ts
 //     npm run test:near -- --list            only lists them
 import { spawnSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 
-/**
- * Test folders whose name differs from the folder that they test.
- *
- * @type {Readonly<Record<string, readonly string[]>>}
- */
-const ABOUT = {
-  adversary: ["engine"],
-  answer: ["engine"],
-  common: ["engine"],
-  counterexamples: ["engine"],
-  exploration: ["engine"],
-  judging: ["engine"],
-  memory: ["engine"],
-  model: ["engine"],
-  models: ["models", "kit", "traces"],
-  network: ["engine"],
-  properties: ["engine"],
-  results: ["reports"],
-  rounds: ["engine"],
-  search: ["engine"],
-  suite: ["cli", "suite"],
-};
 /** Always run: they read all sources, and take a second. */
-const ALWAYS = ["test/tidy.test.ts", "test/tidy-shapes.test.ts", "test/mutants.test.ts"];
+const ALWAYS = [
+  "test/tidy/tidy.test.ts",
+  "test/tidy/shapes.test.ts",
+  "test/mutants/mutants.test.ts",
+];
 
 const tests = readdirSync("test", { recursive: true, encoding: "utf8" })
   .filter((name) => name.endsWith(".test.ts"))
@@ -48,13 +30,13 @@ function git(...args) {
 /** @param {string} changed */
 function testsOf(changed) {
   if (tests.includes(changed)) return [changed];
-  const [top = "", room = top] = dirname(changed).split("/");
-  const folder = top === "checks" ? room : top;
-  const about = new Set((ABOUT[folder] ?? [folder]).map((name) => join("test", name)));
+  // `test` mirrors the folders of `checks`, and `models`, `impl`, `pages` and so on.
+  let folder = join("test", dirname(changed).replace(/^(?:checks|test)\/?/, ""));
+  while (!existsSync(folder)) folder = dirname(folder);
   return tests.filter((test) => {
     const path = relative(dirname(test), changed).replaceAll("\\", "/");
     const specifier = path.startsWith(".") ? path : `./${path}`;
-    return about.has(dirname(test)) || readFileSync(test, "utf8").includes(`"${specifier}"`);
+    return dirname(test) === folder || readFileSync(test, "utf8").includes(`"${specifier}"`);
   });
 }
 

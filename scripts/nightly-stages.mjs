@@ -21,11 +21,11 @@ export const STAGES = {
     args: [...CHECK, "test/reference/paxos.ts", "--scenario", "clients-3"],
     smoke: FEW_STATES,
   },
-  // The normal tests with larger sizes (test/night.ts).
+  // The normal tests with larger sizes (test/support/night.ts).
   tests: {
     args: ["node_modules/vitest/vitest.mjs", "run"],
     env: { STRATEGOS_NIGHT: "1" },
-    smoke: ["test/night.test.ts"],
+    smoke: ["test/support/night.test.ts"],
   },
   fuzz: {
     args: ["--import", "tsx", "test/fuzz/main.ts", "--runs", "20000"],

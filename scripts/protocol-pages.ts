@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { commandLine } from "../checks/common/command-line.ts";
+import { commandLine } from "../checks/base/command-line.ts";
 import { pathLines } from "../checks/reports/text/command-lines.ts";
 import {
   check,
@@ -21,9 +21,9 @@ import type {
   ScenarioReports,
   Success,
 } from "../checks/reports/protocol-page/protocol.ts";
-import { fileNamed } from "../checks/source/places.ts";
-import type { Answering } from "../checks/suite/answering.ts";
-import { boundsBy } from "../checks/suite/bounds.ts";
+import { fileNamed } from "../checks/base/host/places.ts";
+import type { Answering } from "../checks/analyses/suite/answering.ts";
+import { boundsBy } from "../checks/analyses/bounds/bounds.ts";
 import { catalogue, groups } from "../models/index.ts";
 import type { Model } from "../models/language/protocol.ts";
 import { storyOf } from "../checks/reports/trace/story.ts";

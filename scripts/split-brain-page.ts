@@ -9,7 +9,7 @@ import { GENERATED } from "../checks/reports/protocol-page/page.ts";
 import { commentAbove } from "../checks/reports/protocol-page/source-comments.ts";
 import { leadersText, runText } from "../checks/reports/terminal/split-brain-text.ts";
 import { block, prose, tableOf } from "../checks/reports/text/markdown.ts";
-import { dividedElection, type DividedElection } from "../checks/suite/split-brain.ts";
+import { dividedElection, type DividedElection } from "../checks/analyses/compare/split-brain.ts";
 import failover from "../models/elections/failover.ts";
 import { catalogue } from "../models/index.ts";
 import { elections } from "../models/split-brain.ts";

@@ -1,8 +1,8 @@
 /** Asks several protocols the same question, for commands that compare them. */
 import type { Model } from "../../models/language/protocol.ts";
-import { UsageError } from "../common/errors.ts";
-import { unknownName } from "../common/names.ts";
-import type { Ask } from "../suite/ask.ts";
+import { UsageError } from "../base/errors.ts";
+import { unknownName } from "../base/names.ts";
+import type { Ask } from "../analyses/compare/ask.ts";
 import { explore, onInterrupt } from "./explore.ts";
 import { loadModel } from "./input/load-model.ts";
 

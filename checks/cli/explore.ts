@@ -43,7 +43,7 @@ export const explore = async (
   signal: AbortSignal,
   what: string = model.name,
 ): Promise<CheckReport> => {
-  const { check } = await import("../check.ts");
+  const { check } = await import("../analyses/check/check.ts");
   const progress = progressOf(() => what);
   try {
     return await check(model, { ...options, signal, ...progress.options });

@@ -1,6 +1,6 @@
 /** Leads from `check` to the gallery, whose bugs users take for models and models for bugs. */
 import { gallery, type FamousBug } from "../../models/gallery.ts";
-import { commandLine } from "../common/command-line.ts";
+import { commandLine } from "../base/command-line.ts";
 import { choiceWords } from "../reports/text/command-lines.ts";
 
 const checkOf = ({ model, shown }: FamousBug): string =>

@@ -3,7 +3,7 @@
  * Entry point of the `strategos` executable: everything that concerns the process and its streams.
  */
 import * as nodeModule from "node:module";
-import { cacheFolder } from "../source/places.ts";
+import { cacheFolder } from "../base/host/places.ts";
 import { exitWith, reportUnexpectedExits } from "./process-exit.ts";
 import { watchInterrupts } from "./watchdog.ts";
 

@@ -1,7 +1,7 @@
 /** Turns errors of `commander` into one line that suggests the option or command that was meant. */
 import type { Command, CommanderError } from "commander";
-import { commandLine } from "../common/command-line.ts";
-import { nearestOf, unknownName } from "../common/names.ts";
+import { commandLine } from "../base/command-line.ts";
+import { nearestOf, unknownName } from "../base/names.ts";
 import { catalogueNames } from "./input/catalogue.ts";
 import { commandAlias, isVersion, optionAlias } from "./aliases.ts";
 

@@ -3,9 +3,9 @@
  * never look like success.
  */
 import { writeSync } from "node:fs";
-import { placeOfThrow } from "../source/stack.ts";
+import { placeOfThrow } from "../base/host/stack.ts";
 import { harmless } from "../reports/text/terminal.ts";
-import { described } from "../schema/print.ts";
+import { described } from "../model/schema/print.ts";
 
 /** Exit status for errors in the user's code, as for wrong usage. */
 const USER_ERROR = 2;

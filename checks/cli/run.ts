@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CommanderError } from "commander";
-import { UsageError, WrongParameter } from "../common/errors.ts";
-import { packageRoot } from "../source/places.ts";
+import { UsageError, WrongParameter } from "../base/errors.ts";
+import { packageRoot } from "../base/host/places.ts";
 import { complain } from "./complain.ts";
 import { withCommand } from "./implicit-command.ts";
 import { uncaught } from "./process-exit.ts";

@@ -3,7 +3,7 @@
  * event loop, which such a rule blocks. So a thread receives SIGINT instead, and passes it on.
  */
 import { Worker } from "node:worker_threads";
-import { builtFile } from "../source/places.ts";
+import { builtFile } from "../base/host/places.ts";
 import { exitWith } from "./process-exit.ts";
 
 /** Exit status of a process ended by SIGINT: 128 + 2. */

@@ -1,7 +1,7 @@
 /** Validates the numbers and names in a scenario. Errors say where the wrong one stands. */
-import { UsageError } from "../common/errors.ts";
-import { unknownName } from "../common/names.ts";
-import { print } from "../schema/print.ts";
+import { UsageError } from "../base/errors.ts";
+import { unknownName } from "../base/names.ts";
+import { print } from "./schema/print.ts";
 
 /** Budgets are stored as unsigned 32-bit integers. */
 const MAX_AMOUNT = 2 ** 32 - 1;

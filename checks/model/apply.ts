@@ -3,9 +3,9 @@
  * and answers that are no outcome become `InvalidModel`.
  */
 import type { Context, Outcome, Rule, Send } from "../../models/language/protocol.ts";
-import { InvalidModel, type FaultPlace, WrongCall } from "../common/errors.ts";
-import { isPromise } from "../common/promises.ts";
-import { described } from "../schema/print.ts";
+import { InvalidModel, type FaultPlace, WrongCall } from "../base/errors.ts";
+import { isPromise } from "../base/thenable.ts";
+import { described } from "./schema/print.ts";
 import { firstDifference } from "./difference.ts";
 import { isMutation } from "./freeze.ts";
 import { messageOf } from "./missing-exports.ts";

@@ -1,9 +1,9 @@
 /** Evaluates predicates of properties. */
 import type { Observed } from "../../models/language/protocol.ts";
-import { InvalidModel } from "../common/errors.ts";
+import { InvalidModel } from "../base/errors.ts";
 import { callModel } from "./apply.ts";
 import { deepFreeze } from "./freeze.ts";
-import { described } from "../schema/print.ts";
+import { described } from "./schema/print.ts";
 
 /** One function of an observation, as the engine calls it. */
 export type Look = (value: object, context: object) => Observed;

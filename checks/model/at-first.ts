@@ -1,6 +1,6 @@
 /** Finds the nodes that a scenario starts down, or cut off from all others. */
 import type { Scenario, Setting } from "../../models/language/protocol.ts";
-import { print } from "../schema/print.ts";
+import { print } from "./schema/print.ts";
 import { expectNodes } from "./amounts.ts";
 import { cutAround, sideOf, type Cut } from "./partitions.ts";
 

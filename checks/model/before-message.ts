@@ -1,6 +1,6 @@
 /** Combines the rule `BeforeMessage` of a role with the rules of its messages. */
 import type { Role } from "../../models/language/protocol.ts";
-import type { FaultPlace } from "../common/errors.ts";
+import type { FaultPlace } from "../base/errors.ts";
 import { type AnyRule, checkedOutcome } from "./apply.ts";
 import { deepFreeze } from "./freeze.ts";
 

@@ -1,6 +1,6 @@
 /** Budgets of faults and limits of inputs. Their remaining amounts are part of the global state. */
 import type { Faults, Model, Scenario } from "../../models/language/protocol.ts";
-import { UsageError } from "../common/errors.ts";
+import { UsageError } from "../base/errors.ts";
 import { amountOf, expectRecord, namesOf, refuseUnknown } from "./amounts.ts";
 import { kindOfNetwork } from "./network-kinds.ts";
 

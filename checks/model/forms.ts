@@ -2,10 +2,10 @@
  * Validators for values that users pass in. A part that is wrong, missing or unknown is refused by
  * its path: otherwise it would be ignored, or fail far from its cause.
  */
-import { isRecord } from "../common/records.ts";
-import { UsageError } from "../common/errors.ts";
-import { unknownName } from "../common/names.ts";
-import { described } from "../schema/print.ts";
+import { isRecord } from "../base/records.ts";
+import { UsageError } from "../base/errors.ts";
+import { unknownName } from "../base/names.ts";
+import { described } from "./schema/print.ts";
 import { assertSchema } from "./schemas.ts";
 
 /**

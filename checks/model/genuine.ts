@@ -1,8 +1,8 @@
 /** Sees to it that no rule of a model signs for another node. */
 import type { NodeId, Outcome } from "../../models/language/protocol.ts";
-import { InvalidModel, type FaultPlace } from "../common/errors.ts";
-import { accepts } from "../schema/explain.ts";
-import { hasSignatures, type Shape } from "../schema/shape.ts";
+import { InvalidModel, type FaultPlace } from "../base/errors.ts";
+import { accepts } from "./schema/explain.ts";
+import { hasSignatures, type Shape } from "./schema/shape.ts";
 import { type AnyRule, checkedOutcome } from "./apply.ts";
 import type { Signatures, SignedValue } from "./signatures.ts";
 

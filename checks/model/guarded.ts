@@ -3,8 +3,8 @@
  * read gives undefined, and comparisons with it silently fail. It is noted for the report and does
  * not throw, since functions that several models share may read names that only some of them have.
  */
-import { misspelt } from "../common/names.ts";
-import { placeOfThrow } from "../source/stack.ts";
+import { misspelt } from "../base/names.ts";
+import { placeOfThrow } from "../base/host/stack.ts";
 
 /** Misspelt reads of each instance, by the prototype of its parameters. */
 const notes = new WeakMap<object, Set<string>>();

@@ -1,6 +1,6 @@
 /** Initial states of the nodes of an instance. */
 import type { Outcome } from "../../models/language/protocol.ts";
-import { InvalidModel } from "../common/errors.ts";
+import { InvalidModel } from "../base/errors.ts";
 import { guardedContext } from "./guarded.ts";
 import { askPredicate } from "./ask.ts";
 import { observedBy } from "./observed.ts";

@@ -1,10 +1,10 @@
 /** Events that need no message: timers, requests and restarts. */
 import type { Scenario } from "../../models/language/protocol.ts";
-import { UsageError } from "../common/errors.ts";
-import { codecOf, type Codec } from "../schema/codec.ts";
-import { payloadsOf } from "../schema/domain.ts";
-import { shapeOfFields } from "../schema/read.ts";
-import { isSigned, type Shape } from "../schema/shape.ts";
+import { UsageError } from "../base/errors.ts";
+import { codecOf, type Codec } from "./schema/codec.ts";
+import { payloadsOf } from "./schema/domain.ts";
+import { shapeOfFields } from "./schema/read.ts";
+import { isSigned, type Shape } from "./schema/shape.ts";
 import type { Budgets } from "./budgets.ts";
 import { deepFreeze } from "./freeze.ts";
 import type { AnyRule } from "./apply.ts";

@@ -1,4 +1,4 @@
-import { InvalidModel, OutsideSchema, type FaultPlace } from "../common/errors.ts";
+import { InvalidModel, OutsideSchema, type FaultPlace } from "../base/errors.ts";
 
 /**
  * Runs an encoder. Turns `OutsideSchema` into an `InvalidModel` that names the rule and the field.

@@ -11,13 +11,13 @@ import type {
   Scenario,
   Setting,
 } from "../../models/language/protocol.ts";
-import { InvalidModel, UsageError } from "../common/errors.ts";
-import { codecOf, type Codec } from "../schema/codec.ts";
+import { InvalidModel, UsageError } from "../base/errors.ts";
+import { codecOf, type Codec } from "./schema/codec.ts";
 import { named } from "./named.ts";
 import { parametersOf } from "./parameters.ts";
-import { shapeOf, shapeOfFields } from "../schema/read.ts";
-import { print } from "../schema/print.ts";
-import { type Shape } from "../schema/shape.ts";
+import { shapeOf, shapeOfFields } from "./schema/read.ts";
+import { print } from "./schema/print.ts";
+import { type Shape } from "./schema/shape.ts";
 import { budgetsOf, type Budgets } from "./budgets.ts";
 import type { AnyRule } from "./apply.ts";
 import { apartAtFirst, downAtFirst } from "./at-first.ts";

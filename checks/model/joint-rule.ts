@@ -1,7 +1,7 @@
 /** Calls the rules of joint steps. */
 import type { Outcome } from "../../models/language/protocol.ts";
-import { InvalidModel } from "../common/errors.ts";
-import { print } from "../schema/print.ts";
+import { InvalidModel } from "../base/errors.ts";
+import { print } from "./schema/print.ts";
 import { callModel, checkedOutcome } from "./apply.ts";
 import { askPredicate } from "./ask.ts";
 import { expectGenuine } from "./genuine.ts";

@@ -1,13 +1,13 @@
 /** Joint steps of an instance: for each node, value of the fields, and set of partners. */
 import type { Schema as S } from "@effect/schema";
 import type { Bug, Model } from "../../models/language/protocol.ts";
-import { InvalidModel, UsageError } from "../common/errors.ts";
-import { print } from "../schema/print.ts";
-import { payloadsOf } from "../schema/domain.ts";
-import { shapeOfFields } from "../schema/read.ts";
+import { InvalidModel, UsageError } from "../base/errors.ts";
+import { print } from "./schema/print.ts";
+import { payloadsOf } from "./schema/domain.ts";
+import { shapeOfFields } from "./schema/read.ts";
 import type { Budgets } from "./budgets.ts";
 import { deepFreeze } from "./freeze.ts";
-import type { Shape } from "../schema/shape.ts";
+import type { Shape } from "./schema/shape.ts";
 
 type Joint = NonNullable<Model["joint"]>[string];
 

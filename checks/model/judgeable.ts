@@ -1,6 +1,6 @@
 /** Filters out properties that the model language accepts and the checker cannot judge yet. */
 import type { Model, Property } from "../../models/language/protocol.ts";
-import { UsageError } from "../common/errors.ts";
+import { UsageError } from "../base/errors.ts";
 import type { PropertyReport } from "../results/report.ts";
 import { KINDS } from "./kinds.ts";
 

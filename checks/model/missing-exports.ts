@@ -1,6 +1,6 @@
 /** Explains the errors of compiled modules that call a name which their import does not export. */
 import * as language from "../../models/language/protocol.ts";
-import { misspelt } from "../common/names.ts";
+import { misspelt } from "../base/names.ts";
 
 const MISSING = /^\(0\s?,\s?_\w+\.(\w+)\) is not a function$/;
 

@@ -1,9 +1,9 @@
 /** Validators that refuse common mistakes in a model, and say what to write instead. */
 import { Schema as S } from "@effect/schema";
 import type { Property } from "../../models/language/protocol.ts";
-import { UsageError } from "../common/errors.ts";
-import { isRecord } from "../common/records.ts";
-import { locateRules } from "../source/locate.ts";
+import { UsageError } from "../base/errors.ts";
+import { isRecord } from "../base/records.ts";
+import { locateRules } from "../base/host/locate.ts";
 import type { Form } from "./forms.ts";
 import { KINDS } from "./kinds.ts";
 

@@ -3,7 +3,7 @@
  * `Math.random` are replaced while it runs. Running it twice would not be enough, since both runs
  * may fall into one millisecond.
  */
-import { InvalidModel, type FaultPlace } from "../common/errors.ts";
+import { InvalidModel, type FaultPlace } from "../base/errors.ts";
 import { firstDifference } from "./difference.ts";
 import { compareByValue } from "./by-value.ts";
 

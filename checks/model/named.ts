@@ -1,9 +1,9 @@
 /** Looks up parts of a model by the names that people type. */
 import type { Model } from "../../models/language/protocol.ts";
-import { commandLine } from "../common/command-line.ts";
-import { UsageError } from "../common/errors.ts";
-import { unknownName } from "../common/names.ts";
-import { fileOf } from "../source/model-file.ts";
+import { commandLine } from "../base/command-line.ts";
+import { UsageError } from "../base/errors.ts";
+import { unknownName } from "../base/names.ts";
+import { fileOf } from "../base/host/model-file.ts";
 
 /** The entry of this name. @throws UsageError that tells known names. */
 export const named = <T>(

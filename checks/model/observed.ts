@@ -3,9 +3,9 @@
  * whatever the insertion order of their sets and maps.
  */
 import type { Observed } from "../../models/language/protocol.ts";
-import { InvalidModel, type FaultPlace } from "../common/errors.ts";
+import { InvalidModel, type FaultPlace } from "../base/errors.ts";
 import { callModel } from "./apply.ts";
-import { described, print } from "../schema/print.ts";
+import { described, print } from "./schema/print.ts";
 
 /**
  * Calls an observation. @throws InvalidModel if it throws, or returns a value that cannot be

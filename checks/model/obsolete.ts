@@ -1,6 +1,6 @@
 /** Claims of a model that messages can never matter again. */
 import type { Bug, Model } from "../../models/language/protocol.ts";
-import { described } from "../schema/print.ts";
+import { described } from "./schema/print.ts";
 import { refusalIn } from "./forms.ts";
 import { warn } from "./warnings.ts";
 

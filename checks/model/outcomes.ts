@@ -1,6 +1,6 @@
 /** Calls `initial` of a role. */
 import type { Context, Model, Outcome } from "../../models/language/protocol.ts";
-import { InvalidModel } from "../common/errors.ts";
+import { InvalidModel } from "../base/errors.ts";
 import { callModel, checkedOutcome } from "./apply.ts";
 import { firstDifference } from "./difference.ts";
 

@@ -1,18 +1,18 @@
 /** Resolves, validates and parses the parameters of a model. */
 import { Either, ParseResult, Schema as S, SchemaAST as AST } from "@effect/schema";
 import type { Model } from "../../models/language/protocol.ts";
-import { OutsideSchema, UsageError, WrongParameter } from "../common/errors.ts";
+import { OutsideSchema, UsageError, WrongParameter } from "../base/errors.ts";
 import { guardedParameters } from "./guarded.ts";
 import { callModel } from "./apply.ts";
 import { unknownPart } from "./named.ts";
 import type { Json } from "../results/report.ts";
-import { ANY, type Bounds, declaredBounds } from "../schema/bounds.ts";
-import { faultOf } from "../schema/explain.ts";
-import { fromJson } from "../schema/json.ts";
-import { print } from "../schema/print.ts";
-import { shapeOf, typeOfField } from "../schema/read.ts";
-import type { Literal, Shape } from "../schema/shape.ts";
-import { actualOf, expectedOf } from "../schema/wording.ts";
+import { ANY, type Bounds, declaredBounds } from "./schema/bounds.ts";
+import { faultOf } from "./schema/explain.ts";
+import { fromJson } from "./schema/json.ts";
+import { print } from "./schema/print.ts";
+import { shapeOf, typeOfField } from "./schema/read.ts";
+import type { Literal, Shape } from "./schema/shape.ts";
+import { actualOf, expectedOf } from "./schema/wording.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,6 @@
 /** Enumerates network partitions. */
 import type { Sides } from "../../models/language/protocol.ts";
-import { UsageError } from "../common/errors.ts";
+import { UsageError } from "../base/errors.ts";
 import { expectNames, expectNodes } from "./amounts.ts";
 import type { Budgets } from "./budgets.ts";
 

@@ -17,8 +17,8 @@ import type {
   Vocabulary,
   Within,
 } from "../../models/language/protocol.ts";
-import { UsageError } from "../common/errors.ts";
-import { print } from "../schema/print.ts";
+import { UsageError } from "../base/errors.ts";
+import { print } from "./schema/print.ts";
 import { precedingTags } from "./before-message.ts";
 import {
   all,

@@ -1,5 +1,5 @@
 /** The ways in which the nodes of a scenario can be exchanged without a difference. */
-import { UsageError } from "../common/errors.ts";
+import { UsageError } from "../base/errors.ts";
 import type { Instance, Node } from "./instance.ts";
 
 /** Above this number the bookkeeping costs more than fewer states save. */

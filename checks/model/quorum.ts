@@ -1,7 +1,7 @@
 /** The `quorum` function of a rule's context. */
 import type { Model, NodeId, Setting } from "../../models/language/protocol.ts";
-import { WrongCall } from "../common/errors.ts";
-import { described, print } from "../schema/print.ts";
+import { WrongCall } from "../base/errors.ts";
+import { described, print } from "./schema/print.ts";
 
 type Decides = NonNullable<Model["quorum"]>;
 

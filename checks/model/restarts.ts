@@ -3,10 +3,10 @@
  * up.
  */
 import type { Context, Model } from "../../models/language/protocol.ts";
-import { InvalidModel } from "../common/errors.ts";
-import { codecOf, type Codec } from "../schema/codec.ts";
-import { shapeOfFields } from "../schema/read.ts";
-import type { Shape } from "../schema/shape.ts";
+import { InvalidModel } from "../base/errors.ts";
+import { codecOf, type Codec } from "./schema/codec.ts";
+import { shapeOfFields } from "./schema/read.ts";
+import type { Shape } from "./schema/shape.ts";
 import { expectNames, refuseUnknown } from "./amounts.ts";
 import { deepFreeze } from "./freeze.ts";
 import { outcomesOf } from "./outcomes.ts";

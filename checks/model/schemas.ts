@@ -1,7 +1,7 @@
 /** Validates schemas that a model passes in. */
 import { Schema as S, type SchemaAST as AST } from "@effect/schema";
-import { SCHEMA_IMPORT, UsageError } from "../common/errors.ts";
-import { described } from "../schema/print.ts";
+import { SCHEMA_IMPORT, UsageError } from "../base/errors.ts";
+import { described } from "./schema/print.ts";
 
 /** @throws UsageError if it is no schema, or one of another library or version. */
 export const assertSchema = (where: string, schema: unknown): void => {

@@ -2,7 +2,7 @@
  * Turns the sends of an outcome into envelopes: one for each receiver, in the order of the rule.
  */
 import type { Outcome } from "../../models/language/protocol.ts";
-import { InvalidModel, type FaultPlace } from "../common/errors.ts";
+import { InvalidModel, type FaultPlace } from "../base/errors.ts";
 import { insideSchema } from "./inside-schema.ts";
 import type { Instance } from "./instance.ts";
 

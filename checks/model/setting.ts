@@ -1,7 +1,7 @@
 /** The nodes of a model with given parameters, and which sets of them are quorums. */
 import type { Bug, Model, NodeId, Setting } from "../../models/language/protocol.ts";
-import { InvalidModel } from "../common/errors.ts";
-import { unknownName } from "../common/names.ts";
+import { InvalidModel } from "../base/errors.ts";
+import { unknownName } from "../base/names.ts";
 import { callModel } from "./apply.ts";
 import { deepFreeze } from "./freeze.ts";
 import { guardedContext, guardedNodes } from "./guarded.ts";

@@ -2,18 +2,18 @@
  * Finds signatures in values, and tells whose are missing to whoever would make such a value. A
  * certificate counts as one signed value for each node in it.
  */
-import { codecOf, type Codec } from "../schema/codec.ts";
-import { accepts } from "../schema/explain.ts";
-import { chooserOf } from "../schema/members.ts";
-import { print } from "../schema/print.ts";
+import { codecOf, type Codec } from "./schema/codec.ts";
+import { accepts } from "./schema/explain.ts";
+import { chooserOf } from "./schema/members.ts";
+import { print } from "./schema/print.ts";
 import {
   hasSignatures,
   partsOf,
   type Shape,
   type SignedShape,
   type StructShape,
-} from "../schema/shape.ts";
-import { subsetsOf } from "../schema/domain.ts";
+} from "./schema/shape.ts";
+import { subsetsOf } from "./schema/domain.ts";
 
 /** A value that a node has signed, with its id as `by`, or as many as a certificate needs. */
 export interface SignedValue {

@@ -4,9 +4,9 @@
  */
 import { Schema as S } from "@effect/schema";
 import { PositionId } from "../../models/language/protocol.ts";
-import { codecOf } from "../schema/codec.ts";
-import { shapeOfFields } from "../schema/read.ts";
-import type { Shape } from "../schema/shape.ts";
+import { codecOf } from "./schema/codec.ts";
+import { shapeOfFields } from "./schema/read.ts";
+import type { Shape } from "./schema/shape.ts";
 
 export interface Slot {
   /**

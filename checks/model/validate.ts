@@ -1,12 +1,12 @@
 /** Checks at run time what the compiler checks for authors in TypeScript. */
-import { isRecord } from "../common/records.ts";
+import { isRecord } from "../base/records.ts";
 import type { Model, Within } from "../../models/language/protocol.ts";
-import { InvalidModel, UsageError } from "../common/errors.ts";
+import { InvalidModel, UsageError } from "../base/errors.ts";
 import { amountOf, namesOf } from "./amounts.ts";
 import { FAULTS, inputsOf } from "./budgets.ts";
 import { assertJudgeable } from "./judgeable.ts";
 import { asksForWitness, KINDS } from "./kinds.ts";
-import { print } from "../schema/print.ts";
+import { print } from "./schema/print.ts";
 import { refusalIn } from "./forms.ts";
 import { validateObsolete } from "./obsolete.ts";
 import { validateVotes } from "./votes.ts";

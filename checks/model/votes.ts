@@ -3,8 +3,8 @@
  * hears as many at once as it needs, and keeps only its own.
  */
 import { equal, type Model, type NodeId } from "../../models/language/protocol.ts";
-import { UsageError } from "../common/errors.ts";
-import { type Field, hasSignatures, isSigned, type Shape } from "../schema/shape.ts";
+import { UsageError } from "../base/errors.ts";
+import { type Field, hasSignatures, isSigned, type Shape } from "./schema/shape.ts";
 import { refusalIn } from "./forms.ts";
 
 /** The set of the state that collects the votes of a message. */

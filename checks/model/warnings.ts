@@ -1,5 +1,5 @@
 /** Warnings: parts of a model that are allowed, but probably do not do what their author meant. */
-import { locateRules } from "../source/locate.ts";
+import { locateRules } from "../base/host/locate.ts";
 
 /** Warnings by the parameters of an instance, which all its functions are given. */
 const WARNINGS = new WeakMap<object, Set<string>>();

@@ -1,7 +1,7 @@
 /** Builds the command line that reproduces the result of a test. */
-import { commandLine } from "../common/command-line.ts";
+import { commandLine } from "../base/command-line.ts";
 import { choiceWords } from "../reports/text/command-lines.ts";
-import { fileOf } from "../source/model-file.ts";
+import { fileOf } from "../base/host/model-file.ts";
 import { limitWords } from "../reports/text/limits.ts";
 import type { CheckReport } from "../results/report.ts";
 import type { Answer } from "./answer.ts";

@@ -8,7 +8,7 @@ import { boundsOf, parametersText } from "../reports/text/bounds-text.ts";
 import { tracesText, traceText } from "../reports/trace/counterexample-text.ts";
 import { statesText } from "../reports/text/figures.ts";
 import { HEAP } from "../reports/text/limits.ts";
-import { counted, grouped } from "../common/counted.ts";
+import { counted, grouped } from "../base/counted.ts";
 import { harmlessReport } from "../reports/text/harmless-report.ts";
 import { harmless, wrapped } from "../reports/text/terminal.ts";
 import { againText } from "./again.ts";

@@ -1,5 +1,5 @@
 /** The matchers that Vitest calls. Each runs one check. */
-import { UsageError } from "../common/errors.ts";
+import { UsageError } from "../base/errors.ts";
 import { isModel } from "../model/validate.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import type { CheckOptions } from "../results/report.ts";

@@ -1,10 +1,10 @@
 /** Runs the check behind each matcher. */
 import type { Model } from "../../models/language/protocol.ts";
-import { check } from "../check.ts";
-import { refuseOthers, refuseWitness } from "../properties/witnesses.ts";
+import { check } from "../analyses/check/check.ts";
+import { refuseOthers, refuseWitness } from "../model/properties/witnesses.ts";
 import type { CheckOptions, CheckReport, PropertyReport } from "../results/report.ts";
 import { warnOfPile } from "../reports/text/pile-text.ts";
-import { counted } from "../common/counted.ts";
+import { counted } from "../base/counted.ts";
 import { unitOf, type Answer } from "./answer.ts";
 import { assumingText, warnOfAssumptions } from "../reports/text/caveats.ts";
 

@@ -1,6 +1,6 @@
 /** The differences that a step makes in the states of nodes. */
 import { differencesOf, type ValueDifference } from "../../checks/reports/trace/differences.ts";
-import { print } from "../../checks/schema/print.ts";
+import { print } from "../../checks/model/schema/print.ts";
 import type { Counterexample } from "../../checks/results/trace.ts";
 import type { Situation } from "./situations.ts";
 

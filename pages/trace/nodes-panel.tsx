@@ -2,9 +2,9 @@
  * The state of every node, highlighting those that take part in the step, and the messages in
  * flight.
  */
-import type { Flight } from "../../checks/explanation/flight.ts";
+import type { Flight } from "../../checks/semantics/explanation/flight.ts";
 import type { TraceView } from "../../checks/reports/page/document.ts";
-import { print } from "../../checks/schema/print.ts";
+import { print } from "../../checks/model/schema/print.ts";
 import { messageText } from "../../checks/reports/trace/message-text.ts";
 import type { Situation } from "./situations.ts";
 

@@ -1,6 +1,6 @@
 /** The summary of a trace: its outcome, the reason, and details on demand. */
 import type { TraceView } from "../../checks/reports/page/document.ts";
-import { print } from "../../checks/schema/print.ts";
+import { print } from "../../checks/model/schema/print.ts";
 
 export const Story = ({ view }: { readonly view: TraceView }) => {
   const { claim, end, isBad, why, trace, faults, lies, heard, commands } = view;

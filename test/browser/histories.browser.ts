@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, describe, expect, it } from "vitest";
-import { print } from "../../checks/schema/print.ts";
+import { print } from "../../checks/model/schema/print.ts";
 import { harmless } from "../../checks/reports/text/terminal.ts";
 import { write } from "../cli/strategos.ts";
 import { violationsIn } from "./axe.ts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
-import { shownPath } from "../../checks/source/places.ts";
+import { shownPath } from "../../checks/base/host/places.ts";
 import { harmless } from "../../checks/reports/text/terminal.ts";
 import type { Counterexample } from "../../checks/results/trace.ts";
 import { write } from "../cli/strategos.ts";

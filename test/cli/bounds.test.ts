@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { statusOfCell } from "../../checks/cli/exit-status.ts";
-import { axesOf } from "../../checks/suite/ranges.ts";
+import { axesOf } from "../../checks/analyses/bounds/ranges.ts";
 import type { Cell } from "../../checks/results/bounds-report.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 import tenGenerals from "../../models/traitors/ten-generals.ts";

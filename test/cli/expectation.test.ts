@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { differencesOf, expectationOf } from "../../checks/suite/expectation.ts";
+import { differencesOf, expectationOf } from "../../checks/analyses/suite/expectation.ts";
 import { statusOf, worstOf } from "../../checks/cli/exit-status.ts";
 import type { CheckOptions, CheckReport } from "../../checks/index.ts";
-import { silentRules, markVacuous } from "../../checks/suite/silence.ts";
+import { silentRules, markVacuous } from "../../checks/analyses/suite/silence.ts";
 import type { CheckResult } from "../../checks/results/check-all-report.ts";
 import { strategosHere } from "./strategos.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { ended, start } from "../processes.ts";
+import { ended, start } from "../support/processes.ts";
 import { counter } from "./counter.ts";
 import { root, temporaryFolder, write } from "./strategos.ts";
 

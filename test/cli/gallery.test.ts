@@ -6,7 +6,7 @@ import { changesOf } from "../../checks/reports/gallery/changes.ts";
 import { soundModelOf } from "../../checks/reports/gallery/found-bug.ts";
 import { gallery } from "../../models/gallery.ts";
 import { catalogue } from "../../models/index.ts";
-import { explored } from "../explored.ts";
+import { explored } from "../support/explored.ts";
 import { root, strategosHere as strategos } from "./strategos.ts";
 
 const modelOf = (name: string) => catalogue.find((model) => model.name === name)!;

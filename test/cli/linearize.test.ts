@@ -6,7 +6,7 @@ import { Schema as S } from "@effect/schema";
 import { LinearizeDocument } from "../../checks/reports/documents/linearize-document.ts";
 import type { HistoriesPage } from "../../checks/reports/page/document.ts";
 import { Project } from "../docs/project.ts";
-import { jsonLinesOf, simulated } from "../histories/simulated.ts";
+import { jsonLinesOf, simulated } from "../histories/linearizability/simulated.ts";
 import { pageIn } from "../pages/page-in.ts";
 import { call, folderOfHistories, reads, writes } from "./histories.ts";
 import { strategos, write } from "./strategos.ts";

@@ -2,12 +2,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { interleaved, isInShard, sizeOfShard } from "../../checks/suite/shards.ts";
+import { interleaved, isInShard, sizeOfShard } from "../../checks/analyses/suite/shards.ts";
 import { catalogue } from "../../models/index.ts";
 import { change, fileOf, merge, saved, shardsOf, timelessJson, type Document } from "./merged.ts";
 import { strategosHere as strategos } from "./strategos.ts";
 import { folder, run, timeless } from "./told.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 
 describe("shards of one run", () => {
   it("are of even size, and together are the whole run in its order", () => {

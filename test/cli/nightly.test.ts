@@ -5,7 +5,7 @@ import { AllDocument } from "../../checks/reports/documents/all-document.ts";
 import { ConformDocument } from "../../checks/reports/documents/conform-document.ts";
 import { ListDocument } from "../../checks/reports/documents/list-document.ts";
 import { checkAll } from "../../checks/index.ts";
-import { counter as counting, graph } from "../engine/toys.ts";
+import { counter as counting, graph } from "../support/toys.ts";
 import { counter } from "./counter.ts";
 import { fileOf, merge, saved, shardsOf } from "./merged.ts";
 import { strategosHere as strategos, write } from "./strategos.ts";

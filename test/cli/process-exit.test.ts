@@ -1,6 +1,6 @@
 /** Whatever ends the process before there is an answer is no success, and is told in one line. */
 import { describe, expect, it } from "vitest";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 import { counter } from "./counter.ts";
 import { strategos, temporaryFolder, write } from "./strategos.ts";
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { inject, vi } from "vitest";
 import { run } from "../../checks/cli/run.ts";
-import { ended, start, type Ended } from "../processes.ts";
+import { ended, start, type Ended } from "../support/processes.ts";
 
 export const root: string = fileURLToPath(new URL("../..", import.meta.url));
 export const main: string = join(root, "dist/checks/cli/main.js");

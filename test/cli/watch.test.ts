@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { start } from "../processes.ts";
+import { start } from "../support/processes.ts";
 import { main, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 const folder = temporaryFolder();

@@ -1,11 +1,11 @@
 /** The page of the gallery, against what the models and the checker say now. */
 import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
-import { locateRules } from "../../checks/source/locate.ts";
+import { locateRules } from "../../checks/base/host/locate.ts";
 import { catalogue } from "../../models/index.ts";
 import type { Property } from "../../models/language/protocol.ts";
 import { GALLERY, galleryPage } from "../../scripts/gallery-page.ts";
-import { explored } from "../explored.ts";
+import { explored } from "../support/explored.ts";
 import { documentIn, pageIn } from "../pages/page-in.ts";
 
 // The function is located, not called.

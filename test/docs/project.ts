@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "
 import { delimiter, dirname, join } from "node:path";
 import { inject } from "vitest";
 import { root, temporaryFolder } from "../cli/strategos.ts";
-import { ended, start } from "../processes.ts";
+import { ended, start } from "../support/processes.ts";
 
 export interface Printed {
   /** What went to the terminal, on both ways there. */

@@ -5,8 +5,8 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { catalogue } from "../../models/index.ts";
 import { askedProtocols, PAGES, pagesOf, tracesOf } from "../../scripts/protocol-pages.ts";
 import { root } from "../cli/strategos.ts";
-import { explored } from "../explored.ts";
-import { sized } from "../night.ts";
+import { explored } from "../support/explored.ts";
+import { sized } from "../support/night.ts";
 
 const names = ["README.md", ...catalogue.map(({ name }) => `${name}.md`)];
 

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { SPLIT_BRAIN, splitBrainPage } from "../../scripts/split-brain-page.ts";
-import { explored } from "../explored.ts";
+import { explored } from "../support/explored.ts";
 
 it("docs/SPLIT-BRAIN.md shows what the checker finds", async () => {
   const page = await splitBrainPage(explored);

@@ -7,7 +7,7 @@ import raftAtomic from "../../models/consensus/raft-atomic.ts";
 import duelingProposers from "../../models/consensus/dueling-proposers.ts";
 import signedMessages from "../../models/traitors/signed-messages.ts";
 import type { Model } from "../../models/language/protocol.ts";
-import { blankStep } from "../blank-step.ts";
+import { blankStep } from "../support/blank-step.ts";
 
 const drawn = async (model: Model, seek: string): Promise<readonly string[]> => {
   const { counterexample } = await check(model, { seek });

@@ -5,7 +5,7 @@ import { modelOf } from "./interpret.ts";
 import { randomRecipe, randomTreason } from "./models.ts";
 import { withObsolete } from "./obsolete.ts";
 import type { Recipe } from "./recipe.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 
 const KINDS = [
   ["", randomRecipe],

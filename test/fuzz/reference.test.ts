@@ -15,7 +15,7 @@ import {
 import paxos from "../reference/paxos.ts";
 import twoPhase from "../reference/two-phase.ts";
 import { answerIn, answerTo } from "./answers.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 
 /** Nodes that count to `most`, one request a step. */
 const { model, observe, rules } = vocabulary({

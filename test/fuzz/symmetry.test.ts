@@ -5,7 +5,7 @@ import { diceOf } from "./dice.ts";
 import { modelOf } from "./interpret.ts";
 import { randomRecipe, randomTreason } from "./models.ts";
 import { SCENARIO } from "./names.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 
 const KINDS = [
   ["", randomRecipe],

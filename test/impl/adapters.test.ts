@@ -6,7 +6,7 @@ import { implementations } from "../../impl/index.ts";
 import { catalogue } from "../../models/index.ts";
 import type { Scenario } from "../../models/language/protocol.ts";
 import { root } from "../cli/strategos.ts";
-import { isNightly, sized } from "../night.ts";
+import { isNightly, sized } from "../support/night.ts";
 
 const folder = join(root, "impl/adapters");
 /** What is deeper belongs to the adapter of the same name. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { diceOf } from "../fuzz/dice.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 import { Cluster } from "./service/cluster.ts";
 import { PaxosReplica, RaftReplica } from "./service/replica.ts";
 

@@ -12,7 +12,7 @@ import {
 import { Quorums } from "../../impl/elections/quorums.ts";
 import { NOTHING, type Output, send } from "../../impl/output.ts";
 import model from "../../models/elections/fast-leader-election.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 
 /** Voters 1, 2 and so on, each with its weight, in groups of so many. */
 const voting = (weights: readonly number[], size = weights.length): Quorums =>

@@ -7,7 +7,7 @@ import {
   type Message,
 } from "../../impl/replication/gossip-digests.ts";
 import { diceOf } from "../fuzz/dice.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 import { BadNetwork } from "./bad-network.ts";
 
 const valuesIn = (site: Gossip): readonly string[] =>

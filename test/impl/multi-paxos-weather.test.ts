@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { diceOf } from "../fuzz/dice.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 import { RIVALRY, Weather } from "./multi-paxos/weather.ts";
 
 const RUNS = sized(30, 2_000);

@@ -21,7 +21,7 @@ import {
 } from "../../impl/traitors/pbft/signing.ts";
 import { State } from "../../impl/traitors/pbft/state.ts";
 import { diceOf } from "../fuzz/dice.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 import { Cluster, keysFor, Log } from "./pbft/cluster.ts";
 
 const group = { replicas: 4, faulty: 1, window: 4, interval: 2, batchLengthMax: 100 };

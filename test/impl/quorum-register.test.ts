@@ -16,7 +16,7 @@ import {
   Schema as S,
 } from "../../models/language/protocol.ts";
 import { diceOf } from "../fuzz/dice.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 import { BadNetwork } from "./bad-network.ts";
 
 const OPTIONS: Options = { replicas: [3, 4, 5], read: 2, write: 2, repair: "before" };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Options } from "../../impl/consensus/raft/options.ts";
 import { diceOf } from "../fuzz/dice.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 import { RIVALRY, Weather } from "./raft/weather.ts";
 
 const RUNS = sized(20, 1_000);

@@ -9,7 +9,7 @@ import {
 } from "../../impl/commit/try-confirm-cancel.ts";
 import { NOTHING, type Output, send } from "../../impl/output.ts";
 import { diceOf } from "../fuzz/dice.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 import { BadNetwork } from "./bad-network.ts";
 
 const transaction = "order 7";

@@ -1,7 +1,7 @@
 /** Checks a generated model, and compares what two checks say of it. */
 import { strict as assert } from "node:assert";
-import { recordedOf } from "../../checks/counterexamples/recorded.ts";
-import { replayTrace } from "../../checks/counterexamples/replay.ts";
+import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
+import { replayTrace } from "../../checks/semantics/traces/replay.ts";
 import { check, type CheckOptions, type CheckReport } from "../../checks/index.ts";
 import type { Model, Scenario } from "../../models/language/protocol.ts";
 

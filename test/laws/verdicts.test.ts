@@ -1,7 +1,7 @@
 /** The right verdict, and its words, for one small model at each edge that the laws explore. */
 import { describe, expect, it } from "vitest";
 import { check, simulate } from "../../checks/index.ts";
-import { recordedOf } from "../../checks/counterexamples/recorded.ts";
+import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
 import { assumingText, caveatNotes } from "../../checks/reports/text/caveats.ts";
 import { checked, varied } from "./outcome.ts";
 import { modelOf, type Spec } from "./table-models.ts";

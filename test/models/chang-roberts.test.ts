@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import changRoberts from "../../models/elections/chang-roberts.ts";
-import { stepsOf } from "../engine/toys.ts";
+import { stepsOf } from "../support/toys.ts";
 
 describe("the election of Chang and Roberts", () => {
   // For three, four and five nodes, TLC has the same of ChangRoberts.tla in tlaplus/Examples.

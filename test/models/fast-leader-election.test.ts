@@ -1,10 +1,10 @@
 /** Elections as articles tell them, vote by vote, and how many servers an election needs. */
 import { describe, expect, it } from "vitest";
 import { bounds, check, type Trace } from "../../checks/index.ts";
-import { replayTrace } from "../../checks/counterexamples/replay.ts";
+import { replayTrace } from "../../checks/semantics/traces/replay.ts";
 import fastLeaderElection from "../../models/elections/fast-leader-election.ts";
-import { statusOf } from "../engine/toys.ts";
-import { sized } from "../night.ts";
+import { statusOf } from "../support/toys.ts";
+import { sized } from "../support/night.ts";
 
 type Step = Trace["counterexample"]["steps"][number];
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import leLann from "../../models/elections/le-lann.ts";
-import { stepsOf } from "../engine/toys.ts";
+import { stepsOf } from "../support/toys.ts";
 
 describe("the election of Le Lann", () => {
   it.each([

@@ -1,11 +1,11 @@
 /** The bound of Lamport, Shostak & Pease, and its smallest failure, as they are found and told. */
 import { describe, expect, it } from "vitest";
 import { check, type CheckReport } from "../../checks/index.ts";
-import { strategiesOf as strategiesOfRun } from "../../checks/rounds/good-faith.ts";
+import { strategiesOf as strategiesOfRun } from "../../checks/semantics/rounds/good-faith.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
-import { planOf } from "../../checks/answer/plan.ts";
+import { planOf } from "../../checks/analyses/check/plan.ts";
 import model from "../../models/traitors/oral-messages.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 
 type Size = readonly [nodes: number, traitors: number, m: number];
 const parameters = ([nodes, traitors, m]: Size) => ({ nodes, traitors, m });

@@ -1,7 +1,7 @@
 /** Runs of Paxos as two articles tell them, step by step, and what it takes to choose a value. */
 import { describe, expect, it } from "vitest";
 import { check, replay, type Trace } from "../../checks/index.ts";
-import { replayTrace } from "../../checks/counterexamples/replay.ts";
+import { replayTrace } from "../../checks/semantics/traces/replay.ts";
 import paxos from "../../models/consensus/paxos.ts";
 
 type Step = Trace["counterexample"]["steps"][number];

@@ -1,10 +1,10 @@
 /** PBFT: what each traitor can do, and what quorums are worth. */
 import { describe, expect, it } from "vitest";
-import { host } from "../../checks/common/host.ts";
+import { host } from "../../checks/base/host/host.ts";
 import { bounds } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
-import { JudgedSearch } from "../../checks/search/judged-search.ts";
-import { limitsOf } from "../../checks/limits.ts";
+import { JudgedSearch } from "../../checks/engine/search/judged-search.ts";
+import { limitsOf } from "../../checks/engine/search/limits.ts";
 import pbft from "../../models/traitors/pbft.ts";
 
 /** The number of states of one view, by the traitor; -1: nobody lies. */

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import presumedAbort from "../../models/commit/presumed-abort.ts";
-import { stepsOf } from "../engine/toys.ts";
+import { stepsOf } from "../support/toys.ts";
 
 const traceOf = async (bug: string) => stepsOf(await check(presumedAbort, { bug }));
 

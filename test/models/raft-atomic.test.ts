@@ -1,14 +1,14 @@
 /** Whatever `raft-atomic` does in one step, `raft` can do message by message. */
 import { describe, expect, it } from "vitest";
-import { Interpreter } from "../../checks/counterexamples/interpreter.ts";
-import type { World } from "../../checks/counterexamples/world.ts";
-import type { Action } from "../../checks/exploration/actions.ts";
+import { Interpreter } from "../../checks/semantics/interpreter/interpreter.ts";
+import type { World } from "../../checks/semantics/interpreter/world.ts";
+import type { Action } from "../../checks/semantics/actions.ts";
 import { initialOutcomes } from "../../checks/model/initial.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import raftAtomic from "../../models/consensus/raft-atomic.ts";
 import raft from "../../models/consensus/raft.ts";
 import type { Model, Scenario } from "../../models/language/protocol.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 
 /** What both models say of a server. */
 interface Server {

@@ -1,12 +1,12 @@
 /** The chances of a rumour, compared with the runs of its model and with those of the paper. */
 import { describe, expect, it } from "vitest";
-import { Interpreter } from "../../checks/counterexamples/interpreter.ts";
-import type { World } from "../../checks/counterexamples/world.ts";
+import { Interpreter } from "../../checks/semantics/interpreter/interpreter.ts";
+import type { World } from "../../checks/semantics/interpreter/world.ts";
 import { initialOutcomes } from "../../checks/model/initial.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import model from "../../models/replication/rumour-mongering.ts";
 import { expected, type Rumour } from "../../models/replication/shared/rumours.ts";
-import { sized } from "../night.ts";
+import { sized } from "../support/night.ts";
 
 const phasesIn = ({ states }: World): readonly string[] =>
   (states as readonly { readonly phase: string }[]).map(({ phase }) => phase);

@@ -5,12 +5,12 @@
  */
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
-import { Outcomes } from "../../checks/composition/outcomes.ts";
+import { Outcomes } from "../../checks/engine/composition/outcomes.ts";
 import model from "../../models/traitors/ten-generals.ts";
 import { boundsAsked } from "../../scripts/protocol-pages.ts";
-import { explored } from "../explored.ts";
-import { finished, majority, votingOf } from "../composition/votes.ts";
-import { sized } from "../night.ts";
+import { explored } from "../support/explored.ts";
+import { finished, majority, votingOf } from "../engine/composition/votes.ts";
+import { sized } from "../support/night.ts";
 
 type Size = readonly [nodes: number, traitors: number];
 

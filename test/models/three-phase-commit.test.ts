@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { check, type CheckOptions } from "../../checks/index.ts";
 import threePhaseCommit from "../../models/commit/three-phase-commit.ts";
 import type { Bug, Context, Faults, Rule, Scenario } from "../../models/language/protocol.ts";
-import { stepsOf } from "../engine/toys.ts";
+import { stepsOf } from "../support/toys.ts";
 
 const traceOf = async (bug: string) => stepsOf(await check(threePhaseCommit, { bug }));
 

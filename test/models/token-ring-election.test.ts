@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import tokenRingElection from "../../models/elections/token-ring-election.ts";
-import { stepsOf } from "../engine/toys.ts";
+import { stepsOf } from "../support/toys.ts";
 
 const statusIn = async (scenario: string): Promise<Readonly<Record<string, string>>> => {
   const { properties } = await check(tokenRingElection, { scenario });

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
-import { stepsOf } from "../engine/toys.ts";
+import { stepsOf } from "../support/toys.ts";
 
 const safety = ["atomicity", "validity-commit", "validity-abort", "commits", "aborts"];
 

@@ -8,7 +8,7 @@
  *     npm run mutants -- --list       their names
  */
 import { fileURLToPath } from "node:url";
-import { killChildren } from "../processes.ts";
+import { killChildren } from "../support/processes.ts";
 import { MUTANTS } from "./catalogue.ts";
 import { StaleMutant } from "./mutant.ts";
 import { readArguments, type Request } from "./request.ts";

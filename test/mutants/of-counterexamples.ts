@@ -1,17 +1,17 @@
 /** Mistakes in which counterexamples are chosen, and in schedules that are drawn or followed. */
 import type { Mutant } from "./mutant.ts";
 
-const LEAST: readonly string[] = ["test/shortest/least.test.ts"];
-const SEVERAL: readonly string[] = ["test/shortest/several.test.ts"];
-const FOLLOWED: readonly string[] = ["test/schedules/follow.test.ts"];
-const DRAWN: readonly string[] = ["test/schedules/arbitrary.test.ts"];
-const SIMULATED: readonly string[] = ["test/schedules/simulate.test.ts"];
+const LEAST: readonly string[] = ["test/engine/shortest/least.test.ts"];
+const SEVERAL: readonly string[] = ["test/engine/shortest/several.test.ts"];
+const FOLLOWED: readonly string[] = ["test/analyses/simulate/follow.test.ts"];
+const DRAWN: readonly string[] = ["test/analyses/simulate/arbitrary.test.ts"];
+const SIMULATED: readonly string[] = ["test/analyses/simulate/simulate.test.ts"];
 
 export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "more-faults-are-no-cost",
     class: "cost ignored",
-    file: "checks/shortest/partial-paths.ts",
+    file: "checks/engine/shortest/partial-paths.ts",
     find: "a.faults - b.faults || a.nodes - b.nodes",
     replace: "a.nodes - b.nodes",
     tests: LEAST,
@@ -19,7 +19,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "more-values-are-no-cost",
     class: "cost ignored",
-    file: "checks/shortest/partial-paths.ts",
+    file: "checks/engine/shortest/partial-paths.ts",
     find: "|| a.values - b.values;",
     replace: ";",
     tests: LEAST,
@@ -27,7 +27,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "more-switches-are-no-cost",
     class: "cost ignored",
-    file: "checks/shortest/partial-paths.ts",
+    file: "checks/engine/shortest/partial-paths.ts",
     find: "const isSwitch = from.edge !== null && node !== from.node;",
     replace: "const isSwitch = false;",
     tests: ["test/models/chang-roberts.test.ts", ...LEAST],
@@ -35,23 +35,23 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "last-node-of-a-way-is-forgotten",
     class: "cost ignored",
-    file: "checks/shortest/partial-paths.ts",
+    file: "checks/engine/shortest/partial-paths.ts",
     find: "const { row, actions, node } = partial;",
     replace: "const { row, actions } = partial, node = 0;",
-    tests: ["test/shortest/random.test.ts", ...LEAST],
+    tests: ["test/engine/shortest/random.test.ts", ...LEAST],
   },
   {
     name: "ids-of-nodes-are-values",
     class: "cost ignored",
-    file: "checks/shortest/action-multisets.ts",
+    file: "checks/engine/shortest/action-multisets.ts",
     find: "told.filter((value) => !ids.has(value))",
     replace: "told",
-    tests: [...LEAST, "test/shortest/random.test.ts"],
+    tests: [...LEAST, "test/engine/shortest/random.test.ts"],
   },
   {
     name: "shapes-of-counterexamples-are-not-told-apart",
     class: "different taken for equal",
-    file: "checks/answer/counterexamples.ts",
+    file: "checks/analyses/check/counterexamples.ts",
     find: 'count === 1 ? "" : shapeOf(path)',
     replace: '""',
     tests: SEVERAL,
@@ -59,7 +59,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "longer-counterexamples-are-not-looked-for",
     class: "outcome dropped",
-    file: "checks/answer/counterexamples.ts",
+    file: "checks/analyses/check/counterexamples.ts",
     find: "!found.isCut && (await deepened(search, watching))",
     replace: "false",
     tests: SEVERAL,
@@ -67,7 +67,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "rounds-have-one-counterexample",
     class: "outcome dropped",
-    file: "checks/answer/fewest-lies.ts",
+    file: "checks/analyses/check/fewest-lies.ts",
     find: "if (!shapes.has(shape)) shapes.set(shape, other);",
     replace: "",
     tests: SEVERAL,
@@ -75,23 +75,23 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "shape-forgets-the-kind-of-a-step",
     class: "different taken for equal",
-    file: "checks/explanation/shape.ts",
+    file: "checks/semantics/explanation/shape.ts",
     find: "  step.action,",
     replace: "",
-    tests: ["test/explanation/shape.test.ts", ...SEVERAL],
+    tests: ["test/semantics/explanation/shape.test.ts", ...SEVERAL],
   },
   {
     name: "shape-forgets-what-follows-what",
     class: "different taken for equal",
-    file: "checks/explanation/shape.ts",
+    file: "checks/semantics/explanation/shape.ts",
     find: "followed.toSorted((a, b) => a - b)]",
     replace: "[]]",
-    tests: ["test/explanation/shape.test.ts"],
+    tests: ["test/semantics/explanation/shape.test.ts"],
   },
   {
     name: "final-predicate-is-asked-before-the-end",
     class: "quiescence counts faults",
-    file: "checks/judging/claim-checker.ts",
+    file: "checks/engine/evaluation/claim-checker.ts",
     find: "isAtRest() &&",
     replace: "(this.#predicate.holds(columns), isAtRest()) &&",
     tests: SIMULATED,
@@ -99,7 +99,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "path-counts-from-one",
     class: "depth off by one",
-    file: "checks/schedules/follow.ts",
+    file: "checks/analyses/simulate/follow.ts",
     find: "const move = possible[number];",
     replace: "const move = possible[number - 1];",
     tests: FOLLOWED,
@@ -107,7 +107,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "path-begins-in-the-first-state",
     class: "outcome dropped",
-    file: "checks/schedules/follow.ts",
+    file: "checks/analyses/simulate/follow.ts",
     find: "const walked = walk(walker, judging, { initial, picks }, (moment) => {",
     replace: "const walked = walk(walker, judging, { initial: 0, picks }, (moment) => {",
     tests: FOLLOWED,
@@ -115,7 +115,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "schedule-goes-on-after-a-violation",
     class: "limit not honoured",
-    file: "checks/schedules/arbitrary.ts",
+    file: "checks/analyses/simulate/arbitrary.ts",
     find: "return this.#violated.length > 0;",
     replace: "return false;",
     tests: DRAWN,
@@ -123,7 +123,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "schedule-does-not-count-lies",
     class: "lie not counted",
-    file: "checks/schedules/walker.ts",
+    file: "checks/analyses/simulate/walker.ts",
     find: "wrongs: move.lies + Number(isFault(move.action)),",
     replace: "wrongs: Number(isFault(move.action)),",
     tests: DRAWN,
@@ -131,7 +131,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "schedule-goes-beyond-the-bounds",
     class: "limit not honoured",
-    file: "checks/schedules/walk.ts",
+    file: "checks/analyses/simulate/walk.ts",
     find: "if (isOver || possible.length === 0 || judging.isOutside(columns)) break;",
     replace: "if (isOver || possible.length === 0) break;",
     tests: SIMULATED,
@@ -139,7 +139,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "what-is-found-by-chance-stays-as-it-is",
     class: "outcome dropped",
-    file: "checks/schedules/minimise.ts",
+    file: "checks/analyses/simulate/minimise.ts",
     find: "return violating(least) ?? path;",
     replace: "return path;",
     tests: SIMULATED,
@@ -147,7 +147,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "smaller-schedules-need-not-be-less",
     class: "outcome dropped",
-    file: "checks/schedules/shrink.ts",
+    file: "checks/analyses/simulate/shrink.ts",
     find: "if (isLess(shorter, path)) yield shorter;",
     replace: "if (isLess(shorter, path) && shorter.moves.length === 0) yield shorter;",
     tests: DRAWN,
@@ -155,23 +155,23 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "schedules-take-steps-that-change-nothing",
     class: "different taken for equal",
-    file: "checks/schedules/draw.ts",
+    file: "checks/analyses/simulate/draw.ts",
     find: "possible.filter((move) => !isSame(columns, move.columns))",
     replace: "possible",
-    tests: ["test/schedules/drawn.test.ts"],
+    tests: ["test/analyses/simulate/drawn.test.ts"],
   },
   {
     name: "faults-are-due-at-once",
     class: "limit not honoured",
-    file: "checks/schedules/biased-picker.ts",
+    file: "checks/analyses/simulate/biased-picker.ts",
     find: "return this.#taken >= due;",
     replace: "return due >= 0;",
-    tests: ["test/schedules/drawn.test.ts", ...SIMULATED],
+    tests: ["test/analyses/simulate/drawn.test.ts", ...SIMULATED],
   },
   {
     name: "tally-forgets-the-end-of-a-schedule",
     class: "outcome dropped",
-    file: "checks/schedules/tally.ts",
+    file: "checks/analyses/simulate/tally.ts",
     find: "if (this.#hasRested()) this.#ended++;",
     replace: "",
     tests: SIMULATED,
@@ -179,9 +179,9 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "traces-need-not-bear-out-the-claim",
     class: "cross-check dropped",
-    file: "checks/counterexamples/replayer.ts",
+    file: "checks/semantics/traces/replayer.ts",
     find: "if (!settles(snapshots.at(-1)!, claim, snapshots.at(-2)))",
     replace: "if (snapshots.length === 0)",
-    tests: ["test/engine/replayers.test.ts"],
+    tests: ["test/semantics/traces/replayers.test.ts"],
   },
 ];

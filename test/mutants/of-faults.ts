@@ -1,14 +1,14 @@
 /** Mistakes in what may go wrong, and in what is said of it. */
 import type { Mutant } from "./mutant.ts";
 
-const MESSAGES: readonly string[] = ["test/engine/fault-kinds.test.ts"];
-const NODES: readonly string[] = ["test/engine/node-faults.test.ts"];
+const MESSAGES: readonly string[] = ["test/semantics/faults/fault-kinds.test.ts"];
+const NODES: readonly string[] = ["test/semantics/faults/node-faults.test.ts"];
 
 export const FAULTS: readonly Mutant[] = [
   {
     name: "loss-costs-nothing",
     class: "fault not as it is",
-    file: "checks/exploration/fault-lists.ts",
+    file: "checks/engine/transitions/fault-lists.ts",
     find: "gate: environment.gate({ spends: [pool] }),",
     replace: "gate: environment.gate({}),",
     tests: MESSAGES,
@@ -16,7 +16,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "heal-has-a-budget",
     class: "fault not as it is",
-    file: "checks/exploration/environment-lists.ts",
+    file: "checks/engine/transitions/environment-lists.ts",
     find: "environment.gate({ heals: true })",
     replace: "environment.gate({ heals: true, spends: [0] })",
     tests: MESSAGES,
@@ -32,7 +32,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "cut-link-delivers",
     class: "gate in the memo",
-    file: "checks/exploration/node-offers.ts",
+    file: "checks/engine/transitions/node-offers.ts",
     find: "const gate = this.#linkTo(node, envelope);",
     replace: "const gate = null;",
     tests: MESSAGES,
@@ -40,7 +40,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "partition-of-what-is-cut-is-one-more",
     class: "fault not as it is",
-    file: "checks/exploration/environment.ts",
+    file: "checks/engine/memos/environment.ts",
     find: "if (cuts !== undefined && (now.cut | bits(cuts)) === now.cut) return null;",
     replace: "",
     tests: MESSAGES,
@@ -48,7 +48,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "lost-message-stays-in-a-set",
     class: "fault not as it is",
-    file: "checks/exploration/cells.ts",
+    file: "checks/engine/memos/cells.ts",
     find: "this.#changed(inbox, without(this.envelopesIn(inbox), at));",
     replace: "this.inboxAfter(inbox, at);",
     tests: MESSAGES,
@@ -56,10 +56,10 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "older-message-stays-in-its-register",
     class: "fault not as it is",
-    file: "checks/network/inbox.ts",
+    file: "checks/semantics/network/inbox.ts",
     find: "if (older >= 0) return put(without(inbox, older), envelope, envelopes);",
     replace: "",
-    tests: ["test/engine/inbox.test.ts", ...MESSAGES],
+    tests: ["test/semantics/network/inbox.test.ts", ...MESSAGES],
   },
   {
     name: "restart-keeps-what-is-volatile",
@@ -72,7 +72,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "crash-in-a-step-sends-something",
     class: "fault not as it is",
-    file: "checks/exploration/fault-lists.ts",
+    file: "checks/engine/transitions/fault-lists.ts",
     find: "for (let leaving = 0; leaving < 2 ** sends.length; leaving++)",
     replace: "for (let leaving = 1; leaving < 2 ** sends.length; leaving++)",
     tests: NODES,
@@ -80,7 +80,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "power-fails-without-a-loss",
     class: "fault not as it is",
-    file: "checks/exploration/fault-lists.ts",
+    file: "checks/engine/transitions/fault-lists.ts",
     find: "steps.afterLoss(node, local)",
     replace: "local",
     tests: NODES,
@@ -88,7 +88,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "perfect-timer-does-not-listen",
     class: "gate in the memo",
-    file: "checks/exploration/detection.ts",
+    file: "checks/engine/transitions/detection.ts",
     find: "if (isHeard && !seesCuts) return [];",
     replace: "",
     tests: NODES,
@@ -96,7 +96,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "perfect-timer-minds-no-peer",
     class: "gate in the memo",
-    file: "checks/exploration/environment.ts",
+    file: "checks/engine/memos/environment.ts",
     find: "if (isDown !== undefined && (down & bit(isDown)) !== 0n) return true;",
     replace: "if (isDown !== undefined) return true;",
     tests: NODES,
@@ -104,7 +104,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "reset-link-takes-what-is-sent-later",
     class: "fault not as it is",
-    file: "checks/exploration/cells.ts",
+    file: "checks/engine/memos/cells.ts",
     find: "if (!this.isUp(cell) && this.#resetsLinks && !isKnown) return cell;",
     replace: "",
     tests: NODES,
@@ -112,97 +112,97 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "recorder-of-a-gated-step-is-skipped",
     class: "different taken for equal",
-    file: "checks/exploration/list-writer.ts",
+    file: "checks/engine/transitions/list-writer.ts",
     find: "const isRecorded = this.#list.isRecorded && step !== NONE && history.records(step);",
     replace: "const isRecorded = gate < 0 && step !== NONE && history.records(step);",
-    tests: ["test/engine/history.test.ts"],
+    tests: ["test/engine/memos/history.test.ts"],
   },
   {
     name: "known-successors-are-no-steps",
     class: "outcome dropped",
-    file: "checks/exploration/expander.ts",
+    file: "checks/engine/expand/expander.ts",
     find: "this.#batch.isFiltering = observers.every(({ stepping }) => !stepping);",
     replace: "",
-    tests: ["test/engine/step-properties.test.ts"],
+    tests: ["test/analyses/check/step-properties.test.ts"],
   },
   {
     name: "loop-is-a-deadlock",
     class: "quiescence counts faults",
-    file: "checks/exploration/stuck.ts",
+    file: "checks/engine/states/deadlock.ts",
     find: "if (words[at]! >= 0 && isLasting(words[at]!)) return false;",
     replace: "continue;",
-    tests: ["test/engine/step-properties.test.ts"],
+    tests: ["test/analyses/check/step-properties.test.ts"],
   },
   {
     name: "what-was-not-sought-holds",
     class: "outcome dropped",
-    file: "checks/answer/searched.ts",
+    file: "checks/analyses/check/searched.ts",
     find: "propertyReport(claim, depth, search.isComplete)",
     replace: "propertyReport(claim, depth, search.stopped === null)",
-    tests: ["test/engine/step-properties.test.ts"],
+    tests: ["test/analyses/check/step-properties.test.ts"],
   },
   {
     name: "witness-beyond-the-bounds-is-missed",
     class: "witness not collected",
-    file: "checks/properties/claims.ts",
+    file: "checks/model/properties/claims.ts",
     find: "KINDS[property.kind].isWitness && !outOfReach;",
     replace: "KINDS[property.kind].isWitness || outOfReach;",
-    tests: ["test/engine/properties.test.ts"],
+    tests: ["test/analyses/check/properties.test.ts"],
   },
   {
     name: "unused-budget-is-no-matter",
     class: "outcome dropped",
-    file: "checks/answer/vacuity.ts",
+    file: "checks/analyses/check/vacuity.ts",
     find: "amount > 0 && !excused.has(excuse) && !spent.has(at),",
     replace: "amount > 0 && !excused.has(excuse) && !spent.has(at) && false,",
-    tests: ["test/engine/coverage.test.ts"],
+    tests: ["test/analyses/check/coverage.test.ts"],
   },
   {
     name: "coverage-counts-beyond-the-limit",
     class: "limit not honoured",
-    file: "checks/exploration/expander.ts",
+    file: "checks/engine/expand/expander.ts",
     find: "for (let row = this.#row; row < walked; row++) this.#stepper.uncount(row);",
     replace: "",
-    tests: ["test/engine/coverage.test.ts"],
+    tests: ["test/analyses/check/coverage.test.ts"],
   },
   {
     name: "cap-is-one-too-low",
     class: "limit not honoured",
-    file: "checks/judging/in-flight-limits.ts",
+    file: "checks/engine/evaluation/in-flight-limits.ts",
     find: "return inFlight <= this.#inFlight && inFlight < Infinity;",
     replace: "return inFlight < this.#inFlight;",
-    tests: ["test/engine/joint.test.ts"],
+    tests: ["test/semantics/joint.test.ts"],
   },
   {
     name: "joint-step-takes-whoever-is-down",
     class: "gate in the memo",
-    file: "checks/exploration/joint-memo.ts",
+    file: "checks/engine/memos/joint-memo.ts",
     find: "return table.isUp(cell) && table.isLoyal(cell) ? table.local(cell) : -1;",
     replace: "return table.isLoyal(cell) ? table.local(cell) : -1;",
-    tests: ["test/engine/joint.test.ts"],
+    tests: ["test/semantics/joint.test.ts"],
   },
   {
     name: "rule-errs-behind-a-shut-gate",
     class: "gate in the memo",
-    file: "checks/exploration/environment.ts",
+    file: "checks/engine/memos/environment.ts",
     find: "if (!isShut && error !== undefined) throw error;",
     replace: "if (error !== undefined) throw error;",
-    tests: ["test/engine/shut-gates.test.ts"],
+    tests: ["test/engine/memos/shut-gates.test.ts"],
   },
   {
     name: "rule-never-errs-behind-a-gate",
     class: "gate in the memo",
-    file: "checks/exploration/environment.ts",
+    file: "checks/engine/memos/environment.ts",
     find: "if (!isShut && error !== undefined) throw error;",
     replace: "",
-    tests: ["test/engine/shut-gates.test.ts"],
+    tests: ["test/engine/memos/shut-gates.test.ts"],
   },
   {
     name: "row-that-is-given-up-is-covered",
     class: "limit not honoured",
-    file: "checks/exploration/row-counts.ts",
+    file: "checks/engine/expand/row-counts.ts",
     find: "this.rows[lists.pool.words[lists.listAt(place, columns) + COUNTER]!]!--;",
     replace: "continue;",
-    tests: ["test/engine/coverage.test.ts"],
+    tests: ["test/analyses/check/coverage.test.ts"],
   },
 ];

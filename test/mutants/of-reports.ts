@@ -1,7 +1,7 @@
 /** Mistakes in what pages, logs and reports of many checks say. */
 import type { Mutant } from "./mutant.ts";
 
-const FLIGHTS: readonly string[] = ["test/explanation/flights.test.ts"];
+const FLIGHTS: readonly string[] = ["test/semantics/explanation/flights.test.ts"];
 const DIAGRAM: readonly string[] = ["test/pages/diagram.test.ts"];
 const EXCERPTS: readonly string[] = ["test/pages/excerpts.test.ts"];
 const LOGS: readonly string[] = ["test/reports/shiviz.test.ts"];
@@ -11,7 +11,7 @@ export const REPORTS: readonly Mutant[] = [
   {
     name: "replaced-message-stays-on-its-way",
     class: "outcome dropped",
-    file: "checks/explanation/causality.ts",
+    file: "checks/semantics/explanation/causality.ts",
     find: 'else endFlights(now, number, "replaced", inFlight.send(number, actors, message));',
     replace: "else inFlight.send(number, actors, message);",
     tests: FLIGHTS,
@@ -19,7 +19,7 @@ export const REPORTS: readonly Mutant[] = [
   {
     name: "crash-loses-nothing-on-its-way",
     class: "fault not as it is",
-    file: "checks/explanation/causality.ts",
+    file: "checks/semantics/explanation/causality.ts",
     find: 'if (circumstances.resetsLinks) endFlights(now, number, "lost", inFlight.loseAll(node));',
     replace: "if (circumstances.resetsLinks) inFlight.loseAll(node);",
     tests: FLIGHTS,
@@ -27,7 +27,7 @@ export const REPORTS: readonly Mutant[] = [
   {
     name: "equal-messages-on-their-way-have-one-sender",
     class: "different taken for equal",
-    file: "checks/explanation/flights.ts",
+    file: "checks/semantics/explanation/flights.ts",
     find: "inFlight.lose(from, message);",
     replace: ";",
     tests: FLIGHTS,
@@ -35,7 +35,7 @@ export const REPORTS: readonly Mutant[] = [
   {
     name: "traitors-get-what-is-sent-at-once",
     class: "depth off by one",
-    file: "checks/explanation/flights.ts",
+    file: "checks/semantics/explanation/flights.ts",
     find: "step.round === (round ?? -1) + 1",
     replace: "step.round === (round ?? -1)",
     tests: FLIGHTS,
@@ -43,10 +43,10 @@ export const REPORTS: readonly Mutant[] = [
   {
     name: "losses-are-heard-of",
     class: "wrong parent link",
-    file: "checks/explanation/causality.ts",
+    file: "checks/semantics/explanation/causality.ts",
     find: "node === null || ON_THE_WAY.has(action)",
     replace: "node === null",
-    tests: ["test/explanation/causality.test.ts"],
+    tests: ["test/semantics/explanation/causality.test.ts"],
   },
   {
     name: "heal-leaves-shades",
@@ -75,7 +75,7 @@ export const REPORTS: readonly Mutant[] = [
   {
     name: "clock-forgets-what-was-heard",
     class: "wrong parent link",
-    file: "checks/explanation/past.ts",
+    file: "checks/semantics/explanation/past.ts",
     find: "for (const earlier of event.follows) raise(clock, clocks[earlier - 1]!);",
     replace: "",
     tests: LOGS,
@@ -91,7 +91,7 @@ export const REPORTS: readonly Mutant[] = [
   {
     name: "shards-share-a-check",
     class: "deduplication dropped",
-    file: "checks/suite/shards.ts",
+    file: "checks/analyses/suite/shards.ts",
     find: "place % count === index - 1;",
     replace: "place % count <= index - 1;",
     tests: MERGED,
@@ -99,7 +99,7 @@ export const REPORTS: readonly Mutant[] = [
   {
     name: "shards-of-another-text-are-merged",
     class: "likeness trusted",
-    file: "checks/suite/merge-reports.ts",
+    file: "checks/analyses/suite/merge-reports.ts",
     find: "if (text.digest !== digest)",
     replace: 'if (text.digest === "")',
     tests: ["test/cli/merge-refusals.test.ts"],
@@ -107,7 +107,7 @@ export const REPORTS: readonly Mutant[] = [
   {
     name: "merged-results-stand-shard-by-shard",
     class: "order not fixed",
-    file: "checks/suite/merge-reports.ts",
+    file: "checks/analyses/suite/merge-reports.ts",
     find: "first === undefined ? results.flat() : interleaved(results),",
     replace: "results.flat(),",
     tests: MERGED,

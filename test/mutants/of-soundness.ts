@@ -10,7 +10,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "properties-are-taken-for-symmetric",
     class: "unsound verdict",
-    file: "checks/judging/orbits.ts",
+    file: "checks/engine/evaluation/orbits.ts",
     find: "number < permutations.length",
     replace: "number < 1",
     tests: reductions,
@@ -18,7 +18,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "properties-are-permuted-in-one-way",
     class: "unsound verdict",
-    file: "checks/judging/orbits.ts",
+    file: "checks/engine/evaluation/orbits.ts",
     find: "number < permutations.length",
     replace: "number < 2",
     tests: reductions,
@@ -34,7 +34,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "symmetry-of-rules-is-sampled",
     class: "unsound verdict",
-    file: "checks/exploration/equivariance.ts",
+    file: "checks/engine/states/equivariance.ts",
     find: "const MAX_EXACT = 2 ** 21;",
     replace: "const MAX_EXACT = 0;",
     tests: reductions,
@@ -42,7 +42,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "recorders-are-taken-for-symmetric",
     class: "unsound verdict",
-    file: "checks/exploration/history.ts",
+    file: "checks/engine/memos/ghost-state.ts",
     find: "this.onInput?.(history, step, next);",
     replace: "",
     tests: reductions,
@@ -50,7 +50,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "joint-steps-are-taken-for-symmetric",
     class: "unsound verdict",
-    file: "checks/exploration/joint-memo.ts",
+    file: "checks/engine/memos/joint-memo.ts",
     find: "this.onInput?.(number, states, answer);",
     replace: "",
     tests: reductions,
@@ -58,7 +58,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "obsolete-is-trusted-under-symmetry",
     class: "unsound verdict",
-    file: "checks/exploration/obsolete.ts",
+    file: "checks/engine/memos/obsolete.ts",
     find: "if (this.#claims.length === 0) return;",
     replace: "if (generators.length > 0) return;",
     tests: reductions,
@@ -66,7 +66,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "obsolete-is-never-an-assumption",
     class: "unsound verdict",
-    file: "checks/reductions/assumptions.ts",
+    file: "checks/engine/reductions/assumptions.ts",
     find: "if (!obsolete.hasDropped) return [];",
     replace: "if (obsolete.hasDropped) return [];",
     tests: reductions,
@@ -74,7 +74,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "lost-messages-lead-to-the-goal",
     class: "unsound verdict",
-    file: "checks/promises/judge.ts",
+    file: "checks/engine/liveness/judge.ts",
     find: 'if (lossy === true) return inconclusive("lossy", claim);',
     replace: "",
     tests: reductions,
@@ -82,7 +82,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "lost-messages-count-against-caps",
     class: "unsound verdict",
-    file: "checks/reductions/lossy.ts",
+    file: "checks/engine/reductions/lossy.ts",
     find: "if (caps !== undefined && found.outside.length > 0 && claimsMore)",
     replace: "if (false)",
     tests: reductions,
@@ -90,7 +90,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "lost-messages-fill-the-inbox",
     class: "unsound verdict",
-    file: "checks/judging/projections.ts",
+    file: "checks/engine/evaluation/projections.ts",
     find: "if (readsInbox && !tables.observed.dependsOnInbox) {",
     replace: "if (false) {",
     tests: reductions,
@@ -98,7 +98,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "votes-are-never-mixed",
     class: "unsound verdict",
-    file: "checks/reductions/vote-simulation.ts",
+    file: "checks/engine/reductions/vote-simulation.ts",
     find: "throw refuted(`${name} depends on more than the number of equal votes`);",
     replace: "return [];",
     tests: reductions,
@@ -106,7 +106,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "votes-are-not-forwarded",
     class: "unsound verdict",
-    file: "checks/adversary/forwarding.ts",
+    file: "checks/semantics/adversary/forwarding.ts",
     find: "if (!this.#isNeeded) return sends;",
     replace: "if (this.#isNeeded) return sends;",
     tests: reductions,
@@ -114,7 +114,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "votes-are-never-lost",
     class: "unsound verdict",
-    file: "checks/reductions/vote-simulation.ts",
+    file: "checks/engine/reductions/vote-simulation.ts",
     find: "this.#needsProgress = needProgress(claims);",
     replace: "this.#needsProgress = false;",
     tests: reductions,
@@ -122,7 +122,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "other-rules-read-no-votes",
     class: "unsound verdict",
-    file: "checks/reductions/vote-simulation.ts",
+    file: "checks/engine/reductions/vote-simulation.ts",
     find: "const step = this.#step(pair, event);\n    if (first",
     replace: "const step = first;\n    if (first",
     tests: reductions,
@@ -130,7 +130,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "properties-read-no-votes",
     class: "unsound verdict",
-    file: "checks/reductions/vote-simulation.ts",
+    file: "checks/engine/reductions/vote-simulation.ts",
     find: "if (observer !== null)",
     replace: "if (false)",
     tests: reductions,
@@ -138,7 +138,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "counted-runs-are-taken-for-real",
     class: "unsound verdict",
-    file: "checks/reductions/counted-paths.ts",
+    file: "checks/engine/reductions/counted-paths.ts",
     find: "if (isConfirmed(tables, claim, path, loop)) return;",
     replace: "return;",
     tests: reductions,
@@ -146,7 +146,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "only-required-steps-serve-a-node",
     class: "unsound verdict",
-    file: "checks/exploration/fairness.ts",
+    file: "checks/semantics/fairness.ts",
     find: "serves: isStep ? classes : [],",
     replace: "serves: isStep && this.isRequired(action) ? classes : [],",
     tests: runs,
@@ -154,7 +154,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "a-send-to-a-traitor-is-no-step",
     class: "unsound verdict",
-    file: "checks/exploration/fairness.ts",
+    file: "checks/semantics/fairness.ts",
     find: "sends.some((envelope) => traitors.includes(this.#envelopes.receiver(envelope)));",
     replace: "false;",
     tests: runs,
@@ -162,7 +162,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "a-traitor-has-to-seem-down",
     class: "unsound verdict",
-    file: "checks/exploration/detection.ts",
+    file: "checks/engine/transitions/detection.ts",
     find: ': [{ kind: "induced", gate: {} }];',
     replace: ': [{ kind: "timer", gate: {} }];',
     tests: runs,
@@ -170,7 +170,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "each-value-of-a-joint-step-is-fair",
     class: "unsound verdict",
-    file: "checks/exploration/fairness.ts",
+    file: "checks/semantics/fairness.ts",
     find: "`joint ${joint[subject]!.tag} ${joint[subject]!.nodes.join()}`",
     replace: "`joint ${subject}`",
     tests: runs,
@@ -178,7 +178,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "a-search-budget-closes-a-trap",
     class: "unsound verdict",
-    file: "checks/promises/traps.ts",
+    file: "checks/engine/liveness/traps.ts",
     find: "await spread(OPEN);",
     replace: "if (marks.includes(OPEN)) await spread(OPEN);",
     tests: runs,
@@ -186,7 +186,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "a-budget-loses-a-symmetric-violation",
     class: "unsound verdict",
-    file: "checks/check.ts",
+    file: "checks/analyses/check/check.ts",
     find: "plain.judge.hasSeenEnough ? plain : search",
     replace: "plain",
     tests: runs,
@@ -194,7 +194,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "a-limit-is-named-where-it-is-not-used-up",
     class: "unsound verdict",
-    file: "checks/promises/traps.ts",
+    file: "checks/engine/liveness/traps.ts",
     find: "reasonOf(found, limited, cut)",
     replace: "reasonOf(found, limited, marks.indexOf(OPEN))",
     tests: runs,
@@ -226,7 +226,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "certificates-cannot-be-split",
     class: "unsound verdict",
-    file: "checks/adversary/knowledge.ts",
+    file: "checks/semantics/adversary/knowledge.ts",
     find: "[signed, ...signatures.partsOfCertificate(signed)]",
     replace: "[signed]",
     tests: language,
@@ -234,7 +234,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "time-may-stand-still",
     class: "unsound verdict",
-    file: "checks/reductions/stopped-steps.ts",
+    file: "checks/engine/reductions/stopped-steps.ts",
     find: "holds(steps) && scenario.unused?.includes(tag) !== true ? [tag] : [],",
     replace: "[],",
     tests: language,
@@ -242,7 +242,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "purity-is-sampled-early",
     class: "unsound verdict",
-    file: "checks/exploration/sample.ts",
+    file: "checks/engine/memos/sample.ts",
     find: "const ALL_REPEATED = 2 ** 15;",
     replace: "const ALL_REPEATED = 2 ** 12;",
     tests: language,
@@ -250,7 +250,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "simulate-passes-liveness-in-silence",
     class: "unsound verdict",
-    file: "checks/schedules/simulation.ts",
+    file: "checks/analyses/simulate/simulation.ts",
     find: "      notChecked,\n",
     replace: "      notChecked: [],\n",
     tests: commands,
@@ -258,7 +258,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "bounds-counts-the-parameter-nodes",
     class: "unsound verdict",
-    file: "checks/suite/cells.ts",
+    file: "checks/analyses/bounds/cells.ts",
     find: "leavesTooFewLoyal(populationOf(model, parameters), size.traitors);",
     replace: "true;",
     tests: commands,

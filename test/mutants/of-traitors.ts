@@ -1,15 +1,15 @@
 /** Mistakes about traitors in asynchronous networks. */
 import type { Mutant } from "./mutant.ts";
 
-const ALONE: readonly string[] = ["test/engine/traitors-without-rounds.test.ts"];
-const AND_FAULTS: readonly string[] = ["test/engine/traitors-and-faults.test.ts"];
-const AT_RANDOM: readonly string[] = ["test/conformance/random-traitors.test.ts"];
+const ALONE: readonly string[] = ["test/semantics/adversary/traitors-without-rounds.test.ts"];
+const AND_FAULTS: readonly string[] = ["test/semantics/adversary/traitors-and-faults.test.ts"];
+const AT_RANDOM: readonly string[] = ["test/analyses/conform/random-traitors.test.ts"];
 
 export const TRAITORS: readonly Mutant[] = [
   {
     name: "lie-over-a-cut-link-stands-for-others",
     class: "sender skipped",
-    file: "checks/exploration/lies.ts",
+    file: "checks/engine/memos/lies.ts",
     find: 'losesLinks(instance) ? `from ${envelopes.sender(envelope)}: ` : ""',
     replace: '""',
     tests: AND_FAULTS,
@@ -17,7 +17,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "traitor-starts-in-one-way",
     class: "outcome dropped",
-    file: "checks/exploration/starts.ts",
+    file: "checks/engine/states/starts.ts",
     find: "isFree && cells[node]!.isStateless(coalition)",
     replace: "cells[node]!.isStateless(coalition)",
     tests: AND_FAULTS,
@@ -25,7 +25,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "shadow-makes-a-model-invalid",
     class: "cross-check dropped",
-    file: "checks/exploration/offers.ts",
+    file: "checks/engine/transitions/offers.ts",
     find: "if (gate === null && isLoyal) return",
     replace: "if (gate === null) return",
     tests: AND_FAULTS,
@@ -33,7 +33,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "shadow-keeps-a-run-from-its-end",
     class: "quiescence counts faults",
-    file: "checks/exploration/stuck.ts",
+    file: "checks/engine/states/deadlock.ts",
     find: " && !isOfTraitor({ kind, node, subject })",
     replace: "",
     tests: AND_FAULTS,
@@ -41,7 +41,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "traitor-never-seems-down",
     class: "gate in the memo",
-    file: "checks/exploration/detection.ts",
+    file: "checks/engine/transitions/detection.ts",
     find: ': [{ kind: "induced", gate: {} }];',
     replace: ": [];",
     tests: ALONE,
@@ -49,7 +49,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "lies-cost-nothing-without-rounds",
     class: "lie not counted",
-    file: "checks/search/moves.ts",
+    file: "checks/engine/states/moves.ts",
     find: 'lies: action.said === "lie" ? 1 : 0,',
     replace: "lies: 0,",
     tests: ALONE,
@@ -57,7 +57,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "random-run-has-no-traitors",
     class: "outcome dropped",
-    file: "checks/conformance/random-actions.ts",
+    file: "checks/analyses/conform/random-actions.ts",
     find: "traitors: coalitions[coalition]!,",
     replace: "traitors: [],",
     tests: AT_RANDOM,
@@ -65,7 +65,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "traitor-speaks-over-a-cut-link",
     class: "gate in the memo",
-    file: "checks/conformance/enabled-actions.ts",
+    file: "checks/analyses/conform/enabled-actions.ts",
     find: "traitors.filter((from) => !cut.has(from * instance.nodes.length + index));",
     replace: "traitors;",
     tests: AT_RANDOM,
@@ -73,34 +73,37 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "traitors-forget-signatures",
     class: "outcome dropped",
-    file: "checks/exploration/learning.ts",
+    file: "checks/engine/memos/learning.ts",
     find: "return [...new Set(toTraitors.flatMap((sent) => this.#known(traitors, sent)))];",
     replace: "return [];",
-    tests: ["test/engine/signatures.test.ts"],
+    tests: ["test/semantics/adversary/signatures.test.ts"],
   },
   {
     name: "traitors-sign-for-anybody",
     class: "likeness trusted",
-    file: "checks/adversary/signable.ts",
+    file: "checks/semantics/adversary/signable.ts",
     find: "const signers = this.#contents.map(() => traitors);",
     replace: "const signers = this.#contents.map(() => ids);",
-    tests: ["test/engine/signatures.test.ts"],
+    tests: ["test/semantics/adversary/signatures.test.ts"],
   },
   {
     name: "traitors-prove-with-one-signature-less",
     class: "limit not honoured",
-    file: "checks/adversary/signable.ts",
+    file: "checks/semantics/adversary/signable.ts",
     find: "signers[at]!.length >= needed ||",
     replace: "signers[at]!.length >= needed - 1 ||",
-    tests: ["test/engine/signatures.test.ts"],
+    tests: ["test/semantics/adversary/signatures.test.ts"],
   },
   {
     name: "declined-whoever-listens",
     class: "different taken for equal",
-    file: "checks/memory/declined.ts",
+    file: "checks/base/memory/declined.ts",
     find: "const id = this.#side === 0 ? left : right;",
     replace: "const id = right;",
-    tests: ["test/engine/signatures.test.ts", "test/engine/traitors-without-rounds.test.ts"],
+    tests: [
+      "test/semantics/adversary/signatures.test.ts",
+      "test/semantics/adversary/traitors-without-rounds.test.ts",
+    ],
   },
   {
     name: "a-certificate-needs-one-signature-less",
@@ -108,7 +111,7 @@ export const TRAITORS: readonly Mutant[] = [
     file: "checks/model/signatures.ts",
     find: "size >= proves.needed &&",
     replace: "size >= proves.needed - 1 &&",
-    tests: ["test/engine/signatures.test.ts"],
+    tests: ["test/semantics/adversary/signatures.test.ts"],
   },
   {
     name: "one-signature-counts-for-two-contents",
@@ -116,15 +119,15 @@ export const TRAITORS: readonly Mutant[] = [
     file: "checks/model/signatures.ts",
     find: "haveOneEach(signers);",
     replace: "signers.length > 0;",
-    tests: ["test/engine/signatures.test.ts"],
+    tests: ["test/semantics/adversary/signatures.test.ts"],
   },
   {
     name: "reset-links-forget-signatures",
     class: "outcome dropped",
-    file: "checks/exploration/cells.ts",
+    file: "checks/engine/memos/cells.ts",
     find: "return this.#resetsLinks ? this.#changed(inbox, []) : inbox;",
     replace: "return this.#resetsLinks ? 0 : inbox;",
-    tests: ["test/engine/signatures.test.ts"],
+    tests: ["test/semantics/adversary/signatures.test.ts"],
   },
   {
     name: "loyal-nodes-forge-signatures",
@@ -132,6 +135,6 @@ export const TRAITORS: readonly Mutant[] = [
     file: "checks/model/genuine.ts",
     find: "if (forged === null) return;",
     replace: "if (forged !== self) return;",
-    tests: ["test/engine/signatures.test.ts"],
+    tests: ["test/semantics/adversary/signatures.test.ts"],
   },
 ];

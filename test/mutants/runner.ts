@@ -22,12 +22,13 @@ export interface MutantResult {
 
 /** All that tests of the engine are, apart from those of what was built, and of the repository. */
 const EVERYTHING = [
+  "test/base/",
+  "test/model/",
+  "test/semantics/",
   "test/engine/",
-  "test/composition/",
-  "test/scenes/scenes.test.ts",
+  "test/analyses/",
   "test/models/",
-  "test/kit/",
-  "test/fuzz",
+  "test/fuzz/",
 ];
 
 /** With a mutant, a test may take this much longer than its whole run took without one. */

@@ -1,7 +1,7 @@
 /** Runs tests in a copy of the repository, up to the first that fails. */
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { runNode } from "../processes.ts";
+import { runNode } from "../support/processes.ts";
 
 export type Outcome =
   | { readonly kind: "passed"; readonly tests: number }

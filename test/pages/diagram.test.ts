@@ -6,8 +6,8 @@ import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
 import { diagramOf, type Diagram } from "../../pages/trace/diagram/geometry.ts";
 import { spansOf } from "../../pages/trace/diagram/spans.ts";
 import type { Step } from "../../checks/results/trace.ts";
-import { blankStep } from "../blank-step.ts";
-import { broken } from "../explanation/broken.ts";
+import { blankStep } from "../support/blank-step.ts";
+import { broken } from "../semantics/explanation/broken.ts";
 import { pageOf, viewOf } from "./views.ts";
 
 /** Arrows as `coordinator 1 > participant1 2: Prepare`. */

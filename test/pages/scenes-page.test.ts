@@ -6,7 +6,7 @@ import { pageOfScenes } from "../../checks/reports/page/scenes-page.ts";
 import { scenesText } from "../../checks/reports/scenes/scenes-text.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 import { highlightAfter } from "../../pages/scenes/highlight.ts";
-import signals from "../scenes/signals.ts";
+import signals from "../analyses/scenes/signals.ts";
 import { documentIn } from "./page-in.ts";
 
 const COMMAND = "npx strategos scenes oral-messages";

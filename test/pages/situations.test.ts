@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { flightsOf } from "../../checks/explanation/flights.ts";
+import { flightsOf } from "../../checks/semantics/explanation/flights.ts";
 import { messageText } from "../../checks/reports/trace/message-text.ts";
 import { situationsOf } from "../../pages/trace/situations.ts";
 import type { Step } from "../../checks/results/trace.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
-import { asks, befalls, gets, suffers, under, way } from "../explanation/steps.ts";
+import { asks, befalls, gets, suffers, under, way } from "../semantics/explanation/steps.ts";
 import { trace } from "../reports/steps.ts";
 import { viewOf } from "./views.ts";
 

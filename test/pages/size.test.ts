@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
-import { broken } from "../explanation/broken.ts";
+import { broken } from "../semantics/explanation/broken.ts";
 import { pageOf } from "./views.ts";
 
 /** In bytes; most of it is the script of the page. */

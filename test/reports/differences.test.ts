@@ -7,8 +7,8 @@ import type { Json } from "../../checks/results/report.ts";
 import { mermaidText } from "../../checks/reports/trace/mermaid.ts";
 import { storyOf } from "../../checks/reports/trace/story.ts";
 import { Counterexample } from "../../checks/reports/documents/trace-document.ts";
-import { arrayKindsOf } from "../../checks/schema/arrays.ts";
-import { shapeOf } from "../../checks/schema/read.ts";
+import { arrayKindsOf } from "../../checks/model/schema/arrays.ts";
+import { shapeOf } from "../../checks/model/schema/read.ts";
 import { always, become, int, vocabulary } from "../../models/language/protocol.ts";
 
 const { model, observe, rules } = vocabulary({

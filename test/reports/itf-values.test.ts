@@ -4,10 +4,10 @@ import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { itfOf } from "../../checks/reports/trace/itf/values.ts";
-import { arbitraryOf } from "../schema/arbitrary.ts";
-import { shapeOf } from "../../checks/schema/read.ts";
-import { toJson } from "../../checks/schema/to-json.ts";
-import { nodes, rich } from "../schema/rich.ts";
+import { arbitraryOf } from "../model/schema/arbitrary.ts";
+import { shapeOf } from "../../checks/model/schema/read.ts";
+import { toJson } from "../../checks/model/schema/to-json.ts";
+import { nodes, rich } from "../model/schema/rich.ts";
 import { expressionFaults, faultsOf, valueOf } from "./itf-grammar.ts";
 
 const integer = (value: number) => ({ "#bigint": `${value}` });

@@ -14,7 +14,7 @@ import {
   type Scenario,
 } from "../../models/language/protocol.ts";
 import pbft from "../../models/traitors/pbft.ts";
-import { explored } from "../explored.ts";
+import { explored } from "../support/explored.ts";
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({ traitors: int(0, 1) }),

@@ -5,7 +5,7 @@ import { mermaidText } from "../../checks/reports/trace/mermaid.ts";
 import { ACTION_KINDS } from "../../checks/results/trace.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
-import { blankStep } from "../blank-step.ts";
+import { blankStep } from "../support/blank-step.ts";
 
 /** Returns the lines below the participants, without indentation. */
 const drawn = (trace: Counterexample): readonly string[] =>

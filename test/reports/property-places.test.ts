@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { lineOfEntry, locateProperty } from "../../checks/source/property.ts";
+import { lineOfEntry, locateProperty } from "../../checks/base/host/property.ts";
 import { catalogue } from "../../models/index.ts";
 import { type Model, Schema as S, session } from "../../models/language/protocol.ts";
-import { counter } from "../engine/toys.ts";
+import { counter } from "../support/toys.ts";
 
 /** The text on the line of each property of a model. */
 const linesOf = (name: string): Readonly<Record<string, string>> => {

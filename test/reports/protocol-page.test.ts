@@ -1,6 +1,6 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { commandLine } from "../../checks/common/command-line.ts";
+import { commandLine } from "../../checks/base/command-line.ts";
 import { check } from "../../checks/index.ts";
 import { listed } from "../../checks/reports/text/listed.ts";
 import { block, code, escaped, prose, tableOf } from "../../checks/reports/text/markdown.ts";

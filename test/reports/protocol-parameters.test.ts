@@ -1,6 +1,6 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { commandLine } from "../../checks/common/command-line.ts";
+import { commandLine } from "../../checks/base/command-line.ts";
 import { parametersText } from "../../checks/reports/protocol-page/parameters.ts";
 import { int, type Model } from "../../models/language/protocol.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { strategiesText } from "../../checks/reports/text/adversary-text.ts";
 import { checkText, type CheckTextOptions } from "../../checks/reports/terminal/check-text.ts";
-import { printShort } from "../../checks/schema/cut.ts";
+import { printShort } from "../../checks/model/schema/cut.ts";
 import type { CheckReport } from "../../checks/results/report.ts";
 import { report, threeGenerals, told, turn, withTurns } from "./three-generals.ts";
 

@@ -1,7 +1,7 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { wordsOf } from "../../checks/reports/protocol-page/shape-words.ts";
-import { shapeOf } from "../../checks/schema/read.ts";
+import { shapeOf } from "../../checks/model/schema/read.ts";
 import { int, list, NodeId } from "../../models/language/protocol.ts";
 
 describe("the description of a schema", () => {

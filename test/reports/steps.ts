@@ -1,6 +1,6 @@
 /** Builds steps and traces by hand. A test sets only the fields that it is about. */
 import type { Counterexample, Json, Message, Step, Why } from "../../checks/results/report.ts";
-import { blankStep } from "../blank-step.ts";
+import { blankStep } from "../support/blank-step.ts";
 
 export const step = (
   action: Step["action"],

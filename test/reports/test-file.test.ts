@@ -2,13 +2,13 @@
 import { runInThisContext } from "node:vm";
 import { describe, expect, it } from "vitest";
 import { replay, type CheckOptions, type Trace } from "../../checks/index.ts";
-import { recordedOf } from "../../checks/counterexamples/recorded.ts";
+import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
 import { literal, quoted } from "../../checks/reports/trace/literal.ts";
 import { testFileText, type Pinned } from "../../checks/reports/trace/test-file.ts";
 import { catalogue } from "../../models/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
-import { explored } from "../explored.ts";
-import { isAskedNow } from "../night.ts";
+import { explored } from "../support/explored.ts";
+import { isAskedNow } from "../support/night.ts";
 
 const recorded = async (model: Model, options: CheckOptions): Promise<Trace> => {
   const trace = recordedOf(await explored(model, options), Object.keys(model.properties));

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { placeOfFault, lineOfValue } from "../../checks/cli/input/json-places.ts";
-import { commandLine } from "../../checks/common/command-line.ts";
+import { commandLine } from "../../checks/base/command-line.ts";
 import { pathLines } from "../../checks/reports/text/command-lines.ts";
 import { progressLine, progressText } from "../../checks/reports/terminal/progress.ts";
 import { secondsText } from "../../checks/reports/text/figures.ts";
-import { locateRules } from "../../checks/source/locate.ts";
+import { locateRules } from "../../checks/base/host/locate.ts";
 import { aligned, harmlessly, jsonText, wrapped } from "../../checks/reports/text/terminal.ts";
 import commit from "../../models/commit/presumed-abort.ts";
 

@@ -1,6 +1,6 @@
 /** The report of three generals of whom one is a traitor, written by hand from the paper. */
 import type { CheckReport, Json, Read, Step } from "../../checks/results/report.ts";
-import { blankStep } from "../blank-step.ts";
+import { blankStep } from "../support/blank-step.ts";
 
 export const report = (path: readonly string[], order: string): Json => ({ path, order });
 

@@ -1,15 +1,15 @@
 /** Every counterexample of the catalogue in the formats of other tools. */
 import { describe, expect, it } from "vitest";
-import { predecessorsOf } from "../../checks/explanation/causality.ts";
-import { circumstancesOf } from "../../checks/explanation/circumstances.ts";
-import { pastOf } from "../../checks/explanation/past.ts";
+import { predecessorsOf } from "../../checks/semantics/explanation/causality.ts";
+import { circumstancesOf } from "../../checks/semantics/explanation/circumstances.ts";
+import { pastOf } from "../../checks/semantics/explanation/past.ts";
 import type { Counterexample } from "../../checks/index.ts";
 import { instanceOf, type Instance } from "../../checks/model/instance.ts";
-import { changedBy } from "../../checks/explanation/endings.ts";
+import { changedBy } from "../../checks/semantics/explanation/endings.ts";
 import { itfText } from "../../checks/reports/trace/itf/itf.ts";
 import { shivizText } from "../../checks/reports/trace/shiviz/shiviz.ts";
-import { toJson } from "../../checks/schema/to-json.ts";
-import { broken, found } from "../explanation/broken.ts";
+import { toJson } from "../../checks/model/schema/to-json.ts";
+import { broken, found } from "../semantics/explanation/broken.ts";
 import { faultsOf, valueOf } from "./itf-grammar.ts";
 import { DEFAULT_PARSER, isWithin, parsed, readLog, type LogEvent } from "./shiviz-log.ts";
 

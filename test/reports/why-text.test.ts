@@ -3,7 +3,7 @@ import { check } from "../../checks/index.ts";
 import type { Counterexample } from "../../checks/results/report.ts";
 import { endText } from "../../checks/reports/trace/why-text.ts";
 import { always } from "../../models/language/protocol.ts";
-import { logged, mail } from "../engine/toys.ts";
+import { logged, mail } from "../support/toys.ts";
 import { received, step, trace, why, word } from "./steps.ts";
 
 const endOf = (shown: Counterexample, end = "violates safe"): readonly string[] =>

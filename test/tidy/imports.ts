@@ -28,21 +28,31 @@ const SHARED = /^models\/[\w-]+\/shared\//;
 const CATALOGUE = "models/index.ts";
 const GALLERY = "models/gallery.ts";
 const CLI = /^checks\/cli\//;
-const HOST =
-  /^(?:checks\/cli\/|checks\/(?:reports|source)\/|checks\/common\/host\.ts$|impl\/runtime\/)/;
+const HOST = /^(?:checks\/(?:cli|reports|base\/host)\/|impl\/runtime\/)/;
 
-/** The layers of `checks`, lowest first: each may import those below it. */
+/** The layers of `checks`, lowest first: each may import those before it. */
 const LAYERS = `
-  effect.ts common text transactions results source memory histories schema model properties network
-  adversary rounds explanation exploration judging search limits.ts counterexamples composition
-  shortest promises reductions answer check.ts counts.ts scenes conformance schedules suite reports
-  replay.ts cli index.ts vitest vitest.ts
+  effect.ts
+  base/host base base/memory
+  results
+  histories/linearizability histories/transactions histories/formats
+  model/schema model model/properties
+  semantics/network semantics semantics/adversary semantics/rounds semantics/interpreter
+  semantics/explanation semantics/traces
+  engine/store engine/memos engine/rounds engine/transitions engine/states engine/evaluation
+  engine/expand engine/search engine/composition engine/shortest engine/liveness engine/reductions
+  analyses/check analyses/scenes analyses/conform analyses/simulate analyses/suite analyses/bounds
+  analyses/compare
+  reports replay.ts cli index.ts vitest vitest.ts
 `
   .trim()
   .split(/\s+/);
 
-/** The folder of `checks` that a file is in, or the file itself if it is in none. */
-const layerOf = (path: string): string => path.split("/")[1] ?? "";
+/** A file's subfolder of `checks` if that is a layer; otherwise its folder, or the file itself. */
+const layerOf = (path: string): string => {
+  const [, folder = "", subfolder] = path.split("/");
+  return LAYERS.includes(`${folder}/${subfolder}`) ? `${folder}/${subfolder}` : folder;
+};
 
 /** Explains why an import inside `checks` is forbidden; null if it is allowed. */
 function upwards(from: string, to: string): string | null {
@@ -74,7 +84,7 @@ function forbidden(from: string, to: string, clause: string): string | null {
   if (folder === "checks") {
     if (target === "models") return CLI.test(from) ? null : "only checks/cli imports models";
     if (target !== "impl") return `checks imports nothing from ${target}`;
-    return CLI.test(from) || /^checks\/conformance\b/.test(from)
+    return CLI.test(from) || /^checks\/analyses\/conform\//.test(from)
       ? null
       : "only checks/cli and conformance import implementations";
   }

@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { storyOf } from "../../checks/reports/trace/story.ts";
 import { strategosHere as strategos } from "../cli/strategos.ts";
-import { broken } from "../explanation/broken.ts";
-import { explored } from "../explored.ts";
+import { broken } from "../semantics/explanation/broken.ts";
+import { explored } from "../support/explored.ts";
 
 describe("the counterexample", () => {
   it.for(broken)("of %s equals its snapshot", async ([, model, choice]) => {

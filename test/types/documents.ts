@@ -22,9 +22,9 @@ import type { CheckReport, Json } from "../../checks/results/report.ts";
 import type { ScenesReport } from "../../checks/results/scenes-report.ts";
 import type { SimulateReport } from "../../checks/results/simulate-report.ts";
 import type { WitnessReport } from "../../checks/results/witness-report.ts";
-import type { TransactionsReport } from "../../checks/transactions/judge.ts";
-import type { ComparedProtocol } from "../../checks/suite/compare.ts";
-import type { DividedElection } from "../../checks/suite/split-brain.ts";
+import type { TransactionsReport } from "../../checks/histories/transactions/judge.ts";
+import type { ComparedProtocol } from "../../checks/analyses/compare/compare.ts";
+import type { DividedElection } from "../../checks/analyses/compare/split-brain.ts";
 
 /** Two such functions have one type only where A and B are equal to the last field. */
 type Same<A, B> =

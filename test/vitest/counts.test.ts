@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { counts } from "../../checks/counts.ts";
+import { counts } from "../../checks/analyses/check/counts.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
 

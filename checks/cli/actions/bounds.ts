@@ -1,7 +1,7 @@
 /** `strategos bounds MODEL`: verdicts by number of nodes and of traitors. */
 import { match } from "ts-pattern";
 import type { Model } from "../../../models/language/protocol.ts";
-import { InvalidModel, UsageError } from "../../common/errors.ts";
+import { InvalidModel, UsageError } from "../../base/errors.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { parametersFromJson } from "../../model/parameters.ts";
 import { cellCommand } from "../../reports/grid/cell-command.ts";
@@ -11,14 +11,14 @@ import { gridOf } from "../../reports/grid/grid.ts";
 import { pageOfGrid, type Failure } from "../../reports/page/bounds-page.ts";
 import { pageOfScenes } from "../../reports/page/scenes-page.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
-import { print } from "../../schema/print.ts";
+import { print } from "../../model/schema/print.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
 import { type CheckReport, type AskedLimits } from "../../results/report.ts";
 import type { ScenesReport } from "../../results/scenes-report.ts";
-import type { Answering } from "../../suite/answering.ts";
-import { boundsBy, type BoundsOptions, type CellSize } from "../../suite/bounds.ts";
-import { casesInCells } from "../../suite/cell-cases.ts";
-import { cellQuestionsOf } from "../../suite/cells.ts";
+import type { Answering } from "../../analyses/suite/answering.ts";
+import { boundsBy, type BoundsOptions, type CellSize } from "../../analyses/bounds/bounds.ts";
+import { casesInCells } from "../../analyses/bounds/cell-cases.ts";
+import { cellQuestionsOf } from "../../analyses/bounds/cells.ts";
 import { statusOfCell, worstOf, type ExitStatus } from "../exit-status.ts";
 import { onInterrupt, progressOf } from "../explore.ts";
 import { chosenParameters, inOwnNames } from "../input/assignments.ts";

@@ -1,13 +1,17 @@
 /**
  * `strategos check --all [MODEL]`: checks every scenario and bug against its pinned expectation.
  */
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import type { Again } from "../../reports/reporters/reporter.ts";
 import { leftText } from "../../reports/reporters/text.ts";
-import { checkSubjects, type ModelListener, type RunningCheck } from "../../suite/check-all.ts";
-import { nameOf } from "../../suite/names.ts";
-import type { ShardChoice } from "../../suite/shards.ts";
+import {
+  checkSubjects,
+  type ModelListener,
+  type RunningCheck,
+} from "../../analyses/suite/check-all.ts";
+import { nameOf } from "../../analyses/suite/names.ts";
+import type { ShardChoice } from "../../analyses/suite/shards.ts";
 import { statusOfAll, type ExitStatus } from "../exit-status.ts";
 import { onInterrupt, progressOf } from "../explore.ts";
 import { loadCatalogue } from "../input/catalogue.ts";
@@ -16,7 +20,7 @@ import { type AskedLimits } from "../../results/report.ts";
 import { loadModel, type Loaded } from "../input/load-model.ts";
 import { answeringWith } from "../jobs/pool.ts";
 import { reporterIn, type ReporterFlags } from "../input/reporter-flags.ts";
-import { commandLine } from "../../common/command-line.ts";
+import { commandLine } from "../../base/command-line.ts";
 import { discardingOnError } from "../output/destination.ts";
 import { outputIn, type Output } from "../output/outputs.ts";
 import { updatesOf } from "../pins/updates.ts";

@@ -3,7 +3,7 @@
  * one.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import {
   type CheckOptions,
   type CheckReport,
@@ -15,7 +15,7 @@ import { boundsOf } from "../../reports/text/bounds-text.ts";
 import { checkText, type CheckTextOptions } from "../../reports/terminal/check-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import { parametersOf } from "../input/parameters.ts";
-import { commandLine } from "../../common/command-line.ts";
+import { commandLine } from "../../base/command-line.ts";
 import {
   choiceWords,
   pathLines,
@@ -25,7 +25,11 @@ import {
 import { complaint, isOneTerminal } from "../output/complaints.ts";
 import { faultOf } from "../../reports/text/problem-text.ts";
 import { discardingOnError } from "../output/destination.ts";
-import { differencesOf, expectationOf, type Expectation } from "../../suite/expectation.ts";
+import {
+  differencesOf,
+  expectationOf,
+  type Expectation,
+} from "../../analyses/suite/expectation.ts";
 import { statusOf, type ExitStatus } from "../exit-status.ts";
 import { famousBugsOf } from "../famous-bugs.ts";
 import { explore, onInterrupt } from "../explore.ts";

@@ -1,11 +1,11 @@
 /** `strategos compare`: what a decision takes in each protocol, and what faults take from it. */
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import { agreements, capAndBase, leftOut } from "../../../models/compare.ts";
 import { comparedText, comparisonText } from "../../reports/terminal/compare-text.ts";
 import { sideBySideText } from "../../reports/terminal/side-by-side-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
-import { comparedProtocol } from "../../suite/compare.ts";
-import { sideBySide } from "../../suite/side-by-side.ts";
+import { comparedProtocol } from "../../analyses/compare/compare.ts";
+import { sideBySide } from "../../analyses/compare/side-by-side.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { askEach, chosen } from "../ask-each.ts";
 

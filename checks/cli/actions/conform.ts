@@ -1,8 +1,8 @@
 /** `strategos conform MODEL`: compares an implementation with its model. */
 import type { Model } from "../../../models/language/protocol.ts";
-import type { ConformOptions } from "../../conformance/conform.ts";
+import type { ConformOptions } from "../../analyses/conform/conform.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import { boundsText, networkOf } from "../../reports/text/bounds-text.ts";
 import {
   conformEnd,
@@ -14,7 +14,7 @@ import {
 import { progressLine } from "../../reports/terminal/progress.ts";
 import { harmless, jsonText } from "../../reports/text/terminal.ts";
 import { chosenParameters } from "../input/assignments.ts";
-import { commandLine } from "../../common/command-line.ts";
+import { commandLine } from "../../base/command-line.ts";
 import {
   assignmentsOf,
   assignmentWords,
@@ -149,7 +149,7 @@ const optionsOf = ({ model, flags }: Asked): ConformOptions => {
 };
 
 const conformed = async (asked: Asked, options: ConformOptions): Promise<ConformResult> => {
-  const { conform } = await import("../../conformance/conform.ts");
+  const { conform } = await import("../../analyses/conform/conform.ts");
   const { model, loaded } = asked;
   const { show, tell, clear } = progressLine(`${model.name}, ${options.scenario}`);
   const { random } = options;

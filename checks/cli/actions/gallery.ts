@@ -1,8 +1,8 @@
 /** `strategos gallery`: lists famous bugs, or finds them again and tells them. */
 import { gallery } from "../../../models/gallery.ts";
-import { UsageError } from "../../common/errors.ts";
-import { commandLine } from "../../common/command-line.ts";
-import { unknownName } from "../../common/names.ts";
+import { UsageError } from "../../base/errors.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { unknownName } from "../../base/names.ts";
 import type { FamousBug } from "../../reports/gallery/changes.ts";
 import {
   choiceOf,

@@ -1,12 +1,12 @@
 /** `strategos init`: creates a first model and its test in the user's project. */
 import { existsSync, mkdirSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, posix, sep } from "node:path";
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import { initText } from "../../reports/terminal/init-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
-import { quote } from "../../schema/print.ts";
+import { quote } from "../../model/schema/print.ts";
 import { attempt } from "../output/attempt.ts";
-import { quoted } from "../../common/command-line.ts";
+import { quoted } from "../../base/command-line.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { isInstalled, projectHere, withScripts, type Project } from "../project/project.ts";
 import { templatesFor, type Template } from "../project/templates.ts";

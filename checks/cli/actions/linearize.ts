@@ -1,12 +1,17 @@
 /** `strategos linearize FILE...`: judges histories of calls and answers. */
-import { commandLine } from "../../common/command-line.ts";
-import { counted } from "../../common/counted.ts";
-import { UsageError } from "../../common/errors.ts";
-import { expectCalls } from "../../histories/calls.ts";
-import { objectOf, type Vague } from "../../histories/files/operations.ts";
-import { readWithSkipped } from "../../histories/files/read-history.ts";
-import type { Guarantee, JudgeOptions, ObjectKind, Operation } from "../../histories/history.ts";
-import { judge } from "../../histories/judge.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { counted } from "../../base/counted.ts";
+import { UsageError } from "../../base/errors.ts";
+import { expectCalls } from "../../histories/linearizability/calls.ts";
+import { objectOf, type Vague } from "../../histories/formats/operations.ts";
+import { readWithSkipped } from "../../histories/formats/read-history.ts";
+import type {
+  Guarantee,
+  JudgeOptions,
+  ObjectKind,
+  Operation,
+} from "../../histories/linearizability/history.ts";
+import { judge } from "../../histories/linearizability/judge.ts";
 import { historiesText } from "../../reports/histories/histories-text.ts";
 import type { HistoryReport } from "../../reports/histories/history-report.ts";
 import { secondsText } from "../../reports/text/figures.ts";

@@ -1,15 +1,15 @@
 /** `strategos merge FILE...`: joins the results of several runs, and reports them as one. */
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
 import { AllDocument } from "../../reports/documents/all-document.ts";
 import type { Again } from "../../reports/reporters/reporter.ts";
-import { commandLine } from "../../common/command-line.ts";
+import { commandLine } from "../../base/command-line.ts";
 import { statusOfAll, type ExitStatus } from "../exit-status.ts";
-import { mergeReports, type Part } from "../../suite/merge-reports.ts";
+import { mergeReports, type Part } from "../../analyses/suite/merge-reports.ts";
 import { decodedAs, readJson } from "../input/json-file.ts";
 import { outputIn } from "../output/outputs.ts";
 import type { ReporterFlags } from "../input/reporter-flags.ts";
-import { silentRules, withPlaces, markVacuous } from "../../suite/silence.ts";
+import { silentRules, withPlaces, markVacuous } from "../../analyses/suite/silence.ts";
 
 export const runMerge = (files: readonly string[], flags: ReporterFlags): ExitStatus => {
   // Inputs are read first, so that invalid ones leave no folder for the output file behind.

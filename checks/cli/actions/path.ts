@@ -1,11 +1,11 @@
 /** `strategos replay MODEL --path P`: follows a path given as the indices of its actions. */
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import { boundsOf } from "../../reports/text/bounds-text.ts";
 import { pathText } from "../../reports/terminal/path-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
-import { follow, type Followed } from "../../schedules/follow.ts";
+import { follow, type Followed } from "../../analyses/simulate/follow.ts";
 import { parametersOf } from "../input/parameters.ts";
-import { commandLine } from "../../common/command-line.ts";
+import { commandLine } from "../../base/command-line.ts";
 import { choiceWords, type ParameterFlags } from "../../reports/text/command-lines.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { loadModel, type Loaded } from "../input/load-model.ts";

@@ -5,9 +5,9 @@ import { pageOfScenes } from "../../reports/page/scenes-page.ts";
 import { scenesText } from "../../reports/scenes/scenes-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
-import { assertScenes, scenes } from "../../scenes/scenes.ts";
+import { assertScenes, scenes } from "../../analyses/scenes/scenes.ts";
 import { chosenParameters } from "../input/assignments.ts";
-import { commandLine } from "../../common/command-line.ts";
+import { commandLine } from "../../base/command-line.ts";
 import {
   choiceWords,
   assignmentsOf,

@@ -1,6 +1,6 @@
 /** `strategos simulate MODEL`: runs random schedules of models that are too large to explore. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { isWitnessIn } from "../../properties/witnesses.ts";
+import { isWitnessIn } from "../../model/properties/witnesses.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { boundsOf } from "../../reports/text/bounds-text.ts";
 import { progressLine } from "../../reports/terminal/progress.ts";
@@ -8,7 +8,7 @@ import { simulateText } from "../../reports/terminal/simulate-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import { parametersOf } from "../input/parameters.ts";
-import { commandLine } from "../../common/command-line.ts";
+import { commandLine } from "../../base/command-line.ts";
 import {
   choiceWords,
   pathLines,
@@ -116,7 +116,7 @@ const choicesOf = (
   choiceWords(flags, ["--seed", String(seed), "--runs", String(runs), "--steps", String(steps)]);
 
 const simulated = async (model: Model, options: SimulateOptions): Promise<SimulateReport> => {
-  const { simulate } = await import("../../schedules/simulate.ts");
+  const { simulate } = await import("../../analyses/simulate/simulate.ts");
   const { signal, stopListening } = onInterrupt();
   const { tell, clear } = progressLine(model.name);
   try {

@@ -2,7 +2,7 @@
 import { elections } from "../../../models/split-brain.ts";
 import { dividedElectionText, splitBrainText } from "../../reports/terminal/split-brain-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
-import { dividedElection } from "../../suite/split-brain.ts";
+import { dividedElection } from "../../analyses/compare/split-brain.ts";
 import { askEach, chosen } from "../ask-each.ts";
 import type { ExitStatus } from "../exit-status.ts";
 

@@ -1,8 +1,8 @@
 /** `strategos transactions FILE...`: which isolation levels histories exclude. */
 import { transactionsText } from "../../reports/terminal/transactions-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
-import { type Level, LEVELS } from "../../transactions/levels.ts";
-import { transactions } from "../../transactions/judge.ts";
+import { type Level, LEVELS } from "../../histories/transactions/levels.ts";
+import { transactions } from "../../histories/transactions/judge.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { about, readEach, readOperations } from "../input/history-file.ts";
 import { oneOf } from "../input/values.ts";

@@ -1,6 +1,6 @@
 /** `strategos witness MODEL PROPERTY`: finds a shortest path on which a `sometimes` is met. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { refuseOthers } from "../../properties/witnesses.ts";
+import { refuseOthers } from "../../model/properties/witnesses.ts";
 import {
   type CheckOptions,
   type CheckReport,
@@ -12,7 +12,7 @@ import { jsonText } from "../../reports/text/terminal.ts";
 import { witnessOf } from "../../results/witness-report.ts";
 import { witnessText } from "../../reports/terminal/witness-text.ts";
 import { parametersOf } from "../input/parameters.ts";
-import { commandLine } from "../../common/command-line.ts";
+import { commandLine } from "../../base/command-line.ts";
 import { choiceWords, pathLines, type ParameterFlags } from "../../reports/text/command-lines.ts";
 import { complaint } from "../output/complaints.ts";
 import { faultOf } from "../../reports/text/problem-text.ts";

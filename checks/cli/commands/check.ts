@@ -1,6 +1,6 @@
 /** The command-line options of `check`. */
 import type { Command } from "commander";
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import type { Method, Verdict } from "../../results/report.ts";
 import type { CheckFlags } from "../actions/check.ts";
 import type { AllFlags } from "../actions/check-all.ts";
@@ -16,7 +16,7 @@ import {
   wholeOnce,
 } from "../input/options.ts";
 import { addReporter } from "../input/reporter-flags.ts";
-import { parseShard } from "../../suite/shards.ts";
+import { parseShard } from "../../analyses/suite/shards.ts";
 import { asTyped, collected, once, oneOf } from "../input/values.ts";
 
 const verdicts: readonly Verdict[] = [

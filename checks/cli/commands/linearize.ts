@@ -1,8 +1,8 @@
 /** The command-line options of `linearize`. */
 import type { Command } from "commander";
-import { UsageError } from "../../common/errors.ts";
-import { VAGUE } from "../../histories/files/operations.ts";
-import { GUARANTEES, OBJECTS } from "../../histories/history.ts";
+import { UsageError } from "../../base/errors.ts";
+import { VAGUE } from "../../histories/formats/operations.ts";
+import { GUARANTEES, OBJECTS } from "../../histories/linearizability/history.ts";
 import type { LinearizeFlags } from "../actions/linearize.ts";
 import { exampleText, wholeOnce } from "../input/options.ts";
 import { asTyped, once, oneOf, seconds } from "../input/values.ts";

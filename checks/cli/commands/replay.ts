@@ -1,6 +1,6 @@
 /** The command-line options of `replay`. */
 import type { Command } from "commander";
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import { addParameters, addTrace, scenarioOption } from "../input/options.ts";
 import type { PathFlags } from "../actions/path.ts";
 import { asTyped, collected, once } from "../input/values.ts";

@@ -1,9 +1,9 @@
 /** Parses `--param NAME=VALUE` and its short forms with the model's schema of parameters. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { UsageError, WrongParameter } from "../../common/errors.ts";
+import { UsageError, WrongParameter } from "../../base/errors.ts";
 import type { Assignment } from "../../reports/text/command-lines.ts";
 import { textToParameter } from "../../model/parameters.ts";
-import { sizeParameterOf } from "../../suite/size.ts";
+import { sizeParameterOf } from "../../analyses/suite/size.ts";
 import { rangeHint } from "./values.ts";
 
 /**

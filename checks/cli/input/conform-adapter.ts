@@ -4,7 +4,7 @@
  */
 import { relative, resolve } from "node:path";
 import type { Adapter } from "../../../impl/adapter.ts";
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import { defaultExportAt } from "./load-model.ts";
 
 export interface LoadedAdapter {
@@ -38,7 +38,7 @@ const adapterAt = async (path: string): Promise<Adapter> => {
   if (path === "") throw new UsageError("--impl: expected a path, actual nothing");
   const [exported, { validateAdapter }, { isModel }] = await Promise.all([
     defaultExportAt(path),
-    import("../../conformance/adapter.ts"),
+    import("../../analyses/conform/adapter.ts"),
     import("../../model/validate.ts"),
   ]);
   if (typeof exported !== "object" || exported === null || isModel(exported))

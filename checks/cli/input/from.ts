@@ -3,7 +3,7 @@
  * to.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import type { CheckOptions } from "../../results/report.ts";
 import { parametersFromJson } from "../../model/parameters.ts";
 import { readTraceToContinue } from "./trace-file.ts";

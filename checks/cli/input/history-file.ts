@@ -1,7 +1,7 @@
 /** Reads histories that Jepsen has recorded, in EDN or JSON, with errors of one line. */
-import { UsageError } from "../../common/errors.ts";
-import { entriesOfJson } from "../../histories/files/json.ts";
-import { readEdn } from "../../text/edn.ts";
+import { UsageError } from "../../base/errors.ts";
+import { entriesOfJson } from "../../histories/formats/json.ts";
+import { readEdn } from "../../histories/formats/edn-parser.ts";
 import { complain } from "../complain.ts";
 import { readAnyText } from "./text-file.ts";
 

@@ -1,6 +1,6 @@
 /** Reads JSON documents from files, with errors of one line. */
 import { Either, ParseResult, Schema as S } from "@effect/schema";
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import { lineOfValue, placeOfFault } from "./json-places.ts";
 import { readText } from "./text-file.ts";
 

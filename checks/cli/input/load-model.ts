@@ -5,11 +5,11 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
-import { SCHEMA_IMPORT, UsageError } from "../../common/errors.ts";
-import { commandLine } from "../../common/command-line.ts";
-import { unknownName } from "../../common/names.ts";
-import { shownPath } from "../../source/places.ts";
-import { placeOfThrow } from "../../source/stack.ts";
+import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { unknownName } from "../../base/names.ts";
+import { shownPath } from "../../base/host/places.ts";
+import { placeOfThrow } from "../../base/host/stack.ts";
 import { namingModules } from "./own-modules.ts";
 import { catalogueNames, modelNamed } from "./catalogue.ts";
 import { encodingOf } from "./text-file.ts";

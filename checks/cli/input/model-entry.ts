@@ -7,7 +7,7 @@ import { commentOfParameter } from "../../reports/protocol-page/source-comments.
 import { networkOf } from "../../reports/text/bounds-text.ts";
 import type { ModelEntry } from "../../reports/terminal/list-text.ts";
 import { rangesOf } from "../../model/parameters.ts";
-import { toJsonRecord } from "../../schema/to-json.ts";
+import { toJsonRecord } from "../../model/schema/to-json.ts";
 
 /**
  * Describes a model.

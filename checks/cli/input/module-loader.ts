@@ -1,7 +1,7 @@
 /** Loads users' modules, in TypeScript or JavaScript, from any folder. */
 import { dirname } from "node:path";
 import { createJiti, type Jiti, type JitiOptions } from "jiti";
-import { cacheFolder } from "../../source/places.ts";
+import { cacheFolder } from "../../base/host/places.ts";
 import { provided } from "./provided.ts";
 
 export const importDefault = async (file: string): Promise<unknown> => {

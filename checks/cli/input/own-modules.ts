@@ -4,8 +4,8 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { unknownName } from "../../common/names.ts";
-import { moduleFile, packageRoot } from "../../source/places.ts";
+import { unknownName } from "../../base/names.ts";
+import { moduleFile, packageRoot } from "../../base/host/places.ts";
 import { writtenEntries } from "./catalogue.ts";
 
 /** @param message error of the loader, in which the package's name is replaced by its file. */

@@ -1,5 +1,5 @@
 /** Options of random runs. */
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 
 /** Largest valid values. Seeds are 32-bit integers; longer runs than these would never finish. */
 const MAX = { seed: 2 ** 31 - 1, steps: 100_000, runs: 1_000_000_000 };

@@ -1,6 +1,6 @@
 /** Options that choose a reporter, for commands with many results. */
 import type { Command } from "commander";
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import { asTyped, once, oneOf } from "./values.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** Reads users' text files, with errors of one line. */
 import { isUtf8 } from "node:buffer";
 import { readFileSync } from "node:fs";
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import { complain } from "../complain.ts";
 
 /** The text of a file without its byte-order mark. @throws UsageError that names the file */

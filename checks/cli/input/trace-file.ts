@@ -1,6 +1,6 @@
 /** Reads traces from files, with errors of one line. */
-import { UsageError } from "../../common/errors.ts";
-import type { Violation } from "../../counterexamples/recorded.ts";
+import { UsageError } from "../../base/errors.ts";
+import type { Violation } from "../../semantics/traces/recorded.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { CheckDocument, PathDocument, WitnessDocument } from "../../reports/documents/documents.ts";
 import { SimulateDocument } from "../../reports/documents/simulate-document.ts";

@@ -1,6 +1,6 @@
 /** Parsers for the values of options. They throw `UsageError`. */
-import { UsageError } from "../../common/errors.ts";
-import { quote } from "../../schema/print.ts";
+import { UsageError } from "../../base/errors.ts";
+import { quote } from "../../model/schema/print.ts";
 
 const wrong = (option: string, expected: string, actual: string): UsageError =>
   new UsageError(`${option}: expected ${expected}, actual ${quote(actual)}`);

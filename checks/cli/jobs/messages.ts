@@ -1,6 +1,6 @@
 /** Messages between the processes of a run: data only, since functions do not pass. */
 import type { CheckOptions, Pile, Progress } from "../../results/report.ts";
-import type { Answer } from "../../suite/answering.ts";
+import type { Answer } from "../../analyses/suite/answering.ts";
 
 export interface Question {
   readonly kind: "check";

@@ -5,13 +5,13 @@
 import { availableParallelism } from "node:os";
 import { realpathSync } from "node:fs";
 import type { Model } from "../../../models/language/protocol.ts";
-import { modelDigest } from "../../answer/asked.ts";
-import { host } from "../../common/host.ts";
+import { modelDigest } from "../../analyses/check/asked.ts";
+import { host } from "../../base/host/host.ts";
 import { progressLine } from "../../reports/terminal/progress.ts";
 import { complain } from "../complain.ts";
 import type { Progress } from "../../results/report.ts";
-import { print } from "../../schema/print.ts";
-import { moduleFile, shownFiles } from "../../source/places.ts";
+import { print } from "../../model/schema/print.ts";
+import { moduleFile, shownFiles } from "../../base/host/places.ts";
 import {
   answerBeside,
   answerTo,
@@ -20,8 +20,8 @@ import {
   type Answer,
   type Answering,
   type SuiteCheck,
-} from "../../suite/answering.ts";
-import { nameOf } from "../../suite/names.ts";
+} from "../../analyses/suite/answering.ts";
+import { nameOf } from "../../analyses/suite/names.ts";
 import type { Loaded } from "../input/load-model.ts";
 import type { Reply } from "./messages.ts";
 import { startWorker, type Worker } from "./start-worker.ts";

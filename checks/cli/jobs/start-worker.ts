@@ -2,7 +2,7 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import type { CheckOptions } from "../../results/report.ts";
-import { cacheFolder, moduleFile } from "../../source/places.ts";
+import { cacheFolder, moduleFile } from "../../base/host/places.ts";
 import type { FromWorker, Question, Reply, ToWorker } from "./messages.ts";
 
 /** The end of the process before it has replied; `signal` is null unless it was killed. */

@@ -2,8 +2,8 @@
 import { Worker } from "node:worker_threads";
 import type { Model } from "../../../models/language/protocol.ts";
 import type { Pile, Progress } from "../../results/report.ts";
-import { shownFiles } from "../../source/places.ts";
-import { answerBeside } from "../../suite/answering.ts";
+import { shownFiles } from "../../base/host/places.ts";
+import { answerBeside } from "../../analyses/suite/answering.ts";
 import { loadModel } from "../input/load-model.ts";
 import type { FromWorker, Question, ToWorker } from "./messages.ts";
 

@@ -1,5 +1,5 @@
 /** Runs a file operation, and reports its error under the option that asked for it. */
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 
 /** Runs `act`. @throws UsageError that names the option if it fails */
 export const attempt = (option: string, act: () => void): void => {

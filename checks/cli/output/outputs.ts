@@ -1,7 +1,7 @@
 /** Sends results to their reporters: lines to standard output, a document there or to a file. */
 import { basename, dirname } from "node:path";
 import { match } from "ts-pattern";
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import { dotReporter } from "../../reports/reporters/dot.ts";
 import { githubReporter } from "../../reports/reporters/github.ts";
 import { jsonReporter } from "../../reports/reporters/json.ts";

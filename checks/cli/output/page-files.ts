@@ -1,5 +1,5 @@
 /** Writes the files of `--out` for commands with one JSON document and its HTML page. */
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import type { PageDocument } from "../../reports/page/document.ts";
 import { htmlOf } from "../../reports/page/html.ts";
 import { destinationIn, type Destination } from "./destination.ts";

@@ -1,7 +1,7 @@
 /** Serialises JSON documents with a `$schema`, so that editors validate them. */
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
-import { packageRoot } from "../../source/places.ts";
+import { packageRoot } from "../../base/host/places.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 
 /** @param folder of the file; a relative path to the schema starts there. */

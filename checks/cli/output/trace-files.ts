@@ -1,7 +1,7 @@
 /** Writes the files of `--out` for one trace: JSON, an HTML page, export formats, and a test. */
 import { relative, sep } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
-import { recordedOf, type Violation } from "../../counterexamples/recorded.ts";
+import { recordedOf, type Violation } from "../../semantics/traces/recorded.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { itfText } from "../../reports/trace/itf/itf.ts";

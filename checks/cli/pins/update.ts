@@ -1,8 +1,8 @@
 /** `check --all --update`: writes changed figures into the models' source files. */
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
-import { UsageError } from "../../common/errors.ts";
-import { fileNamed, packageRoot, shownPath } from "../../source/places.ts";
+import { UsageError } from "../../base/errors.ts";
+import { fileNamed, packageRoot, shownPath } from "../../base/host/places.ts";
 import { attempt } from "../output/attempt.ts";
 import type { Loaded } from "../input/load-model.ts";
 import { placeOf, writtenAs } from "./pins.ts";

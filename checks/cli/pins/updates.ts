@@ -1,10 +1,10 @@
 /** Collects the figures that `check --all --update` writes into the models' sources. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { grouped } from "../../common/counted.ts";
+import { grouped } from "../../base/counted.ts";
 import type { UpdateStatus } from "../../reports/reporters/reporter.ts";
 import { harmless, wrapped } from "../../reports/text/terminal.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
-import { changedFigures } from "../../suite/expectation.ts";
+import { changedFigures } from "../../analyses/suite/expectation.ts";
 import type { Loaded } from "../input/load-model.ts";
 import { sourceOf, update, type Update } from "./update.ts";
 

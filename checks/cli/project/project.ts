@@ -1,8 +1,8 @@
 /** The user's project that contains the current folder, as described by its package.json. */
-import { isRecord } from "../../common/records.ts";
+import { isRecord } from "../../base/records.ts";
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { UsageError } from "../../common/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import { readText } from "../input/text-file.ts";
 
 export interface Project {

@@ -3,7 +3,7 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { packageRoot } from "../../source/places.ts";
+import { packageRoot } from "../../base/host/places.ts";
 
 export interface Template {
   readonly file: string;

@@ -1,6 +1,6 @@
 /** Schema of the JSON document of `linearize`. */
 import { Schema as S } from "@effect/schema";
-import { GUARANTEES, OBJECTS } from "../../histories/history.ts";
+import { GUARANTEES, OBJECTS } from "../../histories/linearizability/history.ts";
 import { schemaField } from "./documents.ts";
 import { count, JsonValue, Text } from "./trace-document.ts";
 

@@ -1,6 +1,6 @@
 /** Schema of the JSON document that `transactions` prints. */
 import { Schema as S } from "@effect/schema";
-import { type AnomalyName, ANOMALIES, LEVELS } from "../../transactions/levels.ts";
+import { type AnomalyName, ANOMALIES, LEVELS } from "../../histories/transactions/levels.ts";
 import { count } from "./trace-document.ts";
 
 const Level = S.Literal(...LEVELS);

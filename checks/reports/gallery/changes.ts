@@ -1,7 +1,7 @@
 /** The parts of a model that a famous bug is about, faulty and mended. */
 import type { Bug, Model } from "../../../models/language/protocol.ts";
-import { locateRules } from "../../source/locate.ts";
-import { print } from "../../schema/print.ts";
+import { locateRules } from "../../base/host/locate.ts";
+import { print } from "../../model/schema/print.ts";
 import { excerptsOf } from "../page/excerpts.ts";
 import type { FamousBug as Schema } from "../documents/gallery-document.ts";
 import { boundsOf } from "../text/bounds-text.ts";

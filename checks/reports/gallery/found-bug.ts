@@ -2,7 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
-import { commandLine } from "../../common/command-line.ts";
+import { commandLine } from "../../base/command-line.ts";
 import { choiceWords } from "../text/command-lines.ts";
 import { propertyComment } from "../page/excerpts.ts";
 import { type Change, changesOf, type FamousBug } from "./changes.ts";

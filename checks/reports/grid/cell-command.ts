@@ -1,7 +1,7 @@
 /** Builds the command line that checks one cell of a grid again. */
-import { commandLine } from "../../common/command-line.ts";
+import { commandLine } from "../../base/command-line.ts";
 import type { Cell } from "../../results/bounds-report.ts";
-import { print } from "../../schema/print.ts";
+import { print } from "../../model/schema/print.ts";
 import { type Assignment, assignmentWords } from "../text/command-lines.ts";
 
 interface Choices {

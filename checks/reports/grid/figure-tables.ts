@@ -1,5 +1,5 @@
 /** Tables of a model's figures, shown below the grid of verdicts. */
-import { groupedBy } from "../../common/grouped.ts";
+import { groupedBy } from "../../base/grouped.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import { figureText } from "../text/figures.ts";
 import { listed } from "../text/listed.ts";

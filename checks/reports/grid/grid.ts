@@ -1,11 +1,11 @@
 /** Texts of a grid of verdicts, shared by its renderers: terminal, Markdown and page. */
 import { match } from "ts-pattern";
 import type { Model } from "../../../models/language/protocol.ts";
-import { counted, grouped } from "../../common/counted.ts";
-import { groupedBy } from "../../common/grouped.ts";
+import { counted, grouped } from "../../base/counted.ts";
+import { groupedBy } from "../../base/grouped.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
-import { print } from "../../schema/print.ts";
-import { defaultTimeout, type BoundsOptions } from "../../suite/bounds.ts";
+import { print } from "../../model/schema/print.ts";
+import { defaultTimeout, type BoundsOptions } from "../../analyses/bounds/bounds.ts";
 import { listed } from "../text/listed.ts";
 import { boundsOf } from "../text/bounds-text.ts";
 import { liesText, secondsText } from "../text/figures.ts";

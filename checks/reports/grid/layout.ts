@@ -1,5 +1,5 @@
 /** Lays out the cells of a grid as rows and columns, by the values of its axes. */
-import { groupedBy } from "../../common/grouped.ts";
+import { groupedBy } from "../../base/grouped.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 
 /** A number, or the name of a choice. */

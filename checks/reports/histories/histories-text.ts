@@ -1,5 +1,5 @@
 /** Renders what `linearize` has found for the terminal. */
-import { counted } from "../../common/counted.ts";
+import { counted } from "../../base/counted.ts";
 import { aligned, harmless, paint, widthMax, wrapped, type Style } from "../text/terminal.ts";
 import {
   drawingText,

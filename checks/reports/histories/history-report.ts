@@ -1,8 +1,12 @@
 /** A judged history, and the words for what it keeps or breaks. */
-import type { Guarantee, JudgeOptions, Judgement } from "../../histories/history.ts";
-import { observedBy } from "../../histories/values.ts";
-import { print } from "../../schema/print.ts";
-import { counted } from "../../common/counted.ts";
+import type {
+  Guarantee,
+  JudgeOptions,
+  Judgement,
+} from "../../histories/linearizability/history.ts";
+import { observedBy } from "../../histories/linearizability/values.ts";
+import { print } from "../../model/schema/print.ts";
+import { counted } from "../../base/counted.ts";
 import { MOST_DRAWN } from "./time-axis.ts";
 
 export interface HistoryReport extends Judgement, Pick<JudgeOptions, "object"> {

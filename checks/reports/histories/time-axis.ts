@@ -1,6 +1,6 @@
 /** Places calls on a time axis, for the terminal and for pages. */
-import type { Operation } from "../../histories/history.ts";
-import { print } from "../../schema/print.ts";
+import type { Operation } from "../../histories/linearizability/history.ts";
+import { print } from "../../model/schema/print.ts";
 import { harmless } from "../text/terminal.ts";
 
 export interface TimeAxis {

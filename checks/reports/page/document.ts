@@ -2,7 +2,7 @@
  * Data of a page. It is embedded in the HTML as JSON and rendered by `pages/` in the browser, so it
  * consists of plain values. All sentences are those of the terminal.
  */
-import type { Flight } from "../../explanation/flight.ts";
+import type { Flight } from "../../semantics/explanation/flight.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import type { Scene } from "../../results/scenes-report.ts";
 import type { Cell } from "../../results/bounds-report.ts";

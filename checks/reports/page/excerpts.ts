@@ -2,7 +2,7 @@
  * Reads source excerpts for pages: a rule from its first line to its end, with the comment above.
  */
 import { readFileSync } from "node:fs";
-import { fileShownAs } from "../../source/places.ts";
+import { fileShownAs } from "../../base/host/places.ts";
 import { commentAbove } from "../protocol-page/source-comments.ts";
 import { harmless } from "../text/terminal.ts";
 import type { Excerpt, Excerpts } from "./document.ts";

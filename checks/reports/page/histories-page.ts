@@ -1,12 +1,12 @@
 /** Builds the page of `linearize`: a verdict for each history, and the calls that contradict it. */
-import { counted } from "../../common/counted.ts";
+import { counted } from "../../base/counted.ts";
 import {
   drawingText,
   subjectText,
   verdictText,
   type HistoryReport,
 } from "../histories/history-report.ts";
-import { print } from "../../schema/print.ts";
+import { print } from "../../model/schema/print.ts";
 import { timeAxisOf } from "../histories/time-axis.ts";
 import { harmless } from "../text/terminal.ts";
 import type { HistoriesPage, HistoryView } from "./document.ts";

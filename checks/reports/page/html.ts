@@ -4,7 +4,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { deflateRawSync } from "node:zlib";
-import { packageRoot } from "../../source/places.ts";
+import { packageRoot } from "../../base/host/places.ts";
 import { jsonText } from "../text/terminal.ts";
 import type { PageDocument } from "./document.ts";
 

@@ -1,8 +1,8 @@
 /** Builds the pages of counterexamples, witnesses and other traces. */
-import type { Violation } from "../../counterexamples/recorded.ts";
+import type { Violation } from "../../semantics/traces/recorded.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckReport, Counterexample, Json } from "../../results/report.ts";
-import { print } from "../../schema/print.ts";
+import { print } from "../../model/schema/print.ts";
 import { boundsOf } from "../text/bounds-text.ts";
 import { harmless } from "../text/terminal.ts";
 import { titleOf } from "../text/titles.ts";

@@ -1,12 +1,12 @@
 /** Builds the data that a page shows of one trace. */
 import { asksForWitness } from "../../model/kinds.ts";
-import { flightsOf } from "../../explanation/flights.ts";
-import { circumstancesOf } from "../../explanation/circumstances.ts";
+import { flightsOf } from "../../semantics/explanation/flights.ts";
+import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Counterexample, Json, Why } from "../../results/report.ts";
 import { endlessTexts } from "../trace/endless-text.ts";
 import { headlineOf } from "../trace/counterexample-text.ts";
-import { changedBy } from "../../explanation/endings.ts";
+import { changedBy } from "../../semantics/explanation/endings.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { changesText, placesOfRules } from "../trace/phrases.ts";
 import { describeAction } from "../trace/steps-text.ts";

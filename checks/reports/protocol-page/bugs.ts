@@ -1,7 +1,7 @@
 /** Renders the bugs of a model, each with the property that it breaks and its counterexample. */
 import type { Bug, Model } from "../../../models/language/protocol.ts";
 import type { CheckReport } from "../../results/report.ts";
-import { locateRules } from "../../source/locate.ts";
+import { locateRules } from "../../base/host/locate.ts";
 import { excerptsOf } from "../page/excerpts.ts";
 import { listed } from "../text/listed.ts";
 import { block, escaped, named, prose } from "../text/markdown.ts";

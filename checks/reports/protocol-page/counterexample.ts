@@ -1,7 +1,7 @@
 /** Renders a counterexample for a protocol page, with the commands that reproduce it. */
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { liesText } from "../text/figures.ts";
-import { counted } from "../../common/counted.ts";
+import { counted } from "../../base/counted.ts";
 import { block, folded, named } from "../text/markdown.ts";
 import { storyOf } from "../trace/story.ts";
 import type { Protocol } from "./protocol.ts";

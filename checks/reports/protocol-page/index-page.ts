@@ -1,5 +1,5 @@
 /** Renders the index of all protocol pages. */
-import { pluralOf } from "../../common/counted.ts";
+import { pluralOf } from "../../base/counted.ts";
 import type { Verdict } from "../../results/report.ts";
 import { escaped, prose, tableOf } from "../text/markdown.ts";
 import { harmless } from "../text/terminal.ts";

@@ -1,7 +1,7 @@
 /** Links from a page in `docs/protocols` to the source of its model. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { locateRules } from "../../source/locate.ts";
-import { locateProperty } from "../../source/property.ts";
+import { locateRules } from "../../base/host/locate.ts";
+import { locateProperty } from "../../base/host/property.ts";
 import { escaped, named } from "../text/markdown.ts";
 import { harmless } from "../text/terminal.ts";
 

@@ -2,8 +2,8 @@
  * Renders the roles of a protocol: number of nodes, fields of the state, and events they handle.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { shapeOf, shapeOfFields } from "../../schema/read.ts";
-import type { Shape } from "../../schema/shape.ts";
+import { shapeOf, shapeOfFields } from "../../model/schema/read.ts";
+import type { Shape } from "../../model/schema/shape.ts";
 import { code, escaped, named, tableOf } from "../text/markdown.ts";
 import { harmless } from "../text/terminal.ts";
 import { parametersOfScenarios, symbolic } from "./protocol.ts";

@@ -1,10 +1,10 @@
 /** Renders the parameters of a protocol, and how to ask which of their values are safe. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { rangesOf, withDefaults } from "../../model/parameters.ts";
-import { suggestedAxes } from "../../suite/suggested-axes.ts";
+import { suggestedAxes } from "../../analyses/bounds/suggested-axes.ts";
 import { block, escaped, named, prose, tableOf } from "../text/markdown.ts";
 import { harmless } from "../text/terminal.ts";
-import { print } from "../../schema/print.ts";
+import { print } from "../../model/schema/print.ts";
 import type { Protocol } from "./protocol.ts";
 import { commentOfParameter } from "./source-comments.ts";
 

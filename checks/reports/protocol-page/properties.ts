@@ -1,6 +1,6 @@
 /** Renders the properties of a protocol, with their status in each scenario. */
 import type { Property } from "../../../models/language/protocol.ts";
-import { groupedBy } from "../../common/grouped.ts";
+import { groupedBy } from "../../base/grouped.ts";
 import type { PropertyReport } from "../../results/report.ts";
 import { named, prose, tableOf } from "../text/markdown.ts";
 import { propertyLink } from "./links.ts";

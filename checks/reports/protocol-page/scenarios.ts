@@ -2,10 +2,10 @@
 import type { Scenario } from "../../../models/language/protocol.ts";
 import { parametersOf } from "../../model/parameters.ts";
 import type { CheckReport } from "../../results/report.ts";
-import { print } from "../../schema/print.ts";
-import { toJsonRecord } from "../../schema/to-json.ts";
+import { print } from "../../model/schema/print.ts";
+import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { boundsOf } from "../text/bounds-text.ts";
-import { grouped } from "../../common/counted.ts";
+import { grouped } from "../../base/counted.ts";
 import { block, code, escaped, named, prose, tableOf } from "../text/markdown.ts";
 import { harmless } from "../text/terminal.ts";
 import { amountText, counterexampleText, violationText } from "./counterexample.ts";

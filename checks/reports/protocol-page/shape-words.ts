@@ -1,8 +1,8 @@
 /** Describes the values that a schema allows, as Markdown. */
 import { match } from "ts-pattern";
-import { ANY } from "../../schema/bounds.ts";
-import type { Field, Literal, Shape } from "../../schema/shape.ts";
-import { print } from "../../schema/print.ts";
+import { ANY } from "../../model/schema/bounds.ts";
+import type { Field, Literal, Shape } from "../../model/schema/shape.ts";
+import { print } from "../../model/schema/print.ts";
 import { listed } from "../text/listed.ts";
 import { escaped, named } from "../text/markdown.ts";
 import { harmless } from "../text/terminal.ts";

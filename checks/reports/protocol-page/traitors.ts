@@ -8,7 +8,7 @@ import { block, escaped, folded } from "../text/markdown.ts";
 import { scenesAnswer } from "../scenes/scenes-text.ts";
 import { harmless } from "../text/terminal.ts";
 import type { Protocol } from "./protocol.ts";
-import { print } from "../../schema/print.ts";
+import { print } from "../../model/schema/print.ts";
 
 /** Paragraphs of Markdown. */
 export const traitorsText = (protocol: Protocol): readonly string[] => [

@@ -15,8 +15,8 @@ import {
   RUN_NAME,
   type SourceLine,
 } from "./wording.ts";
-import { silentRulesText } from "../../suite/silence.ts";
-import { nameOf } from "../../suite/names.ts";
+import { silentRulesText } from "../../analyses/suite/silence.ts";
+import { nameOf } from "../../analyses/suite/names.ts";
 
 /** @param folder of the run, relative to the root of the repository; empty for the root. */
 export const githubReporter = (again: Again, folder: string): Reporter => {

@@ -1,7 +1,7 @@
 /** Renders the scenarios of a model with traitors as a grid. Runs no further checks. */
 import type { Cell } from "../../results/bounds-report.ts";
 import { tableTexts, wordOf } from "../grid/grid.ts";
-import { answerOf } from "../../suite/cells.ts";
+import { answerOf } from "../../analyses/bounds/cells.ts";
 import { cellCode, code, escaped } from "../text/markdown.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
 

@@ -1,5 +1,5 @@
 /** Reporter that prints JUnit's XML, for build servers. */
-import { groupedBy } from "../../common/grouped.ts";
+import { groupedBy } from "../../base/grouped.ts";
 import { harmless } from "../text/terminal.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { documentReporter, type Again, type Reporter } from "./reporter.ts";
@@ -15,7 +15,7 @@ import {
   sourceOf,
   RUN_NAME,
 } from "./wording.ts";
-import { labelOf } from "../../suite/names.ts";
+import { labelOf } from "../../analyses/suite/names.ts";
 import { qualifiersOf } from "../text/caveats.ts";
 
 /**

@@ -1,8 +1,8 @@
 /** Reporter that prints a job summary for GitHub Actions, in Markdown. */
-import { groupedBy } from "../../common/grouped.ts";
-import { longestWithin } from "../../schema/cut.ts";
+import { groupedBy } from "../../base/grouped.ts";
+import { longestWithin } from "../../model/schema/cut.ts";
 import { memoryText, secondsText, statesText } from "../text/figures.ts";
-import { grouped } from "../../common/counted.ts";
+import { grouped } from "../../base/counted.ts";
 import { cellCode, block, code, escaped } from "../text/markdown.ts";
 import { harmless } from "../text/terminal.ts";
 import { gridOfResults } from "./grid-of-results.ts";
@@ -10,7 +10,7 @@ import { harmlessReport } from "../text/harmless-report.ts";
 import { documentReporter, type Again, type Reporter } from "./reporter.ts";
 import { type CheckResult } from "../../results/check-all-report.ts";
 import { faultsOf, hasFailed, isInterrupted, pictureOf, summaryOf, warningsOf } from "./wording.ts";
-import { labelOf } from "../../suite/names.ts";
+import { labelOf } from "../../analyses/suite/names.ts";
 import { qualifiersOf } from "../text/caveats.ts";
 
 /** GitHub drops job summaries above 1 MiB, and other steps may write to the same one. */

@@ -1,13 +1,13 @@
 /** Reporter for terminals: one line for each check, and below it what is wrong. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { leftOutOf } from "../../suite/questions.ts";
+import { leftOutOf } from "../../analyses/suite/questions.ts";
 import { harmless, paint, wrapped } from "../text/terminal.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import type { Again, UpdateStatus, Reporter } from "./reporter.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import { answerOf, faultsOf, figuresOf, isInterrupted, summaryOf, warningsOf } from "./wording.ts";
-import { silentRulesText } from "../../suite/silence.ts";
-import { labelOf, nameOf } from "../../suite/names.ts";
+import { silentRulesText } from "../../analyses/suite/silence.ts";
+import { labelOf, nameOf } from "../../analyses/suite/names.ts";
 
 export const textReporter = (again: Again): Reporter => ({
   answer: (result, status) => answerText(harmlessReport(result), harmless(again(result)), status),

@@ -2,9 +2,9 @@
 import { posix } from "node:path";
 import { traceText } from "../trace/counterexample-text.ts";
 import { memoryText, secondsText, statesText } from "../text/figures.ts";
-import { counted, grouped } from "../../common/counted.ts";
-import { groupedBy } from "../../common/grouped.ts";
-import { nameOf } from "../../suite/names.ts";
+import { counted, grouped } from "../../base/counted.ts";
+import { groupedBy } from "../../base/grouped.ts";
+import { nameOf } from "../../analyses/suite/names.ts";
 import { harmless, plain } from "../text/terminal.ts";
 import type { CheckResult, CheckAllReport } from "../../results/check-all-report.ts";
 import { caveatNotes, qualifiersOf } from "../text/caveats.ts";

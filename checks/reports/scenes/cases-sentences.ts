@@ -1,6 +1,6 @@
 /** Sentences and tables of all that traitors can do, shared by terminal and page. */
-import { counted } from "../../common/counted.ts";
-import { groupedBy } from "../../common/grouped.ts";
+import { counted } from "../../base/counted.ts";
+import { groupedBy } from "../../base/grouped.ts";
 import type { Case, ScenesReport } from "../../results/scenes-report.ts";
 import type { CaseView, CasesView } from "../page/document.ts";
 import { titlesOf, valueText } from "./scenes-sentences.ts";

@@ -3,15 +3,15 @@
  * that some rule does.
  */
 import { match } from "ts-pattern";
-import { MAX_SEARCHED } from "../../answer/plan.ts";
+import { MAX_SEARCHED } from "../../analyses/check/plan.ts";
 import type { AskedLimits, Json } from "../../results/report.ts";
 import type { Case, Scene, ScenesReport, Told } from "../../results/scenes-report.ts";
-import { print } from "../../schema/print.ts";
+import { print } from "../../model/schema/print.ts";
 import { strategiesText } from "../text/adversary-text.ts";
-import { isRecord } from "../../common/records.ts";
+import { isRecord } from "../../base/records.ts";
 import { secondsText } from "../text/figures.ts";
 import { stopText } from "../text/limits.ts";
-import { counted, grouped } from "../../common/counted.ts";
+import { counted, grouped } from "../../base/counted.ts";
 import type { ArgumentStep, Duty, ScenesAnswer } from "../page/document.ts";
 import { messageText } from "../trace/message-text.ts";
 

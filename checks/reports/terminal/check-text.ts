@@ -2,13 +2,13 @@
 import { match } from "ts-pattern";
 import { asksForWitness } from "../../model/kinds.ts";
 import type { AskedLimits, CheckReport, PropertyReport } from "../../results/report.ts";
-import { print } from "../../schema/print.ts";
+import { print } from "../../model/schema/print.ts";
 import { adversaryText, hasTooFewLoyal } from "../text/adversary-text.ts";
 import { tracesText } from "../trace/counterexample-text.ts";
 import { coverageText } from "./coverage-text.ts";
 import { liesText, statesText } from "../text/figures.ts";
 import { stopText } from "../text/limits.ts";
-import { counted } from "../../common/counted.ts";
+import { counted } from "../../base/counted.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { aligned, harmlessly, paint, wrapped, type Style } from "../text/terminal.ts";
 import { missingTracesText, type RequestedTraces } from "./missing-traces.ts";

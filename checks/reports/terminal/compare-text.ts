@@ -1,7 +1,7 @@
 /** Renders what a decision takes in a protocol, and what faults take from it. */
-import { commandLine } from "../../common/command-line.ts";
-import { counted } from "../../common/counted.ts";
-import type { ComparedProtocol, Loss, Remaining } from "../../suite/compare.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { counted } from "../../base/counted.ts";
+import type { ComparedProtocol, Loss, Remaining } from "../../analyses/compare/compare.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { aligned, paint, wrapped } from "../text/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";

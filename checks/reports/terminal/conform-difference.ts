@@ -4,8 +4,8 @@
 import { match } from "ts-pattern";
 import type { Difference, Reaction, ToldEvent } from "../../results/conform-report.ts";
 import type { Json } from "../../results/report.ts";
-import { printShort } from "../../schema/cut.ts";
-import { counted } from "../../common/counted.ts";
+import { printShort } from "../../model/schema/cut.ts";
+import { counted } from "../../base/counted.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { messageText } from "../trace/message-text.ts";
 import { placesOf, sendsOf } from "../trace/phrases.ts";

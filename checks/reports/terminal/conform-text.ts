@@ -2,11 +2,11 @@
 import type { AskedLimits } from "../../results/report.ts";
 import { match } from "ts-pattern";
 import type { ConformResult, Random } from "../../results/conform-report.ts";
-import { print } from "../../schema/print.ts";
+import { print } from "../../model/schema/print.ts";
 import { differenceText } from "./conform-difference.ts";
 import { secondsText } from "../text/figures.ts";
 import { stopText } from "../text/limits.ts";
-import { counted } from "../../common/counted.ts";
+import { counted } from "../../base/counted.ts";
 import { harmless, harmlessly, paint, wrapped } from "../text/terminal.ts";
 
 /** Context that the result itself does not contain. */

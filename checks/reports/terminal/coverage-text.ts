@@ -6,7 +6,7 @@ import type { CheckReport, Coverage, RuleReport } from "../../results/report.ts"
 import { hasTooFewLoyal } from "../text/adversary-text.ts";
 import { pileText } from "../text/pile-text.ts";
 import { rateText, secondsText, statesText } from "../text/figures.ts";
-import { counted, grouped } from "../../common/counted.ts";
+import { counted, grouped } from "../../base/counted.ts";
 import { aligned, paint, wrapped } from "../text/terminal.ts";
 
 /** Number of levels, and of fields, in the hint on a growing state space. */

@@ -1,8 +1,8 @@
 /** Renders the catalogue as a table, and the details of one model. */
 import type { Scenario } from "../../../models/language/protocol.ts";
 import { boundsText, parametersText, type Network } from "../text/bounds-text.ts";
-import { counted, grouped } from "../../common/counted.ts";
-import { groupedBy } from "../../common/grouped.ts";
+import { counted, grouped } from "../../base/counted.ts";
+import { groupedBy } from "../../base/grouped.ts";
 import { aligned, harmlessly, paint, wrapped } from "../text/terminal.ts";
 
 export interface ModelEntry {

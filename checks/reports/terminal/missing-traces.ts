@@ -1,7 +1,7 @@
 /** Explains why a report shows fewer traces than were asked for. */
 import type { CheckReport } from "../../results/report.ts";
-import { MAX_COMPARED } from "../../shortest/shortest-graph.ts";
-import { counted, grouped } from "../../common/counted.ts";
+import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
+import { counted, grouped } from "../../base/counted.ts";
 import { wrapped } from "../text/terminal.ts";
 
 export interface RequestedTraces {

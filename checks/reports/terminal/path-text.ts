@@ -1,6 +1,6 @@
 /** Renders the trace of `replay --path` for a terminal. */
-import { print } from "../../schema/print.ts";
-import type { Followed } from "../../schedules/follow.ts";
+import { print } from "../../model/schema/print.ts";
+import type { Followed } from "../../analyses/simulate/follow.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { harmless, paint, wrapped } from "../text/terminal.ts";

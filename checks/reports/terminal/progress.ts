@@ -1,7 +1,7 @@
 /** Progress line on a terminal, which is overwritten while a search runs. */
 import type { Progress } from "../../results/report.ts";
 import { memoryText, rateText, secondsText } from "../text/figures.ts";
-import { counted, grouped } from "../../common/counted.ts";
+import { counted, grouped } from "../../base/counted.ts";
 import { harmless } from "../text/terminal.ts";
 
 export interface ProgressLine {

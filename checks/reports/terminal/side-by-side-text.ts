@@ -1,6 +1,6 @@
 /** Renders scenarios of one model side by side: what each keeps, and how it loses the rest. */
-import { commandLine } from "../../common/command-line.ts";
-import type { SideBySide } from "../../suite/side-by-side.ts";
+import { commandLine } from "../../base/command-line.ts";
+import type { SideBySide } from "../../analyses/compare/side-by-side.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { aligned, paint, wrapped } from "../text/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";

@@ -1,6 +1,6 @@
 /** Renders the report of `simulate` for a terminal. */
 import { match } from "ts-pattern";
-import { print } from "../../schema/print.ts";
+import { print } from "../../model/schema/print.ts";
 import {
   MAX_STATES,
   NOT_CHECKED_REASONS,
@@ -9,7 +9,7 @@ import {
 } from "../../results/simulate-report.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 import { secondsText } from "../text/figures.ts";
-import { counted, grouped } from "../../common/counted.ts";
+import { counted, grouped } from "../../base/counted.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { harmless, harmlessly, paint, wrapped } from "../text/terminal.ts";
 import { assumingText } from "../text/caveats.ts";

@@ -1,7 +1,7 @@
 /** Renders who leads in a network that is cut in two. */
-import type { Divided, DividedElection } from "../../suite/split-brain.ts";
-import { commandLine } from "../../common/command-line.ts";
-import { counted } from "../../common/counted.ts";
+import type { Divided, DividedElection } from "../../analyses/compare/split-brain.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { counted } from "../../base/counted.ts";
 import { limitsText, parametersText } from "../text/bounds-text.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { aligned, paint, wrapped, type Style } from "../text/terminal.ts";

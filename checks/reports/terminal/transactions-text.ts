@@ -1,6 +1,6 @@
 /** Renders which isolation levels a history excludes, and the anomalies that exclude them. */
-import { counted } from "../../common/counted.ts";
-import type { Anomaly, TransactionsReport } from "../../transactions/judge.ts";
+import { counted } from "../../base/counted.ts";
+import type { Anomaly, TransactionsReport } from "../../histories/transactions/judge.ts";
 import { aligned, harmlessly, paint, wrapped } from "../text/terminal.ts";
 
 interface History extends TransactionsReport {

@@ -1,11 +1,11 @@
 /** Renders the report of `witness` for a terminal. */
 import type { AskedLimits } from "../../results/report.ts";
 import { match } from "ts-pattern";
-import { print } from "../../schema/print.ts";
+import { print } from "../../model/schema/print.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 import { secondsText } from "../text/figures.ts";
 import { stopText } from "../text/limits.ts";
-import { counted, grouped } from "../../common/counted.ts";
+import { counted, grouped } from "../../base/counted.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
 import { harmless, harmlessly, paint, wrapped } from "../text/terminal.ts";
 import type { WitnessReport } from "../../results/witness-report.ts";

@@ -1,9 +1,9 @@
 /**
  * Describes the adversary of a check: traitors, coalitions, strategies, and how they were covered.
  */
-import { TOO_FEW_LOYAL } from "../../adversary/coalitions.ts";
+import { TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import type { Adversary, CheckReport } from "../../results/report.ts";
-import { counted, grouped } from "../../common/counted.ts";
+import { counted, grouped } from "../../base/counted.ts";
 import { wrapped } from "./terminal.ts";
 
 /** Returns no lines for a search without traitors. */

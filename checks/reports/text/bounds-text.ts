@@ -1,7 +1,7 @@
 /** Describes the bounds of a scenario in a few words. */
 import type { Faults, Model, Scenario } from "../../../models/language/protocol.ts";
-import { counted } from "../../common/counted.ts";
-import { print } from "../../schema/print.ts";
+import { counted } from "../../base/counted.ts";
+import { print } from "../../model/schema/print.ts";
 import { unreduced } from "../../model/reductions.ts";
 import type { Fallback } from "../../results/report.ts";
 

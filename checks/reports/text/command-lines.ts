@@ -1,5 +1,5 @@
 /** Builds command lines that repeat a check. */
-import { commandLine } from "../../common/command-line.ts";
+import { commandLine } from "../../base/command-line.ts";
 import type { Counterexample } from "../../results/report.ts";
 
 /** Returns the command that replays each trace by its path. Traces without a path have none. */

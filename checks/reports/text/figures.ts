@@ -1,5 +1,5 @@
 /** Formats numbers for people. */
-import { counted, grouped } from "../../common/counted.ts";
+import { counted, grouped } from "../../base/counted.ts";
 import type { Method } from "../../results/report.ts";
 
 /** `no lies`, `1 lie`, `2 lies`. */

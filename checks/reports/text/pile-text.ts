@@ -1,6 +1,6 @@
 /** Describes messages that accumulate in flight, and how a scenario can bound them. */
 import type { Pile } from "../../results/report.ts";
-import { grouped } from "../../common/counted.ts";
+import { grouped } from "../../base/counted.ts";
 import { harmless } from "./terminal.ts";
 
 /** Prints the warning during the search, since that may never end. */

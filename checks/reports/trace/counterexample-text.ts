@@ -1,7 +1,7 @@
 /** Renders a trace for a terminal: headline, swimlane diagram, and the states at its end. */
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { liesText } from "../text/figures.ts";
-import { counted } from "../../common/counted.ts";
+import { counted } from "../../base/counted.ts";
 import { openingText, describeAction } from "./steps-text.ts";
 import { swimlane } from "./swimlane/swimlane.ts";
 import { endlessTexts } from "./endless-text.ts";

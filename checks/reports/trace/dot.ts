@@ -1,6 +1,6 @@
 /** Renders a small state graph in DOT, the language of Graphviz. */
 import type { GraphState, StateGraph } from "../../results/state-graph.ts";
-import { print } from "../../schema/print.ts";
+import { print } from "../../model/schema/print.ts";
 import { messageText } from "./message-text.ts";
 import { harmless } from "../text/terminal.ts";
 

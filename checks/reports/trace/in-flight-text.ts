@@ -1,7 +1,7 @@
 /**
  * Renders messages in flight. Receivers of the same messages share a line, and so do their senders.
  */
-import { groupedBy } from "../../common/grouped.ts";
+import { groupedBy } from "../../base/grouped.ts";
 import type { Message, Vanished } from "../../results/trace.ts";
 import { messageText } from "./message-text.ts";
 import { MAX_NAMED, rangesOf } from "./swimlane/lanes.ts";

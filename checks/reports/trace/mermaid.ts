@@ -2,10 +2,10 @@
  * Renders a trace as a Mermaid sequence diagram. A message is drawn at the step where it arrives.
  */
 import { match } from "ts-pattern";
-import { groupedBy } from "../../common/grouped.ts";
+import { groupedBy } from "../../base/grouped.ts";
 import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
-import { longestWithin, printShort } from "../../schema/cut.ts";
-import { counted, grouped } from "../../common/counted.ts";
+import { longestWithin, printShort } from "../../model/schema/cut.ts";
+import { counted, grouped } from "../../base/counted.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
 import { changesText, besidesOf, partnersText } from "./phrases.ts";

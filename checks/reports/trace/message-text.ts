@@ -1,7 +1,7 @@
 /** Renders a message in one line: `Report {path: [], order: attack}`. */
 import type { Json } from "../../results/report.ts";
-import { print } from "../../schema/print.ts";
-import { isRecord } from "../../common/records.ts";
+import { print } from "../../model/schema/print.ts";
+import { isRecord } from "../../base/records.ts";
 
 type Said = { readonly tag: string; readonly payload: Json };
 

@@ -1,7 +1,7 @@
 /** Clauses about a step that several renderers share: sends, state changes and source places. */
 import type { Json, Step } from "../../results/report.ts";
 import type { ArrayKinds } from "../../results/trace.ts";
-import { printShort } from "../../schema/cut.ts";
+import { printShort } from "../../model/schema/cut.ts";
 import { differencesOf, type ValueDifference } from "./differences.ts";
 import { messageText } from "./message-text.ts";
 import { harmless, together } from "../text/terminal.ts";

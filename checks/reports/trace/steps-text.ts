@@ -1,7 +1,7 @@
 /** Describes a step as a sentence: who does what, and what it changes. */
 import { match } from "ts-pattern";
-import { groupedBy } from "../../common/grouped.ts";
-import { printShort } from "../../schema/cut.ts";
+import { groupedBy } from "../../base/grouped.ts";
+import { printShort } from "../../model/schema/cut.ts";
 import type { Counterexample, Json, Sent, Step } from "../../results/report.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";

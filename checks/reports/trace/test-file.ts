@@ -2,8 +2,8 @@
  * Renders a counterexample as a Vitest test, which fails for as long as the steps violate the
  * property.
  */
-import type { Trace } from "../../counterexamples/recorded.ts";
-import { counted } from "../../common/counted.ts";
+import type { Trace } from "../../semantics/traces/recorded.ts";
+import { counted } from "../../base/counted.ts";
 import { comment, literal, quoted } from "./literal.ts";
 
 /** The counterexample that the test replays, and what the test says of it. */

@@ -3,7 +3,7 @@
  * given only the first time, since the same few rules fire again and again.
  */
 import type { Read, Step } from "../../results/report.ts";
-import { grouped } from "../../common/counted.ts";
+import { grouped } from "../../base/counted.ts";
 import { messageText } from "./message-text.ts";
 import { broadcastsOf, changesText, placesOf, sendsOf } from "./phrases.ts";
 import type { StepDescriber } from "./swimlane/swimlane.ts";

@@ -1,7 +1,7 @@
 /** Sentences that explain the end of a trace, shared by terminal and page. */
 import { asksForWitness, isLiveness } from "../../model/kinds.ts";
-import { actorsOf } from "../../explanation/causality.ts";
-import { FAULTS } from "../../exploration/actions.ts";
+import { actorsOf } from "../../semantics/explanation/causality.ts";
+import { FAULTS } from "../../semantics/actions.ts";
 import type { Counterexample, Step, Why } from "../../results/report.ts";
 import { listed } from "../text/listed.ts";
 import { messageText } from "./message-text.ts";

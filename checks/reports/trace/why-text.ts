@@ -3,11 +3,11 @@
  * states, and how far nodes know of each other.
  */
 import { asksForWitness } from "../../model/kinds.ts";
-import { groupedBy } from "../../common/grouped.ts";
+import { groupedBy } from "../../base/grouped.ts";
 import type { Counterexample, Why } from "../../results/report.ts";
-import { print } from "../../schema/print.ts";
-import { printShort } from "../../schema/cut.ts";
-import { downAfter, finalStates, isPartedAfter } from "../../explanation/endings.ts";
+import { print } from "../../model/schema/print.ts";
+import { printShort } from "../../model/schema/cut.ts";
+import { downAfter, finalStates, isPartedAfter } from "../../semantics/explanation/endings.ts";
 import { endlessTexts } from "./endless-text.ts";
 import { inFlightTexts } from "./in-flight-text.ts";
 import { folded, TIED } from "../text/terminal.ts";

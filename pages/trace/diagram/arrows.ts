@@ -2,7 +2,7 @@
  * Lays out messages as arrows. A turn that reads several messages gets one arrowhead below the
  * other.
  */
-import type { Flight } from "../../../checks/explanation/flight.ts";
+import type { Flight } from "../../../checks/semantics/explanation/flight.ts";
 import type { TraceView } from "../../../checks/reports/page/document.ts";
 import { labelOf } from "./label.ts";
 import { xOf, type Places, type Point } from "./places.ts";

@@ -1,7 +1,7 @@
 /** Short texts for arrows. */
-import type { Flight } from "../../../checks/explanation/flight.ts";
-import { isRecord } from "../../../checks/common/records.ts";
-import { print } from "../../../checks/schema/print.ts";
+import type { Flight } from "../../../checks/semantics/explanation/flight.ts";
+import { isRecord } from "../../../checks/base/records.ts";
+import { print } from "../../../checks/model/schema/print.ts";
 
 const MAX_LENGTH = 26;
 

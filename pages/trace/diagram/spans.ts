@@ -1,5 +1,5 @@
 /** Computes the periods in which nodes are down or cut off. */
-import { downBy } from "../../../checks/explanation/endings.ts";
+import { downBy } from "../../../checks/semantics/explanation/endings.ts";
 import type { Counterexample } from "../../../checks/results/trace.ts";
 import { xOf, type Places } from "./places.ts";
 

@@ -5,7 +5,7 @@ import { diceOf } from "../dice.ts";
 import { answerTo } from "./compare.ts";
 import { randomRecipe } from "./models.ts";
 import { enumerate } from "./reference.ts";
-import { sized } from "../../night.ts";
+import { sized } from "../../support/night.ts";
 
 const MOST = 10_000_000;
 

@@ -1,14 +1,14 @@
 /** Renders a trace in ITF: one state before the first step, and one after each. */
-import { follow, messageOf as messageIn } from "../../../counterexamples/counterexample.ts";
-import { Interpreter } from "../../../counterexamples/interpreter.ts";
-import { endOf } from "../../../counterexamples/replay.ts";
-import type { World } from "../../../counterexamples/world.ts";
+import { follow, messageOf as messageIn } from "../../../semantics/traces/counterexample.ts";
+import { Interpreter } from "../../../semantics/interpreter/interpreter.ts";
+import { endOf } from "../../../semantics/traces/replay.ts";
+import type { World } from "../../../semantics/interpreter/world.ts";
 import type { Instance } from "../../../model/instance.ts";
-import { claimsOf, readsHistory } from "../../../properties/claims.ts";
-import { shapeOf } from "../../../schema/read.ts";
-import { toJson, toJsonRecord } from "../../../schema/to-json.ts";
+import { claimsOf, readsHistory } from "../../../model/properties/claims.ts";
+import { shapeOf } from "../../../model/schema/read.ts";
+import { toJson, toJsonRecord } from "../../../model/schema/to-json.ts";
 import type { Counterexample, Json } from "../../../results/trace.ts";
-import { changedBy } from "../../../explanation/endings.ts";
+import { changedBy } from "../../../semantics/explanation/endings.ts";
 import { jsonText } from "../../text/terminal.ts";
 import { actionOf, messageOf, START } from "./actions.ts";
 import { integer, itfOf, mapOf, setOf, tupleOf, type Itf } from "./values.ts";

@@ -4,10 +4,10 @@
  * lists, which our own JSON does not, so values are encoded by their schema.
  */
 import type { Json } from "../../../results/trace.ts";
-import { memberOf } from "../../../schema/json.ts";
-import type { Field, Shape } from "../../../schema/shape.ts";
-import { isRecord } from "../../../common/records.ts";
-import { isList } from "../../../schema/cut.ts";
+import { memberOf } from "../../../model/schema/json.ts";
+import type { Field, Shape } from "../../../model/schema/shape.ts";
+import { isRecord } from "../../../base/records.ts";
+import { isList } from "../../../model/schema/cut.ts";
 
 export type Itf = string | boolean | readonly Itf[] | { readonly [field: string]: Itf };
 

@@ -6,8 +6,8 @@
  * sequence. A traitor takes no steps: what it says in a turn is an event before that turn. An idle
  * turn has no event.
  */
-import { actorsOf, causesOf } from "../../../explanation/causality.ts";
-import { circumstancesOf } from "../../../explanation/circumstances.ts";
+import { actorsOf, causesOf } from "../../../semantics/explanation/causality.ts";
+import { circumstancesOf } from "../../../semantics/explanation/circumstances.ts";
 import type { Instance } from "../../../model/instance.ts";
 import type { Counterexample, Step } from "../../../results/trace.ts";
 import { startText, eventDescriber, type EventTexts } from "./event-texts.ts";

@@ -1,9 +1,9 @@
 /** Renders the events of a ShiViz log: one line each, which names the step. */
 import type { Counterexample, Json, Read, Step } from "../../../results/trace.ts";
-import { printShort } from "../../../schema/cut.ts";
-import { changedBy } from "../../../explanation/endings.ts";
+import { printShort } from "../../../model/schema/cut.ts";
+import { changedBy } from "../../../semantics/explanation/endings.ts";
 import { liesText } from "../../text/figures.ts";
-import { counted } from "../../../common/counted.ts";
+import { counted } from "../../../base/counted.ts";
 import { harmlessReport } from "../../text/harmless-report.ts";
 import { messageText } from "../message-text.ts";
 import { rangesOf } from "../swimlane/lanes.ts";

@@ -2,7 +2,7 @@
  * Renders a trace as a log for ShiViz, which draws the happens-before relation from vector clocks:
  * https://bestchai.bitbucket.io/shiviz. An event is two lines, as ShiViz parses them by default.
  */
-import { clocksOf } from "../../../explanation/past.ts";
+import { clocksOf } from "../../../semantics/explanation/past.ts";
 import type { Instance } from "../../../model/instance.ts";
 import type { Counterexample } from "../../../results/trace.ts";
 import { harmless } from "../../text/terminal.ts";

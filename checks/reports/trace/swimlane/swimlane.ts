@@ -3,7 +3,7 @@
  * step.
  */
 import type { Counterexample, Json, Step } from "../../../results/report.ts";
-import { changedBy, downBy } from "../../../explanation/endings.ts";
+import { changedBy, downBy } from "../../../semantics/explanation/endings.ts";
 import {
   folded,
   lengthOf,

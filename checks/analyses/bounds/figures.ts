@@ -1,0 +1,27 @@
+/** The figures of a model: numbers that follow from its parameters, without any search. */
+import type { Model } from "../../../models/language/protocol.ts";
+import { InvalidModel } from "../../base/errors.ts";
+import { callModel } from "../../model/apply.ts";
+import { deepFreeze } from "../../model/freeze.ts";
+import type { Cell } from "../../results/bounds-report.ts";
+import { described, print, quote } from "../../model/schema/print.ts";
+
+/**
+ * Returns the figures of a model for these parameters, as a part of a cell.
+ * @throws InvalidModel for a figure that throws, or is no finite number.
+ */
+export const figuresOf = (
+  { figures }: Pick<Model, "figures">,
+  parameters: object,
+): Pick<Cell, "figures"> => {
+  if (figures === undefined) return {};
+  const given = deepFreeze(parameters);
+  const valueOf = (name: string, figure: (parameters: unknown) => unknown): number => {
+    const place = { rule: `figure ${quote(name)} for ${print(given)}` };
+    const value = callModel(() => figure(given), place);
+    if (typeof value === "number" && Number.isFinite(value)) return value;
+    throw new InvalidModel(`expected a finite number, actual ${described(value)}`, place);
+  };
+  const values = Object.entries(figures).map(([name, figure]) => [name, valueOf(name, figure)]);
+  return { figures: Object.fromEntries(values) as Readonly<Record<string, number>> };
+};

@@ -1,0 +1,233 @@
+/** `check`: from a model and options to a report with a verdict. */
+import type { Model } from "../../../models/language/protocol.ts";
+import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
+import { hasTooFewLoyal, TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
+import { composedReportOf } from "./composed.ts";
+import { compose } from "../../engine/composition/compose.ts";
+import type { JudgedSearch } from "../../engine/search/judged-search.ts";
+import { findCounterexamples, hasCountedLies } from "./counterexamples.ts";
+import { warningsOf, warnOfTrivialGoals } from "./warnings.ts";
+import { choiceOf, namesOf } from "./asked.ts";
+import { host } from "../../base/host/host.ts";
+import { hasCountedStrategies, planOf } from "./plan.ts";
+import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
+import { graphOf } from "./graph.ts";
+import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
+import { instanceOf, instanceWithout, type Instance } from "../../model/instance.ts";
+import { claimsOf, type Claim } from "../../model/properties/claims.ts";
+import { withUnjudged } from "../../model/judgeable.ts";
+import { locateRules } from "../../base/host/locate.ts";
+import { MAX_DRAWN, UNSTOPPED, type CheckOptions, type CheckReport } from "../../results/report.ts";
+import { findBroken, judgePromises, type Promised } from "./liveness.ts";
+import { unfiredRules } from "./coverage.ts";
+import { samplesOf } from "./samples.ts";
+import { coveredBy, reportOf, violationOf } from "./searched.ts";
+import { toJsonRecord } from "../../model/schema/to-json.ts";
+import { verifyReductions } from "./soundness.ts";
+import { NotReducible } from "../../model/reductions.ts";
+import type { Reduction } from "../../results/trace.ts";
+import { caveatsOf } from "./caveats.ts";
+import { hasSymmetricStart, searches } from "./searches.ts";
+import { emptyPromises } from "./statuses.ts";
+import { RelayedVote } from "../../semantics/network/votes.ts";
+
+/**
+ * Explores every behaviour of a model within the bounds of a scenario, and judges its properties.
+ * @throws UsageError for a name or a value that the model does not have.
+ */
+export const check = async (model: Model, options: CheckOptions = {}): Promise<CheckReport> => {
+  const since = host.now();
+  const named = namesOf(model, options);
+  let chosen = {};
+  try {
+    const without = options.from?.counterexample.without;
+    const instance = instanceOf(model, { ...choiceOf(options), without });
+    const claims = claimsFor(instance, options);
+    chosen = { parameters: toJsonRecord(instance.parameters) };
+    const answer = await exploredSoundly(instance, claims, options);
+    const asked = options.seek === undefined ? options.properties : [options.seek];
+    const properties = withUnjudged(model, asked, answer.properties ?? []);
+    return { ...named, ...blank, ...chosen, ...answer, properties, ...warningsOf(instance) };
+  } catch (error) {
+    if (!(error instanceof InvalidModel)) throw error;
+    const seconds = host.now() - since;
+    const problem = problemOf(model, options.bug, error);
+    return { ...named, ...blank, ...chosen, seconds, problem };
+  }
+};
+
+const claimsFor = (instance: Instance, options: CheckOptions): readonly Claim[] => {
+  const { seek, properties, parameters } = options;
+  if (seek === undefined) return claimsOf(instance, properties, isReplaced(parameters));
+  return claimsOf(instance, [seek], true).map((claim) => ({ ...claim, outOfReach: true }));
+};
+
+/** Starts again without each reduction that turns out to be unsound for the model. */
+const exploredSoundly = async (
+  instance: Instance,
+  claims: readonly Claim[],
+  options: CheckOptions,
+): Promise<Partial<CheckReport>> => {
+  const since = host.now();
+  const again = async (reduction: Reduction, reason: string): Promise<Partial<CheckReport>> => {
+    const seconds = host.now() - since;
+    const rest = options.timeout === undefined ? {} : { timeout: options.timeout - seconds };
+    const plain = instanceWithout(instance, [...instance.without, reduction]);
+    const report = await exploredSoundly(plain, claims, { ...options, ...rest });
+    const fallbacks = [{ reduction, property: null, reason }, ...(report.fallbacks ?? [])];
+    return { ...report, fallbacks, seconds: seconds + (report.seconds ?? 0) };
+  };
+  try {
+    return await explored(instance, claims, options);
+  } catch (error) {
+    if (error instanceof NotReducible) return again(error.reduction, error.message);
+    if (error instanceof RelayedVote)
+      return again("countsVotes", `${error.rule}: ${error.message}`);
+    const isFault = error instanceof InvalidModel || error instanceof OutsideSchema;
+    if (!isFault || instance.scenario.symmetric !== true || hasSymmetricStart(instance))
+      throw error;
+    return again("symmetric", `in a state with permuted nodes: ${error.message}`);
+  }
+};
+
+const explored = async (
+  instance: Instance,
+  claims: readonly Claim[],
+  options: CheckOptions,
+): Promise<Partial<CheckReport>> => {
+  if (hasTooFewLoyal(instance))
+    return {
+      ...unexplored(instance, claims),
+      verdict: "vacuous",
+      vacuity: [TOO_FEW_LOYAL],
+    };
+  const limits = limitsOf(options, host);
+  const plan = planOf(instance, options.method);
+  const { strategies = 0 } = hasCountedStrategies(instance) ? (plan.adversary ?? {}) : {};
+  if (plan.method === "composition") {
+    const composition = await compose(instance, claims, limits, host, options);
+    const memoryLimit = memoryLimitOf(limits, composition.stopped);
+    return { ...plan, ...composedReportOf(instance, composition), memoryLimit };
+  }
+  if ((strategies ?? Infinity) > (options.maxStrategies ?? Infinity))
+    return { ...plan, ...unexplored(instance, claims), stopped: "strategies" };
+  const searchWithout = searches(instance, claims, limits, options);
+  const search = await searchWithout([]);
+  // Coverage is read first: the steps below use the same tables, which would count as covered.
+  const covered = coveredBy(instance, claims, search);
+  const promised = await judgePromises(claims, search, searchWithout, options);
+  const unverified = await verifyReductions(search, claims, promised, options);
+  warnOfTrivialGoals(promised);
+  if (search.found.size <= MAX_DRAWN) options.onGraph?.(graphOf(search));
+  // The report is built before `findCounterexamples` continues the search for more counterexamples.
+  const answer = reportOf(claims, search, covered, promised);
+  const count = options.counterexamples ?? 1;
+  const plain = hasComparablePaths(search, options) ? search : await searchWithout(["symmetric"]);
+  // Without symmetry, a budget may run out before the violation is reached.
+  const toTell = plain.judge.hasSeenEnough ? plain : search;
+  const violation =
+    (await findCounterexamples(instance, claims, toTell, { count, watching: options })) ??
+    findBroken(claims, promised);
+  const memoryLimit = memoryLimitOf(limits, answer.stopped);
+  const isFine = answer.verdict === "holds-within-bounds" && violation === null;
+  const samples = isFine ? samplesOf(claims, search, options.samples ?? 0) : [];
+  const caveats = caveatsOf(search, claims, {
+    promised,
+    unverified,
+    holdsAny: answer.properties.some(({ status }) => status === "holds"),
+    violated: violation?.claim,
+  });
+  const report = {
+    ...answer,
+    ...caveats,
+    samples,
+    ...(violation === null ? {} : violationOf(violation)),
+  };
+  return {
+    ...plan,
+    ...(isPartial(options) ? withoutVacuity(report, promised) : report),
+    memoryLimit,
+  };
+};
+
+/**
+ * Whether counterexamples can be sought in a search itself. One that counts symmetric states as one
+ * knows the least, but neither others, nor lies, nor where else a trace that goes on could begin.
+ * Where these are asked for, a small one is repeated without symmetry.
+ */
+const hasComparablePaths = (
+  { judge, generated, tables: { instance, symmetry } }: JudgedSearch,
+  { counterexamples = 1, from }: CheckOptions,
+): boolean =>
+  symmetry === null ||
+  !judge.hasSeenEnough ||
+  (counterexamples === 1 && from === undefined && !hasCountedLies(instance)) ||
+  generated * symmetry.permutations.length > MAX_COMPARED;
+
+/** Whether the question concerns only a part of the scenario's behaviour. */
+const isPartial = ({ seek, from }: CheckOptions): boolean =>
+  seek !== undefined || from !== undefined;
+
+/** In a part, unmet witnesses and unused rules are expected; an undecided property is no pass. */
+const withoutVacuity = (report: ReturnType<typeof reportOf>, promised: readonly Promised[]) => {
+  const vacuity = emptyPromises(promised.filter(({ answer }) => answer?.status === "undecided"));
+  const isExcused = report.verdict === "vacuous" && vacuity.length === 0;
+  return {
+    ...report,
+    vacuity,
+    verdict: isExcused ? ("holds-within-bounds" as const) : report.verdict,
+  };
+};
+
+/** Report fields of a check that stops before its search. */
+const unexplored = (instance: Instance, claims: readonly Claim[]): Partial<CheckReport> => ({
+  verdict: "budget-exceeded",
+  properties: claims.map(({ name, property }) => ({
+    name,
+    kind: property.kind,
+    status: "unknown",
+    depth: null,
+  })),
+  rules: unfiredRules(instance),
+});
+
+/** Default report fields, as they are for an invalid model. */
+const blank = {
+  parameters: {},
+  method: "search",
+  adversary: null,
+  verdict: "invalid-model",
+  property: null,
+  properties: [],
+  states: 0,
+  initial: 0,
+  generated: 0,
+  cut: 0,
+  depth: 0,
+  seconds: 0,
+  ...UNSTOPPED,
+  rules: [],
+  misread: [],
+  warnings: [],
+  vacuity: [],
+  coverage: null,
+  counterexample: null,
+  notLeast: null,
+  others: [],
+  samples: [],
+  problem: null,
+} satisfies Partial<CheckReport>;
+
+const isReplaced = (parameters: object | undefined): boolean =>
+  parameters !== undefined && Object.keys(parameters).length > 0;
+
+export const problemOf = (
+  { rules, bugs }: Model,
+  bug: string | undefined,
+  { message, rule, event, field }: InvalidModel,
+) => {
+  const [role = "", tag = ""] = rule.split(".");
+  const found = bugs[bug ?? ""]?.rules?.[role]?.[tag] ?? rules[role]?.[tag];
+  const source = found === undefined ? null : (locateRules([found])[0] ?? null);
+  return { message, rule, event, field, source };
+};

@@ -1,0 +1,35 @@
+/** State counts of a check, for snapshot tests. */
+import type { Model } from "../../../models/language/protocol.ts";
+import { check } from "./check.ts";
+import { UsageError } from "../../base/errors.ts";
+import type { CheckOptions, CheckReport } from "../../results/report.ts";
+
+export interface Counts {
+  readonly states: number;
+  readonly generated: number;
+  readonly depth: number;
+}
+
+/**
+ * Checks a model, and returns counts that are equal on every machine.
+ * @throws UsageError if time or memory ended the search, since counts then differ from run to run;
+ * also for an invalid model.
+ */
+export const counts = async (
+  model: Model,
+  options: Omit<CheckOptions, "seek" | "from"> = {},
+): Promise<Counts> => {
+  const report = await check(model, options);
+  const why = vagueness(report);
+  if (why !== null) throw new UsageError(`${model.name} has no counts to compare: ${why}`);
+  const { states, generated, depth } = report;
+  return { states, generated, depth };
+};
+
+const vagueness = ({ stopped, problem, method }: CheckReport): string | null => {
+  if (problem !== null) return `the model is invalid: ${problem.rule}: ${problem.message}`;
+  if (method === "composition") return "it was composed of sub-instances, and no state was visited";
+  if (stopped !== null && ["memory", "heap", "time", "interrupt"].includes(stopped))
+    return `${stopped} ended the search, elsewhere on every run`;
+  return stopped === "strategies" ? "nothing was searched" : null;
+};

@@ -1,0 +1,99 @@
+/** Builds the coverage part of a report. */
+import { groupedBy } from "../../base/grouped.ts";
+import { statesByLevel } from "../../engine/search/levels.ts";
+import { pileOf } from "./unbounded.ts";
+import type { Kind } from "../../semantics/actions.ts";
+import type { Search } from "../../engine/search/search.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { Coverage, RuleReport } from "../../results/report.ts";
+
+/** Local states per node that are sampled for the values of their fields. */
+const LOOKED_AT = 2_000;
+
+/** Fire counts of the rules in the model. Restarts without a rule are left out. */
+export const rulesOf = (search: Search): readonly RuleReport[] => {
+  const written = new Set(unfiredRules(search.tables.instance).map(({ rule }) => rule));
+  const rules = search.tables.steps.coverage.rules.filter(({ rule }) => written.has(rule));
+  return rules.map(({ rule, times, first, declined }) => ({
+    rule,
+    fired: first < Infinity,
+    times,
+    depth: first < Infinity ? search.found.levelOf(first) : null,
+    declined,
+  }));
+};
+
+/** All rules as unfired, for a model that was not searched. */
+export const unfiredRules = ({ model }: Instance): readonly RuleReport[] => {
+  const own = Object.entries(model.rules).flatMap(([role, table]) =>
+    Object.keys(table).map((tag) => `${role}.${tag}`),
+  );
+  const names = [...own, ...Object.keys(model.joint ?? {}).map((name) => `joint.${name}`)];
+  return names.map((rule) => ({ rule, fired: false, times: 0, depth: null, declined: 0 }));
+};
+
+export const coverageOf = (search: Search): Coverage => ({
+  actions: actionsOf(search),
+  levels: statesByLevel(search.found.levels, search.found.outside, search.found.size),
+  fields: fieldsOf(search),
+  pile: search.stopped === null ? null : pileOf(search),
+  ...(search.stopped !== null && widestOf(search)),
+});
+
+const widestOf = ({ tables: { instance, adversary } }: Search): Pick<Coverage, "widest"> => {
+  const forged = [...adversary.widths].map(([rule, values]) => ({ rule, values, isForged: true }));
+  const tried = instance.nodes.flatMap(({ index, inputs }) => {
+    const own = inputs.filter(({ kind }) => kind !== "restart");
+    const events = [...own, ...instance.joint.filter(({ node }) => node === index)];
+    const byRule = [...groupedBy(events, ({ name }) => name)];
+    return byRule.map(([rule, { length }]) => ({ rule, values: length, isForged: false }));
+  });
+  const [widest] = [...forged, ...tried].toSorted((a, b) => b.values - a.values);
+  return widest === undefined || widest.values < 2 ? {} : { widest };
+};
+
+/** Counts of actions by role, in declared order, and by kind. */
+const actionsOf = ({ tables }: Search): Coverage["actions"] => {
+  const { instance, steps } = tables;
+  const byRole = new Map<string | null, Map<Kind, number>>();
+  for (const [node, kinds] of steps.coverage.kinds.entries()) {
+    const role = instance.nodes[node]?.role ?? null;
+    const sums = byRole.get(role) ?? new Map<Kind, number>();
+    for (const [kind, times] of kinds) sums.set(kind, (sums.get(kind) ?? 0) + times);
+    byRole.set(role, sums);
+  }
+  return [...byRole].flatMap(([role, sums]) =>
+    [...sums]
+      .filter(([, times]) => times > 0)
+      .map(([kind, times]) => ({
+        role,
+        action: kind === "mid-step" ? "crash-mid-step" : kind,
+        times,
+      })),
+  );
+};
+
+/** Counts the distinct values of each field, by role, in a sample of local states. */
+const fieldsOf = ({ tables }: Search): Coverage["fields"] => {
+  const { instance, steps } = tables;
+  const values = new Map<string, Set<string>>();
+  for (const { index, role } of instance.nodes)
+    for (let local = 0; local < Math.min(LOOKED_AT, steps.locals(index)); local++)
+      for (const [field, value] of Object.entries(steps.state(index, local))) {
+        const name = `${role}.${field}`;
+        const known = values.get(name) ?? new Set();
+        values.set(name, known.add(keyOf(value)));
+      }
+  return [...values]
+    .map(([name, known]) => {
+      const [role = "", field = ""] = name.split(".");
+      return { role, field, values: known.size };
+    })
+    .toSorted((a, b) => b.values - a.values);
+};
+
+/** A text that identifies a value: the engine keeps sets and maps in canonical order. */
+const keyOf = (value: unknown): string =>
+  JSON.stringify(value, (_, part: unknown) =>
+    part instanceof Set || part instanceof Map ? [...part] : part,
+  );

@@ -1,0 +1,75 @@
+/** Chooses between search and composition, and counts the strategies of the adversary. */
+import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
+import { strategiesOf as strategiesOfRun } from "../../semantics/rounds/good-faith.ts";
+import { largestMenu } from "../../semantics/adversary/forgeries.ts";
+import { recursionOf, refusalOf, rolesOf } from "../../engine/composition/recursion.ts";
+import {
+  readsOf,
+  strategiesOf as strategiesOfRecursion,
+} from "../../engine/composition/strategies.ts";
+import { InvalidModel, UsageError } from "../../base/errors.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { Adversary, Method } from "../../results/report.ts";
+
+/** Above this many strategies, composition is preferred to search. */
+export const MAX_SEARCHED = 2_000_000;
+/** Above this many messages read in one loyal run, composition is preferred to search. */
+const MAX_READ = 2_000;
+/** Above this many choices in one menu, composition is preferred to search. */
+const MAX_OFFERED = 200;
+
+export interface Plan {
+  readonly method: Method;
+  readonly adversary: Adversary | null;
+}
+
+/** @throws UsageError for a method that the instance does not have. */
+export const planOf = (instance: Instance, chosen: Method | undefined): Plan => {
+  const { traitors } = instance;
+  const refusal = refusalOf(instance);
+  if (chosen === "composition" && refusal !== null)
+    throw new UsageError(`method composition: ${refusal}`);
+  if (traitors === 0 && chosen !== undefined) return { method: chosen, adversary: null };
+  const strategies = traitors === 0 ? 1 : strategiesOf(instance);
+  const method =
+    chosen ?? (refusal === null && isTooLarge(instance, strategies) ? "composition" : "search");
+  if (traitors === 0) return { method, adversary: null };
+  const menu =
+    method === "search" ? largestMenu(instance) : (recursionOf(instance)?.orders.length ?? 0);
+  const coalitions = coalitionsOf(instance).length;
+  return { method, adversary: { traitors, coalitions, menu, strategies } };
+};
+
+/** Whether a search would take long. Asked only where composition is possible instead. */
+const isTooLarge = (instance: Instance, strategies: number | null): boolean => {
+  const { relays, lieutenants } = rolesOf(instance);
+  const read = readsOf(lieutenants.length, relays) * lieutenants.length;
+  if ((strategies ?? Infinity) > MAX_SEARCHED || read > MAX_READ) return true;
+  try {
+    return instance.traitors > 0 && (largestMenu(instance) ?? 0) > MAX_OFFERED;
+  } catch (error) {
+    if (error instanceof InvalidModel) return true;
+    throw error;
+  }
+};
+
+/**
+ * Whether strategies have a number, which tells how long a search will take. Without rounds, and
+ * where messages are signed, what a traitor may say follows from what has happened.
+ */
+export const hasCountedStrategies = ({ inRounds, signatures }: Instance): boolean =>
+  inRounds && signatures.isEmpty;
+
+/** The number of strategies: a formula for a recursion, otherwise counted along a loyal run. */
+const strategiesOf = (instance: Instance): number | null => {
+  const recursion = recursionOf(instance);
+  if (recursion === null) {
+    // Throws if the messages that a traitor may send are unbounded.
+    largestMenu(instance);
+    return hasCountedStrategies(instance) ? strategiesOfRun(instance) : null;
+  }
+  const { relays, lieutenants } = rolesOf(instance);
+  const orders = recursion.orders.length;
+  const { traitors } = instance;
+  return strategiesOfRecursion({ nodes: lieutenants.length + 1, traitors, relays, orders });
+};

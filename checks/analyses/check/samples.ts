@@ -1,0 +1,65 @@
+/** Chooses sample paths to show for a check that finds no violation. */
+import { replayerOf } from "../../engine/states/path-replayer.ts";
+import type { Path } from "../../engine/states/path.ts";
+import type { Search } from "../../engine/search/search.ts";
+import type { Claim } from "../../model/properties/claims.ts";
+import type { Counterexample } from "../../results/report.ts";
+
+/** The number of candidate states, evenly spread over all that were found. */
+const CANDIDATES = 200;
+
+interface Candidate {
+  readonly row: number;
+  readonly path: Path;
+  /** Pairs of consecutive actions, to compare paths by. */
+  readonly pairs: ReadonlySet<string>;
+}
+
+/**
+ * Chooses `count` paths: first one to a deepest state; then always the one with the most pairs of
+ * actions that were not shown yet, and of these the longest.
+ */
+export const samplesOf = (
+  claims: readonly Claim[],
+  search: Search,
+  count: number,
+): readonly Counterexample[] => {
+  const candidates = count === 0 ? [] : candidatesOf(search);
+  const chosen: Candidate[] = [];
+  const shown = new Set<string>();
+  while (chosen.length < count) {
+    const newPairs = ({ pairs }: Candidate): number =>
+      [...pairs].filter((pair) => !shown.has(pair)).length;
+    const left = candidates.filter((candidate) => !chosen.includes(candidate));
+    const next = left.toSorted(
+      (a, b) =>
+        (chosen.length === 0 ? 0 : newPairs(b) - newPairs(a)) ||
+        b.path.actions.length - a.path.actions.length ||
+        a.row - b.row,
+    )[0];
+    if (next === undefined) break;
+    chosen.push(next);
+    for (const pair of next.pairs) shown.add(pair);
+  }
+  const replayer = replayerOf(search.tables, claims);
+  return chosen.map(({ path }) => {
+    const trace = replayer.traceOf(replayer.withFewestLies?.(path) ?? path);
+    return { ...trace, minimal: trace.minimal && !search.goesOn };
+  });
+};
+
+/** Evenly spread states, and always the first of the last level. */
+const candidatesOf = ({ found }: Search): readonly Candidate[] => {
+  const step = Math.max(1, Math.ceil(found.size / CANDIDATES));
+  const deepest = found.levels[found.depth - 1] ?? 0;
+  const spread = Array.from({ length: Math.ceil(found.size / step) }, (_, at) => at * step);
+  const rows = [...new Set([deepest, ...spread])].filter((row) => !found.isOutside(row));
+  return rows.map((row) => {
+    const path = found.pathTo(row);
+    const actions = path.actions.map(({ kind, node, subject, leaving }) =>
+      [kind, node, subject, leaving].join(" "),
+    );
+    const pairs = actions.map((action, at) => `${actions[at - 1] ?? ""}, ${action}`);
+    return { row, path, pairs: new Set(pairs) };
+  });
+};

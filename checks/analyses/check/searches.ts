@@ -1,0 +1,92 @@
+/** Runs the searches of one check: the first, and any that it needs without a reduction. */
+import { OutsideSchema } from "../../base/errors.ts";
+import { host } from "../../base/host/host.ts";
+import { distinctStarts, type Start } from "../../engine/states/starts.ts";
+import { tablesOf } from "../../engine/states/tables.ts";
+import { type Instance, instanceWithout } from "../../model/instance.ts";
+import { type Claim, readsHistory } from "../../model/properties/claims.ts";
+import type { CheckOptions, Progress } from "../../results/report.ts";
+import type { Reduction } from "../../results/trace.ts";
+import type { Limits } from "../../engine/search/budget.ts";
+import { JudgedSearch } from "../../engine/search/judged-search.ts";
+import type { Watching } from "../../engine/search/search.ts";
+import { startAtEndOf } from "./continuing.ts";
+import { pileOf } from "./unbounded.ts";
+
+/** Returns a function that searches without some reductions, once for each list of them. */
+export const searches = (
+  instance: Instance,
+  claims: readonly Claim[],
+  limits: Limits,
+  options: CheckOptions,
+) => {
+  const known = new Map<string, Promise<JudgedSearch>>();
+  const searched = async (reductions: readonly Reduction[]): Promise<JudgedSearch> => {
+    const plain =
+      reductions.length === 0
+        ? instance
+        : instanceWithout(instance, [...instance.without, ...reductions]);
+    const search = new JudgedSearch(
+      plain,
+      claims,
+      limits,
+      host,
+      [],
+      plain.scenario.symmetric === true,
+    );
+    const { equivariance } = search.tables;
+    if (equivariance !== undefined) equivariance.isExhaustive = options.verifyReductions === true;
+    await search.run(watching(search, options), startFor(plain, claims, search, options));
+    return search;
+  };
+  return (reductions: readonly Reduction[]): Promise<JudgedSearch> => {
+    const search = known.get(reductions.join()) ?? searched(reductions);
+    known.set(reductions.join(), search);
+    return search;
+  };
+};
+
+/**
+ * Whether all permutations of the initial states are initial states. Otherwise a symmetric search
+ * runs the model in states that cannot be reached, where it may fail without being at fault.
+ */
+export const hasSymmetricStart = (instance: Instance): boolean => {
+  const tables = tablesOf(instance, false, true);
+  const { symmetry } = tables;
+  const starts = distinctStarts(tables).map(({ columns }) => columns);
+  const keys = new Set(starts.map((columns) => columns.join()));
+  try {
+    return starts.every((columns) =>
+      symmetry!.permutations.every((_, number) =>
+        keys.has(symmetry!.image(columns, number).join()),
+      ),
+    );
+  } catch (error) {
+    if (error instanceof OutsideSchema) return false;
+    throw error;
+  }
+};
+
+/** Seconds after which to look for a message that piles up without bound. */
+const LONG = 3;
+
+const watching = (search: JudgedSearch, { onPile, ...options }: CheckOptions): Watching => {
+  if (onPile === undefined) return options;
+  let isTold = false;
+  const onProgress = (progress: Progress): void => {
+    options.onProgress?.(progress);
+    if (isTold || progress.seconds < LONG) return;
+    isTold = true;
+    const pile = pileOf(search);
+    if (pile !== null && pile.limits !== null) onPile(pile);
+  };
+  return { ...options, onProgress };
+};
+
+const startFor = (
+  instance: Instance,
+  claims: readonly Claim[],
+  { tables }: JudgedSearch,
+  { from }: CheckOptions,
+): Start | undefined =>
+  from === undefined ? undefined : startAtEndOf(tables, from, readsHistory(instance, claims));

@@ -1,0 +1,68 @@
+/** Finds messages that pile up in flight: the usual reason why a search does not end. */
+import type { Search } from "../../engine/search/search.ts";
+import type { Tables } from "../../engine/states/tables.ts";
+import type { Pile } from "../../results/report.ts";
+
+/** The number of rows that are sampled from the end of a level. */
+const LOOKED_AT = 256;
+
+/** Fewer messages of one kind in flight are common in models that end. */
+const MANY = 8;
+
+/**
+ * The message that piles up: the most frequent one in flight, if one state holds more of it than
+ * states near the middle level did. Null if there is none.
+ */
+export const pileOf = (search: Search): Pile | null => {
+  const { found, tables } = search;
+  const { levels, size } = found;
+  // In rounds nothing piles up: every message is read in the next round.
+  if (tables.instance.inRounds) return null;
+  const [tag, most] = mostIn(search, size);
+  const [, before] = mostIn(search, levels[Math.ceil(levels.length / 2)] ?? 0);
+  if (tag === null || most < MANY || most <= before) return null;
+  return { tag, most, ...sourceOf(tables, tag) };
+};
+
+/** The message with the most copies in flight in any one state, among the last rows before `to`. */
+const mostIn = (search: Search, to: number): readonly [string | null, number] => {
+  const { cells, envelopes, instance } = search.tables;
+  let [tag, most]: [string | null, number] = [null, 0];
+  for (let row = Math.max(0, to - LOOKED_AT); row < to; row++) {
+    const counts = new Map<string, number>();
+    const columns = search.found.columns(row);
+    for (const [node, table] of cells.entries())
+      for (const envelope of table.envelopesIn(table.inbox(columns[node]!))) {
+        // These inboxes hold no message twice, so they are bounded by the schema.
+        if (["set", "latest"].includes(envelopes.kind(envelope))) continue;
+        const name = instance.nodes[node]!.receives[envelopes.tag(envelope)]!.tag;
+        counts.set(name, (counts.get(name) ?? 0) + 1);
+      }
+    for (const [name, count] of counts) if (count > most) [tag, most] = [name, count];
+  }
+  return [tag, most];
+};
+
+/**
+ * The rule that sends the message. Preferred is one of an unlimited timer or request that changes
+ * nothing else, since it can fire forever; `limits` then names the limit that would stop it.
+ */
+const sourceOf = (
+  { steps, envelopes, instance }: Tables,
+  tag: string,
+): Pick<Pile, "rule" | "limits"> => {
+  const tagOf = (envelope: number): string =>
+    instance.nodes[envelopes.receiver(envelope)]!.receives[envelopes.tag(envelope)]!.tag;
+  let sender: string | null = null;
+  for (let step = 0; step < steps.size; step++) {
+    if (!steps.sends(step).some((envelope) => tagOf(envelope) === tag)) continue;
+    const node = instance.nodes[steps.node(step)]!;
+    const event = steps.event(step);
+    const handler = steps.handler(node, event);
+    sender ??= handler.name;
+    const isFree = (event & 1) === 1 && node.inputs[event >> 1]!.budget < 0;
+    if (isFree && steps.after(step) === steps.before(step))
+      return { rule: handler.name, limits: handler.tag };
+  }
+  return { rule: sender, limits: null };
+};

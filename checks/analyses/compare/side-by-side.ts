@@ -1,0 +1,41 @@
+/** Asks several scenarios of one model about the same properties. */
+import type { Model } from "../../../models/language/protocol.ts";
+import type { PropertyReport } from "../../results/report.ts";
+import type { Counterexample } from "../../results/trace.ts";
+import type { Ask } from "./ask.ts";
+
+interface Side {
+  readonly scenario: string;
+  readonly title: string;
+}
+
+interface Asked {
+  readonly model: string;
+  readonly about: string;
+  readonly properties: readonly string[];
+  readonly sides: readonly Side[];
+}
+
+interface JudgedSide extends Side {
+  /** In the order of the properties. */
+  readonly statuses: readonly PropertyReport["status"][];
+  /** The property that `run` violates; both are null if all hold. */
+  readonly violated: string | null;
+  readonly run: Counterexample | null;
+}
+
+export interface SideBySide extends Asked {
+  readonly sides: readonly JudgedSide[];
+}
+
+export const sideBySide = async (model: Model, asked: Asked, ask: Ask): Promise<SideBySide> => {
+  const sides: JudgedSide[] = [];
+  for (const side of asked.sides) {
+    const report = await ask(model, { scenario: side.scenario, goOn: true });
+    const statuses = asked.properties.map(
+      (property) => report.properties.find(({ name }) => name === property)!.status,
+    );
+    sides.push({ ...side, statuses, violated: report.property, run: report.counterexample });
+  }
+  return { ...asked, sides };
+};

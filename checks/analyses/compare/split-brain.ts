@@ -1,0 +1,130 @@
+/** Asks an election how many nodes can lead at once in a network that is cut in two. */
+import { type Election, type Model, sometimes } from "../../../models/language/protocol.ts";
+import { predecessorsOf } from "../../semantics/explanation/causality.ts";
+import { heardIn } from "../../semantics/explanation/past.ts";
+import type { Counterexample, Json } from "../../results/report.ts";
+import { toJsonRecord } from "../../model/schema/to-json.ts";
+import { type Ask, sought } from "./ask.ts";
+
+/** The numbers of nodes on both sides of the cut. */
+type Sides = readonly [number, number];
+
+export interface Divided {
+  readonly sides: Sides;
+  /** The parameters of the model, and the limits of its timers, requests and joint steps. */
+  readonly parameters: Readonly<Record<string, Json>>;
+  readonly limits: Readonly<Record<string, number>>;
+  /** The number of nodes that can lead at once; 2 stands for more, too. Null if unknown. */
+  readonly leaders: 0 | 1 | 2 | null;
+  /** A shortest run in which so many lead; null if nobody does. */
+  readonly run: Counterexample | null;
+  /** The states of the last search: where fewer than two lead, all that there are. */
+  readonly states: number;
+}
+
+export interface DividedElection {
+  readonly model: string;
+  readonly because: string;
+  readonly setting?: string;
+  readonly divisions: readonly Divided[];
+}
+
+/** Majorities and halves, of odd and of even numbers of nodes. */
+const SIDES: readonly Sides[] = [
+  [2, 1],
+  [2, 2],
+  [3, 1],
+  [3, 2],
+];
+
+/** @param ask the checker, or a cache of its answers. */
+export const dividedElection = async (
+  model: Model,
+  election: Election,
+  ask: Ask,
+): Promise<DividedElection> => {
+  const divisions: Divided[] = [];
+  for (const sides of SIDES) divisions.push(await divided(model, election, sides, ask));
+  const { because, setting } = election;
+  return { model: election.model, because, ...(setting !== undefined && { setting }), divisions };
+};
+
+const divided = async (
+  model: Model,
+  election: Election,
+  sides: Sides,
+  ask: Ask,
+): Promise<Divided> => {
+  const parted = partedModel(model, election, sides);
+  const { parameters, limits = {} } = election.among(sides[0] + sides[1]);
+  const asked = {
+    sides,
+    parameters: toJsonRecord(parameters),
+    limits: limits as Divided["limits"],
+  };
+  let answer: Divided = { ...asked, leaders: 0, run: null, states: 0 };
+  for (const leaders of [1, 2] as const) {
+    const { status, witness, states } = await sought(ask, parted, NAMES[leaders]);
+    if (status === "unknown") return { ...asked, leaders: null, run: null, states };
+    if (witness === null) return { ...answer, states };
+    const run = election.cutFrom ? withCut(witness, partsOf(election, sides)[1]) : witness;
+    answer = { ...asked, leaders, run, states };
+  }
+  return answer;
+};
+
+/**
+ * Draws the cut into the run of a model that keeps it in its states. Joint steps of such a model
+ * are given all nodes, and leave those beyond the cut alone: these are no partners.
+ */
+const withCut = (run: Counterexample, far: ReadonlySet<string>): Counterexample => {
+  const steps = run.steps.map((step) => ({
+    ...step,
+    partners: step.partners.filter(({ node }) => far.has(node) === far.has(step.node ?? "")),
+  }));
+  const cut = { ...run, apart: [...far], steps };
+  return { ...cut, why: run.why && { ...run.why, heard: heardIn(cut, predecessorsOf(cut)) } };
+};
+
+/** The nodes on each side of the cut. */
+const partsOf = ({ leads }: Election, [one, other]: Sides) => {
+  const [role = ""] = Object.keys(leads);
+  const nodes = Array.from({ length: one + other }, (_, at) => `${role}${at + 1}`);
+  return [new Set(nodes.slice(0, one)), new Set(nodes.slice(one))] as const;
+};
+
+const NAMES = { 1: "one-leads", 2: "two-lead" } as const;
+
+/** The election in a network that is cut before it begins, and that nobody mends. */
+const partedModel = (model: Model, election: Election, [one, other]: Sides): Model => {
+  const { leads, among, cutFrom } = election;
+  const [role = ""] = Object.keys(leads);
+  const parts = partsOf(election, [one, other]);
+  const atLeast = (leaders: number) =>
+    sometimes(leads, (seen) => seen[role]!.filter(Boolean).length >= leaders);
+  const scenario = among(one + other);
+  return {
+    ...model,
+    ...(cutFrom && { initial: cutInStates(model, role, parts, cutFrom) }),
+    properties: { [NAMES[1]]: atLeast(1), [NAMES[2]]: atLeast(2) },
+    scenarios: {
+      [`${one}-and-${other}`]: cutFrom ? scenario : { ...scenario, apart: [...parts[1]] },
+    },
+    bugs: {},
+  };
+};
+
+/** For a model whose states say whom a node reaches: there the cut is in the states. */
+const cutInStates = (
+  { initial }: Model,
+  role: string,
+  [near, far]: readonly [ReadonlySet<string>, ReadonlySet<string>],
+  cutFrom: NonNullable<Election["cutFrom"]>,
+): Model["initial"] => ({
+  ...initial,
+  [role]: (context) =>
+    initial[role]!(context).map(({ state, sends }) => ({
+      state: { ...state, ...cutFrom(near.has(context.self) ? far : near) },
+      sends,
+    })),
+});

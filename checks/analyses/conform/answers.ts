@@ -1,0 +1,142 @@
+/** Validates what an implementation returns: it may throw, or return anything. */
+import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import type { Send } from "../../../models/language/protocol.ts";
+import { OutsideSchema } from "../../base/errors.ts";
+import { firstDifference } from "../../model/difference.ts";
+import type { Node } from "../../model/instance.ts";
+import { isInOrder } from "../../model/network-kinds.ts";
+import { isPromise } from "../../base/thenable.ts";
+import { placeOfThrow } from "../../base/host/stack.ts";
+import { described } from "../../model/schema/print.ts";
+
+/**
+ * Thrown when an implementation throws, or returns something outside the vocabulary of the model.
+ * It is reported as a difference.
+ */
+export class InvalidAnswer extends Error {
+  override readonly name = "InvalidAnswer";
+  readonly field: string | null;
+  constructor(message: string, field: string | null) {
+    super(message);
+    this.field = field;
+  }
+}
+
+/**
+ * Calls an implementation.
+ * @param field what the answer is reported under; null if the caller validates the answer.
+ * @throws InvalidAnswer for whatever the call throws, and for a promise in a field.
+ */
+export const called = <T>(field: string | null, call: () => T): T => {
+  let answer: T;
+  try {
+    answer = call();
+  } catch (error) {
+    if (!(error instanceof Error)) throw new InvalidAnswer(`it throws: ${String(error)}`, field);
+    const place = placeOfThrow(error);
+    const where = place === null ? "" : ` (${place})`;
+    throw new InvalidAnswer(`it throws: ${error.message}${where}`, field);
+  }
+
+  if (field !== null && isPromise(answer)) throw new InvalidAnswer("it is asynchronous", field);
+  return answer;
+};
+
+/**
+ * Encodes a state that an implementation shows.
+ * @throws InvalidAnswer that names the field outside the schema.
+ */
+export const encoded = (node: Node, state: unknown, what: "state" | "durable"): Uint8Array => {
+  try {
+    return node.state.encode(state);
+  } catch (error) {
+    if (!(error instanceof OutsideSchema)) throw error;
+    const after = what === "durable" ? " after a restart" : "";
+    const path = error.path === "" ? what : `${what}.${error.path}`;
+    throw new InvalidAnswer(`its state${after} is outside the schema: ${error.message}`, path);
+  }
+};
+
+/** Returns a state as rules receive it, with sets and maps in canonical order. */
+export const canonical = (node: Node, state: unknown, what: "state" | "durable"): object =>
+  node.state.decode(encoded(node, state, what)) as object;
+
+/**
+ * Validates a list of sends.
+ * @throws InvalidAnswer
+ */
+export const sendsIn = (answer: unknown): readonly Send[] => {
+  if (!Array.isArray(answer))
+    throw new InvalidAnswer(
+      `expected a list of what it sends, actual ${described(answer)}`,
+      "sends",
+    );
+  const stranger = answer.findIndex((send: unknown) => !isSend(send));
+  if (stranger < 0) return answer;
+  const expected = "expected { to: [...], tag, payload }";
+  throw new InvalidAnswer(
+    `${expected}, actual ${described(answer[stranger])}`,
+    `sends[${stranger}]`,
+  );
+};
+
+const isSend = (send: unknown): send is Send =>
+  typeof send === "object" &&
+  send !== null &&
+  "to" in send &&
+  Array.isArray(send.to) &&
+  "tag" in send &&
+  typeof send.tag === "string" &&
+  "payload" in send;
+
+/** Whether two lists have the same members, in any order. */
+const sameMembers = (a: readonly number[], b: readonly number[]): boolean => {
+  if (a.length !== b.length) return false;
+  if (a.length < 2) return a[0] === b[0];
+  const [left, right] = [a.toSorted(byValue), b.toSorted(byValue)];
+  return left.every((one, at) => one === right[at]);
+};
+
+const byValue = (a: number, b: number): number => a - b;
+
+/**
+ * Whether two lists of envelopes are the same sends. Their order matters only on links where
+ * messages cannot overtake each other, or replace each other.
+ */
+export const sameSends = (
+  a: readonly number[],
+  b: readonly number[],
+  { kind, receiver, tag }: EnvelopeTable,
+): boolean => {
+  if (!sameMembers(a, b)) return false;
+  const inOrder = (sends: readonly number[]): string => {
+    const links = new Map<string, number[]>();
+    for (const envelope of sends) {
+      const how = kind(envelope);
+      if (!isInOrder(how) && how !== "latest") continue;
+      const link = isInOrder(how)
+        ? `${receiver(envelope)}`
+        : `${receiver(envelope)} ${tag(envelope)}`;
+      links.set(link, [...(links.get(link) ?? []), envelope]);
+    }
+    return [...links]
+      .map(([link, order]) => `${link}: ${order.join()}`)
+      .toSorted()
+      .join("; ");
+  };
+  return a.length < 2 || inOrder(a) === inOrder(b);
+};
+
+/** Returns the path of the first difference in each field, such as `state.votes[0]`. */
+export const fieldsThatDiffer = (what: string, a: object, b: object): readonly string[] => {
+  const [left, right] = [new Map(Object.entries(a)), new Map(Object.entries(b))];
+  const names = new Set([...left.keys(), ...right.keys()]);
+  return [...names].flatMap((name) => {
+    const found = firstDifference(left.get(name), right.get(name), `${what}.${name}`);
+    return found === null ? [] : [found];
+  });
+};
+
+/** Returns an object with the named fields only, in their original order. */
+export const only = (names: readonly string[], of: object): object =>
+  Object.fromEntries(Object.entries(of).filter(([name]) => names.includes(name)));

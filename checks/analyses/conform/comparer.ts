@@ -1,0 +1,294 @@
+/**
+ * Compares a node of the implementation with its model: the state, the messages sent, and what is
+ * left after a restart. States and payloads are compared by their canonical bytes.
+ */
+import type { Adapter, Loss, NodeEvent, RunningNode } from "../../../impl/adapter.ts";
+import type { Outcome, Send } from "../../../models/language/protocol.ts";
+import { messageOf } from "../../semantics/traces/counterexample.ts";
+import { InvalidModel } from "../../base/errors.ts";
+import { NONE } from "../../semantics/network/events.ts";
+import { deepFreeze } from "../../model/freeze.ts";
+import type { Node } from "../../model/instance.ts";
+import { envelopesOf } from "../../model/sends.ts";
+import { compareBytes } from "../../model/schema/compare.ts";
+import { toJson } from "../../model/schema/to-json.ts";
+import {
+  called,
+  canonical,
+  encoded,
+  InvalidAnswer,
+  fieldsThatDiffer,
+  only,
+  sameSends,
+  sendsIn,
+} from "./answers.ts";
+import { Disks, durableOf } from "./disks.ts";
+import type { Difference, Reaction } from "../../results/conform-report.ts";
+import type { Sources } from "./sources.ts";
+import { playerOf, restartNode, startNode } from "./start-node.ts";
+
+export type Mismatch = Pick<Difference, "expected" | "actual" | "durable" | "fields">;
+
+/** A running node of the implementation. A restart replaces `running`. */
+export interface Core {
+  running: RunningNode;
+}
+
+/** An event that a node is told, by its id. */
+export interface Stimulus {
+  readonly event: number;
+  /** For a restart: the data lost when the node stopped. */
+  readonly loss?: Loss;
+}
+
+/**
+ * An event in the words of the model. The implementation is not told of a restart: it is created
+ * anew.
+ */
+type NamedEvent = NodeEvent | (Omit<NodeEvent, "kind"> & { readonly kind: "restart" });
+
+/** The result that the model expects: a local state and envelopes, by intern id. */
+interface Expected {
+  readonly local: number;
+  readonly sends: readonly number[];
+}
+
+export class Comparer {
+  readonly #sources: Sources;
+  readonly #adapter: Adapter;
+  readonly #events: readonly Map<number, NamedEvent>[];
+  readonly #disks: Disks;
+
+  constructor(sources: Sources, adapter: Adapter) {
+    this.#sources = sources;
+    this.#adapter = adapter;
+    this.#events = sources.instance.nodes.map(() => new Map());
+    this.#disks = new Disks(sources);
+  }
+
+  /** Whether the role is implemented, and not left to the model. */
+  isCompared({ role }: Node): boolean {
+    return playerOf(this.#adapter, role) !== null;
+  }
+
+  /** Starts a node of the implementation. @throws InvalidAnswer */
+  start(node: Node, initial: number): Core {
+    const state = this.#sources.steps.state(node.index, initial);
+    const player = playerOf(this.#adapter, node.role)!;
+    return { running: called(null, () => startNode(player, node, state)) };
+  }
+
+  /** Tells a node an event, or restarts it, and returns what it sends. @throws InvalidAnswer */
+  tell(core: Core, node: Node, { event, loss = "nothing" }: Stimulus): readonly Send[] {
+    const told = this.eventOf(node, event);
+    if (told.kind !== "restart") return sendsIn(called(null, () => core.running.take(told)));
+    core.running = restartNode(core.running, loss, null);
+    return sendsIn(core.running.sent ?? []);
+  }
+
+  /**
+   * Returns the local state to which a stimulus applies: after a loss of power, unsynced fields
+   * have fallen back.
+   */
+  before(node: Node, local: number, { loss }: Stimulus): number {
+    return loss === "unsynced" ? this.#sources.steps.afterLoss(node, local) : local;
+  }
+
+  /**
+   * Whether a node is in a local state, and would restart with its durable fields.
+   * @throws InvalidAnswer
+   */
+  isAt(core: Core, node: Node, local: number): boolean {
+    return this.#shows(core, node, local) && this.#keeps(core, node, local);
+  }
+
+  /** Whether a node shows the state that the model has in a local state. */
+  #shows(core: Core, node: Node, local: number): boolean {
+    const found = called("state", () => core.running.state());
+    const bytes = encoded(node, found, "state");
+    return compareBytes(bytes, this.#sources.steps.stateBytes(node.index, local)) === 0;
+  }
+
+  /**
+   * Whether a node ignores a list of events: it sends nothing, and shows the same local state after
+   * each. Only after the last one is its disk compared, too.
+   */
+  ignores(core: () => Core, node: Node, local: number, events: Iterable<Stimulus>): boolean {
+    try {
+      const one = core();
+      for (const event of events)
+        if (this.tell(one, node, event).length > 0 || !this.#shows(one, node, local)) return false;
+      return this.#keeps(one, node, local);
+    } catch (error) {
+      if (error instanceof InvalidAnswer) return false;
+      throw error;
+    }
+  }
+
+  /** Compares a node that has just started. Returns null if it agrees with the model. */
+  compareStart(core: Core, node: Node, local: number, outcome: Outcome<object>) {
+    const { instance, envelopes } = this.#sources;
+    const place = { rule: `initial.${node.role}` };
+    const sends = envelopesOf(instance, envelopes.intern, node.index, outcome, place);
+    return this.#compared(node, { local, sends }, 0, core, () => sendsIn(core.running.sent ?? []));
+  }
+
+  /**
+   * Tells a node an event and compares the result. `step` is the model's step from `local`, or
+   * `NONE`. Returns null if both agree.
+   */
+  compare(core: Core, node: Node, local: number, stimulus: Stimulus, step: number) {
+    const { instance } = this.#sources;
+    const expected = this.#expected(local, step);
+    const round = instance.inRounds ? this.eventOf(node, stimulus.event).round + 1 : 0;
+    return this.#compared(node, expected, round, core, () => this.tell(core, node, stimulus));
+  }
+
+  /** Returns the mismatch of an implementation that threw or gave an invalid answer. */
+  failed(node: Node, local: number, step: number, { message, field }: InvalidAnswer): Mismatch {
+    return this.#withError(node, this.#expected(local, step), message, field);
+  }
+
+  /** Returns an event as an adapter is told it, memoised. */
+  eventOf(node: Node, event: number): NamedEvent {
+    const known = this.#events[node.index]!.get(event);
+    if (known !== undefined) return known;
+    const made = deepFreeze(this.#eventOf(node, event));
+    this.#events[node.index]!.set(event, made);
+    return made;
+  }
+
+  #eventOf(node: Node, event: number): NamedEvent {
+    const { instance, envelopes, steps } = this.#sources;
+    const number = event >> 1;
+    const { tag } = steps.handler(node, event);
+    if ((event & 1) === 0)
+      return {
+        kind: "message",
+        tag,
+        from: instance.nodes[envelopes.sender(number)]!.id,
+        round: envelopes.round(number),
+        fields: envelopes.payload(number) as Record<string, unknown>,
+      };
+    if (node.roundEnd !== null)
+      return { kind: "round", tag, from: null, round: number, fields: {} };
+    const { kind, payload } = node.inputs[number]!;
+    return { kind, tag, from: null, round: 0, fields: payload as Record<string, unknown> };
+  }
+
+  #expected(local: number, step: number): Expected {
+    const { steps } = this.#sources;
+    return step === NONE
+      ? { local, sends: [] }
+      : { local: steps.after(step), sends: steps.sends(step) };
+  }
+
+  #compared(
+    node: Node,
+    expected: Expected,
+    round: number,
+    core: Core,
+    sent: () => readonly Send[],
+  ): Mismatch | null {
+    try {
+      const sends = this.#numbered(node, sent(), round);
+      const agrees =
+        sameSends(sends, expected.sends, this.#sources.envelopes) &&
+        this.isAt(core, node, expected.local);
+      return agrees ? null : this.#explained(core, node, expected, sends);
+    } catch (error) {
+      if (!(error instanceof InvalidAnswer)) throw error;
+      return this.#withError(node, expected, error.message, error.field);
+    }
+  }
+
+  /** Interns sends as envelopes, so that their payloads are compared by canonical bytes. */
+  #numbered(node: Node, sends: readonly Send[], round: number): readonly number[] {
+    if (sends.length === 0) return [];
+    const { instance, envelopes } = this.#sources;
+    const place = { rule: "sends" };
+    try {
+      const intern = envelopes.internIn(round);
+      return envelopesOf(instance, intern, node.index, { state: {}, sends }, place);
+    } catch (error) {
+      if (error instanceof InvalidModel) throw new InvalidAnswer(error.message, error.field);
+      throw error;
+    }
+  }
+
+  /**
+   * Whether the node would restart with the durable fields that the model keeps of a local state.
+   */
+  #keeps(core: Core, node: Node, local: number): boolean {
+    const { steps } = this.#sources;
+    const wanted = this.#disks.kept(node, local);
+    if (wanted === NONE) return true;
+    const kept = this.#afterRestart(core, node, steps.state(node.index, wanted));
+    if (kept === null) return true;
+    const bytes = encoded(node, kept, "durable");
+    return compareBytes(bytes, steps.stateBytes(node.index, wanted)) === 0;
+  }
+
+  /**
+   * Returns a state with the durable fields that a restarted copy of the node has; null if the role
+   * has no durable fields.
+   */
+  #afterRestart(core: Core, { role }: Node, state: object): object | null {
+    const fields = durableOf(this.#sources.instance, role);
+    if (fields.length === 0) return null;
+    const again = restartNode(core.running, "nothing", "durable");
+    const found: unknown = called("durable", () => again.state());
+    if (typeof found !== "object" || found === null)
+      throw new InvalidAnswer("what is left of it after a restart is no state", "durable");
+    const given = new Map<string, unknown>(Object.entries(found));
+    return { ...state, ...Object.fromEntries(fields.map((name) => [name, given.get(name)])) };
+  }
+
+  #explained(core: Core, node: Node, expected: Expected, sends: readonly number[]): Mismatch {
+    const { steps } = this.#sources;
+    const wanted = steps.state(node.index, expected.local);
+    const shown = called("state", () => core.running.state());
+    const found = canonical(node, shown, "state");
+    const durable = this.#explainedDisk(core, node, expected.local);
+    return {
+      expected: this.#reaction(node, expected),
+      actual: { state: toJson(found), sends: this.#messages(sends) },
+      durable: durable.fields.length === 0 ? null : durable.shown,
+      fields: [
+        ...fieldsThatDiffer("state", wanted, found),
+        ...(sameSends(sends, expected.sends, this.#sources.envelopes) ? [] : ["sends"]),
+        ...durable.fields,
+      ],
+    };
+  }
+
+  #explainedDisk(core: Core, node: Node, local: number) {
+    const { instance, steps } = this.#sources;
+    const after = this.#disks.kept(node, local);
+    const wanted = steps.state(node.index, after === NONE ? local : after);
+    const left = after === NONE ? null : this.#afterRestart(core, node, wanted);
+    const kept = canonical(node, left ?? wanted, "durable");
+    const names = durableOf(instance, node.role);
+    return {
+      fields: fieldsThatDiffer("durable", wanted, kept),
+      shown: { expected: toJson(only(names, wanted)), actual: toJson(only(names, kept)) },
+    };
+  }
+
+  #withError(node: Node, expected: Expected, error: string, field: string | null): Mismatch {
+    const fields = field === null ? [] : [field];
+    return { expected: this.#reaction(node, expected), actual: { error }, durable: null, fields };
+  }
+
+  #reaction({ index }: Node, { local, sends }: Expected): Reaction {
+    const state = toJson(this.#sources.steps.state(index, local));
+    return { state, sends: this.#messages(sends) };
+  }
+
+  #messages(sends: readonly number[]): Reaction["sends"] {
+    return sends.map((envelope) => {
+      const { to, tag, payload } = messageOf(this.#sources, envelope);
+      return { to, tag, payload };
+    });
+  }
+}

@@ -1,0 +1,129 @@
+/** Runs all nodes of the implementation side by side, along one random run of the model. */
+import type { Adapter, Loss } from "../../../impl/adapter.ts";
+import { NONE } from "../../semantics/network/events.ts";
+import type { Node } from "../../model/instance.ts";
+import { InvalidAnswer } from "./answers.ts";
+import { Comparer, type Core, type Stimulus, type Mismatch } from "./comparer.ts";
+import { Examiner, noEvents, type Divergence, type EventHistory } from "./examiner.ts";
+import type { Sources } from "./sources.ts";
+
+export class Cores {
+  readonly sources: Sources;
+  readonly comparer: Comparer;
+  /** The model's local state of each node, by node index. */
+  readonly locals: number[];
+  /** The number of events compared, and the nodes at which they were. */
+  pairs = 0;
+  readonly nodes = new Set<string>();
+  found: Divergence | null = null;
+
+  readonly #initial: readonly number[];
+  /** Running nodes; null for roles left to the model. */
+  readonly #cores: readonly (Core | InvalidAnswer | null)[];
+  readonly #histories: EventHistory[];
+  /** For each node: the data lost when it last stopped. */
+  readonly #losses: Loss[];
+
+  constructor(sources: Sources, adapter: Adapter, states: readonly object[]) {
+    this.sources = sources;
+    this.comparer = new Comparer(sources, adapter);
+    this.locals = states.map((state, node) => sources.steps.internState(node, state));
+    this.#initial = [...this.locals];
+    this.#histories = states.map(() => noEvents);
+    this.#losses = states.map(() => "nothing");
+    this.#cores = sources.instance.nodes.map((node) => this.#start(node));
+  }
+
+  /** Returns the model's step for an event in the present state of a node, or `NONE`. */
+  step({ index }: Node, event: number): number {
+    return this.sources.steps.step(index, this.locals[index]!, event);
+  }
+
+  /** Applies a step to the model's state of a node. `NONE` changes nothing. */
+  take({ index }: Node, step: number): void {
+    if (step !== NONE) this.locals[index] = this.sources.steps.after(step);
+  }
+
+  /** Stops a node. The implementation is told nothing until it restarts. */
+  stop(node: Node, loss: Loss): void {
+    const { index } = node;
+    this.locals[index] = this.comparer.before(node, this.locals[index]!, { event: NONE, loss });
+    this.#losses[index] = loss;
+  }
+
+  /**
+   * Tells an event to model and implementation, and compares the results.
+   * @param at index of the action, or turn, that the event belongs to.
+   */
+  tell(node: Node, event: number, at: number, isOffPath = false): void {
+    const { index } = node;
+    const step = this.step(node, event);
+    const core = this.#cores[index]!;
+    if (core === null) return this.take(node, step);
+    const local = this.locals[index]!;
+    const past = this.#histories[index]!;
+    this.pairs++;
+    this.nodes.add(node.id);
+    const stimulus = this.#stimulus(node, event);
+    const mismatch = this.#compared(core, node, stimulus, step);
+    if (mismatch !== null) this.found ??= { node, past, event, at, local, step, mismatch };
+    this.#histories[index] = { prev: past, ...stimulus, at, isOffPath };
+    this.take(node, step);
+  }
+
+  /**
+   * Tells a node events that the model declines, before the action with index `at`. The node must
+   * ignore them, so all are told to one node. Only if it does not are they compared one by one.
+   */
+  tellDeclined(node: Node, events: readonly number[], at: number): void {
+    const core = this.#cores[node.index]!;
+    if (events.length === 0 || core === null || core instanceof InvalidAnswer) return;
+    const told = events.map((event) => ({ event }));
+    this.pairs += events.length;
+    this.nodes.add(node.id);
+    const past = this.#histories[node.index]!;
+    const all = told.reduce<EventHistory>(
+      (prev, one) => ({ prev, ...one, at, isOffPath: true }),
+      past,
+    );
+    this.#histories[node.index] = all;
+    const local = this.locals[node.index]!;
+    if (this.comparer.ignores(() => core, node, local, told)) return;
+    this.found ??= this.#firstDivergence(node, all);
+    // An implementation that is not deterministic may agree in the replay: tell this node again.
+    for (const event of events) if (this.found === null) this.tell(node, event, at, true);
+  }
+
+  /** Replays the history of a node, and returns the first event at which it differs. */
+  #firstDivergence(node: Node, past: EventHistory): Divergence | null {
+    const examiner = new Examiner(this.sources, this.comparer);
+    return examiner.firstDivergence({ node, initial: this.#initial[node.index]! }, past);
+  }
+
+  #stimulus({ index, inputs }: Node, event: number): Stimulus {
+    const isRestart = (event & 1) === 1 && inputs[event >> 1]?.kind === "restart";
+    return isRestart ? { event, loss: this.#losses[index]! } : { event };
+  }
+
+  #compared(
+    core: Core | InvalidAnswer,
+    node: Node,
+    event: Stimulus,
+    step: number,
+  ): Mismatch | null {
+    const local = this.locals[node.index]!;
+    return core instanceof InvalidAnswer
+      ? this.comparer.failed(node, local, step, core)
+      : this.comparer.compare(core, node, local, event, step);
+  }
+
+  #start(node: Node): Core | InvalidAnswer | null {
+    if (!this.comparer.isCompared(node)) return null;
+    try {
+      return this.comparer.start(node, this.locals[node.index]!);
+    } catch (error) {
+      if (error instanceof InvalidAnswer) return error;
+      throw error;
+    }
+  }
+}

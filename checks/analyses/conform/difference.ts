@@ -1,0 +1,52 @@
+/** Builds the report of a difference, with all that it takes to understand and reproduce it. */
+import { NONE } from "../../semantics/network/events.ts";
+import type { Handler } from "../../engine/memos/steps.ts";
+import type { AnyRule } from "../../model/apply.ts";
+import { locateRules } from "../../base/host/locate.ts";
+import type { Counterexample } from "../../results/report.ts";
+import { toJson } from "../../model/schema/to-json.ts";
+import type { Comparer } from "./comparer.ts";
+import { eventsOf, type Divergence } from "./examiner.ts";
+import type { Difference, ToldEvent } from "../../results/conform-report.ts";
+import type { Sources } from "./sources.ts";
+
+/** Describes a difference. The trace has to lead to the event at which it was found. */
+export const differenceOf = (
+  { steps }: Sources,
+  comparer: Comparer,
+  { node, past, event, at, local, step, mismatch }: Divergence,
+  { traitors, initial, down, apart, sent, steps: path }: Counterexample,
+): Difference => {
+  const told = (number: number): ToldEvent => {
+    const { kind, tag, from, round, fields } = comparer.eventOf(node, number);
+    return { kind, tag, from, round, payload: toJson(fields) };
+  };
+  const handler = event === null ? null : steps.handler(node, event);
+  const written = handler === null ? null : writtenOf(handler);
+  return {
+    node: node.id,
+    event: event === null ? null : told(event),
+    rule: handler?.name ?? null,
+    enabled: step !== NONE,
+    section: handler?.rule.section ?? null,
+    source: written === null ? null : (locateRules([written])[0] ?? null),
+    before: toJson(steps.state(node.index, local)),
+    ...mismatch,
+    told: eventsOf(past)
+      .filter((one) => one.at === at || one.isOffPath === true)
+      .map((one) => told(one.event)),
+    traitors,
+    initial,
+    ...(down !== undefined && { down }),
+    ...(apart !== undefined && { apart }),
+    sent,
+    path,
+  };
+};
+
+/**
+ * Returns the rule as written in the model, to locate its source. Restarts are rules of the engine
+ * that call such a rule.
+ */
+const writtenOf = (handler: Handler): AnyRule | null =>
+  handler.written === undefined ? handler.rule : handler.written;

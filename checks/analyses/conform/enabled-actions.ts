@@ -1,0 +1,151 @@
+/**
+ * Derives the enabled actions of a node in a random run: the same ones that the interpreter
+ * accepts, but from memoised steps. For a crash in mid-step, the caller chooses which messages
+ * leave.
+ */
+import type { Loss } from "../../../impl/adapter.ts";
+import { forgeriesBy } from "../../semantics/adversary/signing.ts";
+import type { Interpreter } from "../../semantics/interpreter/interpreter.ts";
+import type { World } from "../../semantics/interpreter/world.ts";
+import type { Action } from "../../semantics/actions.ts";
+import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { deliverable } from "../../semantics/network/inbox.ts";
+import type { Cores } from "./cores.ts";
+
+/** The enabled actions of a node, valid until something that decides them changes. */
+export interface NodeActions {
+  readonly actions: readonly Action[];
+  /** Events that its rules decline, except for those that a queue discards: these are actions. */
+  readonly declined: readonly number[];
+}
+
+/** Access to the model's steps in the present states. */
+export interface Rules extends Pick<Cores, "sources" | "step"> {
+  readonly interpreter: Pick<Interpreter, "isDue">;
+}
+
+/** Actions that stop a node, and what the node loses. */
+export const LOSSES: Readonly<Partial<Record<Action["kind"], Loss>>> = {
+  crash: "nothing",
+  "power-loss": "unsynced",
+};
+
+/** Whether a budget exists and is not used up. */
+const isLeft = ({ left }: World, pool: number): boolean => pool >= 0 && left[pool]! > 0;
+
+export const enabledActions = (rules: Rules, world: World, node: Node): NodeActions => {
+  if (world.traitors.includes(node.index)) return { actions: [], declined: [] };
+  if (!world.up[node.index]) return { actions: restarts(rules, world, node), declined: [] };
+  const declined: number[] = [];
+  const own = [
+    ...received(rules, world, node, declined),
+    ...forged(rules, world, node, declined),
+    ...inputs(rules, world, node, declined),
+  ];
+  const mayStop = isLeft(world, node.faults.crashMidStep);
+  const stopping = own.filter(({ kind }) => mayStop && kind !== "discard" && kind !== "suspect");
+  const actions = [
+    ...own,
+    ...messageFaults(rules, world, node),
+    ...(["crash", "power-loss"] as const).flatMap((kind): readonly Action[] => {
+      const pool = node.faults[kind === "crash" ? "crash" : "powerLoss"];
+      return isLeft(world, pool) ? [{ kind, node: node.index, subject: 0 }] : [];
+    }),
+    ...stopping.map((action) => ({ ...action, leaving: 0 })),
+  ];
+  return { actions, declined };
+};
+
+/**
+ * Messages that can be delivered or discarded. Adds to `declined` those that just stay in flight.
+ */
+const received = (
+  rules: Rules,
+  { inboxes, cut }: World,
+  node: Node,
+  declined: number[],
+): readonly Action[] => {
+  const { envelopes, instance } = rules.sources;
+  const { index } = node;
+  const inbox = inboxes[index]!;
+  return deliverable(inbox, envelopes).flatMap((place): readonly Action[] => {
+    const subject = inbox[place]!;
+    if (cut.has(envelopes.sender(subject) * instance.nodes.length + index)) return [];
+    const event = messageEvent(subject);
+    if (rules.step(node, event) !== NONE) return [{ kind: "deliver", node: index, subject }];
+    if (envelopes.kind(subject) === "fifo") return [{ kind: "discard", node: index, subject }];
+    declined.push(event);
+    return [];
+  });
+};
+
+/** Messages that traitors may send it at any time. Those that it declines are no actions. */
+const forged = (
+  { sources: { envelopes, instance }, step }: Rules,
+  { traitors, cut, known }: World,
+  node: Node,
+  declined: number[],
+): readonly Action[] => {
+  const { index } = node;
+  const connected = traitors.filter((from) => !cut.has(from * instance.nodes.length + index));
+  // Where nobody is a traitor, schemas may have more values than can be listed.
+  if (connected.length === 0) return [];
+  const forgeries = forgeriesBy(new Set(traitors), [...known.values()], instance, node);
+  return connected.flatMap((from) =>
+    forgeries.flatMap(({ tag, payload }): readonly Action[] => {
+      const subject = envelopes.intern(from, index, tag, payload, 0);
+      const event = messageEvent(subject);
+      if (step(node, event) !== NONE) return [{ kind: "deliver", node: index, subject }];
+      declined.push(event);
+      return [];
+    }),
+  );
+};
+
+/** Timers, false suspicions included, and requests. */
+const inputs = (rules: Rules, world: World, node: Node, declined: number[]): readonly Action[] =>
+  node.inputs.flatMap(({ kind, budget, detects }, subject): readonly Action[] => {
+    if (kind === "restart") return [];
+    const event = inputEvent(subject);
+    if (rules.step(node, event) === NONE) {
+      declined.push(event);
+      return [];
+    }
+    if (budget >= 0 && !isLeft(world, budget)) return [];
+    if (rules.interpreter.isDue(world, node, subject)) return [{ kind, node: node.index, subject }];
+    return isLeft(world, detects?.suspect ?? -1)
+      ? [{ kind: "suspect", node: node.index, subject }]
+      : [];
+  });
+
+const messageFaults = ({ sources }: Rules, world: World, node: Node): readonly Action[] => {
+  if (node.receives.every(({ drop, duplicate }) => drop < 0 && duplicate < 0)) return [];
+  const inbox = world.inboxes[node.index]!;
+  return (["drop", "duplicate"] as const).flatMap((kind) =>
+    deliverable(inbox, sources.envelopes).flatMap((place): readonly Action[] => {
+      const subject = inbox[place]!;
+      const pool = node.receives[sources.envelopes.tag(subject)]![kind];
+      return isLeft(world, pool) ? [{ kind, node: node.index, subject }] : [];
+    }),
+  );
+};
+
+const restarts = (rules: Rules, world: World, node: Node): readonly Action[] => {
+  if (!isLeft(world, node.faults.restart)) return [];
+  return node.inputs.flatMap(({ kind }, subject): readonly Action[] => {
+    const mayRestart = kind === "restart" && rules.step(node, inputEvent(subject)) !== NONE;
+    return mayRestart ? [{ kind, node: node.index, subject }] : [];
+  });
+};
+
+/** Returns the enabled actions of the network: partitions and healing. */
+export const linkActions = ({ partitions }: Instance, world: World): readonly Action[] => {
+  if (partitions.length === 0) return [];
+  const heal: Action = { kind: "heal", node: -1, subject: 0 };
+  const partings = partitions.flatMap(({ kind, links, budget }, subject): readonly Action[] => {
+    const isNew = links.some((link) => !world.cut.has(link));
+    return isNew && isLeft(world, budget) ? [{ kind, node: -1, subject }] : [];
+  });
+  return world.cut.size > 0 ? [...partings, heal] : partings;
+};

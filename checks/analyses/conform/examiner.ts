@@ -1,0 +1,168 @@
+/**
+ * Compares the implementation in one state of its model. For each test case a fresh node is started
+ * and told everything that led the model's node into that state.
+ */
+import type { Outcome } from "../../../models/language/protocol.ts";
+import { NONE } from "../../semantics/network/events.ts";
+import type { Node } from "../../model/instance.ts";
+import { insideSchema } from "../../model/inside-schema.ts";
+import { InvalidAnswer } from "./answers.ts";
+import type { Comparer, Core, Stimulus, Mismatch } from "./comparer.ts";
+import type { Sources } from "./sources.ts";
+
+/**
+ * The events that a node was told, as a linked list with the last event first. Histories share
+ * tails.
+ */
+export interface EventHistory extends Stimulus {
+  /** Null for the empty history, which is no event itself. */
+  readonly prev: EventHistory | null;
+  /** Index on the path of the action, or turn, that the event belongs to. */
+  readonly at: number;
+  /** Whether the event is no step of the path, because the model declines it. */
+  readonly isOffPath?: boolean;
+}
+
+export const noEvents: EventHistory = { prev: null, event: NONE, at: -1 };
+
+export const eventsOf = (past: EventHistory): readonly EventHistory[] => {
+  const events: EventHistory[] = [];
+  for (let one = past; one.prev !== null; one = one.prev) events.push(one);
+  return events.toReversed();
+};
+
+/** An event to compare, and the model's step for it or `NONE`. */
+export interface Question extends Stimulus {
+  readonly step: number;
+}
+
+export interface TestCase {
+  readonly node: Node;
+  /** The local states in which the node starts, and in which it is compared, up or down. */
+  readonly initial: number;
+  readonly local: number;
+  readonly past: EventHistory;
+  /** Index on the path of the action, or turn, that the questions belong to. */
+  readonly at: number;
+  readonly questions: readonly Question[];
+}
+
+export interface Divergence {
+  readonly node: Node;
+  /** The events before this one. `event` is null if the node differs as it starts. */
+  readonly past: EventHistory;
+  readonly event: number | null;
+  readonly at: number;
+  readonly local: number;
+  readonly step: number;
+  readonly mismatch: Mismatch;
+}
+
+export class Examiner {
+  readonly #sources: Sources;
+  readonly #comparer: Comparer;
+
+  constructor(sources: Sources, comparer: Comparer) {
+    this.#sources = sources;
+    this.#comparer = comparer;
+  }
+
+  /** Compares how a node starts. Returns null if it agrees with the model. */
+  askStart(node: Node, outcome: Outcome<object>): Divergence | null {
+    const { steps } = this.#sources;
+    const place = { rule: `initial.${node.role}` };
+    const local = insideSchema("state", place, () => steps.internState(node.index, outcome.state));
+    const mismatch = this.#guarded(node, local, NONE, () => {
+      const core = this.#comparer.start(node, local);
+      return this.#comparer.compareStart(core, node, local, outcome);
+    });
+    if (mismatch === null) return null;
+    return { node, past: noEvents, event: null, at: 0, local, step: NONE, mismatch };
+  }
+
+  /** Runs a test case. Returns the first difference, or null. */
+  ask(testCase: TestCase): Divergence | null {
+    const declined = testCase.questions.filter(({ step }) => step === NONE);
+    const found = declined.length === 0 ? null : this.#askDeclined(testCase, declined);
+    if (found !== null) return found;
+    for (const question of testCase.questions) {
+      if (question.step === NONE) continue;
+      const found = this.#askOne(testCase, question);
+      if (found !== null) return found;
+    }
+    return null;
+  }
+
+  /**
+   * Compares events that the model declines. One node is told all of them, since none may have an
+   * effect. Only if that fails are they compared one by one, to find the event at fault.
+   */
+  #askDeclined(testCase: TestCase, declined: readonly Question[]): Divergence | null {
+    const { node, local } = testCase;
+    const core = (): Core => this.#told(testCase);
+    if (this.#comparer.ignores(core, node, local, declined)) return null;
+    for (const question of declined) {
+      const found = this.#askOne(testCase, question);
+      if (found !== null) return found;
+    }
+    const all = declined.reduce<EventHistory>(
+      (prev, { event }) => ({ prev, event, at: testCase.at }),
+      testCase.past,
+    );
+    return this.firstDivergence(testCase, all);
+  }
+
+  #askOne(testCase: TestCase, { step, ...stimulus }: Question): Divergence | null {
+    const { node, local, past, at } = testCase;
+    const mismatch = this.#guarded(node, local, step, () =>
+      this.#comparer.compare(this.#told(testCase), node, local, stimulus, step),
+    );
+    if (mismatch === null) return null;
+    const first = this.firstDivergence(testCase, { prev: past, ...stimulus, at });
+    // An implementation that is not deterministic may agree in the replay: it differs as well.
+    return first ?? { node, past, event: stimulus.event, at, local, step, mismatch };
+  }
+
+  /** Starts a node and tells it the history of a test case. @throws InvalidAnswer */
+  #told({ node, initial, past }: TestCase): Core {
+    const core = this.#comparer.start(node, initial);
+    for (const stimulus of eventsOf(past)) this.#comparer.tell(core, node, stimulus);
+    return core;
+  }
+
+  /** Replays a history to a fresh node. Returns the first event at which it differs, or null. */
+  firstDivergence(
+    { node, initial }: Pick<TestCase, "node" | "initial">,
+    all: EventHistory,
+  ): Divergence | null {
+    const { steps } = this.#sources;
+    let core: Core | null = null;
+    let after = initial;
+    for (const { prev, at, ...stimulus } of eventsOf(all)) {
+      const { event } = stimulus;
+      const local = this.#comparer.before(node, after, stimulus);
+      const step = steps.stepUncached(node.index, local, event);
+      const mismatch = this.#guarded(node, local, step, () => {
+        core ??= this.#comparer.start(node, initial);
+        return this.#comparer.compare(core, node, local, stimulus, step);
+      });
+      if (mismatch !== null) return { node, past: prev!, event, at, local, step, mismatch };
+      after = step === NONE ? local : steps.after(step);
+    }
+    return null;
+  }
+
+  #guarded(
+    node: Node,
+    local: number,
+    step: number,
+    compare: () => Mismatch | null,
+  ): Mismatch | null {
+    try {
+      return compare();
+    } catch (error) {
+      if (!(error instanceof InvalidAnswer)) throw error;
+      return this.#comparer.failed(node, local, step, error);
+    }
+  }
+}

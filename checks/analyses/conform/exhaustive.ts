@@ -1,0 +1,143 @@
+/**
+ * Compares every reachable pair of a node's state and an event. Breadth-first order makes the path
+ * to the first difference a shortest one.
+ */
+import type { Adapter } from "../../../impl/adapter.ts";
+import { replayerOf } from "../../engine/states/path-replayer.ts";
+import { tablesOf } from "../../engine/states/tables.ts";
+import { Search, type Watching } from "../../engine/search/search.ts";
+import type { Host } from "../../base/host/host.ts";
+import { Pacer } from "../../base/pacer.ts";
+import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { CheckOptions, Counterexample, Progress } from "../../results/report.ts";
+import { ActionsWalk, type Walk } from "./actions-walk.ts";
+import { Comparer } from "./comparer.ts";
+import { differenceOf } from "./difference.ts";
+import { Examiner, type Divergence, type TestCase } from "./examiner.ts";
+import type { ConformResult, Difference } from "../../results/conform-report.ts";
+import { TurnsWalk } from "./turns-walk.ts";
+
+type ConformOutcome = Pick<
+  ConformResult,
+  "verdict" | "states" | "pairs" | "nodes" | "stopped" | "memoryLimit" | "difference"
+>;
+
+/** Searches an instance, then compares the implementation in every state found. */
+export const exhaustive = async (
+  instance: Instance,
+  adapter: Adapter,
+  asked: Pick<CheckOptions, "maxStates" | "maxMemory" | "timeout">,
+  host: Host,
+  watching: Watching,
+): Promise<ConformOutcome> => {
+  const { maxStates, maxMemory, timeout = Infinity } = asked;
+  const onPause = (): void => watching.onProgress?.(comparison.progress(host));
+  const pacer = new Pacer(host, { timeout, signal: watching.signal, onPause });
+  // The comparison takes about as long as the search, so the search gets half of the time.
+  const bounds = { ...(maxStates && { maxStates }), ...(maxMemory && { maxMemory }) };
+  const limits = limitsOf({ ...bounds, timeout: timeout / 2 }, host);
+  const search = new Search(tablesOf(instance, false), [], limits, host);
+  await search.run(watching);
+  const comparison = new Comparison(search, adapter);
+  const stopped = await comparison.run(pacer);
+  const answer = comparison.answer(search.stopped ?? stopped);
+  return { ...answer, memoryLimit: memoryLimitOf(limits, answer.stopped) };
+};
+
+class Comparison {
+  readonly #search: Search;
+  readonly #comparer: Comparer;
+  readonly #examiner: Examiner;
+  readonly #walk: Walk;
+  readonly #nodes = new Set<string>();
+  #pairs = 0;
+  /** The number of rows still to compare, for progress reports. */
+  #left = 0;
+  #found: { readonly found: Divergence; readonly row: number } | null = null;
+
+  constructor(search: Search, adapter: Adapter) {
+    const { tables } = search;
+    this.#search = search;
+    this.#comparer = new Comparer(tables, adapter);
+    this.#examiner = new Examiner(tables, this.#comparer);
+    this.#walk = tables.instance.inRounds ? new TurnsWalk(search) : new ActionsWalk(search);
+  }
+
+  /**
+   * Compares rows until a difference is found, all are compared, or a limit is reached. Returns the
+   * limit, or null.
+   */
+  async run(pacer: Pacer): Promise<ConformOutcome["stopped"]> {
+    if (this.#search.stopped === "interrupt") return "interrupt";
+    const rows = this.#search.found.size;
+    for (let row = 0; row < rows; row++) {
+      this.#left = rows - row;
+      for (const testCase of this.#testCases(row)) {
+        if (testCase !== null) this.#ask(row, testCase);
+        if (this.#found !== null) return null;
+        if (pacer.isDue && (await pacer.isOver())) return pacer.stopped;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Yields the test cases of a row, then null, so that the clock is checked even in rows without
+   * any.
+   */
+  *#testCases(row: number): Generator<TestCase | null> {
+    for (const testCase of this.#walk.visit(row))
+      if (this.#comparer.isCompared(testCase.node)) yield testCase;
+    yield null;
+  }
+
+  answer(stopped: ConformOutcome["stopped"]): Omit<ConformOutcome, "memoryLimit"> {
+    const { instance } = this.#search.tables;
+    const verdict = stopped === null ? "conforms-within-bounds" : "budget-exceeded";
+    return {
+      verdict: this.#found === null ? verdict : "differs",
+      states: this.#search.states,
+      pairs: this.#pairs,
+      nodes: instance.nodes.map(({ id }) => id).filter((id) => this.#nodes.has(id)),
+      stopped,
+      difference: this.#difference(),
+    };
+  }
+
+  #ask(row: number, testCase: TestCase): void {
+    this.#pairs += testCase.questions.length;
+    this.#nodes.add(testCase.node.id);
+    const found = this.#examiner.ask(testCase);
+    if (found !== null) this.#found = { found, row };
+  }
+
+  #difference(): Difference | null {
+    if (this.#found === null) return null;
+    const { found, row } = this.#found;
+    const trace = traceTo(this.#search, row, found.at);
+    return differenceOf(this.#search.tables, this.#comparer, found, trace);
+  }
+
+  progress(host: Host): Progress {
+    const { states, generated, found, seconds } = this.#search;
+    return {
+      states,
+      generated,
+      depth: found.depth,
+      frontier: this.#left,
+      seconds,
+      memory: host.memory(),
+    };
+  }
+}
+
+/** Returns the trace of the first actions, or turns, on the path to a row. */
+const traceTo = (search: Search, row: number, actions: number): Counterexample => {
+  const path = search.found.pathTo(row);
+  return replayerOf(search.tables, []).traceOf({
+    ...path,
+    actions: path.actions.slice(0, actions),
+    numbers: path.numbers?.slice(0, actions) ?? null,
+  });
+};

@@ -1,0 +1,15 @@
+/** Classifies differences, so that shrinking does not slip from one to another. */
+import { NONE } from "../../semantics/network/events.ts";
+import type { StepMemo } from "../../engine/memos/steps.ts";
+import type { Divergence } from "./examiner.ts";
+
+/**
+ * Returns a key that is equal for differences of one kind: the same role, rule and fields, alike in
+ * whether the rule was enabled and whether the implementation failed.
+ */
+export const kindOf = (steps: StepMemo, { node, event, step, mismatch }: Divergence): string => {
+  const { actual, fields } = mismatch;
+  const rule = event === null ? null : steps.handler(node, event).name;
+  const places = fields.map((field) => field.replace(/\[\d+\]/g, "[]"));
+  return JSON.stringify([node.role, rule, step === NONE, "error" in actual, places]);
+};

@@ -1,0 +1,157 @@
+/**
+ * Random schedules. A choice names a node, or the network, and a number that picks one of its
+ * enabled actions. A choice without an enabled action is skipped, so the others keep their meaning
+ * when shrinking removes one. Before each of its actions, and at the end, a node is told all events
+ * that its model declines.
+ */
+import * as fc from "fast-check";
+import type { Adapter } from "../../../impl/adapter.ts";
+import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
+import type { Action } from "../../semantics/actions.ts";
+import { initialOutcomes } from "../../model/initial.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { ActionsRun, stepOf, type RunStart, type Step } from "./actions-run.ts";
+import { differenceIn, roughDifferenceIn, type RandomRun, type RunResult } from "./random-run.ts";
+import { minimal } from "../../base/ddmin.ts";
+import { kindOf } from "./kind.ts";
+import type { Difference } from "../../results/conform-report.ts";
+import { sourcesOf } from "./sources.ts";
+
+/** One choice. For a crash in mid-step, `leaving` is a bit set of the messages that still leave. */
+type Choice = readonly [slot: number, pick: number, leaving: number];
+interface Schedule {
+  /** The index of the set of traitors. */
+  readonly coalition: number;
+  /** For each node, the index of its start. */
+  readonly starts: readonly number[];
+  /**
+   * Actions that this run never takes. If anything could happen at any time, nearly all schedules
+   * would consist of timeouts and faults, and make no progress.
+   */
+  readonly muted: readonly string[];
+  readonly choices: readonly Choice[];
+}
+
+/** The range of `pick`: more than the enabled actions of one node, as a rule. */
+const PICKS = 1 << 10;
+/** The range of `leaving`: a bit for each message of one step. */
+const SUBSETS = 1 << 12;
+
+export const randomActions = (instance: Instance, adapter: Adapter): RandomRun<Schedule> => {
+  const outcomes = initialOutcomes(instance);
+  const coalitions = coalitionsOf(instance).map((members) => [...members]);
+  const chosen = ({ coalition, starts }: Schedule): RunStart => ({
+    outcomes: outcomes.map((some, node) => some[starts[node]!]!),
+    traitors: coalitions[coalition]!,
+  });
+  const started = (schedule: Schedule): ActionsRun =>
+    new ActionsRun(sourcesOf(instance), adapter, chosen(schedule));
+  return {
+    valueOf: (steps) =>
+      fc.record({
+        // A seed stands for the same runs as ever where nobody is a traitor.
+        coalition: coalitions.length > 1 ? fc.nat(coalitions.length - 1) : fc.constant(0),
+        starts: fc.tuple(...outcomes.map(({ length }) => fc.nat(length - 1))),
+        muted: fc.subarray(mutableNames(instance)),
+        choices: fc.array(choiceOf(instance), { maxLength: steps, size: "max" }),
+      }),
+    play: (schedule) => played(started(schedule), instance, schedule),
+    explain: (schedule) => {
+      const run = started(schedule);
+      played(run, instance, schedule);
+      return shrunk(run, adapter, chosen(schedule));
+    },
+  };
+};
+
+const choiceOf = (instance: Instance): fc.Arbitrary<Choice> => {
+  const stops = instance.nodes.some(({ faults }) => faults.crashMidStep >= 0);
+  const slot = fc.constantFrom(...slotsOf(instance));
+  return fc.tuple(slot, fc.nat(PICKS - 1), stops ? fc.nat(SUBSETS - 1) : fc.constant(0));
+};
+
+/**
+ * Lists the nodes to draw from, with repetitions so that each role is drawn about equally often: a
+ * single node of its role is usually a hub. The network has the index after the last node, if it
+ * can be partitioned.
+ */
+const slotsOf = ({ nodes, setting, partitions }: Instance): readonly number[] => {
+  const most = Math.max(...Object.values(setting.nodes).map(({ length }) => length));
+  const slots = nodes.flatMap(({ index, role }) => {
+    const times = Math.round(most / (setting.nodes[role]?.length ?? 1));
+    return Array.from({ length: times }, () => index);
+  });
+  return partitions.length === 0 ? slots : [...slots, nodes.length];
+};
+
+const MID_STEP = "crash in mid-step";
+
+/**
+ * Lists what a run can mute: timers and requests by the names of their rules, faults by their
+ * kinds.
+ */
+const mutableNames = ({ nodes, partitions }: Instance): string[] => {
+  const inputs = nodes.flatMap((node) => node.inputs.filter(({ kind }) => kind !== "restart"));
+  const receives = nodes.flatMap((node) => node.receives);
+  const faults: Readonly<Record<string, boolean>> = {
+    crash: nodes.some((node) => node.faults.crash >= 0),
+    "power-loss": nodes.some((node) => node.faults.powerLoss >= 0),
+    [MID_STEP]: nodes.some((node) => node.faults.crashMidStep >= 0),
+    drop: receives.some(({ drop }) => drop >= 0),
+    duplicate: receives.some(({ duplicate }) => duplicate >= 0),
+    suspect: inputs.some(({ detects }) => detects !== null && detects.suspect >= 0),
+    partition: partitions.some(({ kind }) => kind === "partition"),
+    "one-way": partitions.some(({ kind }) => kind === "one-way"),
+  };
+  const possible = Object.keys(faults).filter((fault) => faults[fault]);
+  return [...new Set(inputs.map(({ name }) => name)), ...possible];
+};
+
+const played = (
+  run: ActionsRun,
+  { nodes }: Instance,
+  { muted, choices, ...start }: Schedule,
+): RunResult<Schedule> => {
+  const { cores } = run;
+  const taken: Choice[] = [];
+  for (const [slot, pick, leaving] of choices) {
+    const node = nodes[slot] ?? null;
+    const all = run.enabledAt(node);
+    const actions = all.filter((action) => !muted.includes(nameOf(node, action)));
+    const action = actions[pick % actions.length];
+    if (action === undefined) continue;
+    if (node !== null) run.decline(node);
+    if (cores.found !== null) break;
+    taken.push([slot, all.indexOf(action), leaving]);
+    run.take(action.leaving === undefined ? action : { ...action, leaving });
+    if (cores.found !== null) break;
+  }
+  for (const node of nodes) run.decline(node);
+  const effective = { ...start, muted: [], choices: taken };
+  return { cores, effective, difference: () => roughDifferenceIn(run) };
+};
+
+/** Returns the name under which an action is muted. Messages, restarts and healing never are. */
+const nameOf = (node: Node | null, { kind, subject, leaving }: Action): string => {
+  if (leaving !== undefined) return MID_STEP;
+  return kind === "timer" || kind === "request" ? node!.inputs[subject]!.name : kind;
+};
+
+/** Shrinks a run until no single step can be left out without losing the difference. */
+const shrunk = (run: ActionsRun, adapter: Adapter, start: RunStart): Difference | null => {
+  const { sources, found } = run.cores;
+  if (found === null) return null;
+  const [kind, last] = [kindOf(sources.steps, found), stepOf(sources, start, found)];
+  const again = (steps: readonly Step[]): ActionsRun | null => {
+    const other = new ActionsRun(sources, adapter, start);
+    const { cores } = other;
+    for (const step of [...steps, last]) if (cores.found === null) other.follow(step);
+    return cores.found !== null && kindOf(sources.steps, cores.found) === kind ? other : null;
+  };
+  const actions = run.steps.filter((step) => step.kind !== "aside");
+  // Declined events matter only if the implementation has wrongly changed its state on one.
+  const first = again(actions) ?? again(run.steps);
+  if (first === null) return null;
+  const least = again(minimal(first.steps, (steps) => again(steps)?.steps ?? null));
+  return differenceIn(least ?? first);
+};

@@ -1,0 +1,168 @@
+/**
+ * Random strategies of traitors. A traitor says what a loyal node would say in its place, except
+ * for its deviations: messages dropped, altered or added. Few deviations mean few lies, so
+ * strategies shrink towards the truth.
+ */
+import * as fc from "fast-check";
+import type { Adapter } from "../../../impl/adapter.ts";
+import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
+import { forgeriesBy } from "../../semantics/adversary/signing.ts";
+import { initialOutcomes } from "../../model/initial.ts";
+import type { Instance } from "../../model/instance.ts";
+import { leastRounds } from "../../semantics/rounds/run.ts";
+import { differenceIn, type RandomRun } from "./random-run.ts";
+import { minimal } from "../../base/ddmin.ts";
+import { kindOf } from "./kind.ts";
+import type { Difference } from "../../results/conform-report.ts";
+import {
+  RoundsRun,
+  type RunSetup,
+  type LieSource,
+  type Lie,
+  type RoundLink,
+} from "./rounds-run.ts";
+import { sourcesOf, type Sources } from "./sources.ts";
+
+/** A change of what one traitor says to one loyal node in one round. */
+interface Deviation {
+  readonly round: number;
+  /** Indices among the traitors, and among the loyal nodes. */
+  readonly from: number;
+  readonly to: number;
+  readonly way: "drop" | "alter" | "add";
+  /** Picks the message to drop, alter or add, modulo the number of candidates. */
+  readonly pick: number;
+  /** Picks the replacement of an altered message, likewise. */
+  readonly other: number;
+}
+
+interface RandomStrategy {
+  readonly coalition: number;
+  /** For each node, the index of its start. */
+  readonly starts: readonly number[];
+  readonly deviations: readonly Deviation[];
+}
+
+/** The range of `pick` and `other`: more than the messages to choose from, as a rule. */
+const PICKS = 1 << 12;
+
+export const randomRounds = (instance: Instance, adapter: Adapter): RandomRun<RandomStrategy> => {
+  const outcomes = initialOutcomes(instance);
+  const coalitions = coalitionsOf(instance);
+  const setupOf = ({ coalition, starts }: RandomStrategy): RunSetup => ({
+    outcomes: outcomes.map((some, node) => some[starts[node]!]!),
+    traitors: coalitions[coalition]!,
+  });
+  const runOf = (strategy: RandomStrategy, effective: Deviation[]): RoundsRun => {
+    const [sources, setup] = [sourcesOf(instance), setupOf(strategy)];
+    const run = new RoundsRun(sources, adapter, setup);
+    run.play(liesOf(sources, setup, strategy.deviations, effective));
+    return run;
+  };
+  return {
+    valueOf: (steps) =>
+      fc.record({
+        coalition: fc.nat(coalitions.length - 1),
+        starts: fc.tuple(...outcomes.map(({ length }) => fc.nat(length - 1))),
+        deviations: deviationsOf(instance, steps),
+      }),
+    play: (strategy) => {
+      const deviations: Deviation[] = [];
+      const run = runOf(strategy, deviations);
+      const effective = { ...strategy, deviations };
+      return { cores: run.cores, effective, difference: () => differenceIn(run) };
+    },
+    explain: (strategy) => shrunk(runOf(strategy, []), adapter, setupOf(strategy)),
+  };
+};
+
+const deviationsOf = (instance: Instance, steps: number): fc.Arbitrary<readonly Deviation[]> => {
+  const { nodes, traitors } = instance;
+  if (traitors === 0) return fc.constant([]);
+  const deviation = fc.record({
+    round: fc.nat(Math.max(0, leastRounds(instance) - 1)),
+    from: fc.nat(traitors - 1),
+    to: fc.nat(nodes.length - traitors - 1),
+    way: fc.constantFrom("drop", "alter", "add"),
+    pick: fc.nat(PICKS - 1),
+    other: fc.nat(PICKS - 1),
+  });
+  return fc.array(deviation, { maxLength: steps, size: "max" });
+};
+
+/**
+ * Turns deviations into lies.
+ * @param effective receives the deviations that change what is said.
+ */
+const liesOf = (
+  sources: Sources,
+  { traitors }: RunSetup,
+  deviations: readonly Deviation[],
+  effective: Deviation[],
+): LieSource => {
+  const disloyal = [...traitors];
+  const loyal = sources.instance.nodes.map(({ index }) => index).filter((at) => !traitors.has(at));
+  return (link) =>
+    deviations
+      .filter(
+        ({ round, from, to }) =>
+          round === link.round && disloyal[from] === link.from && loyal[to] === link.to,
+      )
+      .map((deviation) => (said) => {
+        const lie = lieOf(sources, traitors, link, said, deviation);
+        if (lie !== null) effective.push(deviation);
+        return lie;
+      });
+};
+
+/** Returns the lie that a deviation amounts to, or null if it changes nothing. */
+const lieOf = (
+  { instance, envelopes }: Sources,
+  traitors: ReadonlySet<number>,
+  { round, from, to, signatures }: RoundLink,
+  said: readonly number[],
+  { way, pick, other }: Deviation,
+): Lie | null => {
+  const { receives } = instance.nodes[to]!;
+  const menu = forgeriesBy(traitors, signatures, instance, instance.nodes[to]!);
+  const number = ({ tag, payload }: (typeof menu)[number]): number =>
+    envelopes.intern(from, to, tag, payload, round);
+  const adding = (drop: number | null, add: number | undefined): Lie | null =>
+    add === undefined || said.includes(add) ? null : { drop, add };
+  if (way === "add")
+    return menu.length === 0 ? null : adding(null, number(menu[pick % menu.length]!));
+  const drop = said[pick % said.length];
+  if (drop === undefined) return null;
+  if (way === "drop") return { drop, add: null };
+  const tag = envelopes.tag(drop);
+  const slot = `${tag} ${receives[tag]!.slot.of(envelopes.payload(drop) as object)}`;
+  const others = menu
+    .filter((forgery) => forgery.slot === slot)
+    .map(number)
+    .filter((one) => !said.includes(one));
+  return adding(drop, others[other % others.length]);
+};
+
+/** Shrinks a run until no single lie can be left out without losing the difference. */
+const shrunk = (run: RoundsRun, adapter: Adapter, setup: RunSetup): Difference | null => {
+  const { sources, found } = run.cores;
+  if (found === null) return null;
+  const kind = kindOf(sources.steps, found);
+  const again = (lies: readonly Lie[]): RoundsRun | null => {
+    const other = new RoundsRun(sources, adapter, setup);
+    other.play((link) => lies.filter((lie) => isOf(sources, lie, link)));
+    const { found } = other.cores;
+    return found !== null && kindOf(sources.steps, found) === kind ? other : null;
+  };
+  const least = again(minimal(run.lies, (lies) => again(lies)?.lies ?? null));
+  return least === null ? null : differenceIn(least);
+};
+
+const isOf = ({ envelopes }: Sources, { drop, add }: Lie, { round, from, to }: RoundLink) => {
+  const one = (drop ?? add)!;
+  return (
+    envelopes.round(one) === round &&
+    envelopes.sender(one) === from &&
+    envelopes.receiver(one) === to
+  );
+};

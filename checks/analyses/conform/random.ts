@@ -1,0 +1,121 @@
+/**
+ * Compares along random runs, for instances too large for an exhaustive comparison. The seed
+ * determines the runs, and one that differs is shrunk until no step can be left out.
+ */
+import * as fc from "fast-check";
+import type { Adapter } from "../../../impl/adapter.ts";
+import { Pacer } from "../../base/pacer.ts";
+import type { Host } from "../../base/host/host.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { RandomRun, RunResult } from "./random-run.ts";
+import type { ConformResult } from "../../results/conform-report.ts";
+import { randomActions } from "./random-actions.ts";
+import { randomRounds } from "./random-rounds.ts";
+
+export interface RandomOptions {
+  readonly runs: number;
+  readonly seed: number;
+  readonly steps: number;
+  /** Seconds. */
+  readonly timeout: number;
+  readonly onRuns?: (done: number, seconds: number) => void;
+}
+
+type ConformOutcome = Pick<
+  ConformResult,
+  "verdict" | "states" | "pairs" | "nodes" | "stopped" | "difference" | "random"
+>;
+
+export const random = (
+  instance: Instance,
+  adapter: Adapter,
+  options: RandomOptions,
+  host: Host,
+  signal: AbortSignal | undefined,
+): Promise<ConformOutcome> =>
+  instance.inRounds
+    ? new Runs(randomRounds(instance, adapter), options, host, signal).answer()
+    : new Runs(randomActions(instance, adapter), options, host, signal).answer();
+
+class Runs<T> {
+  readonly #randomRun: RandomRun<T>;
+  readonly #options: RandomOptions;
+  readonly #pacer: Pacer;
+  readonly #nodes = new Set<string>();
+  /** The smallest run so far with a difference. */
+  #best: RunResult<T> | null = null;
+  /** An error that the model, not the implementation, has thrown. */
+  #modelError: Error | null = null;
+  #pairs = 0;
+  #done = 0;
+
+  constructor(randomRun: RandomRun<T>, options: RandomOptions, host: Host, signal?: AbortSignal) {
+    this.#randomRun = randomRun;
+    this.#options = options;
+    this.#pacer = new Pacer(host, {
+      timeout: options.timeout,
+      signal,
+      onPause: (seconds) => options.onRuns?.(this.#done, seconds),
+    });
+  }
+
+  async answer(): Promise<ConformOutcome> {
+    const { runs, seed, steps } = this.#options;
+    await this.#check({ seed, numRuns: runs, endOnFailure: true }, (played) => this.#count(played));
+    if (this.#best !== null)
+      await this.#check({ seed, numRuns: 1, examples: [[this.#best.effective]] });
+    const { stopped } = this.#pacer;
+    const found = stopped === null ? "no-difference-found" : "budget-exceeded";
+    return {
+      verdict: this.#best === null ? found : "differs",
+      states: null,
+      pairs: this.#pairs,
+      nodes: [...this.#nodes],
+      stopped,
+      random: { seed, runs, done: this.#done, steps },
+      difference: this.#difference(),
+    };
+  }
+
+  /** Plays generated values or, given `examples`, shrinks these. */
+  async #check(parameters: fc.Parameters<[T]>, played: (run: RunResult<T>) => void = () => {}) {
+    const property = fc.asyncProperty(
+      this.#randomRun.valueOf(this.#options.steps),
+      async (value) => {
+        // Out of time: failing ends a series of passing runs, passing ends the shrinking.
+        if (await this.#pacer.isOver()) return this.#best !== null;
+        const run = this.#play(value);
+        if (run === null) return false;
+        played(run);
+        if (run.cores.found !== null) this.#best = run;
+        return run.cores.found === null;
+      },
+    );
+    await fc.check(property, { ...parameters, unbiased: true });
+    if (this.#modelError !== null) throw this.#modelError;
+  }
+
+  /** Plays a run, and keeps what it throws: fast-check would take an exception for a difference. */
+  #play(value: T): RunResult<T> | null {
+    try {
+      return this.#randomRun.play(value);
+    } catch (error) {
+      this.#modelError ??= error instanceof Error ? error : new Error(String(error));
+      return null;
+    }
+  }
+
+  #count({ cores }: RunResult<T>): void {
+    this.#done++;
+    this.#pairs += cores.pairs;
+    for (const node of cores.nodes) this.#nodes.add(node);
+  }
+
+  /**
+   * Describes the smallest difference, shrunk if it can be reproduced, otherwise as it was found.
+   */
+  #difference(): ConformOutcome["difference"] {
+    if (this.#best === null) return null;
+    return this.#randomRun.explain(this.#best.effective) ?? this.#best.difference();
+  }
+}

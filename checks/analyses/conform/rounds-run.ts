@@ -1,0 +1,176 @@
+/** Runs a model in rounds and, beside it, all loyal nodes of its implementation. */
+import type { Adapter } from "../../../impl/adapter.ts";
+import type { Outcome } from "../../../models/language/protocol.ts";
+import type { Said } from "../../semantics/adversary/strategy.ts";
+import { roundTraceOf } from "../../semantics/traces/round-counterexample.ts";
+import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import type { SignedValue } from "../../model/signatures.ts";
+import { envelopesOf } from "../../model/sends.ts";
+import type { Counterexample } from "../../results/report.ts";
+import { HeardSignatures } from "../../semantics/rounds/heard-signatures.ts";
+import { leastRounds, MAX_ROUNDS, RoundRun } from "../../semantics/rounds/run.ts";
+import { Cores } from "./cores.ts";
+import type { Sources } from "./sources.ts";
+
+/** The traitors, and the start of each node. */
+export interface RunSetup {
+  readonly outcomes: readonly Outcome<object>[];
+  readonly traitors: ReadonlySet<number>;
+}
+
+/** A lie, as envelopes: a true message that is dropped, another that is added, or both. */
+export interface Lie {
+  readonly drop: number | null;
+  readonly add: number | null;
+}
+
+/** The messages from one traitor to one loyal node in one round. */
+export interface RoundLink {
+  readonly round: number;
+  readonly from: number;
+  readonly to: number;
+  /** The signatures of loyal nodes that traitors can pass on by then. */
+  readonly signatures: readonly SignedValue[];
+}
+
+/** Returns the lies on a link. A lie may be a function of what is said so far. */
+export type LieSource = (
+  link: RoundLink,
+) => Iterable<Lie | ((said: readonly number[]) => Lie | null)>;
+
+export class RoundsRun {
+  readonly #instance: Instance;
+  readonly #outcomes: readonly Outcome<object>[];
+  readonly cores: Cores;
+  /** The lies that were told. */
+  readonly lies: Lie[] = [];
+  readonly #traitors: readonly number[];
+  readonly #said: Said[] = [];
+  readonly #signatures: HeardSignatures;
+  /** Messages by receiver, to be read in this round and in the next. */
+  #inboxes: number[][];
+  #nextInboxes: number[][];
+  #round = 0;
+  /** The number of turns of loyal nodes. */
+  #turns = 0;
+  #anyRuleFired = false;
+
+  constructor(sources: Sources, adapter: Adapter, { outcomes, traitors }: RunSetup) {
+    const { instance, envelopes } = sources;
+    this.#instance = instance;
+    this.#outcomes = outcomes;
+    this.#traitors = [...traitors];
+    const states = outcomes.map(({ state }) => state);
+    this.cores = new Cores(sources, adapter, states);
+    this.#signatures = new HeardSignatures(instance, envelopes, traitors);
+    this.#inboxes = instance.nodes.map(() => []);
+    this.#nextInboxes = instance.nodes.map(() => []);
+    for (const { index, role } of instance.nodes) {
+      const place = { rule: `initial.${role}` };
+      const sent = envelopesOf(instance, envelopes.intern, index, outcomes[index]!, place);
+      for (const envelope of sent) this.#inboxes[envelopes.receiver(envelope)]!.push(envelope);
+      this.#signatures.note(sent);
+    }
+  }
+
+  /** Plays all rounds, or stops at a difference. */
+  play(source: LieSource): void {
+    while (this.cores.found === null && this.#round < MAX_ROUNDS) {
+      this.#anyRuleFired = false;
+      for (const node of this.#instance.nodes) this.#turn(node, source);
+      this.#round++;
+      this.#inboxes = this.#nextInboxes;
+      this.#nextInboxes = this.#instance.nodes.map(() => []);
+      // A traitor that holds a message back may still send it in a later round.
+      if (!this.#anyRuleFired && this.#round >= leastRounds(this.#instance)) break;
+    }
+  }
+
+  /** Returns the trace of the first turns. */
+  trace(turns: number): Counterexample {
+    const strategy = { traitors: this.#traitors, outcomes: this.#outcomes, said: this.#said };
+    return roundTraceOf(new RoundRun(this.#instance, strategy), turns);
+  }
+
+  #turn(node: Node, source: LieSource): void {
+    const { envelopes } = this.cores.sources;
+    if (this.cores.found !== null) return;
+    const inbox = this.#inboxes[node.index]!.toSorted(envelopes.compare);
+    if (this.#traitors.includes(node.index)) {
+      for (const envelope of inbox) this.#playShadow(node, messageEvent(envelope));
+      return this.#playShadow(node, roundEvent(this.#round));
+    }
+    for (const { index: from } of this.#instance.nodes) {
+      const truths = inbox.filter((envelope) => envelopes.sender(envelope) === from);
+      const isTraitor = this.#traitors.includes(from);
+      const told = isTraitor ? this.#saidBy(from, node, truths, source) : truths;
+      for (const envelope of told) this.#tell(node, messageEvent(envelope), isTraitor);
+    }
+    this.#tell(node, roundEvent(this.#round), false);
+    this.#turns++;
+  }
+
+  /**
+   * Plays an event at the shadow of a traitor, the loyal node in its place: what it sends is the
+   * truth.
+   */
+  #playShadow(node: Node, event: number): void {
+    const step = this.cores.step(node, event);
+    this.cores.take(node, step);
+    this.#send(step);
+  }
+
+  #tell(node: Node, event: number, isOfTraitor: boolean): void {
+    if (this.cores.found !== null) return;
+    const before = this.cores.locals[node.index];
+    const step = this.cores.step(node, event);
+    this.cores.tell(node, event, this.#turns);
+    if (step === NONE) return;
+    const { steps } = this.cores.sources;
+    const matters = steps.sends(step).length > 0 || steps.after(step) !== before;
+    this.#anyRuleFired ||= matters || !isOfTraitor;
+    this.#send(step);
+  }
+
+  #send(step: number): void {
+    if (step === NONE) return;
+    const { steps, envelopes } = this.cores.sources;
+    for (const sent of steps.sends(step)) this.#nextInboxes[envelopes.receiver(sent)]!.push(sent);
+    this.#signatures.note(steps.sends(step));
+  }
+
+  #saidBy(
+    from: number,
+    node: Node,
+    truths: readonly number[],
+    source: LieSource,
+  ): readonly number[] {
+    const { envelopes } = this.cores.sources;
+    const place = { round: this.#round, from, to: node.index };
+    let said = truths;
+    const signatures = this.#signatures.by(this.#round);
+    for (const next of source({ ...place, signatures })) {
+      const lie = typeof next === "function" ? next(said) : next;
+      if (lie === null || !isPossible(lie, said)) continue;
+      this.lies.push(lie);
+      said = afterLie(lie, said);
+    }
+    for (const envelope of said)
+      this.#said.push({
+        ...place,
+        tag: envelopes.tag(envelope),
+        payload: envelopes.payload(envelope) as object,
+      });
+    return said.toSorted(envelopes.compare);
+  }
+}
+
+const isPossible = ({ drop, add }: Lie, said: readonly number[]): boolean =>
+  (drop === null || said.includes(drop)) && (add === null || !said.includes(add));
+
+/** Applies a lie. A replacement takes the position of the message that it replaces. */
+const afterLie = ({ drop, add }: Lie, said: readonly number[]): readonly number[] => {
+  const added = add === null ? [] : [add];
+  return drop === null ? [...said, ...added] : said.toSpliced(said.indexOf(drop), 1, ...added);
+};

@@ -1,0 +1,157 @@
+/**
+ * Derives what to compare in a turn: the messages of loyal nodes, any set of messages from each
+ * traitor, and then the `Round` event. Each event is covered in every local state that the node can
+ * have at that point. The implementation must decline what the rules decline.
+ */
+import type { Menu } from "../../semantics/adversary/menus.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
+import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
+import type { Tables } from "../../engine/states/tables.ts";
+import type { Node } from "../../model/instance.ts";
+import type { TestCase, EventHistory, Question } from "./examiner.ts";
+
+/**
+ * The local states that a node can have at one point of its turn, each with the events leading
+ * there.
+ */
+type Frontier = ReadonlyMap<number, EventHistory>;
+
+interface TurnPosition extends Pick<TestCase, "node" | "initial" | "at"> {
+  readonly round: number;
+  readonly traitors: ReadonlySet<number>;
+  readonly known: readonly number[];
+}
+
+export class TurnQuestions {
+  readonly #tables: Tables;
+  /** Whether the search was complete, so that every step is cached. */
+  readonly #isComplete: boolean;
+  /** For each node, the (local state, event) pairs already covered. */
+  readonly #asked: readonly PairMap[];
+  /**
+   * For each node: (local state, menu) -> the first offer already covered; all after it are, too.
+   */
+  readonly #askedFrom: readonly PairMap[];
+
+  constructor(tables: Tables, isComplete: boolean) {
+    this.#tables = tables;
+    this.#isComplete = isComplete;
+    this.#asked = tables.instance.nodes.map(() => new PairMap());
+    this.#askedFrom = tables.instance.nodes.map(() => new PairMap());
+  }
+
+  /** Yields the test cases for the turn that a node has in a cell. */
+  *of(
+    node: Node,
+    cell: number,
+    { initial, at, past }: Pick<TestCase, "initial" | "at" | "past">,
+  ): Generator<TestCase> {
+    const { instance, envelopes, cells, coalitions } = this.#tables;
+    const table = cells[node.index]!;
+    const inbox = [...table.envelopesIn(table.inbox(cell))];
+    const turn = inbox.find(envelopes.isTurn)!;
+    const round = envelopes.round(turn);
+    const messages = inbox.filter((one) => one !== turn && envelopes.round(one) === round);
+    const traitors = coalitions[table.coalition(cell)]!;
+    const known = [...table.knownIn(table.inbox(cell))].filter((one) => envelopes.round(one) === 0);
+    const place = { node, initial, at, round, traitors, known };
+    let frontier: Frontier = new Map([[table.local(cell), past]]);
+    for (const { index: sender } of instance.nodes)
+      if (traitors.has(sender)) frontier = yield* this.#readTraitor(place, sender, frontier);
+      else
+        for (const one of messages)
+          if (envelopes.sender(one) === sender)
+            frontier = yield* this.#read(place, messageEvent(one), frontier);
+    yield* this.#read(place, roundEvent(round), frontier);
+  }
+
+  /**
+   * Yields the test cases for one event, in every state of the frontier. Returns the next frontier.
+   */
+  *#read(place: TurnPosition, event: number, frontier: Frontier): Generator<TestCase, Frontier> {
+    const { steps } = this.#tables;
+    const next = new Map<number, EventHistory>();
+    for (const [local, past] of frontier) {
+      const step = this.#step(place.node, local, event);
+      if (this.#isNew(place.node, local, event))
+        yield { ...place, local, past, questions: [{ event, step }] };
+      const after = step === NONE ? local : steps.after(step);
+      if (next.has(after)) continue;
+      next.set(after, step === NONE ? past : { prev: past, event, at: place.at });
+    }
+    return next;
+  }
+
+  /**
+   * Yields the test cases for the messages of a traitor, each read or not. Returns the next
+   * frontier.
+   */
+  *#readTraitor(
+    place: TurnPosition,
+    sender: number,
+    frontier: Frontier,
+  ): Generator<TestCase, Frontier> {
+    const { steps, adversary } = this.#tables;
+    const menu = adversary.menu(place.node, { sender, ...place });
+    if (menu.offers.length === 0) return frontier;
+    const histories = new Map(frontier);
+    const some = [...frontier.keys()];
+    const effects: Int32Array[] = [];
+    for (const local of some)
+      effects.push(yield* this.#askOffers(place, menu, 0, local, histories));
+    for (const [index, { envelope }] of menu.offers.entries())
+      for (let at = 0, count = some.length; at < count; at++) {
+        const step = effects[at]![index]!;
+        const after = step === NONE ? some[at]! : steps.after(step);
+        if (histories.has(after)) continue;
+        histories.set(after, {
+          prev: histories.get(some[at]!)!,
+          event: messageEvent(envelope),
+          at: place.at,
+        });
+        some.push(after);
+        effects.push(yield* this.#askOffers(place, menu, index + 1, after, histories));
+      }
+    return histories;
+  }
+
+  /**
+   * Yields a test case with the offers from `first` on that were not covered in a local state.
+   * Returns the effects of the whole menu.
+   */
+  *#askOffers(
+    place: TurnPosition,
+    menu: Menu,
+    first: number,
+    local: number,
+    histories: Frontier,
+  ): Generator<TestCase, Int32Array> {
+    const askedFrom = this.#askedFrom[place.node.index]!;
+    const known = askedFrom.get(local, menu.key);
+    const end = known < 0 ? menu.offers.length : known;
+    const questions: Question[] = [];
+    for (const { envelope } of menu.offers.slice(first, end)) {
+      const event = messageEvent(envelope);
+      if (this.#isNew(place.node, local, event))
+        questions.push({ event, step: this.#step(place.node, local, event) });
+    }
+    if (known < 0 || first < known) askedFrom.set(local, menu.key, first);
+    if (questions.length > 0) yield { ...place, local, past: histories.get(local)!, questions };
+    return this.#tables.effects.of(place.node, local, menu);
+  }
+
+  /** Whether a pair is not yet covered. Marks it as covered. */
+  #isNew({ index }: Node, local: number, event: number): boolean {
+    const asked = this.#asked[index]!;
+    if (asked.get(local, event) >= 0) return false;
+    asked.set(local, event, 1);
+    return true;
+  }
+
+  #step({ index }: Node, local: number, event: number): number {
+    const { steps } = this.#tables;
+    return this.#isComplete
+      ? steps.cachedStep(index, local, event)
+      : steps.stepUncached(index, local, event);
+  }
+}

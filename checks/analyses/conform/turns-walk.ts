@@ -1,0 +1,82 @@
+/**
+ * Derives what to compare from a search in rounds: everything that the node whose turn it is may
+ * read.
+ */
+import type { Search } from "../../engine/search/search.ts";
+import type { TurnOutcome } from "../../engine/rounds/turns.ts";
+import type { Node } from "../../model/instance.ts";
+import type { Walk } from "./actions-walk.ts";
+import { noEvents, type TestCase, type EventHistory } from "./examiner.ts";
+import { TurnQuestions } from "./turn-questions.ts";
+
+export class TurnsWalk implements Walk {
+  readonly #search: Search;
+  readonly #questions: TurnQuestions;
+  /** For each node, the visited cells. */
+  readonly #visited: readonly Set<number>[];
+  /** Memo of `#turnTo`, for rows on the paths looked up so far. */
+  readonly #taken = new Map<number, TurnOutcome>();
+
+  constructor(search: Search) {
+    const { tables, isComplete } = search;
+    this.#search = search;
+    this.#questions = new TurnQuestions(tables, isComplete);
+    this.#visited = tables.instance.nodes.map(() => new Set());
+  }
+
+  *visit(row: number): Generator<TestCase> {
+    const { found } = this.#search;
+    if (found.isOutside(row)) return;
+    const columns = found.columns(row);
+    const node = this.#nextIn(columns);
+    if (node === undefined) return;
+    const cell = columns[node.index]!;
+    const visited = this.#visited[node.index]!;
+    if (visited.has(cell)) return;
+    visited.add(cell);
+    yield* this.#questions.of(node, cell, this.#pathTo(row, node));
+  }
+
+  /** Returns the node whose turn it is; undefined at the end of a run. */
+  #nextIn(columns: readonly number[]): Node | undefined {
+    const { instance, envelopes, cells } = this.#search.tables;
+    return instance.nodes.find(({ index }) => {
+      const table = cells[index]!;
+      return table.envelopesIn(table.inbox(columns[index]!)).some(envelopes.isTurn);
+    });
+  }
+
+  /** Returns the turn by which the search found a row from its parent. */
+  #turnTo(row: number, parent: number): TurnOutcome {
+    const known = this.#taken.get(row);
+    if (known !== undefined) return known;
+    const { found, tables } = this.#search;
+    const { to, begin } = found.edges(parent);
+    const columns = found.columns(parent);
+    const node = this.#nextIn(columns)!;
+    const turn = tables.turns.of(node, columns[node.index]!)[to.indexOf(row, begin) - begin]!;
+    this.#taken.set(row, turn);
+    return turn;
+  }
+
+  /** Returns the start of a node, and the events that led it to its turn in a row. */
+  #pathTo(row: number, node: Node): Pick<TestCase, "initial" | "past" | "at"> {
+    const { found, tables } = this.#search;
+    const turns: TurnOutcome[] = [];
+    let start = row;
+    for (let parent = found.parentOf(row); parent >= 0; parent = found.parentOf(start)) {
+      turns.push(this.#turnTo(start, parent));
+      start = parent;
+    }
+    const { steps } = tables;
+    const { state } = found.starts[start]!.outcomes[node.index]!;
+    let past = noEvents;
+    for (const [at, turn] of turns.toReversed().entries())
+      if (turn.node === node.index)
+        past = turn.fires.reduce<EventHistory>(
+          (prev, step) => ({ prev, event: steps.event(step), at }),
+          past,
+        );
+    return { initial: steps.internState(node.index, state), past, at: turns.length };
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * All that traitors can do, as few cases. Two runs are the same case if their ends become equal
+ * when nodes are exchanged for others of their role, or orders for one another.
+ */
+import type { Observed } from "../../../models/language/protocol.ts";
+import { groupedBy } from "../../base/grouped.ts";
+import type { Instance } from "../../model/instance.ts";
+import { textOf } from "../../model/observed.ts";
+import { alikeIn, exchangesAmong, MAX_PERMUTATIONS, orders } from "../../model/permutations.ts";
+import type { Case } from "../../results/scenes-report.ts";
+import { print } from "../../model/schema/print.ts";
+import { toJson, toJsonRecord } from "../../model/schema/to-json.ts";
+import type { Search } from "../../engine/search/search.ts";
+import { endReader, type End, type Vote } from "./ends.ts";
+import type { SceneTable } from "./scene-table.ts";
+
+/** Nobody follows more cases than this one by one. */
+const MAX_CASES = 12;
+/** The ends of all runs are kept as texts, which takes too much memory for more. */
+const MAX_RUNS = 10_000;
+
+/**
+ * Returns each case by the run that reads best, in which the last nodes are the traitors.
+ * @param rows the final states of all runs.
+ * @returns null if there are too many cases, or too many ways to exchange nodes.
+ */
+export const casesOf = (
+  { tables, found }: Search,
+  table: SceneTable,
+  vote: Vote,
+  rows: readonly number[],
+): readonly Case[] | null => {
+  if (rows.length > MAX_RUNS) return null;
+  const endOf = endReader(tables, table, vote);
+  const runs = groupedBy(
+    rows.map((row) => endOf(found.columns(row))),
+    textOf,
+  );
+  const exchanges = exchangesIn(tables.instance, [...runs.values()].flat());
+  if (exchanges === null) return null;
+  const passed = new Set<string>();
+  const cases: (readonly [rank: string, Case])[] = [];
+  for (const [text, [end]] of runs) {
+    if (passed.has(text)) continue;
+    if (cases.length === MAX_CASES) return null;
+    const alike = imagesOf(end!, exchanges).filter(([image]) => runs.has(image));
+    for (const [image] of alike) passed.add(image);
+    const count = alike.reduce((sum, [image]) => sum + runs.get(image)!.length, 0);
+    const ranked = alike.map(([, image]) => [rankOf(tables.instance, image), image] as const);
+    const [rank, best] = ranked.toSorted(byRank)[0]!;
+    cases.push([rank, caseOf(tables.instance, best, count)]);
+  }
+  return cases.toSorted(byRank).map(([, told]) => told);
+};
+
+const byRank = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number =>
+  a < b ? -1 : 1;
+
+/**
+ * Ends with a lower rank are told first: those in which an order was given by loyal nodes, and of
+ * these the ones whose last nodes are the traitors, as textbooks have it.
+ */
+const rankOf = ({ nodes }: Instance, { traitors, order, votes }: End): string => {
+  const loyalties = nodes.map(({ id }) => (traitors.has(id) ? 1 : 0)).join("");
+  return [order === null ? 1 : 0, textOf(order), loyalties, textOf(votes)].join(" ");
+};
+
+/** A one-to-one replacement of names. */
+type Exchange = ReadonlyMap<Observed, Observed>;
+
+/** All exchanges of nodes and of orders; null if there are too many to try each. */
+const exchangesIn = (instance: Instance, ends: readonly End[]): readonly Exchange[] | null => {
+  const given = new Set(ends.flatMap(({ order }) => order));
+  const groups: readonly (readonly Observed[])[] = [
+    ...alikeIn(instance).map((nodes) => nodes.map(({ id }) => id)),
+    [...given].filter((order) => order !== null && typeof order !== "object"),
+  ];
+  if (exchangesAmong(groups) > MAX_PERMUTATIONS) return null;
+  return groups.reduce<readonly Exchange[]>(
+    (known, group) =>
+      orders(group).flatMap((others) => known.map((one) => joined(one, group, others))),
+    [new Map()],
+  );
+};
+
+const joined = (one: Exchange, from: readonly Observed[], to: readonly Observed[]): Exchange =>
+  new Map([...one, ...from.map((name, at) => [name, to[at]!] as const)]);
+
+/**
+ * Everything that an end becomes by an exchange, each once and with its text. Not all of it need be
+ * the end of a run: where a tie counts as a retreat, none counts as an attack.
+ */
+const imagesOf = (
+  end: End,
+  exchanges: readonly Exchange[],
+): readonly (readonly [text: string, End])[] => {
+  const images = exchanges.map((exchange) => renamed(end, exchange) as End);
+  return [...new Map(images.map((image) => [textOf(image), image]))];
+};
+
+/** Replaces names wherever they occur in a value, in the names of fields too. */
+const renamed = (value: Observed, names: Exchange): Observed => {
+  const rename = (part: Observed): Observed => renamed(part, names);
+  if (Array.isArray(value)) return value.map(rename);
+  if (value instanceof Set) return new Set([...value].map(rename));
+  if (value instanceof Map)
+    return new Map([...value].map(([key, item]) => [rename(key), rename(item)]));
+  if (typeof value !== "object" || value === null) return names.get(value) ?? value;
+  const fields = Object.entries(value).map(([name, field]) => [rename(name), rename(field)]);
+  return Object.fromEntries(fields) as Observed;
+};
+
+const caseOf = ({ nodes }: Instance, { traitors, order, votes }: End, runs: number): Case => {
+  const ids: readonly string[] = nodes.map(({ id }) => id);
+  /** The entries in the order of nodes. */
+  const inOrder = <T>(record: Readonly<Record<string, T>>): readonly (readonly [string, T])[] =>
+    Object.entries(record).toSorted(([a], [b]) => ids.indexOf(a) - ids.indexOf(b));
+  const ballots = inOrder(votes).map(([id, { counts, decides }]) => {
+    const counted = toJsonRecord(Object.fromEntries(inOrder(counts)));
+    return [id, { counts: counted, decides: toJson(decides) }] as const;
+  });
+  return {
+    runs,
+    traitors: ids.filter((id) => traitors.has(id)),
+    order: order === null || typeof order === "string" ? order : print(order),
+    votes: Object.fromEntries(ballots),
+  };
+};

@@ -1,0 +1,65 @@
+/** Reads how a run has ended: who the traitors are, what was ordered, and how loyal nodes voted. */
+import type { Observation, Observed, Scenes } from "../../../models/language/protocol.ts";
+import { InvalidModel } from "../../base/errors.ts";
+import { isRecord } from "../../base/records.ts";
+import { traitorsOf, type Tables } from "../../engine/states/tables.ts";
+import { ABSENT, nodeProjection } from "../../engine/evaluation/projections.ts";
+import type { Look } from "../../model/ask.ts";
+import type { Node } from "../../model/instance.ts";
+import { described } from "../../model/schema/print.ts";
+import { observed, type SceneTable } from "./scene-table.ts";
+
+export type Vote = Required<Scenes>["vote"];
+
+/** All nodes in it are named by their ids. */
+export type End = {
+  readonly traitors: ReadonlySet<string>;
+  /** Null if a node that gives an order is a traitor. */
+  readonly order: Observed;
+  readonly votes: Readonly<Record<string, ObservedBallot>>;
+};
+
+type ObservedBallot = {
+  readonly counts: Readonly<Record<string, Observed>>;
+  readonly decides: Observed;
+};
+
+/** Returns a function that reads the end of a run from its final state. */
+export const endReader = (tables: Tables, { givers, scenes }: SceneTable, vote: Vote) => {
+  const { instance } = tables;
+  const orders = lookAt(tables, givers, scenes.order);
+  const counts = lookAt(tables, observed(instance, vote.counts, "vote.counts"), vote.counts);
+  const decisions = lookAt(tables, observed(instance, vote.decides, "vote.decides"), vote.decides);
+  return (columns: readonly number[]): End => {
+    const given = orders.map(({ see }) => see(columns));
+    const votes = counts.flatMap(({ id, see }) => {
+      const seen = see(columns);
+      if (seen === ABSENT) return [];
+      const decides = decisions.find((one) => one.id === id)?.see(columns) ?? null;
+      return [[id, { counts: recordOf(seen), decides }] as const];
+    });
+    return {
+      traitors: new Set([...traitorsOf(tables, columns)].map((at) => instance.nodes[at]!.id)),
+      order: given.includes(ABSENT) ? null : given.length === 1 ? given[0]! : given,
+      votes: Object.fromEntries(votes),
+    };
+  };
+};
+
+const lookAt = (tables: Tables, nodes: readonly Node[], of: Observation) =>
+  nodes.map(({ index, id, role }) => {
+    const projection = nodeProjection(tables, index, of[role] as Look);
+    const see = (columns: readonly number[]): Observed =>
+      projection.values[projection.idOf(columns[projection.column]!)]!;
+    return { id, see };
+  });
+
+/** @throws InvalidModel if the votes are neither a record nor a map. */
+const recordOf = (counts: Observed): ObservedBallot["counts"] => {
+  if (counts instanceof Map) return Object.fromEntries(counts) as ObservedBallot["counts"];
+  if (isRecord(counts)) return counts;
+  throw new InvalidModel(
+    `it sees ${described(counts)}: expected a record, or a map, from nodes to their votes`,
+    { rule: "scenes.vote.counts" },
+  );
+};

@@ -1,0 +1,64 @@
+/**
+ * Chooses which of the shortest chains is shown: the one with the fewest lies in its worst scene,
+ * then with the fewest in total, since readers follow it scene by scene. A search by rising number
+ * of lies finds the scenes, so those with more lies are never explored.
+ */
+import { unlessInterrupted } from "../../base/errors.ts";
+import type { StrategyPrefix } from "../../semantics/adversary/strategy.ts";
+import { strategyOf } from "../../engine/states/strategies.ts";
+import { firstByCost, pathTo, type SearchNode } from "../../engine/search/cheapest.ts";
+import type { Search } from "../../engine/search/search.ts";
+import { countingTables } from "../../engine/states/tables.ts";
+import { StateJudge, type Standing } from "../../engine/evaluation/state-judge.ts";
+import { cheapestChain, type Layers } from "./chains.ts";
+import { SceneReader, type SceneTable } from "./scene-table.ts";
+
+export interface Chosen {
+  readonly scenes: readonly (StrategyPrefix & { readonly scene: number })[];
+  /** Whether it is proved that no shortest chain has fewer lies. */
+  readonly minimal: boolean;
+}
+
+/** @param stop polled regularly; true: return any shortest chain. */
+export const lightestChain = async (
+  search: Search,
+  table: SceneTable,
+  layers: Layers,
+  stop: () => Promise<boolean>,
+): Promise<Chosen> => {
+  const tables = countingTables(search.tables);
+  const reader = new SceneReader(table, tables);
+  const stateJudge = new StateJudge(tables, []);
+  const targets = new Set(layers.flat());
+  const found = new Map<number, SearchNode>();
+  const chain = (): readonly number[] | null =>
+    cheapestChain(table, layers, (scene) => found.get(scene)?.lies);
+  let lies = 0;
+  const judge = (place: SearchNode, standing: Standing): readonly number[] | null => {
+    const known = place.lies > lies ? chain() : null;
+    lies = place.lies;
+    if (standing !== "end") return known;
+    const scene = table.find(reader.see(place.columns));
+    if (scene !== null && targets.has(scene) && !found.has(scene)) found.set(scene, place);
+    return known;
+  };
+  const isOutside = ({ columns }: SearchNode): boolean => stateJudge.isOutside(columns);
+  const first = await unlessInterrupted(() => firstByCost(tables, { isOutside, judge }, stop));
+  const minimal = first !== null || found.size === targets.size;
+  const scenes = first ?? (minimal ? chain() : null);
+  if (scenes === null) return anyChain(search, table, layers);
+  const shown = scenes.map((scene) => ({
+    scene,
+    ...strategyOf(tables, pathTo(found.get(scene)!)),
+  }));
+  return { scenes: shown, minimal };
+};
+
+const anyChain = (search: Search, table: SceneTable, layers: Layers): Chosen => {
+  const scenes = cheapestChain(table, layers, () => 0)!;
+  const shown = scenes.map((scene) => ({
+    scene,
+    ...strategyOf(search.tables, search.found.pathTo(table.rows[scene]!)),
+  }));
+  return { scenes: shown, minimal: false };
+};

@@ -1,0 +1,173 @@
+/**
+ * Interns scenes. A scene is an abstraction of a final state: who the traitors are, which order was
+ * given, and what each loyal node has read.
+ */
+import type { Look } from "../../model/ask.ts";
+import type { Observation, Observed, Scenes } from "../../../models/language/protocol.ts";
+import { InvalidModel } from "../../base/errors.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
+import type { Tables } from "../../engine/states/tables.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { textOf } from "../../model/observed.ts";
+import { ABSENT, nodeProjection, type Projection } from "../../engine/evaluation/projections.ts";
+import { print } from "../../model/schema/print.ts";
+
+/** A scene as intern ids. */
+export interface SceneIds {
+  readonly coalition: number;
+  /** -1: there is no order that has to be obeyed. */
+  readonly order: number;
+  /** The id of each reader's view; -1 for a traitor. */
+  readonly views: readonly number[];
+}
+
+export class SceneTable {
+  /** Nodes that give an order, and nodes that read. */
+  readonly givers: readonly Node[];
+  readonly readers: readonly Node[];
+  readonly scenes: Scenes;
+  /** The text of each order, by id. */
+  readonly orders: string[] = [];
+  readonly #orderNumbers = new Map<string, number>();
+  /** For each view, the index of its reader, and what it has read. */
+  readonly #views: { readonly reader: number; readonly read: Observed }[] = [];
+  readonly #viewNumbers: readonly Map<string, number>[];
+  readonly #seen: SceneIds[] = [];
+  /** The first row of the search with each scene. */
+  readonly rows: number[] = [];
+  readonly #folds: readonly PairMap[];
+  #partial = 0;
+
+  /** @throws InvalidModel if the model's scenes observe an unknown role. */
+  constructor(instance: Instance, scenes: Scenes) {
+    this.scenes = scenes;
+    this.givers = observed(instance, scenes.order, "order");
+    this.readers = observed(instance, scenes.views, "views");
+    this.#viewNumbers = this.readers.map(() => new Map());
+    this.#folds = [0, 1, ...this.readers].map(() => new PairMap());
+  }
+
+  get size(): number {
+    return this.#seen.length;
+  }
+
+  get views(): number {
+    return this.#views.length;
+  }
+
+  of(scene: number): SceneIds {
+    return this.#seen[scene]!;
+  }
+
+  /** The content of a view. */
+  read(view: number): Observed {
+    return this.#views[view]!.read;
+  }
+
+  /** The id of a scene; null if it is unknown. */
+  find(seen: SceneIds): number | null {
+    let scene = 0;
+    for (const [at, part] of partsOf(seen).entries()) {
+      scene = this.#folds[at]!.get(scene, part);
+      if (scene < 0) return null;
+    }
+    return scene;
+  }
+
+  add(seen: SceneIds, row: number): void {
+    const parts = partsOf(seen);
+    let at = 0;
+    for (const [place, part] of parts.entries()) {
+      const fold = this.#folds[place]!;
+      let next = fold.get(at, part);
+      if (next < 0) {
+        const isNew = place === parts.length - 1;
+        next = isNew ? this.#seen.push(seen) - 1 : this.#partial++;
+        if (isNew) this.rows.push(row);
+        fold.set(at, part, next);
+      }
+      at = next;
+    }
+  }
+
+  order(given: readonly Observed[]): number {
+    const [first = null] = given;
+    const order = given.length === 1 ? first : given;
+    if (order === null || given.length === 0) return -1;
+    const text = typeof order === "string" ? order : print(order);
+    return numberIn(this.#orderNumbers, text, () => this.orders.push(text) - 1);
+  }
+
+  view(reader: number, read: Observed): number {
+    const key = textOf(read);
+    return numberIn(this.#viewNumbers[reader]!, key, () => this.#views.push({ reader, read }) - 1);
+  }
+}
+
+const partsOf = ({ coalition, order, views }: SceneIds): readonly number[] => [
+  coalition,
+  order + 1,
+  ...views.map((view) => view + 1),
+];
+
+const numberIn = (numbers: Map<string, number>, key: string, next: () => number): number => {
+  const number = numbers.get(key) ?? next();
+  numbers.set(key, number);
+  return number;
+};
+
+/**
+ * The nodes of the roles that an observation is about.
+ * @throws InvalidModel if the model does not have one of these roles.
+ */
+export const observed = (
+  { nodes, model }: Instance,
+  of: Observation,
+  name: string,
+): readonly Node[] => {
+  const roles = Object.keys(model.vocabulary.roles);
+  const stranger = Object.keys(of).find((role) => !roles.includes(role));
+  if (stranger === undefined) return nodes.filter(({ role }) => of[role] !== undefined);
+  const known = roles.join(", ");
+  throw new InvalidModel(`it observes "${stranger}", which is none of ${known}`, {
+    rule: `scenes.${name}`,
+  });
+};
+
+/** Computes the scene of a row. Bound to the tables that encode the row. */
+export class SceneReader {
+  readonly #table: SceneTable;
+  readonly #tables: Tables;
+  readonly #orders: readonly Projection[];
+  readonly #views: readonly Projection[];
+  /** For each reader, a cache from projection ids to view ids; -1 for a traitor. */
+  readonly #numbers: readonly number[][];
+
+  constructor(table: SceneTable, tables: Tables) {
+    const { givers, readers, scenes } = table;
+    const project = (nodes: readonly Node[], of: Observation): readonly Projection[] =>
+      nodes.map(({ index, role }) => nodeProjection(tables, index, of[role] as Look));
+    this.#table = table;
+    this.#tables = tables;
+    this.#orders = project(givers, scenes.order);
+    this.#views = project(readers, scenes.views);
+    this.#numbers = readers.map(() => []);
+  }
+
+  see(columns: readonly number[]): SceneIds {
+    const valueIn = (projection: Projection): Observed =>
+      projection.values[projection.idOf(columns[projection.column]!)]!;
+    const given = this.#orders.map(valueIn);
+    // If one of several givers is a traitor, no order has to be obeyed.
+    const order = given.includes(ABSENT) ? -1 : this.#table.order(given);
+    const views = this.#views.map((projection, reader) => {
+      const id = projection.idOf(columns[projection.column]!);
+      return (this.#numbers[reader]![id] ??= this.#view(reader, projection.values[id]!));
+    });
+    return { coalition: this.#tables.cells[0]!.coalition(columns[0]!), order, views };
+  }
+
+  #view(reader: number, read: Observed): number {
+    return read === ABSENT ? -1 : this.#table.view(reader, read);
+  }
+}

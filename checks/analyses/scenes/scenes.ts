@@ -1,0 +1,157 @@
+/**
+ * Proves that no decision rule can work, by indistinguishability: a node that reads the same in two
+ * runs has to decide the same. The final states of all runs are searched for a chain that ties one
+ * order to another, whatever the model's own rule decides.
+ */
+import type { Model, Scenes } from "../../../models/language/protocol.ts";
+import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
+import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
+import { OutOfMemory, UsageError } from "../../base/errors.ts";
+import { JudgedSearch } from "../../engine/search/judged-search.ts";
+import { host } from "../../base/host/host.ts";
+import { hasCountedStrategies, MAX_SEARCHED, planOf } from "../check/plan.ts";
+import { unjudgeable } from "../../model/judgeable.ts";
+import { instanceOf, type Instance } from "../../model/instance.ts";
+import { claimsOf, isViolation, isWitness, type Claim } from "../../model/properties/claims.ts";
+import { toJsonRecord } from "../../model/schema/to-json.ts";
+import { casesOf } from "./cases.ts";
+import { shortestLayers } from "./chains.ts";
+import { lightestChain } from "./lightest.ts";
+import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
+import { UNSTOPPED } from "../../results/report.ts";
+import { SceneTable, SceneReader } from "./scene-table.ts";
+import { chainOf } from "./told.ts";
+
+/**
+ * Finds the shortest chain of indistinguishable scenes from one order to another.
+ * @throws UsageError for a model without scenes, and for a value that the model does not have.
+ */
+export const scenes = async (model: Model, options: ScenesOptions = {}): Promise<ScenesReport> => {
+  assertScenes(model);
+  const { parameters } = options;
+  const instance = instanceOf(model, parameters === undefined ? {} : { parameters });
+  const table = new SceneTable(instance, model.scenes);
+  const notChecked = unjudgeable(model);
+  const named = {
+    ...blank,
+    ...(notChecked.length > 0 && { notChecked }),
+    model: model.name,
+    parameters: toJsonRecord(instance.parameters),
+    givers: table.givers.map(({ id }) => id),
+    readers: table.readers.map(({ id }) => id),
+  };
+  if (hasTooFewLoyal(instance)) return { ...named, outcome: "vacuous", verdict: "vacuous" };
+  const { adversary } = planOf(instance, undefined);
+  // Null: the loyal nodes never stop by themselves, so there are no final states.
+  const { strategies = 0 } = hasCountedStrategies(instance) ? (adversary ?? {}) : {};
+  if ((strategies ?? Infinity) > (options.maxStrategies ?? MAX_SEARCHED))
+    return { ...named, adversary, stopped: "strategies" };
+  return { ...named, adversary, ...(await staged(instance, table, options)) };
+};
+
+/** @throws UsageError for a model without `scenes` or without synchronous rounds. */
+export function assertScenes(model: Model): asserts model is Model & { readonly scenes: Scenes } {
+  const { name, vocabulary } = model;
+  if (model.scenes === undefined)
+    throw new UsageError(
+      `${name} has no scenes: it does not say what is ordered, and what is read ` +
+        "(scenes: { order, views })",
+    );
+  if (!vocabulary.synchronous)
+    throw new UsageError(`${name} has no rounds, and scenes are of synchronous models only`);
+}
+
+/** The report before any search. */
+const blank = {
+  version: 1,
+  adversary: null,
+  outcome: "budget-exceeded",
+  verdict: "budget-exceeded",
+  failing: [],
+  scenes: 0,
+  views: 0,
+  chain: null,
+  minimal: false,
+  cases: null,
+  tooManyCases: false,
+  states: 0,
+  cut: 0,
+  seconds: 0,
+  ...UNSTOPPED,
+} satisfies Partial<ScenesReport>;
+
+const staged = async (
+  instance: Instance,
+  table: SceneTable,
+  options: ScenesOptions,
+): Promise<Partial<ScenesReport>> => {
+  const claims = claimsOf(instance, undefined, true);
+  // A violation by the model's own rule must not end the search, which needs all final states.
+  const idle = claims.map((claim) => ({ ...claim, decides: false }));
+  const limits = limitsOf(options, host);
+  const rows: number[] = [];
+  const ends = { quiescent: (_: unknown, row: number) => void rows.push(row) };
+  const search = new JudgedSearch(instance, idle, limits, host, [ends]);
+  await search.run(options);
+  const found = await chainIn(instance, search, table, rows, options);
+  const own = search.stopped === null ? ownRule(idle, search) : null;
+  const { vote } = table.scenes;
+  const works = found.outcome === "no-chain" && own?.verdict === "holds-within-bounds";
+  // Undefined: there is nothing to tell. Null: there is too much.
+  const cases = works && vote !== undefined ? casesOf(search, table, vote, rows) : undefined;
+  return {
+    ...found,
+    ...own,
+    cases: cases ?? null,
+    tooManyCases: cases === null,
+    scenes: table.size,
+    views: table.views,
+    states: search.states,
+    cut: search.found.outside.length,
+    seconds: search.seconds,
+    stopped: search.stopped,
+    memoryLimit: memoryLimitOf(limits, search.stopped),
+  };
+};
+
+type Found = Pick<ScenesReport, "outcome"> & Partial<Pick<ScenesReport, "chain" | "minimal">>;
+
+const chainIn = async (
+  instance: Instance,
+  search: JudgedSearch,
+  table: SceneTable,
+  rows: readonly number[],
+  options: ScenesOptions,
+): Promise<Found> => {
+  try {
+    const reader = new SceneReader(table, search.tables);
+    for (const row of rows) table.add(reader.see(search.found.columns(row)), row);
+    if (search.stopped !== null) return { outcome: "budget-exceeded" };
+    const layers = shortestLayers(table);
+    if (layers === null) return { outcome: "no-chain" };
+    if (table.scenes.viewsAreSummaries === true)
+      throw new UsageError(
+        `${instance.model.name} fails here, and keeps too little of what its nodes have read ` +
+          "to tell whether another rule would do better; strategos check shows how it fails",
+      );
+    const chosen = await lightestChain(search, table, layers, () => search.isOver(options));
+    const chain = chainOf(instance, table, chosen);
+    return { outcome: "chain", chain, minimal: chosen.minimal };
+  } catch (error) {
+    if (!(error instanceof OutOfMemory)) throw error;
+    search.stopped = "memory";
+    return { outcome: "budget-exceeded" };
+  }
+};
+
+const ownRule = (
+  claims: readonly Claim[],
+  { judge }: JudgedSearch,
+): Pick<ScenesReport, "verdict" | "failing"> => {
+  const namesOf = (some: readonly Claim[]): readonly string[] => some.map(({ name }) => name);
+  const violated = claims.filter((claim) => isViolation(claim) && judge.settled.has(claim));
+  if (violated.length > 0) return { verdict: "violated", failing: namesOf(violated) };
+  const missed = claims.filter((claim) => isWitness(claim) && !judge.settled.has(claim));
+  const verdict = missed.length > 0 ? "vacuous" : "holds-within-bounds";
+  return { verdict, failing: namesOf(missed) };
+};

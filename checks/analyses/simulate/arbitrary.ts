@@ -1,0 +1,182 @@
+/** A fast-check arbitrary of random schedules, for properties that users write themselves. */
+import * as fc from "fast-check";
+import type { Model } from "../../../models/language/protocol.ts";
+import { UsageError } from "../../base/errors.ts";
+import { instanceOf } from "../../model/instance.ts";
+import { askedOf, claimsOf, isViolation } from "../../model/properties/claims.ts";
+import type { CheckOptions, Counterexample, Json } from "../../results/report.ts";
+import { changedBy } from "../../semantics/explanation/endings.ts";
+import { pathText } from "../../engine/states/path.ts";
+import { mayEndIn } from "../../engine/states/quiescence.ts";
+import { drawSchedule } from "./draw.ts";
+import { StateJudge } from "../../engine/evaluation/state-judge.ts";
+import { isLiveness, LivenessChecker } from "./liveness.ts";
+import { Random } from "../../base/random.ts";
+import { shrinkCandidates, wrongsOf } from "./shrink.ts";
+import type { StopWhen } from "./walk.ts";
+import { Walker, type WalkedPath } from "./walker.ts";
+
+/** One path through a model. */
+export interface Schedule {
+  /** The path that `strategos replay MODEL --path` takes. */
+  readonly path: string;
+  /** Actions; in rounds, turns. */
+  readonly length: number;
+  /** Faults and lies among them. */
+  readonly wrongs: number;
+  /** The steps, with states, messages and rules. Computed on first access. */
+  readonly trace: Counterexample;
+  /** The state of every node after 0, 1, 2, ... steps, as JSON. Computed on each access. */
+  readonly states: readonly Readonly<Record<string, Json>>[];
+  /**
+   * Properties that are violated at its end. A schedule ends with its first safety violation; it
+   * violates a liveness property if a fair run can stay in its last state without the goal.
+   */
+  readonly violated: readonly string[];
+  /**
+   * Properties about which `violated` says nothing: liveness properties and those of quiescence if
+   * the schedule does not end at rest, and kinds that cannot be checked in synchronous rounds.
+   */
+  readonly notChecked: readonly string[];
+}
+
+export interface ScheduleChoice extends Pick<CheckOptions, "scenario" | "bug" | "parameters"> {
+  /** The most steps of a schedule; 50 by default. */
+  readonly steps?: number;
+}
+
+/**
+ * An arbitrary of random schedules of a scenario. They shrink towards short ones without faults and
+ * lies. A schedule ends with the first violation, where no action can change anything, or outside
+ * the scenario's bounds.
+ * @param choice the name of a scenario, or an object with more options; by default, the model's
+ * first scenario.
+ * @throws UsageError for a name or a value that the model does not have.
+ */
+export const scheduleArbitrary = (
+  model: Model,
+  choice: string | ScheduleChoice = {},
+): fc.Arbitrary<Schedule> => {
+  const { steps = 50, ...chosen } = typeof choice === "string" ? { scenario: choice } : choice;
+  if (!Number.isInteger(steps) || steps < 0)
+    throw new UsageError(`steps: expected a whole number, actual ${String(steps)}`);
+  const instance = instanceOf(model, chosen);
+  const claims = claimsOf(instance, undefined, chosen.parameters !== undefined);
+  const walker = new Walker(instance, claims);
+  const judging = new StateJudge(walker.tables, claims);
+  return new Schedules(walker, judging, steps);
+};
+
+/** Shrinks by actions, not by random numbers: each candidate is a path of the model, too. */
+class Schedules extends fc.Arbitrary<Schedule> {
+  readonly #walker: Walker;
+  readonly #judging: StateJudge;
+  readonly #steps: number;
+  readonly #liveness: readonly LivenessChecker[];
+  #violated: readonly string[] = [];
+
+  constructor(walker: Walker, judging: StateJudge, steps: number) {
+    super();
+    this.#walker = walker;
+    this.#judging = judging;
+    this.#steps = steps;
+    this.#liveness = walker.claims
+      .filter(isLiveness)
+      .map((claim) => new LivenessChecker(walker, judging, claim));
+  }
+
+  override generate(mrng: fc.Random): fc.Value<Schedule> {
+    const random = new Random(mrng.nextInt(0, 2 ** 31 - 1));
+    const drawing = { random, steps: this.#steps };
+    return this.#valueOf(drawSchedule(this.#walker, this.#judging, drawing, this.#stopWhen));
+  }
+
+  override canShrinkWithoutContext(value: unknown): value is Schedule {
+    return value instanceof Walked;
+  }
+
+  override shrink(value: Schedule): fc.Stream<fc.Value<Schedule>> {
+    if (!(value instanceof Walked)) return fc.Stream.nil();
+    const { walked } = value;
+    return fc
+      .stream(shrinkCandidates(this.#walker, this.#judging, walked, this.#stopWhen))
+      .map((shorter) => this.#valueOf(shorter));
+  }
+
+  readonly #stopWhen: StopWhen = (moment) => {
+    const settled = this.#judging.settled(moment).filter(isViolation);
+    this.#violated = settled.map(({ name }) => name);
+    return this.#violated.length > 0;
+  };
+
+  #valueOf(walked: WalkedPath): fc.Value<Schedule> {
+    const { instance, claims, tables } = this.#walker;
+    const { columns, moves } = walked.moments.at(-1)!;
+    const isAtRest = mayEndIn(tables, columns, moves) && !this.#judging.isOutside(columns);
+    const safety = claims.filter(
+      (claim) => !isLiveness(claim) && (isAtRest || askedOf(claim) !== "final"),
+    );
+    const [violated, checked] = [[...this.#violated], safety.map(({ name }) => name)];
+    for (const checker of this.#liveness) {
+      const result = checker.resultsAlong(walked).at(-1);
+      if (result !== null) checked.push(checker.claim.name);
+      if (result === "violated") violated.push(checker.claim.name);
+    }
+    const notChecked = Object.keys(instance.model.properties).filter(
+      (name) => !checked.includes(name),
+    );
+    return new fc.Value(new Walked(this.#walker, walked, { violated, notChecked }), undefined);
+  }
+}
+
+/** A schedule whose trace is computed on demand: it takes longer than the walk itself. */
+class Walked implements Schedule {
+  readonly path: string;
+  readonly length: number;
+  readonly wrongs: number;
+  readonly violated: readonly string[];
+  readonly notChecked: readonly string[];
+  readonly walked: WalkedPath;
+  readonly #walker: Walker;
+  #trace: Counterexample | null = null;
+
+  constructor(
+    walker: Walker,
+    walked: WalkedPath,
+    { violated, notChecked }: Pick<Schedule, "violated" | "notChecked">,
+  ) {
+    this.#walker = walker;
+    this.walked = walked;
+    this.violated = violated;
+    this.notChecked = notChecked;
+    this.path = pathText(walked)!;
+    this.length = walker.lengthOf(walked);
+    this.wrongs = wrongsOf(walked);
+  }
+
+  get trace(): Counterexample {
+    return (this.#trace ??= this.#walker.traceOf(this.walked));
+  }
+
+  get states(): Schedule["states"] {
+    const { initial, steps } = this.trace;
+    let states = initial;
+    return [
+      states,
+      ...steps.map((step) => {
+        const after = changedBy(step).map(({ node, state }) => [node, state] as const);
+        return (states = { ...states, ...Object.fromEntries(after) });
+      }),
+    ];
+  }
+
+  /** The text that fast-check prints when a property fails. */
+  [fc.toStringMethod](): string {
+    const steps = this.trace.steps.map(({ action, node, from, message }) =>
+      [node ?? "network", action, message?.tag ?? "", from === null ? "" : `from ${from}`]
+        .filter((word) => word !== "")
+        .join(" "),
+    );
+    return `schedule ${this.path}: ${steps.join("; ")}`;
+  }
+}

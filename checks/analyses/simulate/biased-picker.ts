@@ -1,0 +1,106 @@
+/**
+ * Picks the actions of one random schedule, with weights that each schedule draws for itself: for
+ * rules, nodes, lies and unvisited states. With equal weights schedules would be alike: few would
+ * delay a message for long, and faults would come early or never. For the same reason each kind of
+ * fault gets a random step from which on it is due.
+ */
+import { isFault, type Action } from "../../semantics/actions.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { Random } from "../../base/random.ts";
+import type { Move } from "./walker.ts";
+
+/** Weights are drawn between 2^-bits and 1. */
+const PENALTY_BITS = { rule: 12, node: 3, lie: 6 } as const;
+/** Actions that lead to an unvisited state get up to 2^20 times their weight. */
+const NOVELTY_BITS = 20;
+/** A fault that is not due yet happens only where hardly anything else can. */
+const FAULT_WEIGHT = { due: 2, early: 1e-4 } as const;
+/**
+ * Three of four schedules have all faults due within so many steps; the others within 4 times as
+ * many, or 16 times, ...
+ */
+const USUAL_HORIZON = 12;
+
+/** Whether an earlier schedule has visited a state. */
+export type IsKnown = (columns: readonly number[]) => boolean;
+
+export class BiasedPicker {
+  readonly #instance: Instance;
+  readonly #random: Random;
+  readonly #isKnown: IsKnown;
+  readonly #noveltyWeight: number;
+  readonly #lieWeight: number;
+  readonly #faultHorizon: number;
+  readonly #weights = new Map<string, number>();
+  /** Kinds of faults, and the step from which on each is due. Drawn anew after every fault. */
+  readonly #due = new Map<string, number>();
+  #taken = 0;
+
+  constructor(instance: Instance, random: Random, isKnown: IsKnown) {
+    this.#instance = instance;
+    this.#random = random;
+    this.#isKnown = isKnown;
+    this.#noveltyWeight = 2 ** (NOVELTY_BITS * random.next());
+    this.#lieWeight = 2 ** (-PENALTY_BITS.lie * random.next());
+    this.#faultHorizon =
+      USUAL_HORIZON * 4 ** Math.floor(-Math.log(1 - random.next()) / Math.log(4));
+  }
+
+  /** Picks one of the enabled actions, and counts it as taken. */
+  pick(moves: readonly Move[]): Move {
+    const counts = new Map<string, number>();
+    const kinds = moves.map((move) => this.#kindOf(move));
+    for (const kind of kinds) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+    const weights = moves.map((move, at) => {
+      const weight = this.#weightOfMove(move, kinds[at]!, counts.get(kinds[at]!)!);
+      return this.#isKnown(move.columns) ? weight : weight * this.#noveltyWeight;
+    });
+    const move = moves[this.#draw(weights)]!;
+    this.#taken++;
+    if (isFault(move.action)) this.#due.clear();
+    return move;
+  }
+
+  /** In rounds, the moves of a state are turns of one node, and differ in their number of lies. */
+  #kindOf({ action, wrongs }: Move): string {
+    return this.#instance.inRounds ? String(wrongs) : nameOf(this.#instance, action);
+  }
+
+  /**
+   * @param count how many moves are of this kind. They share its weight, since there are many ways
+   * to lie, or to crash.
+   */
+  #weightOfMove({ action, wrongs }: Move, kind: string, count: number): number {
+    if (this.#instance.inRounds) return this.#lieWeight ** wrongs / count;
+    if (isFault(action)) return (this.#isDue(kind) ? FAULT_WEIGHT.due : FAULT_WEIGHT.early) / count;
+    const ruleWeight = action.kind === "deliver" ? 1 : this.#weightOf(kind, PENALTY_BITS.rule);
+    return ruleWeight * this.#weightOf(`at ${action.node}`, PENALTY_BITS.node);
+  }
+
+  #isDue(fault: string): boolean {
+    const left = Math.max(0, this.#faultHorizon - this.#taken);
+    const due = this.#due.get(fault) ?? this.#taken + this.#random.below(left);
+    this.#due.set(fault, due);
+    return this.#taken >= due;
+  }
+
+  #weightOf(what: string, penaltyBits: number): number {
+    const weight = this.#weights.get(what) ?? 2 ** (-penaltyBits * this.#random.next());
+    this.#weights.set(what, weight);
+    return weight;
+  }
+
+  /** Draws an index, with probabilities in proportion to the weights. */
+  #draw(weights: readonly number[]): number {
+    let left = this.#random.next() * weights.reduce((sum, one) => sum + one, 0);
+    const drawn = weights.findIndex((one) => (left -= one) < 0);
+    return drawn < 0 ? weights.length - 1 : drawn;
+  }
+}
+
+/** Timers, requests and joint steps are weighted by rule, other actions by kind. */
+const nameOf = ({ nodes, joint }: Instance, { kind, node, subject, leaving }: Action): string => {
+  if (leaving !== undefined) return "mid-step";
+  if (kind === "joint") return joint[subject]!.name;
+  return kind === "timer" || kind === "request" ? nodes[node]!.inputs[subject]!.name : kind;
+};

@@ -1,0 +1,33 @@
+/** Draws one random schedule: up to its last step, or until no action can change anything. */
+import { isSame } from "../../engine/states/quiescence.ts";
+import { BiasedPicker, type IsKnown } from "./biased-picker.ts";
+import type { StateJudge } from "../../engine/evaluation/state-judge.ts";
+import type { Random } from "../../base/random.ts";
+import { walk, type StopWhen, type PickMove } from "./walk.ts";
+import type { WalkedPath, Walker } from "./walker.ts";
+
+export interface Drawing {
+  readonly random: Random;
+  /** The most steps that it may have. */
+  readonly steps: number;
+  /** Without it, every state counts as unvisited. */
+  readonly isKnown?: IsKnown;
+}
+
+export const drawSchedule = (
+  walker: Walker,
+  judging: StateJudge,
+  { random, steps, isKnown = () => false }: Drawing,
+  stopWhen: StopWhen,
+): WalkedPath => {
+  const initial = random.below(walker.starts.length);
+  const picker = new BiasedPicker(walker.instance, random, isKnown);
+  // Steps that change nothing would only use up the number of steps.
+  const pick: PickMove = (possible, columns) =>
+    picker.pick(possible.filter((move) => !isSame(columns, move.columns)));
+  const picks = Array.from({ length: steps }, () => pick);
+  return walk(walker, judging, { initial, picks }, (moment) => {
+    const { columns, moves } = moment;
+    return stopWhen(moment) || moves.every((move) => isSame(columns, move.columns));
+  });
+};

@@ -1,0 +1,108 @@
+/** Counts what random schedules cover. */
+import { firedBy } from "../../semantics/traces/counterexample.ts";
+import { isWitness, type Claim } from "../../model/properties/claims.ts";
+import { mayEndIn } from "../../engine/states/quiescence.ts";
+import { idleRules } from "./idle.ts";
+import type { StateJudge, Moment } from "../../engine/evaluation/state-judge.ts";
+import { MAX_STATES, type RunCoverage } from "../../results/simulate-report.ts";
+import { wrongsOf } from "./shrink.ts";
+import type { WalkedPath, Walker } from "./walker.ts";
+
+export class Tally {
+  /** Whether any state was at rest, though a fault may have followed. */
+  hasSeenRest = false;
+  readonly #walker: Walker;
+  readonly #judging: StateJudge;
+  readonly #states = new Set<string>();
+  readonly #rules = new Map<string, number>();
+  readonly #witnesses = new Map<string, number>();
+  /** Lengths, and how many schedules have each. */
+  readonly #lengths = new Map<number, number>();
+  #ended = 0;
+  #wrongs = 0;
+  #last: Moment | null = null;
+
+  constructor(walker: Walker, judging: StateJudge) {
+    const { rules, joint } = walker.instance.model;
+    this.#walker = walker;
+    this.#judging = judging;
+    for (const [role, table] of Object.entries(rules))
+      for (const tag of Object.keys(table)) this.#rules.set(`${role}.${tag}`, 0);
+    for (const name of Object.keys(joint ?? {})) this.#rules.set(`joint.${name}`, 0);
+    for (const claim of walker.claims) if (isWitness(claim)) this.#witnesses.set(claim.name, 0);
+  }
+
+  /** Whether a state was counted before. */
+  readonly knows = (columns: readonly number[]): boolean => this.#states.has(columns.join());
+
+  /** Counts a state that a schedule visits, and the idle rules there if it is new. */
+  state(moment: Moment): void {
+    const { columns } = moment;
+    this.#last = moment;
+    this.hasSeenRest ||= this.#hasRested();
+    if (this.#states.size >= MAX_STATES || this.knows(columns)) return;
+    this.#states.add(columns.join());
+    for (const rule of idleRules(this.#walker.tables, moment)) this.#count(this.#rules, rule);
+  }
+
+  /** Counts a finished schedule, after `state` was called for each of its states. */
+  run(path: WalkedPath, met: ReadonlySet<Claim>): void {
+    const length = this.#walker.lengthOf(path);
+    this.#lengths.set(length, (this.#lengths.get(length) ?? 0) + 1);
+    this.#wrongs += wrongsOf(path);
+    if (this.#hasRested()) this.#ended++;
+    for (const { name } of met) this.#count(this.#witnesses, name);
+    for (const rule of this.#fired(path)) this.#count(this.#rules, rule);
+  }
+
+  get coverage(): RunCoverage {
+    return {
+      ...lengthsIn(this.#lengths),
+      states: this.#states.size,
+      ended: this.#ended,
+      wrongs: this.#wrongs,
+      rules: [...this.#rules].map(([rule, times]) => ({ rule, times })),
+      witnesses: [...this.#witnesses].map(([property, runs]) => ({ property, runs })),
+    };
+  }
+
+  /** Whether the last state is at rest. A state outside the bounds never is: more could follow. */
+  #hasRested(): boolean {
+    if (this.#last === null) return false;
+    const { columns, moves } = this.#last;
+    return mayEndIn(this.#walker.tables, columns, moves) && !this.#judging.isOutside(columns);
+  }
+
+  #count(counts: Map<string, number>, name: string): void {
+    if (counts.has(name)) counts.set(name, counts.get(name)! + 1);
+  }
+
+  /** Rules that fired on a path. In rounds it is run again, since the tables do not keep them. */
+  #fired(path: WalkedPath): readonly string[] {
+    const { instance, tables } = this.#walker;
+    if (instance.inRounds)
+      return this.#walker
+        .traceOf(path)
+        .steps.flatMap(({ rule, reads }) => [rule, ...reads.map((read) => read.rule)])
+        .filter((rule) => rule !== null);
+    return path.moves.flatMap(({ action }) => {
+      const event = firedBy(tables, action);
+      return event === null || event.written === null ? [] : [event.name];
+    });
+  }
+}
+
+const lengthsIn = (
+  lengths: ReadonlyMap<number, number>,
+): Pick<RunCoverage, "steps" | "shortest" | "median" | "longest"> => {
+  const inOrder = [...lengths].toSorted(([a], [b]) => a - b);
+  const runs = inOrder.reduce((sum, [, times]) => sum + times, 0);
+  let before = 0;
+  const median = inOrder.find(([, times]) => (before += times) >= runs / 2);
+  return {
+    steps: inOrder.reduce((sum, [length, times]) => sum + length * times, 0),
+    shortest: inOrder[0]?.[0] ?? 0,
+    median: median?.[0] ?? 0,
+    longest: inOrder.at(-1)?.[0] ?? 0,
+  };
+};

@@ -1,0 +1,58 @@
+/** Walks one path through a model, chosen step by step. */
+import type { Action } from "../../semantics/actions.ts";
+import type { StateJudge, Moment } from "../../engine/evaluation/state-judge.ts";
+import type { Move, WalkedPath, Walker } from "./walker.ts";
+
+/** Picks one of the enabled moves. Null passes the choice to the next picker, without a step. */
+export type PickMove = (possible: readonly Move[], columns: readonly number[]) => Move | null;
+
+/** Called with every state, the initial one included. True ends the walk. */
+export type StopWhen = (moment: Moment) => boolean;
+
+/**
+ * Walks until there are no more picks, no action is enabled, the state is outside the bounds, or
+ * `stopWhen` returns true.
+ */
+export const walk = (
+  walker: Walker,
+  judging: StateJudge,
+  { initial, picks }: { readonly initial: number; readonly picks: Iterable<PickMove> },
+  stopWhen: StopWhen,
+): WalkedPath => {
+  const moves: Move[] = [];
+  let { columns } = walker.starts[initial]!;
+  let possible = walker.moves(columns);
+  const moments: Moment[] = [{ before: null, columns, moves: possible }];
+  let isOver = stopWhen(moments[0]!);
+  for (const pick of picks) {
+    if (isOver || possible.length === 0 || judging.isOutside(columns)) break;
+    const move = pick(possible, columns);
+    if (move === null) continue;
+    moves.push(move);
+    const before = columns;
+    ({ columns } = move);
+    possible = walker.moves(columns);
+    moments.push({ before, columns, moves: possible });
+    isOver = stopWhen(moments.at(-1)!);
+  }
+  return walker.pathOf(initial, moves, moments);
+};
+
+/** Picks a given action if it is enabled. */
+export const sameAction =
+  (action: Action): PickMove =>
+  (possible) =>
+    possible.find((one) => isSame(one.action, action)) ?? null;
+
+/** Picks a given action, or else the first of its kind at its node. */
+export const similarAction =
+  (action: Action): PickMove =>
+  (possible, columns) =>
+    sameAction(action)(possible, columns) ??
+    possible.find((one) => isAlike(one.action, action)) ??
+    null;
+
+const isAlike = (a: Action, b: Action): boolean =>
+  a.kind === b.kind && a.node === b.node && a.leaving === b.leaving;
+
+const isSame = (a: Action, b: Action): boolean => isAlike(a, b) && a.subject === b.subject;

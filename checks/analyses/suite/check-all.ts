@@ -1,0 +1,236 @@
+/**
+ * Checks every scenario and bug of models, and compares each answer with the one that is pinned.
+ */
+import type { Model } from "../../../models/language/protocol.ts";
+import { UsageError } from "../../base/errors.ts";
+import { validateParts } from "../../model/parts.ts";
+import { parametersFromJson } from "../../model/parameters.ts";
+import type {
+  CheckAllReport,
+  CheckResult,
+  NightlyCheck,
+  Shard,
+  SilentRule,
+} from "../../results/check-all-report.ts";
+import type {
+  AskedLimits,
+  CheckOptions,
+  CheckReport,
+  Pile,
+  Progress,
+} from "../../results/report.ts";
+import { type Answer, type Answering, oneByOne, type SuiteCheck } from "./answering.ts";
+import { predictedOf } from "./prediction.ts";
+import { differencesOf, expectationOf } from "./expectation.ts";
+import { nameOf } from "./names.ts";
+import { nightlyOf, questionsOf } from "./questions.ts";
+import { assertShard, isInShard, type ShardChoice } from "./shards.ts";
+import { withSources, silentRules, withPlaces, markVacuous } from "./silence.ts";
+
+/** Options of `checkAll`. Limits apply to each check separately. */
+export interface CheckAllOptions extends AskedLimits, Pick<CheckOptions, "signal"> {
+  /**
+   * Runs only a part of the checks, to share them among machines; `strategos merge` joins the
+   * results.
+   */
+  readonly shard?: ShardChoice;
+  /** Whether to run the scenarios and bugs that are `nightly`, too. */
+  readonly nightly?: boolean;
+  /**
+   * Called after each check. The result may still become vacuous: rules that fire in no scenario
+   * are known only once all checks of the model have ended.
+   */
+  readonly onResult?: (result: CheckResult) => void;
+  readonly onProgress?: (progress: Progress, check: RunningCheck) => void;
+  readonly onPile?: (pile: Pile, check: RunningCheck) => void;
+}
+
+export interface RunningCheck extends Pick<CheckReport, "model" | "scenario" | "bug"> {
+  /** Position among the checks of the run, from 1. */
+  readonly place: number;
+  /** Number of checks in the run. */
+  readonly count: number;
+}
+
+/**
+ * Checks each scenario and each bug, one after the other. All is as expected if every result is
+ * `ok`, and the run was not `interrupted`.
+ * @throws UsageError if an item is not a model, or if there is none.
+ */
+export const checkAll = (
+  models: Model | readonly Model[],
+  options: CheckAllOptions = {},
+): Promise<CheckAllReport> =>
+  checkSubjects(
+    [models].flat().map((model) => ({ model, module: null })),
+    options,
+  );
+
+export interface Subject {
+  readonly model: Model;
+  /** Path of its file, as results name it; null for a model of the catalogue. */
+  readonly module: string | null;
+}
+
+/** Callbacks of `check --all`, for when all checks of a model have ended. */
+export interface ModelListener {
+  /** Returns the results that count from then on: a changed figure may have been pinned anew. */
+  readonly accepted?: (subject: Subject, results: readonly CheckResult[]) => readonly CheckResult[];
+  /** Called with the rules that no scenario fires; with none if not all scenarios were checked. */
+  readonly ended?: (subject: Subject, silent: readonly SilentRule[]) => void;
+}
+
+/** Runs `checkAll` for models that may come from files, with any way to answer the checks. */
+export const checkSubjects = async (
+  subjects: readonly Subject[],
+  options: CheckAllOptions,
+  listener: ModelListener = {},
+  answering: Answering = oneByOne,
+): Promise<CheckAllReport> => {
+  if (subjects.length === 0) throw new UsageError("checkAll: there is no model to check");
+  if (options.shard !== undefined) assertShard(options.shard);
+  const all = subjects.map((subject) => askedOf(subject, options.nightly === true));
+  const nightly = all.flatMap(({ leftOut }) => leftOut);
+  if (nightly.length > 0 && all.every(({ questions }) => questions.length === 0))
+    throw new UsageError(`${all.map(({ model }) => model.name).join(", ")}: ${ALL_NIGHTLY}`);
+  const shard = options.shard === undefined ? null : shardOf(all, options.shard);
+  const own = shard === null ? all : partOf(all, shard);
+  const results: CheckResult[] = [];
+  const isInterrupted = (): boolean => options.signal?.aborted === true;
+  const answers = answering(checksOf(own, options), options.signal);
+  try {
+    for (const subject of own) {
+      const found = await resultsOf(subject, answers, options);
+      if (isInterrupted() && found.length === 0) break;
+      const accepted = listener.accepted?.(subject, found) ?? found;
+      const placed = withPlaces(accepted, withSources(subject.model, silentRules(accepted)));
+      // Checks of another shard, after an interrupt or of the night may fire the rules.
+      const isWhole = shard === null && !isInterrupted() && subject.leftOut.length === 0;
+      const silent = isWhole ? silentRules(placed) : [];
+      listener.ended?.(subject, silent);
+      results.push(...markVacuous(placed, silent));
+    }
+  } finally {
+    await answers.return();
+  }
+  return {
+    version: 1,
+    ...(shard !== null && { shard }),
+    ...(isInterrupted() && { interrupted: true }),
+    ...(nightly.length > 0 && { nightly }),
+    results,
+  };
+};
+
+/** Ends the message for models of which nothing would be checked. */
+const ALL_NIGHTLY = "all scenarios and bugs are nightly; --nightly checks them";
+
+interface Asked extends Subject {
+  readonly questions: readonly CheckOptions[];
+  readonly leftOut: readonly NightlyCheck[];
+}
+
+const askedOf = (subject: Subject, withNightly: boolean): Asked => {
+  const { model, module } = subject;
+  validateParts(model);
+  const leftOut = withNightly ? [] : nightlyOf(model);
+  return {
+    ...subject,
+    questions: questionsOf(model, withNightly),
+    leftOut: module === null ? leftOut : leftOut.map((check) => ({ ...check, module })),
+  };
+};
+
+const shardOf = (subjects: readonly Asked[], { index, count }: ShardChoice): Shard => ({
+  index,
+  count,
+  checks: subjects.reduce((sum, { questions }) => sum + questions.length, 0),
+  models: subjects.map(({ model }) => model.name),
+  labels: subjects.flatMap(({ model, questions }) =>
+    questions.map(({ scenario = "", bug = null }) => nameOf({ model: model.name, scenario, bug })),
+  ),
+});
+
+const partOf = (subjects: readonly Asked[], shard: ShardChoice): readonly Asked[] => {
+  let place = 0;
+  return subjects
+    .map((subject) => ({
+      ...subject,
+      questions: subject.questions.filter(() => isInShard(place++, shard)),
+    }))
+    .filter(({ questions }) => questions.length > 0);
+};
+
+const checksOf = (subjects: readonly Asked[], options: CheckAllOptions): readonly SuiteCheck[] => {
+  const { shard: _, nightly: __, signal: ___, onResult: ____, ...others } = options;
+  const { onProgress, onPile, ...limits } = others;
+  const asked = subjects.flatMap(({ model, questions }) =>
+    questions.map((question) => ({ model, question })),
+  );
+  return asked.map(({ model, question }, at) => {
+    const { bug = null, scenario = model.bugs[bug ?? ""]?.in ?? "" } = question;
+    const running = { model: model.name, scenario, bug, place: at + 1, count: asked.length };
+    return {
+      model,
+      options: {
+        ...limits,
+        ...question,
+        ...(onProgress && { onProgress: (progress) => onProgress(progress, running) }),
+        ...(onPile && { onPile: (pile) => onPile(pile, running) }),
+      },
+    };
+  });
+};
+
+/** Returns the results of one subject; after an interrupt, those that there are. */
+const resultsOf = async (
+  subject: Asked,
+  answers: AsyncGenerator<Answer, void>,
+  { onResult }: CheckAllOptions,
+): Promise<readonly CheckResult[]> => {
+  const results: CheckResult[] = [];
+  for (const question of subject.questions) {
+    const { done, value } = await answers.next();
+    if (done) break;
+    const result = resultOf(subject, question, value);
+    onResult?.(result);
+    results.push(result);
+  }
+  return results;
+};
+
+const resultOf = (
+  { model, module }: Subject,
+  question: CheckOptions,
+  { report, memory }: Answer,
+): CheckResult => {
+  const expected = expectationOf(model, { options: question }, report.scenario);
+  const differences = differencesOf(expected, report);
+  return {
+    ...report,
+    ...(module !== null && { module }),
+    expected: expected.verdict,
+    memory,
+    ok: differences.length === 0,
+    differences,
+    ...predictionFor(model, report),
+  };
+};
+
+/**
+ * Returns the verdict that the theory predicts; nothing unless `bounds` would have a cell for it.
+ */
+const predictionFor = (
+  model: Model,
+  { bug, parameters, verdict }: CheckReport,
+): Pick<CheckResult, "predicted"> => {
+  const hasAxes = "nodes" in parameters && "traitors" in parameters;
+  if (model.traitors !== "traitors" || !hasAxes || bug !== null || verdict === "invalid-model")
+    return {};
+  try {
+    return { predicted: predictedOf(model, parametersFromJson(model, parameters)) };
+  } catch {
+    // The prediction is at fault, not the model that was checked. `bounds` reports it.
+    return { predicted: null };
+  }
+};

@@ -1,0 +1,139 @@
+/** Derives the expected answer of a check, and compares the actual one with it. */
+import type { Model } from "../../../models/language/protocol.ts";
+import { isWitnessIn } from "../../model/properties/witnesses.ts";
+import type { ChangedFigure } from "../../results/check-all-report.ts";
+import type { CheckOptions, CheckReport, Verdict } from "../../results/report.ts";
+
+export interface Expectation {
+  readonly verdict: Verdict;
+  /** The property to be violated; absent if any will do, or if none is expected. */
+  readonly property?: string;
+  /** The witness that must not be met. */
+  readonly missed?: string;
+  /** Figures that have to match exactly; those that are not pinned are absent. */
+  readonly figures: Readonly<Partial<Record<"states" | "generated" | "depth" | "length", number>>>;
+  /** Names the scenario or bug in the report; empty if nothing is pinned. */
+  readonly of: string;
+}
+
+export interface Question {
+  readonly options: CheckOptions;
+  /** The verdict of `--expect`, which replaces the pinned answer. */
+  readonly verdict?: Verdict;
+}
+
+/**
+ * Returns the expected answer of a check. Figures are pinned for one search: other parameters or
+ * fewer properties give others, so they are then left out. `differencesOf` ignores them if a limit
+ * ended the search.
+ */
+export const expectationOf = (
+  model: Model,
+  { options, verdict }: Question,
+  scenarioName: string,
+): Expectation => {
+  if (verdict !== undefined) return { verdict, figures: {}, of: "" };
+  if (options.from !== undefined) return afterTrace(options.from);
+  const overridden = Object.keys(options.parameters ?? {}).length > 0;
+  const expected =
+    options.bug === undefined
+      ? ofScenario(model, scenarioName, overridden)
+      : ofBug(model, options.bug, scenarioName);
+  const judged = options.properties;
+  const settled = expected.property ?? expected.missed;
+  if (settled !== undefined && judged?.includes(settled) === false)
+    return { verdict: "holds-within-bounds", figures: {}, of: "" };
+  return overridden || (judged ?? []).length > 0 ? { ...expected, figures: {} } : expected;
+};
+
+/**
+ * Returns the expected answer of a search that continues from the end of a trace. A property that
+ * the trace violates stays violated; after any other trace, all has to hold.
+ */
+const afterTrace = ({ property }: NonNullable<CheckOptions["from"]>): Expectation =>
+  property === undefined
+    ? { verdict: "holds-within-bounds", figures: {}, of: "" }
+    : { verdict: "violated", property, figures: {}, of: "" };
+
+const ofScenario = (model: Model, name: string, overridden: boolean): Expectation => {
+  if (overridden) return { verdict: "holds-within-bounds", figures: {}, of: "" };
+  const of = ` of scenario ${name}`;
+  const expect = model.scenarios[name]?.expect ?? { verdict: "holds-within-bounds" };
+  if (expect.verdict === "violated") {
+    const { verdict, property, length } = expect;
+    return { verdict, property, figures: length === undefined ? {} : { length }, of };
+  }
+  const { verdict, ...figures } = expect;
+  return { verdict, figures, of };
+};
+
+const ofBug = (model: Model, name: string, scenario: string): Expectation => {
+  const bug = model.bugs[name];
+  const of = ` of the bug ${name}`;
+  if (bug === undefined) return { verdict: "violated", figures: {}, of };
+  // A bug breaks a witness if it is never met. There is no trace then, so no length is pinned.
+  if (isWitnessIn(model, bug.breaks, scenario))
+    return { verdict: "vacuous", missed: bug.breaks, figures: {}, of };
+  const figures = bug.in === scenario ? { length: bug.length } : {};
+  return { verdict: "violated", property: bug.breaks, figures, of };
+};
+
+/** Returns one line for each difference; none if the answer is the expected one. */
+export const differencesOf = (expected: Expectation, report: CheckReport): readonly string[] => {
+  const told = (what: string, wanted: string | number, found: string | number): string =>
+    `${what}: expected ${wanted}, actual ${found}`;
+  if (report.verdict !== expected.verdict)
+    return [told("verdict", expected.verdict, report.verdict)];
+  const { missed } = expected;
+  if (missed !== undefined && !isMissed(report, missed))
+    return [told(missed, "not-met", statusIn(report, missed))];
+  if (!isExpectedAnswer(expected, report))
+    return [told("property", expected.property ?? "none", report.property ?? "none")];
+  return unmatchedFigures(expected, report).map(({ figure, from, to }) => told(figure, from, to));
+};
+
+/** Returns the pinned figures that an answer with the expected verdict does not match. */
+const unmatchedFigures = (
+  expected: Expectation,
+  report: CheckReport,
+): readonly { readonly figure: string; readonly from: number; readonly to: number }[] => {
+  if (report.stopped !== null) return [];
+  const { states, generated, depth } = report;
+  const actual = {
+    // Pinned figures count global states; a composition counts outcome vectors.
+    ...(report.method !== "composition" && { states, generated, depth }),
+    length: report.counterexample?.length ?? 0,
+  };
+  return Object.entries(actual).flatMap(([figure, to]) => {
+    const from = expected.figures[figure as keyof Expectation["figures"]];
+    return from === undefined || from === to ? [] : [{ figure, from, to }];
+  });
+};
+
+/**
+ * Returns the figures of a result that its model pins differently; none if the verdict or the
+ * property itself differs.
+ */
+export const changedFigures = (model: Model, result: CheckReport): readonly ChangedFigure[] => {
+  const { scenario, bug } = result;
+  const options = bug === null ? { scenario } : { bug };
+  const expected = expectationOf(model, { options }, scenario);
+  if (!isExpectedAnswer(expected, result)) return [];
+  const entry =
+    bug === null
+      ? { of: "scenarios" as const, name: scenario }
+      : { of: "bugs" as const, name: bug };
+  return unmatchedFigures(expected, result).map((figure) => ({ ...entry, ...figure }));
+};
+
+/** Whether verdict and property are the expected ones. */
+const isExpectedAnswer = (expected: Expectation, report: CheckReport): boolean =>
+  report.verdict === expected.verdict &&
+  (expected.property === undefined || report.property === expected.property) &&
+  (expected.missed === undefined || isMissed(report, expected.missed));
+
+const isMissed = (report: CheckReport, witness: string): boolean =>
+  statusIn(report, witness) === "not-met";
+
+const statusIn = ({ properties }: CheckReport, property: string): string =>
+  properties.find(({ name }) => name === property)?.status ?? "not judged";

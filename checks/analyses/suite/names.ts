@@ -1,0 +1,10 @@
+/** Names of checks in lists, documents and messages. */
+import type { CheckReport } from "../../results/report.ts";
+
+/** Names a check among those of all models: `two-phase-commit nobody-crashes`. */
+export const nameOf = (check: Pick<CheckReport, "model" | "scenario" | "bug">): string =>
+  `${check.model} ${labelOf(check)}`;
+
+/** Names a check within its model: `nobody-crashes`, or `--bug decides-by-majority`. */
+export const labelOf = ({ scenario, bug }: Pick<CheckReport, "scenario" | "bug">): string =>
+  bug === null ? scenario : `--bug ${bug}`;

@@ -1,0 +1,20 @@
+/** Finds the name under which the command line accepts a model. */
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import type { Model } from "../../../models/language/protocol.ts";
+import { locateRules } from "./locate.ts";
+import { fileNamed, packageRoot } from "./places.ts";
+
+/**
+ * The model's name if it is in the catalogue, otherwise its file; null if that is unknown. Its
+ * rules may be in another one, which it shares with other models.
+ */
+export const fileOf = ({ name, population }: Model): string | null => {
+  const [place = null] = locateRules([population]);
+  if (place === null) return null;
+  const file = place.replace(/:\d+$/, "");
+  const found = [process.cwd(), packageRoot]
+    .map((folder) => resolve(folder, file))
+    .find((path) => existsSync(path));
+  return found === fileNamed(`${name}.ts`, join(packageRoot, "models")) ? name : file;
+};

@@ -1,0 +1,146 @@
+/**
+ * Checks an instance by composition: computes all outcomes that it can have, each with the fewest
+ * lies, from the outcomes of the smaller instances that it consists of.
+ */
+import type { Strategy } from "../../semantics/adversary/strategy.ts";
+import type { Limits } from "../search/budget.ts";
+import type { Watching } from "../search/search.ts";
+import type { Host } from "../../base/host/host.ts";
+import type { Instance } from "../../model/instance.ts";
+import { isViolation, type Claim } from "../../model/properties/claims.ts";
+import type { CheckReport } from "../../results/report.ts";
+import { numbers } from "./ballots.ts";
+import { refuseClaims, settles } from "./judge.ts";
+import { LimitedRun } from "./limited-run.ts";
+import { Outcomes, type Part, type ReachableOutcomes } from "./outcomes.ts";
+import { rolesOf, votingOf, type Roles } from "./recursion.ts";
+import { startsOf, type Starts } from "./starts.ts";
+import { readsOf } from "./strategies.ts";
+import { strategyOf, type Setup } from "./strategy.ts";
+
+export interface Composition {
+  /** One status for each claim, in their order. */
+  readonly statuses: readonly Status[];
+  /** The number of tuples of ballots and of outcomes that were examined. */
+  readonly states: number;
+  /** The number of starts: a loyal or a lying commander, with every order. */
+  readonly initial: number;
+  /** The number of rounds in which messages are read. */
+  readonly depth: number;
+  readonly seconds: number;
+  /** The limit that ended it early, if one did. Claims not settled by then are unknown. */
+  readonly stopped: CheckReport["stopped"];
+  /**
+   * The violation with the fewest lies, then the shortest, then of the first claim. After a limit,
+   * the least of those found so far.
+   */
+  readonly worst: Worst | null;
+}
+
+interface Status {
+  readonly claim: Claim;
+  readonly settled: "violated" | "met" | null;
+  /** The fewest lies that settle the claim; null if it is not settled. */
+  readonly lies: number | null;
+}
+
+interface Worst {
+  readonly claim: Claim;
+  readonly lies: number;
+  /** The number of messages that loyal nodes read, and of silences that they notice. */
+  readonly length: number;
+  readonly strategy: Strategy;
+}
+
+/** An outcome that settles a claim. */
+interface SettlingOutcome {
+  readonly claim: Claim;
+  readonly part: Part;
+  readonly outcome: readonly number[];
+  readonly lies: number;
+  readonly length: number;
+}
+
+/**
+ * Judges the final states of runs only: a lieutenant decides in the last round. `maxDepth` does not
+ * apply, since a recursion has no levels to cut.
+ * @throws UsageError for a claim that needs more than final states.
+ * @throws InvalidModel for a recursion that does not fit the instance.
+ */
+export const compose = async (
+  instance: Instance,
+  claims: readonly Claim[],
+  limits: Omit<Limits, "maxDepth">,
+  host: Host,
+  watching: Watching = {},
+): Promise<Composition> => {
+  refuseClaims(claims);
+  const roles = rolesOf(instance);
+  const starts = startsOf(instance, roles);
+  const outcomes = new Outcomes(votingOf(roles.recursion));
+  const run = new LimitedRun(outcomes, limits, host, watching);
+  const parts = partsOf(roles, starts);
+  const cases: SettlingOutcome[] = [];
+  for (const part of parts) {
+    const reaches = await run.finish(outcomes.reach(part));
+    if (reaches === null) break;
+    cases.push(...casesOf({ roles, starts }, claims, part, reaches));
+  }
+  return {
+    statuses: claims.map((claim) => statusOf(claim, cases)),
+    states: outcomes.examined,
+    initial: parts.length,
+    depth: roles.relays + 1,
+    seconds: run.seconds,
+    stopped: run.stopped,
+    worst: worstOf({ instance, roles, starts, outcomes }, claims, cases),
+  };
+};
+
+/** Lists the whole instance for every order, with a loyal and with a traitorous commander. */
+const partsOf = ({ lieutenants, traitors, relays }: Roles, starts: Starts): readonly Part[] => {
+  const orders = numbers(starts.outcomes.length).filter((order) => starts.outcomes[order] !== null);
+  return orders.flatMap((order) => {
+    const part = (commander: Part["commander"], below: number): readonly Part[] => {
+      const loyal = lieutenants.length - below;
+      return loyal < 0 || below < 0 ? [] : [{ commander, loyal, traitors: below, relays, order }];
+    };
+    return [...part("loyal", traitors), ...part("traitor", traitors - 1)];
+  });
+};
+
+const casesOf = (
+  setup: Pick<Setup, "roles" | "starts">,
+  claims: readonly Claim[],
+  part: Part,
+  reaches: ReachableOutcomes,
+): readonly SettlingOutcome[] => {
+  const length = part.loyal * readsOf(setup.roles.lieutenants.length, setup.roles.relays);
+  return claims.flatMap((claim) =>
+    [...reaches.values()]
+      .filter(({ outcome }) => settles(setup, claim, part, outcome))
+      .map(({ outcome, lies }) => ({ claim, part, outcome, lies, length })),
+  );
+};
+
+const statusOf = (claim: Claim, cases: readonly SettlingOutcome[]): Status => {
+  const found = cases.filter((it) => it.claim === claim).map(({ lies }) => lies);
+  if (found.length === 0) return { claim, settled: null, lies: null };
+  return { claim, settled: isViolation(claim) ? "violated" : "met", lies: Math.min(...found) };
+};
+
+const worstOf = (
+  setup: Setup,
+  claims: readonly Claim[],
+  cases: readonly SettlingOutcome[],
+): Worst | null => {
+  const worst = cases
+    .filter(({ claim }) => claim.decides && isViolation(claim))
+    .toSorted(
+      (a, b) =>
+        a.lies - b.lies || a.length - b.length || claims.indexOf(a.claim) - claims.indexOf(b.claim),
+    )[0];
+  if (worst === undefined) return null;
+  const { claim, lies, length, part, outcome } = worst;
+  return { claim, lies, length, strategy: strategyOf(setup, part, outcome) };
+};

@@ -1,0 +1,66 @@
+/** Judges claims on the outcomes that a recursion can have. */
+import type { Observed } from "../../../models/language/protocol.ts";
+import { guardedContext } from "../../model/guarded.ts";
+import { UsageError } from "../../base/errors.ts";
+import { deepFreeze } from "../../model/freeze.ts";
+import type { Node } from "../../model/instance.ts";
+import { askPredicate } from "../../model/ask.ts";
+import { KINDS, type Asked } from "../../model/kinds.ts";
+import type { Claim } from "../../model/properties/claims.ts";
+import type { Look } from "../../model/ask.ts";
+import { observedBy } from "../../model/observed.ts";
+import type { Part } from "./outcomes.ts";
+import type { Setup } from "./strategy.ts";
+
+/**
+ * Refuses claims that final states cannot settle.
+ * @throws UsageError
+ */
+export const refuseClaims = (claims: readonly Claim[]): void => {
+  for (const { name, property } of claims)
+    if (!IS_JUDGED[KINDS[property.kind].asked] || property.observation["history"] !== undefined)
+      throw new UsageError(`property "${name}" cannot be judged by composition: it needs a path`);
+};
+
+/** Kinds of claims that can be judged: composition knows only the final states of runs. */
+const IS_JUDGED: Readonly<Record<Asked, boolean>> = {
+  state: true,
+  final: true,
+  deadlock: false,
+  step: false,
+  run: false,
+};
+
+/**
+ * Whether an outcome violates a claim or, for a witness within reach, meets it. Nodes of one role
+ * are interchangeable, so one assignment of the outcome to nodes stands for all.
+ */
+export const settles = (
+  setup: Pick<Setup, "roles" | "starts">,
+  { property, name }: Claim,
+  part: Part,
+  outcome: readonly number[],
+): boolean => {
+  const { commander, lieutenants } = setup.roles;
+  const { starts } = setup;
+  const loyal = lieutenants.slice(0, part.loyal);
+  const states = new Map<Node, object>(
+    loyal.map((node, at) => [node, starts.lieutenant[outcome[at]!]!]),
+  );
+  if (part.commander === "loyal") states.set(commander, starts.commander[part.order]!);
+  const seen = Object.entries(property.observation).map(([role, look]) => {
+    const nodes = [...states].filter(([node]) => node.role === role);
+    return [role, nodes.map(([node, state]) => observed(look as Look, node, state))];
+  });
+  const holds = askPredicate(
+    (...it) => property.holds(...it),
+    [Object.fromEntries(seen) as object],
+    `property ${name}`,
+  );
+  return holds === KINDS[property.kind].isWitness;
+};
+
+const observed = (look: Look, { role, context }: Node, state: object): Observed => {
+  const standing = deepFreeze(guardedContext({ ...context, up: true, inboxEmpty: true }));
+  return observedBy(() => look(state, standing), { rule: `observation of ${role}` });
+};

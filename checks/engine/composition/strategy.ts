@@ -1,0 +1,59 @@
+/** Turns an outcome of a recursion into a strategy that the engine can run. */
+import type { Said, Strategy } from "../../semantics/adversary/strategy.ts";
+import { InvalidModel } from "../../base/errors.ts";
+import { initialOutcomes } from "../../model/initial.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { insideSchema } from "../../model/inside-schema.ts";
+import type { Outcomes, Part } from "./outcomes.ts";
+import { rebuild, type TraitorMessage } from "./rebuild.ts";
+import { askModel, placeOf, type Roles } from "./recursion.ts";
+import type { Starts } from "./starts.ts";
+
+/** An instance whose outcomes have been computed. */
+export interface Setup {
+  readonly instance: Instance;
+  readonly roles: Roles;
+  readonly starts: Starts;
+  readonly outcomes: Outcomes;
+}
+
+/**
+ * Returns a strategy with the fewest lies that leads the loyal lieutenants to the target outcome.
+ * The last lieutenants are the traitors, and the commander if the part says so.
+ */
+export const strategyOf = (setup: Setup, part: Part, target: readonly number[]): Strategy => {
+  const { commander, lieutenants } = setup.roles;
+  const loyal = lieutenants.slice(0, part.loyal);
+  const traitors = lieutenants.slice(part.loyal);
+  const whole = { part, path: [], loyal: indices(loyal), traitors: indices(traitors) };
+  const said = rebuild(setup.outcomes, whole, target).map((message) => saidOf(setup, message));
+  const disloyal = part.commander === "traitor" ? [commander, ...traitors] : traitors;
+  const outcomes = initialOutcomes(setup.instance).map((some, index) =>
+    index === commander.index ? setup.starts.outcomes[part.order]! : some[0]!,
+  );
+  return {
+    traitors: indices(disloyal).toSorted((a, b) => a - b),
+    outcomes,
+    said: said.toSorted((a, b) => a.round - b.round),
+  };
+};
+
+const indices = (nodes: readonly Node[]): readonly number[] => nodes.map(({ index }) => index);
+
+const saidOf = ({ instance, roles }: Setup, { path, to, order }: TraitorMessage): Said => {
+  const { recursion, commander } = roles;
+  const { nodes } = instance;
+  const receiver = nodes[to]!;
+  const names = Object.freeze(path.map((index) => nodes[index]!.id));
+  const place = placeOf("tells");
+  const send = askModel("tells", () =>
+    recursion.tells(receiver.id, names, recursion.orders[order]!),
+  );
+  const tag = receiver.tagNumber.get(send?.tag);
+  if (tag === undefined)
+    throw new InvalidModel(`it tells ${send?.tag}, which no lieutenant receives`, place);
+  const { payload } = receiver.receives[tag]!;
+  insideSchema("tells", place, () => payload.encode(send.payload));
+  const from = path.at(-1) ?? commander.index;
+  return { round: path.length + 1, from, to, tag, payload: send.payload };
+};

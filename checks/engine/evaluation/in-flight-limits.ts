@@ -1,0 +1,38 @@
+/** Caps of a scenario: on messages in flight, and on copies of one message. */
+import type { Scenario } from "../../../models/language/protocol.ts";
+import type { Tables } from "../states/tables.ts";
+
+export class InFlightLimits {
+  readonly #tables: Tables;
+  readonly #inFlight: number;
+  readonly #copies: number;
+  /** Envelopes by node and inbox id; Infinity if one has too many copies. */
+  readonly #counts: readonly number[][];
+
+  constructor(tables: Tables, { inFlight, copies }: NonNullable<Scenario["caps"]>) {
+    this.#tables = tables;
+    this.#inFlight = inFlight ?? Infinity;
+    this.#copies = copies ?? Infinity;
+    this.#counts = tables.cells.map(() => []);
+  }
+
+  /** Whether a state is within the caps. */
+  holds(cellOf: (node: number) => number): boolean {
+    let inFlight = 0;
+    for (const [node, cells] of this.#tables.cells.entries())
+      inFlight += this.#countIn(node, cells.inbox(cellOf(node)));
+    return inFlight <= this.#inFlight && inFlight < Infinity;
+  }
+
+  #countIn(node: number, inbox: number): number {
+    return (this.#counts[node]![inbox] ??= this.#count(
+      this.#tables.cells[node]!.envelopesIn(inbox),
+    ));
+  }
+
+  #count(envelopes: Int32Array): number {
+    const copies = new Map<number, number>();
+    for (const envelope of envelopes) copies.set(envelope, (copies.get(envelope) ?? 0) + 1);
+    return Math.max(0, ...copies.values()) > this.#copies ? Infinity : envelopes.length;
+  }
+}

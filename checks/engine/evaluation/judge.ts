@@ -1,0 +1,203 @@
+/** Judges the claims on every state of a search, and records the first row that settles each. */
+import type { Observation } from "../../../models/language/protocol.ts";
+import { columnsAt } from "../store/layout.ts";
+import type { Observer } from "../memos/observer.ts";
+import type { Arrivals, Store } from "../store/store.ts";
+import { isStuck } from "../states/deadlock.ts";
+import type { Tables } from "../states/tables.ts";
+import { KINDS, type Asked } from "../../model/kinds.ts";
+import { askedOf, isViolation, type Claim } from "../../model/properties/claims.ts";
+import type { Predicate } from "./projections.ts";
+import { StepView } from "./step-view.ts";
+import { MAX_PREDICATES, View } from "./view.ts";
+
+/** The first row that settled a claim. */
+export interface Settlement {
+  readonly row: number;
+  /** For a claim about transitions, the columns of the state after the transition; else null. */
+  readonly after: readonly number[] | null;
+}
+
+/** Claims that share an observation. Bits mark those that are not settled yet. */
+interface Group {
+  readonly view: View;
+  readonly claims: readonly Claim[];
+  /** Claims that a state violates if the predicate is false. */
+  breakable: number;
+  /** Witnesses that a state meets if the predicate is true. */
+  meetable: number;
+  /** Claims about states in which only faults could still change anything. */
+  quiescent: number;
+  /** Claims about states in which no action is enabled, except faults. */
+  stuck: number;
+}
+
+/** Claims about transitions that share an observation. Bits mark those that are not settled yet. */
+interface StepGroup {
+  readonly view: StepView;
+  readonly claims: readonly Claim[];
+  breakable: number;
+}
+
+export class Judge implements Observer {
+  /** Claims that were violated or met, and where first. */
+  readonly settled = new Map<Claim, Settlement>();
+  /** Whether there was a quiescent state: one that only faults could still change. */
+  hasRested = false;
+  readonly #tables: Tables;
+  readonly #groups: readonly Group[];
+  readonly #steps: readonly StepGroup[];
+  readonly stepping: ((store: Store, arrivals: Arrivals) => void) | null;
+
+  constructor(tables: Tables, claims: readonly Claim[]) {
+    this.#tables = tables;
+    const ofSteps = claims.filter((claim) => askedOf(claim) === "step");
+    const ofStates = claims.filter((claim) => !ofSteps.includes(claim));
+    this.#groups = groupsOf(ofStates, (observation, alike) => groupOf(tables, observation, alike));
+    this.#steps = groupsOf(ofSteps, (observation, alike) =>
+      stepGroupOf(tables, observation, alike),
+    );
+    this.stepping =
+      ofSteps.length === 0 ? null : (store, arrivals) => this.#judgeSteps(store, arrivals);
+  }
+
+  /** Whether a claim that decides the verdict is violated, so that the search may end. */
+  get hasSeenEnough(): boolean {
+    return [...this.settled.keys()].some((claim) => claim.decides && isViolation(claim));
+  }
+
+  /** Judges new rows. Rows outside the bounds can violate claims, but meet no witnesses. */
+  found(store: Store, first: number, outside: readonly number[]): void {
+    // phase: judging
+    let next = outside.length;
+    while (next > 0 && outside[next - 1]! >= first) next--;
+    for (let row = first; row < store.size; row++) {
+      const inside = outside[next] !== row;
+      if (!inside) next++;
+      for (const group of this.#groups) {
+        if ((group.breakable | group.meetable) === 0) continue;
+        const holding = group.view.holding(store, row);
+        const settled = (~holding & group.breakable) | (inside ? holding & group.meetable : 0);
+        if (settled !== 0) this.#settle(group, settled, row);
+      }
+    }
+  }
+
+  /** Judges transitions whose successors are about to be inserted into the store. */
+  #judgeSteps(store: Store, { items, pending }: Arrivals): void {
+    // phase: judging
+    const { layout, rows } = store;
+    const { words } = layout;
+    for (const group of this.#steps) {
+      let [seenRow, before] = [-1, -1];
+      for (let at = 0; at < pending && group.breakable !== 0; at++) {
+        const base = at * (words + 2);
+        const row = items[base + words + 1]!;
+        if (row < 0) continue;
+        if (!group.view.changes(rows, row * words, items, base, layout)) continue;
+        // Successors of one row follow each other.
+        if (row !== seenRow) before = group.view.seen(rows, row * words, layout);
+        seenRow = row;
+        const after = group.view.seen(items, base, layout);
+        const broken = ~group.view.holding(before, after) & group.breakable;
+        if (broken === 0) continue;
+        group.breakable &= ~broken;
+        const settlement = { row, after: columnsAt(items, base, layout) };
+        group.claims.forEach((claim, bit) => {
+          if ((broken & (1 << bit)) !== 0) this.settled.set(claim, settlement);
+        });
+      }
+    }
+  }
+
+  /** Judges a quiescent row. */
+  quiescent(store: Store, row: number): void {
+    // phase: other
+    this.hasRested = true;
+    for (const group of this.#groups) {
+      if ((group.quiescent | group.stuck) === 0) continue;
+      const failing = ~group.view.holding(store, row);
+      let settled = failing & group.quiescent;
+      if ((failing & group.stuck) !== 0 && isStuck(this.#tables, store.columns(row)))
+        settled |= failing & group.stuck;
+      if (settled !== 0) this.#settle(group, settled, row);
+    }
+  }
+
+  /** Reverts claims that were settled by expanding `row` or later rows: a limit discards these. */
+  retracted(row: number): void {
+    for (const [claim, settled] of this.settled)
+      if (BY_EXPANSION[askedOf(claim)] && settled.row >= row) this.settled.delete(claim);
+  }
+
+  #settle(group: Group, bits: number, row: number): void {
+    group.claims.forEach((claim, at) => {
+      if ((bits & (1 << at)) !== 0) this.settled.set(claim, { row, after: null });
+    });
+    group.breakable &= ~bits;
+    group.meetable &= ~bits;
+    group.quiescent &= ~bits;
+    group.stuck &= ~bits;
+  }
+}
+
+/** Whether claims of a kind are judged when a row is expanded, not when it is found. */
+const BY_EXPANSION: Readonly<Record<Asked, boolean>> = {
+  state: false,
+  final: true,
+  deadlock: true,
+  step: true,
+  run: true,
+};
+
+const groupsOf = <G>(
+  claims: readonly Claim[],
+  groupOf: (observation: Observation, claims: readonly Claim[]) => G,
+): readonly G[] => {
+  const byObservation = new Map<Observation, Claim[]>();
+  for (const claim of claims) {
+    const { observation } = claim.property;
+    byObservation.set(observation, [...(byObservation.get(observation) ?? []), claim]);
+  }
+  return [...byObservation].flatMap(([observation, alike]) =>
+    chunks(alike, MAX_PREDICATES).map((some) => groupOf(observation, some)),
+  );
+};
+
+const predicatesOf = (claims: readonly Claim[]): readonly Predicate[] =>
+  claims.map(({ name, property }) => ({
+    name: `property ${name}`,
+    holds: (...seen) => property.holds(...seen),
+  }));
+
+const stepGroupOf = (
+  tables: Tables,
+  observation: Observation,
+  claims: readonly Claim[],
+): StepGroup => ({
+  view: new StepView(tables, observation, predicatesOf(claims)),
+  claims,
+  breakable: 2 ** claims.length - 1,
+});
+
+const groupOf = (tables: Tables, observation: Observation, claims: readonly Claim[]): Group => {
+  const bitsOf = (asked: Asked, isWitness = false): number =>
+    claims.reduce((bits, { property }, at) => {
+      const rules = KINDS[property.kind];
+      const isOne = rules.asked === asked && rules.isWitness === isWitness;
+      return isOne ? bits | (1 << at) : bits;
+    }, 0);
+  return {
+    view: new View(tables, observation, predicatesOf(claims)),
+    claims,
+    breakable: bitsOf("state"),
+    meetable: bitsOf("state", true),
+    quiescent: bitsOf("final"),
+    stuck: bitsOf("deadlock"),
+  };
+};
+
+const chunks = <T>(items: readonly T[], size: number): readonly (readonly T[])[] =>
+  Array.from({ length: Math.ceil(items.length / size) }, (_, at) =>
+    items.slice(at * size, (at + 1) * size),
+  );

@@ -1,0 +1,184 @@
+/** Memoised observation functions: they map cells of a node, or histories, to small intern ids. */
+import type {
+  Context,
+  Observation,
+  Observed,
+  Standing,
+} from "../../../models/language/protocol.ts";
+import { guardedContext } from "../../model/guarded.ts";
+import { InvalidModel, type FaultPlace } from "../../base/errors.ts";
+import { deepFreeze } from "../../model/freeze.ts";
+import { grown } from "../../base/memory/byte-table.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
+import type { Tables } from "../states/tables.ts";
+import { askPredicate, type Look } from "../../model/ask.ts";
+import { readBy, textOf, type Seen } from "../../model/observed.ts";
+import { attempt } from "../transitions/offers.ts";
+
+/** The value of a traitor, which properties do not see. */
+export const ABSENT: Observed = Object.freeze({ absent: true });
+
+export class Projection {
+  /** The column that it reads. */
+  readonly column: number;
+  /** Intern ids of observed values by the number in the column; -1 if unknown. */
+  ids = new Int32Array(64).fill(-1);
+  /** Observed values by intern id. */
+  readonly values: Observed[] = [];
+  readonly #numbers = new Map<string, number>();
+  #absent: number | null = null;
+  readonly #find: (number: number) => number;
+
+  constructor(column: number, find: (projection: Projection, number: number) => number) {
+    this.column = column;
+    this.#find = (number) => find(this, number);
+  }
+
+  /** The intern id of the observed value for a number in the column. */
+  idOf(number: number): number {
+    if (number >= this.ids.length) this.ids = grown(this.ids, number + 1, -1);
+    const known = this.ids[number]!;
+    if (known >= 0) return known;
+    const id = this.#find(number);
+    this.ids[number] = id;
+    return id;
+  }
+
+  /** The intern id of `ABSENT`. */
+  absent(): number {
+    return (this.#absent ??= this.values.push(ABSENT) - 1);
+  }
+
+  /**
+   * Interns an observed value. Calls `look` twice, to find functions that are not deterministic.
+   * @throws InvalidModel for those, and for values that cannot be told apart by their text.
+   */
+  observe(look: () => Observed, place: FaultPlace): number {
+    const id = this.#intern(readBy(look, place));
+    if (id === this.#intern(readBy(look, place))) return id;
+    throw new InvalidModel("it is not deterministic: looking twice, it sees something else", place);
+  }
+
+  #intern({ text, value }: Seen): number {
+    const known = this.#numbers.get(text);
+    if (known !== undefined) return known;
+    this.#numbers.set(text, this.values.length);
+    return this.values.push(deepFreeze(value)) - 1;
+  }
+}
+
+/** Predicates over an observation of global states. */
+export interface ProjectedObservation {
+  /** One for each observed node, then one for the history if it is observed. */
+  readonly projections: readonly Projection[];
+  /**
+   * Returns a bit for each predicate that holds, in their order.
+   * @param states one intern id for each projection; for a transition, of both its states.
+   */
+  readonly holding: (...states: readonly (readonly number[])[]) => number;
+}
+
+/** A named predicate. Views evaluate several over the same observation at once. */
+export interface Predicate {
+  readonly name: string;
+  readonly holds: (...seen: readonly object[]) => boolean;
+}
+
+export const projectObservation = (
+  tables: Tables,
+  observation: Observation,
+  predicates: readonly Predicate[],
+): ProjectedObservation => {
+  const { nodes } = tables.instance;
+  const seen = nodes.filter(({ role }) => observation[role] !== undefined);
+  const history = observation["history"];
+  const projections = [
+    ...seen.map(({ index, role }) => nodeProjection(tables, index, observation[role] as Look)),
+    ...(history === undefined ? [] : [historyProjection(tables, history as Look)]),
+  ];
+  const roles = [...seen.map(({ role }) => role), ...(history === undefined ? [] : ["history"])];
+  const valueOf = (ids: readonly number[]): object =>
+    seenBy(
+      observation,
+      roles,
+      ids.map((id, at) => projections[at]!.values[id]!),
+    );
+  const holding: ProjectedObservation["holding"] = (...states) => {
+    const [before, after] = states;
+    // A transition that changes nothing that is observed is no step of the predicates.
+    if (after?.every((id, at) => id === before![at]) === true) return 2 ** predicates.length - 1;
+    const values = states.map(valueOf);
+    return predicates.reduce(
+      (bits, { name, holds }, at) => (askPredicate(holds, values, name) ? bits | (1 << at) : bits),
+      0,
+    );
+  };
+  return { projections, holding };
+};
+
+/** The argument of a predicate: a list for each role, without traitors, and the history. */
+const seenBy = (
+  observation: Observation,
+  roles: readonly string[],
+  values: readonly Observed[],
+): object => {
+  const seen: Record<string, unknown> = {};
+  for (const name of Object.keys(observation)) if (name !== "history") seen[name] = [];
+  values.forEach((value, at) => {
+    const role = roles[at]!;
+    if (value === ABSENT) return;
+    if (role === "history") seen[role] = value;
+    else (seen[role] as Observed[]).push(value);
+  });
+  return seen;
+};
+
+/** The projection of one node: a function of its state, of `up` and of `inboxEmpty`. */
+export const nodeProjection = (tables: Tables, index: number, look: Look): Projection => {
+  const node = tables.instance.nodes[index]!;
+  const cells = tables.cells[index]!;
+  const known = new PairMap();
+  return new Projection(index, (projection, cell) => {
+    const traitors = tables.coalitions[cells.coalition(cell)]!;
+    if (traitors.has(index)) return projection.absent();
+    // Not counted: turn markers, and truths of traitors, which only counting tables keep.
+    const { isTurn, sender } = tables.envelopes;
+    const inboxEmpty = cells
+      .envelopesIn(cells.inbox(cell))
+      .every((envelope) => isTurn(envelope) || traitors.has(sender(envelope)));
+    const up = cells.isUp(cell);
+    const bits = (up ? 2 : 0) + (inboxEmpty ? 1 : 0);
+    const local = cells.local(cell);
+    const before = known.get(local, bits);
+    if (before >= 0) return before;
+    const place = { rule: `observation of ${node.role}` };
+    const state = tables.steps.state(index, local);
+    let readsInbox = false;
+    const lookWith = (isEmpty: boolean) => (): Observed => {
+      const context: Context & Standing = guardedContext({
+        ...node.context,
+        up,
+        get inboxEmpty(): boolean {
+          readsInbox = true;
+          return isEmpty;
+        },
+      });
+      return look(state, context);
+    };
+    const id = projection.observe(lookWith(inboxEmpty), place);
+    if (readsInbox && !tables.observed.dependsOnInbox) {
+      const other = attempt(() => readBy(lookWith(!inboxEmpty), place).text);
+      tables.observed.dependsOnInbox = other !== textOf(projection.values[id]!);
+    }
+    known.set(local, bits, id);
+    return id;
+  });
+};
+
+const historyProjection = (tables: Tables, look: Look): Projection => {
+  const { instance, history } = tables;
+  const place = { rule: "observation of history" };
+  return new Projection(instance.nodes.length + 1, (projection, number) =>
+    projection.observe(() => look(history.value(number), instance.setting), place),
+  );
+};

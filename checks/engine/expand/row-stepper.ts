@@ -1,0 +1,262 @@
+/**
+ * The slow path of the inner loop: derives missing transition lists, and applies an action's
+ * effects beyond its own cell, on the environment, the history and the receivers of its sends.
+ */
+import { FORBIDDEN } from "../memos/environment.ts";
+import type { Batch } from "../store/batch.ts";
+import type { Columns } from "../states/columns.ts";
+import type { JointEffect } from "../memos/joint-memo.ts";
+import type { RowCounts } from "./row-counts.ts";
+import type { Store } from "../store/store.ts";
+import type { Tables } from "../states/tables.ts";
+import { NO_TABLE } from "../memos/send-memo.ts";
+import {
+  entryLength,
+  GATE,
+  GATE_COUNTER,
+  GATED,
+  JOINT,
+  RECORDED,
+  SENDS_SHIFT,
+} from "../store/entries.ts";
+import { subjectOf } from "../../semantics/actions.ts";
+import { NONE } from "../../semantics/network/events.ts";
+
+/** In place of an id: a column has outgrown its bits. */
+export const OVERFLOW = -1;
+
+/** The result of `follow`. */
+export const Change = { done: 0, forbidden: 1, overflow: 2 } as const;
+export type Change = (typeof Change)[keyof typeof Change];
+
+interface WalkerParts {
+  readonly store: Store;
+  readonly batch: Batch;
+  readonly counts: RowCounts;
+}
+
+export class RowStepper {
+  readonly #tables: Tables;
+  readonly #columns: Columns;
+  readonly #store: Store;
+  readonly #batch: Batch;
+  /** Whether a column has outgrown its bits since the last change of layout. */
+  hasOverflowed = false;
+  readonly #counts: RowCounts;
+  /** Local states of row `#unpacked`, for joint steps. */
+  readonly #locals: Int32Array;
+  #unpacked = -1;
+  /** Whether the latest row was abandoned before its end. */
+  hasAbandonedRow = false;
+
+  constructor(tables: Tables, columns: Columns, { store, batch, counts }: WalkerParts) {
+    this.#tables = tables;
+    this.#columns = columns;
+    this.#store = store;
+    this.#batch = batch;
+    this.#counts = counts;
+    this.#locals = new Int32Array(tables.cells.length);
+  }
+
+  /** The offset of a list, derived if it is missing, or `OVERFLOW`. */
+  list(place: number, number: number, row: number): number {
+    const { lists } = this.#tables;
+    const at = this.#derived(place, row, () => lists.list(place, number, row));
+    this.#counts.reserve();
+    return this.#overflows(lists.columnOf(place)) ? OVERFLOW : at;
+  }
+
+  /** The number of a row's list at a place of what traitors can tell. */
+  numberTold(place: number, row: number): number {
+    const { lists } = this.#tables;
+    const node = lists.columnOf(place);
+    const cell = this.#store.read(row, node);
+    const around = this.#store.read(row, this.#columns.environment);
+    const number = this.#derived(place, row, () => lists.numberTold(node, cell, around));
+    lists.pool.reserve(place, number + 1);
+    return number;
+  }
+
+  /** Reverts the row's counts if an error, such as `Interrupted`, ends the derivation. */
+  #derived(place: number, row: number, derive: () => number): number {
+    try {
+      return derive();
+    } catch (error) {
+      this.abandon(row, place);
+      this.retract(row);
+      throw error;
+    }
+  }
+
+  /**
+   * Completes a successor at offset `to` of the batch, in which only the acting node's cell has
+   * changed: applies gate, history and sends.
+   */
+  follow(pool: Int32Array, entry: number, to: number, row: number): Change {
+    // phase: successors
+    const flags = pool[entry]!;
+    if ((flags & (GATED | RECORDED)) !== 0) {
+      const change = this.#pass(pool, entry, to, row);
+      if (change !== Change.done) return change;
+    }
+    const { items } = this.#batch;
+    const { direct } = this.#tables.sending;
+    const { word, shift, mask } = this.#store.layout;
+    const end = entry + entryLength(flags);
+    for (let at = end - 2 * (flags >>> SENDS_SHIFT); at < end; at += 2) {
+      const receiver = pool[at]!;
+      const envelope = pool[at + 1]!;
+      const place = to + word[receiver]!;
+      const before = (items[place]! >>> shift[receiver]!) & mask[receiver]!;
+      const table = envelope < direct.length ? direct[envelope]! : NO_TABLE;
+      let after = before < table.length ? table[before]! : -1;
+      if (after < 0) after = this.#send(receiver, envelope, before);
+      if (after === OVERFLOW) return Change.overflow;
+      items[place] = items[place]! + ((after - before) << shift[receiver]!);
+    }
+    return Change.done;
+  }
+
+  /** The receiver's next cell, or `OVERFLOW`. */
+  #send(receiver: number, envelope: number, cell: number): number {
+    // phase: other
+    const after = this.#tables.sending.send(envelope, cell);
+    return this.#overflows(receiver) ? OVERFLOW : after;
+  }
+
+  /** Passes the gate of an entry, applies joint steps, and updates the history. */
+  #pass(pool: Int32Array, entry: number, to: number, row: number): Change {
+    const { environment, history, steps } = this.#tables;
+    const flags = pool[entry]!;
+    const step = pool[entry + 2]!;
+    if ((flags & GATED) !== 0) {
+      const column = this.#columns.environment;
+      const now = this.#read(to, column);
+      const gate = pool[entry + GATE]!;
+      let effect: JointEffect | null = null;
+      if ((flags & JOINT) !== 0) {
+        // The budget of a joint step is charged only if the nodes can take it.
+        effect = this.#tables.joint.take(subjectOf(pool[entry + 3]!), this.#localsOf(row));
+        if (effect === null) return Change.forbidden;
+      }
+      const next = environment.pass(now, gate);
+      if (next === FORBIDDEN) return Change.forbidden;
+      if (!this.#move(to, column, next - now)) return Change.overflow;
+      if (effect !== null) return this.#applyJoint(effect, pool, entry, to, row);
+      this.#countPass(pool, entry);
+      if (step !== NONE) steps.coverage.fires(steps.rule(step), row);
+    }
+    if ((flags & RECORDED) === 0) return Change.done;
+    const column = this.#columns.history;
+    const now = this.#read(to, column);
+    const next = history.after(now, step);
+    return this.#move(to, column, next - now) ? Change.done : Change.overflow;
+  }
+
+  #countPass(pool: Int32Array, entry: number): void {
+    this.#batch.generated++;
+    this.#counts.pass(pool[entry + GATE_COUNTER]!);
+  }
+
+  /** Applies a joint step to all its nodes and receivers. */
+  #applyJoint(
+    effect: JointEffect,
+    pool: Int32Array,
+    entry: number,
+    to: number,
+    row: number,
+  ): Change {
+    const { cells, environment, history, steps, learning, coalitions } = this.#tables;
+    const traitors = coalitions[cells[0]!.coalition(this.#read(to, 0))]!;
+    for (const [at, node] of effect.step.nodes.entries()) {
+      const cell = this.#read(to, node);
+      const next = cells[node]!.next(cell, effect.after[at]!, cells[node]!.inbox(cell));
+      if (!this.#move(to, node, next - cell)) return Change.overflow;
+    }
+    const around = this.#read(to, this.#columns.environment);
+    const learnt = environment.learn(around, learning.from(traitors, effect.sends));
+    if (!this.#move(to, this.#columns.environment, learnt - around)) return Change.overflow;
+    for (const envelope of effect.sends) {
+      const receiver = this.#tables.envelopes.receiver(envelope);
+      const cell = this.#read(to, receiver);
+      const next = this.#send(receiver, envelope, cell);
+      if (next === OVERFLOW || !this.#move(to, receiver, next - cell)) return Change.overflow;
+    }
+    const past = this.#read(to, this.#columns.history);
+    const next = history.afterJoint(past, effect);
+    if (!this.#move(to, this.#columns.history, next - past)) return Change.overflow;
+    this.#countPass(pool, entry);
+    steps.coverage.firesJointly(subjectOf(pool[entry + 3]!), row);
+    return Change.done;
+  }
+
+  /** The local states of the current row, read once per row. */
+  #localsOf(row: number): Int32Array {
+    if (this.#unpacked !== row) {
+      this.#unpacked = row;
+      for (let node = 0; node < this.#locals.length; node++)
+        this.#locals[node] = this.#tables.joint.localOf(node, this.#store.read(row, node));
+    }
+    return this.#locals;
+  }
+
+  /** Begins a row. Only here may the pool clear its lists. */
+  begin(row: number): void {
+    // phase: successors
+    this.#batch.begin();
+    this.hasAbandonedRow = false;
+    const { pool } = this.#tables.lists;
+    if (pool.top > pool.softLimit) pool.makeRoom(row);
+  }
+
+  /** Reverts the use counts of the row's first `places` lists. Returns the row. */
+  abandon(row: number, places: number): number {
+    this.hasAbandonedRow = true;
+    this.#counts.abandon(this.#store.columns(row), places);
+    return row;
+  }
+
+  /** Reverts the counts of an expanded row that a limit discards. */
+  uncount(row: number): void {
+    this.#counts.uncount(this.#store.columns(row), row);
+  }
+
+  /**
+   * Makes room for all known cells in the pool's index. Call it before a stretch of rows: their
+   * cells were interned when they were stored, so the inner loop needs no bounds check.
+   */
+  reserve(): void {
+    const { cells, lists, environment } = this.#tables;
+    for (let node = 0; node < cells.length; node++) lists.pool.reserve(node, cells[node]!.size);
+    if (lists.firstTold > cells.length) lists.pool.reserve(cells.length, environment.size);
+  }
+
+  /** Reverts the coverage of rules first enabled in `row` or later. */
+  retract(row: number): void {
+    this.#tables.steps.coverage.retracted(row);
+  }
+
+  #read(to: number, column: number): number {
+    const { word, shift, mask } = this.#store.layout;
+    return (this.#batch.items[to + word[column]!]! >>> shift[column]!) & mask[column]!;
+  }
+
+  /** Adds to a column; false if it overflows. */
+  #move(to: number, column: number, change: number): boolean {
+    const { word, shift } = this.#store.layout;
+    this.#batch.items[to + word[column]!]! += change << shift[column]!;
+    return !this.#overflows(column);
+  }
+
+  #overflows(column: number): boolean {
+    const { symmetry } = this.#tables;
+    const { layout } = this.#store;
+    // The images of a new id are new ids too, in any column.
+    const overflows =
+      symmetry !== null && symmetry.close(column)
+        ? this.#columns.overflow(layout)
+        : this.#columns.overflows(column, layout);
+    this.hasOverflowed ||= overflows;
+    return overflows;
+  }
+}

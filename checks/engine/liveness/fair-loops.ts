@@ -1,0 +1,80 @@
+/**
+ * Finds fair cycles on which a liveness property stays pending. Under weak fairness it is enough to
+ * test whole strongly connected components: a class that one starves is starved by all its cycles.
+ */
+import { Interrupted } from "../../base/errors.ts";
+import { Starvation } from "../../semantics/fairness.ts";
+import type { Search } from "../search/search.ts";
+import { componentsOf } from "../../base/scc.ts";
+import type { Limited } from "./limited.ts";
+import { Mark, type Pending } from "./pending.ts";
+import { stepsFrom } from "./steps.ts";
+import { ROWS_APART, type IsOver } from "./sweeps.ts";
+
+/** Components, each as its rows in ascending order. */
+export interface Loops {
+  readonly fair: readonly (readonly number[])[];
+  /** Components that are fair only because a limit disables an action. */
+  readonly limited: readonly (readonly number[])[];
+}
+
+export const loopsOf = async (
+  search: Search,
+  pending: Pending,
+  limited: Limited,
+  isOver: IsOver,
+): Promise<Loops> => {
+  const loops = { fair: [] as (readonly number[])[], limited: [] as (readonly number[])[] };
+  let visited = 0;
+  for (const rows of componentsAmong(search, pending)) {
+    const isInside = new Set(rows);
+    const [withLimits, withoutLimits] = [new Starvation(), new Starvation()];
+    let isCycle = false;
+    for (const row of rows) {
+      if (visited++ % ROWS_APART === 0 && (await isOver())) throw new Interrupted("judging loops");
+      const steps = stepsFrom(search, row);
+      const inside = steps.filter(({ to }) => isInside.has(to));
+      const enabled = steps.flatMap(({ enables }) => enables);
+      const served = inside.flatMap(({ serves }) => serves);
+      isCycle ||= inside.length > 0;
+      withLimits.visit({ enabled, served });
+      withoutLimits.visit({
+        enabled: [...enabled, ...limited.classes(search.found.columns(row))],
+        served,
+      });
+      if (withoutLimits.isFair) break;
+    }
+    if (!isCycle) continue;
+    if (withoutLimits.isFair) loops.fair.push(rows);
+    else if (withLimits.isFair) loops.limited.push(rows);
+  }
+  return loops;
+};
+
+/** The components of pending rows that have an edge inside. */
+const componentsAmong = ({ found }: Search, pending: Pending): Iterable<readonly number[]> => {
+  const rows = Int32Array.from(pending.rowsWith(Mark.endless | Mark.owed));
+  if (rows.length === 0) return [];
+  const vertices = new Int32Array(found.size).fill(-1);
+  for (const [vertex, row] of rows.entries()) vertices[row] = vertex;
+  const begins = new Int32Array(rows.length + 1);
+  const edges: number[] = [];
+  const selfLoops = new Set<number>();
+  for (const [vertex, row] of rows.entries()) {
+    const { to, begin, end } = found.edges(row);
+    for (let at = begin; at < end; at++) {
+      const other = to[at]! < 0 ? -1 : vertices[to[at]!]!;
+      if (other === vertex) selfLoops.add(row);
+      else if (other >= 0) edges.push(other);
+    }
+    begins[vertex + 1] = edges.length;
+  }
+  const components = componentsOf({ begins, to: Int32Array.from(edges) });
+  const members = new Map<number, number[]>();
+  for (const [vertex, component] of components.entries()) {
+    const known = members.get(component);
+    if (known === undefined) members.set(component, [rows[vertex]!]);
+    else known.push(rows[vertex]!);
+  }
+  return [...members.values()].filter((some) => some.length > 1 || selfLoops.has(some[0]!));
+};

@@ -1,0 +1,66 @@
+/** The transitions of a stored state, with their fairness classes. */
+import type { Action } from "../../semantics/actions.ts";
+import type { Classes } from "../../semantics/fairness.ts";
+import { sendsOf, successors, type NumberedAction } from "../states/path.ts";
+import { type Tables, traitorsOf } from "../states/tables.ts";
+import type { Node } from "../../model/instance.ts";
+import { NONE } from "../../semantics/network/events.ts";
+import type { Search } from "../search/search.ts";
+
+/** A transition that changes the state, or is a step for fairness although it does not. */
+export interface Step extends NumberedAction, Classes {
+  readonly to: number;
+}
+
+export const stepsFrom = ({ found, tables }: Search, row: number): readonly Step[] => {
+  const from = found.columns(row);
+  const traitors = [...traitorsOf(tables, from)];
+  const listed = [...successors(tables, from)].map(({ action, columns, entry }, number) => {
+    const to = found.rowOf(columns);
+    const transition = { action, changesState: to !== row, sends: sendsOf(tables, from, entry) };
+    return { action, number, to, ...tables.fairness.classify(transition, traitors) };
+  });
+  const unlisted = idleLies(tables, from).map((action) => {
+    const transition = { action, changesState: false, sends: [] };
+    return { action, number: -1, to: row, ...tables.fairness.classify(transition, traitors) };
+  });
+  return [...listed, ...unlisted].filter(({ to, serves }) => to !== row || serves.length > 0);
+};
+
+/**
+ * For each node, one message of a traitor that it consumes without effect. Transition lists leave
+ * them out, but they keep a node busy as the messages of a loyal peer would.
+ */
+const idleLies = (tables: Tables, columns: readonly number[]): readonly Action[] =>
+  tables.instance.traitors === 0
+    ? []
+    : tables.instance.nodes.flatMap((node) => idleLieTo(tables, columns, node) ?? []);
+
+const idleLieTo = (tables: Tables, columns: readonly number[], node: Node): Action | null => {
+  const { instance, cells, environment, adversary, steps, history } = tables;
+  const [table, cell] = [cells[node.index]!, columns[node.index]!];
+  if (!table.isUp(cell)) return null;
+  const [around, local] = [columns[cells.length]!, table.local(cell)];
+  const traitors = traitorsOf(tables, columns);
+  const { known } = environment.value(around);
+  for (const sender of traitors) {
+    const link = environment.gate({ open: [sender * instance.nodes.length + node.index] });
+    if (!environment.isOpen(around, link)) continue;
+    for (const [tag, { votes, network }] of node.receives.entries()) {
+      if (votes !== null) continue;
+      const { offers } = adversary.menuOf(node, tag, { sender, round: 0, traitors, known });
+      for (const { envelope: subject } of offers) {
+        const step = steps.stepOnLie(node.index, local, subject);
+        const isIdle =
+          step === NONE
+            ? network === "fifo"
+            : steps.after(step) === local &&
+              steps.sends(step).length === 0 &&
+              !history.records(step);
+        const kind = step === NONE ? "discard" : "deliver";
+        if (isIdle) return { kind, node: node.index, subject, said: "lie" };
+      }
+    }
+  }
+  return null;
+};

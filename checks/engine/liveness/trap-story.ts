@@ -1,0 +1,117 @@
+/** Explains an `alwaysPossible` violation: the rules that still fire, and paths to the goal. */
+import { eventOf, traceOf } from "../../semantics/traces/counterexample.ts";
+import type { Interpreter } from "../../semantics/interpreter/interpreter.ts";
+import { isFault, isUpToTraitors, type Action } from "../../semantics/actions.ts";
+import { successors, type Path, type Successor } from "../states/path.ts";
+import type { Tables } from "../states/tables.ts";
+import { isSame } from "../states/quiescence.ts";
+import { StatePredicate } from "../evaluation/state-predicate.ts";
+import type { Claim } from "../../model/properties/claims.ts";
+import type { Trap } from "../../results/trace.ts";
+import type { Search } from "../search/search.ts";
+import { componentsOf } from "../../base/scc.ts";
+
+/** The most states that are looked at for each part of the story. */
+const MAX_STATES = 5_000;
+
+/** @param path from the start into the trap. */
+export const trapOf = (
+  search: Search,
+  claim: Claim,
+  interpreter: Interpreter,
+  path: Path,
+): Trap => {
+  const { tables } = search;
+  const states = statesOn(tables, path);
+  const after = path.actions.length - 1;
+  const before = states?.at(-2);
+  const goal = new StatePredicate(tables, `property ${claim.name}`, claim.property);
+  const way =
+    before === undefined
+      ? null
+      : wayTo(search, before, goal, (columns) => stepsWithoutFaults(tables, columns));
+  const past = way && { ...path, actions: [...path.actions.slice(0, -1), ...way] };
+  return {
+    goesOn: states === null ? [] : rulesOfLoops(tables, states.at(-1)!),
+    wayOut: past ? { after, steps: traceOf(interpreter, past).steps.slice(after) } : null,
+    ...(states !== null && escapeFrom(search, states.at(-1)!, goal)),
+  };
+};
+
+/** Finds out whether faults or traitors could lead from a trap to the goal. */
+const escapeFrom = (
+  search: Search,
+  trap: readonly number[],
+  goal: StatePredicate,
+): Pick<Trap, "escape"> => {
+  const way = wayTo(search, trap, goal, (columns) => successors(search.tables, columns));
+  if (way === null) return { escape: "none" };
+  if (way === undefined) return {};
+  if (way.some(isFault)) return { escape: "fault" };
+  return way.some(isUpToTraitors) ? { escape: "lie" } : {};
+};
+
+/** The states on a path; null for one that goes on from a trace, whose actions have no numbers. */
+const statesOn = (tables: Tables, path: Path): readonly (readonly number[])[] | null => {
+  const states = [path.columns];
+  for (const number of path.numbers ?? []) {
+    const next = [...successors(tables, states.at(-1)!)][number]!;
+    states.push(next.columns);
+  }
+  return path.numbers === null ? null : states;
+};
+
+/** The shortest path to the goal; null if there is none, undefined if that is not known. */
+const wayTo = (
+  { found }: Search,
+  from: readonly number[],
+  goal: StatePredicate,
+  stepsFrom: (columns: readonly number[]) => Iterable<Successor>,
+): readonly Action[] | null | undefined => {
+  const ways = new Map([[from.join(), { columns: from, way: [] as readonly Action[] }]]);
+  let isWhole = true;
+  for (const { columns, way } of ways.values()) {
+    const row = found.rowOf(columns);
+    if (row >= 0 && goal.holds(columns)) return way;
+    if (ways.size > MAX_STATES) return undefined;
+    // Beyond what the search has expanded, rules need not work and states may have no end.
+    if (row < 0 || row >= found.expanded || found.isOutside(row)) {
+      isWhole = false;
+      continue;
+    }
+    for (const { action, columns: next } of stepsFrom(columns)) {
+      const key = next.join();
+      if (!ways.has(key)) ways.set(key, { columns: next, way: [...way, action] });
+    }
+  }
+  return isWhole ? null : undefined;
+};
+
+/** The rules that fire on loops which can be reached from a state without faults. */
+const rulesOfLoops = (tables: Tables, from: readonly number[]): readonly string[] => {
+  const places = new Map([[from.join(), 0]]);
+  const states = [from];
+  const edges: { readonly from: number; readonly to: number; readonly rule: string }[] = [];
+  for (const [place, columns] of states.entries()) {
+    if (states.length > MAX_STATES) break;
+    for (const { action, columns: next } of stepsWithoutFaults(tables, columns)) {
+      const key = next.join();
+      if (!places.has(key)) places.set(key, states.push(next) - 1);
+      const rule = eventOf(tables, action)?.name ?? action.kind;
+      edges.push({ from: place, to: places.get(key)!, rule });
+    }
+  }
+  const begins = new Int32Array(states.length + 1);
+  for (const edge of edges) begins[edge.from + 1]!++;
+  for (let place = 0; place < states.length; place++) begins[place + 1]! += begins[place]!;
+  // Edges are in the order of the states that they leave.
+  const components = componentsOf({ begins, to: Int32Array.from(edges, ({ to }) => to) });
+  const onLoops = edges.filter((edge) => components[edge.from] === components[edge.to]);
+  return [...new Set(onLoops.map(({ rule }) => rule))];
+};
+
+const stepsWithoutFaults = (tables: Tables, columns: readonly number[]): readonly Successor[] =>
+  [...successors(tables, columns)].filter(
+    ({ action, columns: next }) =>
+      !isFault(action) && !isUpToTraitors(action) && !isSame(columns, next),
+  );

@@ -1,0 +1,188 @@
+/**
+ * Interns the cells of one node: (local state, inbox, up or down, coalition) -> cell id. A global
+ * state is a row of such ids, so whatever happens to a node changes one number. The coalition,
+ * which is the set of traitors, is the same in all cells of a row and never changes.
+ */
+import { OutOfMemory } from "../../base/errors.ts";
+import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import { enter, leave, twice, without, type Inbox } from "../../semantics/network/inbox.ts";
+import { earliest } from "../../semantics/network/known.ts";
+import { ByteTable, grown } from "../../base/memory/byte-table.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
+
+/**
+ * A traitor shows only in what others hear from it. Its shadow is a loyal node in its place, beside
+ * which lies are counted.
+ */
+export type Loyalty = "loyal" | "traitor" | "shadow";
+
+type ObsoleteFilter = (local: number, envelope: number) => boolean;
+
+export class CellTable {
+  readonly #envelopes: EnvelopeTable;
+  readonly #inboxes = new ByteTable();
+  /** In rounds: for each inbox, how many of its first envelopes are signatures of traitors. */
+  readonly #known: number[] = [];
+  readonly #entered = new PairMap();
+  readonly #left = new PairMap();
+  readonly #cells = new PairMap();
+  readonly #coalitions: number;
+  readonly #loyalties: readonly Loyalty[];
+  readonly #resetsLinks: boolean;
+  readonly #isObsolete: ObsoleteFilter | null;
+  /** Local state, coalition and up bit of each cell, packed into one number. */
+  #standing = new Int32Array(64);
+  #inbox = new Int32Array(64);
+  #size = 0;
+
+  /**
+   * @param loyalties of the node, for each coalition.
+   * @param resetsLinks whether a node that stops loses its inbox, and whatever is sent to it while
+   * it is down.
+   * @param isObsolete whether a message can no longer matter in a local state; null: all may.
+   */
+  constructor(
+    envelopes: EnvelopeTable,
+    loyalties: readonly Loyalty[],
+    resetsLinks: boolean,
+    isObsolete: ObsoleteFilter | null,
+  ) {
+    this.#isObsolete = isObsolete;
+    this.#coalitions = loyalties.length;
+    this.#loyalties = loyalties;
+    this.#resetsLinks = resetsLinks;
+    this.#envelopes = envelopes;
+    this.internInbox([]);
+  }
+
+  get size(): number {
+    return this.#size;
+  }
+
+  local = (cell: number): number => Math.floor(this.#standing[cell]! / (2 * this.#coalitions));
+  coalition = (cell: number): number => (this.#standing[cell]! >> 1) % this.#coalitions;
+  isUp = (cell: number): boolean => (this.#standing[cell]! & 1) === 1;
+  /** Whether the node has crashed, and may restart. A traitor without a state has not. */
+  isDown = (cell: number): boolean => !this.isUp(cell) && !this.isStateless(this.coalition(cell));
+  isStateless = (coalition: number): boolean => this.#loyalties[coalition] === "traitor";
+  isLoyal = (cell: number): boolean => this.#loyalties[this.coalition(cell)] === "loyal";
+  /** Local state, coalition and up bit in one number. */
+  standing = (cell: number): number => this.#standing[cell]!;
+  /** The inbox id; 0 is the empty inbox. */
+  inbox = (cell: number): number => this.#inbox[cell]!;
+
+  /** The id of a cell, new or known. @throws OutOfMemory */
+  intern(local: number, inbox: number, up: boolean, coalition = 0): number {
+    const standing = 2 * (local * this.#coalitions + coalition) + (up ? 1 : 0);
+    if (standing > 0x7fff_ffff) throw new OutOfMemory("a node has too many states for its table");
+    if (this.#isObsolete !== null && inbox !== 0) {
+      const known = this.#cells.get(standing, inbox);
+      if (known >= 0) return known;
+      const kept = this.#withoutObsolete(local, inbox);
+      if (kept !== inbox) {
+        const cell = this.intern(local, kept, up, coalition);
+        this.#cells.set(standing, inbox, cell);
+        return cell;
+      }
+    }
+    const cell = this.#cells.intern(standing, inbox, this.#size);
+    if (cell < this.#size) return cell;
+    this.#size++;
+    if (cell === this.#standing.length) {
+      this.#standing = grown(this.#standing, cell + 1);
+      this.#inbox = grown(this.#inbox, cell + 1);
+    }
+    this.#standing[cell] = standing;
+    this.#inbox[cell] = inbox;
+    return cell;
+  }
+
+  /** The cell of the node after a change of its state, with the same traitors around it. */
+  next(cell: number, local: number, inbox: number, isUp = true): number {
+    return this.intern(local, inbox, isUp, this.coalition(cell));
+  }
+
+  /** The envelopes of an inbox; a view, valid until a new inbox is interned. */
+  envelopesIn(inbox: number): Int32Array {
+    return this.#allIn(inbox).subarray(this.#known[inbox]);
+  }
+
+  /** In rounds: the signed values that traitors may use in what they say; such a view, too. */
+  knownIn(inbox: number): Int32Array {
+    return this.#allIn(inbox).subarray(0, this.#known[inbox]);
+  }
+
+  #allIn(inbox: number): Int32Array {
+    const { buffer, byteOffset, byteLength } = this.#inboxes.get(inbox);
+    return new Int32Array(buffer, byteOffset, byteLength / 4);
+  }
+
+  /**
+   * The cell after an envelope has been sent to it. A node that is down reads it after its restart,
+   * unless links are reset. What is sent to a traitor without a state vanishes.
+   */
+  send(cell: number, envelope: number): number {
+    if (this.isStateless(this.coalition(cell))) return cell;
+    const isKnown = this.#envelopes.isKnown(envelope);
+    if (!this.isUp(cell) && this.#resetsLinks && !isKnown) return cell;
+    const inbox = this.#inbox[cell]!;
+    let next = this.#entered.get(inbox, envelope);
+    if (next < 0) {
+      next = isKnown
+        ? this.internInbox(
+            this.envelopesIn(inbox),
+            earliest(this.knownIn(inbox), envelope, this.#envelopes),
+          )
+        : this.#changed(inbox, enter(this.envelopesIn(inbox), envelope, this.#envelopes));
+      this.#entered.set(inbox, envelope, next);
+    }
+    return this.intern(this.local(cell), next, this.isUp(cell), this.coalition(cell));
+  }
+
+  /** The inbox after the envelope at index `at` has been delivered. Memoised. */
+  inboxAfter(inbox: number, at: number): number {
+    let next = this.#left.get(inbox, at);
+    if (next < 0) {
+      next = this.#changed(inbox, leave(this.envelopesIn(inbox), at, this.#envelopes));
+      this.#left.set(inbox, at, next);
+    }
+    return next;
+  }
+
+  /** The inbox after the envelope at index `at` has been lost. */
+  inboxWithout = (inbox: number, at: number): number =>
+    this.#changed(inbox, without(this.envelopesIn(inbox), at));
+  /** The inbox with a second copy of the envelope at index `at`. */
+  inboxTwice = (inbox: number, at: number): number =>
+    this.#changed(inbox, twice(this.envelopesIn(inbox), at));
+
+  /** The inbox that a node keeps when it stops: none if links are reset. */
+  inboxWhenDown(inbox: number): number {
+    return this.#resetsLinks ? this.#changed(inbox, []) : inbox;
+  }
+
+  #withoutObsolete(local: number, inbox: number): number {
+    const all = this.envelopesIn(inbox).slice();
+    const kept = all.filter((envelope) => !this.#isObsolete!(local, envelope));
+    return kept.length === all.length ? inbox : this.#changed(inbox, kept);
+  }
+
+  /** The inbox with other messages in it. */
+  #changed(inbox: number, messages: Inbox): number {
+    return this.internInbox(messages, this.knownIn(inbox));
+  }
+
+  /**
+   * The id of an inbox.
+   * @param messages in the order that `enter` gives them.
+   * @param known the signed values that traitors have, in any order.
+   */
+  internInbox(messages: Inbox, known: Inbox = []): number {
+    const all = Int32Array.from(
+      known.length === 0 ? messages : [...Int32Array.from(known).toSorted(), ...messages],
+    );
+    const inbox = this.#inboxes.intern(new Uint8Array(all.buffer));
+    this.#known[inbox] = known.length;
+    return inbox;
+  }
+}

@@ -1,0 +1,110 @@
+/**
+ * Coverage: how often each kind of action was taken at each node, and how often each rule fired. It
+ * is computed from the walkers' counts of used transition lists and passed gates.
+ */
+import { isPreceding } from "../../model/before-message.ts";
+import type { Instance } from "../../model/instance.ts";
+import { kindOf, subjectOf, type Kind } from "../../semantics/actions.ts";
+import { COUNTER, entriesOf, GATE_COUNTER } from "../store/entries.ts";
+import type { Observer } from "./observer.ts";
+import type { ListPool } from "../store/list-pool.ts";
+
+export interface RuleCoverage {
+  /** The rule's name: `role.Tag`, or `joint.Name`. */
+  readonly rule: string;
+  /** Transitions in which it fired. */
+  readonly times: number;
+  /** The first row in which it was enabled, or `Infinity`. */
+  readonly first: number;
+  /** Distinct pairs of a local state and an event for which it was not enabled. */
+  readonly declined: number;
+}
+
+export class Coverage implements Observer {
+  readonly #names: string[] = [];
+  readonly #numbers = new Map<string, number>();
+  readonly #times: number[] = [];
+  readonly #first: number[] = [];
+  readonly #declined: number[] = [];
+  /** Actions taken by kind, for each node; the last entry is for actions that belong to no node. */
+  readonly kinds: readonly Map<Kind, number>[];
+  readonly #joint: readonly number[];
+
+  constructor({ model, nodes, joint }: Instance) {
+    for (const [role, table] of Object.entries(model.rules))
+      for (const tag of Object.keys(table))
+        if (!isPreceding(model.vocabulary.roles[role]!, tag)) this.rule(`${role}.${tag}`);
+    for (const name of Object.keys(model.joint ?? {})) this.rule(`joint.${name}`);
+    this.kinds = Array.from({ length: nodes.length + 1 }, () => new Map<Kind, number>());
+    this.#joint = joint.map(({ name }) => this.rule(name));
+  }
+
+  /** The id of a rule, new or known. */
+  rule(name: string): number {
+    const known = this.#numbers.get(name);
+    if (known !== undefined) return known;
+    this.#numbers.set(name, this.#names.length);
+    this.#times.push(0);
+    this.#first.push(Infinity);
+    this.#declined.push(0);
+    return this.#names.push(name) - 1;
+  }
+
+  /** Records that a rule is enabled in an expanded row, and that its budget allows it. */
+  fires(rule: number, row: number): void {
+    if (row < this.#first[rule]!) this.#first[rule] = row;
+  }
+
+  /** Records that a joint step is enabled in an expanded row. */
+  firesJointly(step: number, row: number): void {
+    this.fires(this.#joint[step]!, row);
+  }
+
+  declines(rule: number): void {
+    this.#declined[rule]!++;
+  }
+
+  /** Forgets rules first enabled in `row` or later: the search ended before it. */
+  retracted(row: number): void {
+    this.#first.forEach((first, rule) => {
+      if (first >= row) this.#first[rule] = Infinity;
+    });
+  }
+
+  get rules(): readonly RuleCoverage[] {
+    return this.#names.map((rule, at) => ({
+      rule,
+      times: this.#times[at]!,
+      first: this.#first[at]!,
+      declined: this.#declined[at]!,
+    }));
+  }
+
+  /** Adds a walker's counts for all complete lists of a pool. */
+  add({ words, complete }: ListPool, counts: Int32Array, ruleOf: (step: number) => number): void {
+    const countAt = (place: number): number => counts[words[place]!]!;
+    for (let start = 0; start < complete; start = words[start + 3]!) {
+      const uses = countAt(start + COUNTER);
+      const kinds = this.kinds[words[start + 4]!]!;
+      for (const { at, action, step, gate } of entriesOf(words, start)) {
+        const times = gate === null ? uses : countAt(at + GATE_COUNTER);
+        if (times === 0) continue;
+        this.#count(kinds, action, step < 0 ? this.#jointRule(action) : ruleOf(step), times);
+      }
+      if (uses === 0) continue;
+      for (let at = words[start + 1]!; at < words[start + 3]!; at += 2)
+        this.#count(kinds, words[at]!, words[at + 1]!, uses);
+    }
+  }
+
+  #jointRule(action: number): number {
+    return kindOf(action) === "joint" ? this.#joint[subjectOf(action)]! : -1;
+  }
+
+  #count(kinds: Map<Kind, number>, action: number, rule: number, times: number): void {
+    if (rule >= 0) this.#times[rule]! += times;
+    if (action < 0) return;
+    const kind = kindOf(action) === "induced" ? "timer" : kindOf(action);
+    kinds.set(kind, (kinds.get(kind) ?? 0) + times);
+  }
+}

@@ -1,0 +1,167 @@
+/**
+ * The history: data that recorders collect from steps, for properties only. Recorders are pure
+ * functions of a step, so they are memoised.
+ */
+import type { Recorder } from "../../../models/language/protocol.ts";
+import { InvalidModel, type FaultPlace } from "../../base/errors.ts";
+import { ByteTable } from "../../base/memory/byte-table.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
+import { SAMPLE_SIZE, Sample } from "./sample.ts";
+import type { StepMemo } from "./steps.ts";
+import type { JointEffect } from "./joint-memo.ts";
+import { callModel } from "../../model/apply.ts";
+import { deepFreeze } from "../../model/freeze.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { JointStep } from "../../model/joint-steps.ts";
+import { insideSchema } from "../../model/inside-schema.ts";
+import {
+  isRecordedTogether,
+  recorded,
+  recordedTogether,
+  recorderOf,
+} from "../../model/recorders.ts";
+import type { Codec } from "../../model/schema/codec.ts";
+
+const KEPT_VALUES = 2 ** 12;
+
+/** Interns histories; id 0 is the initial one, and the only one without recorders. */
+export class History {
+  /** Called for each input that has just been memoised: a history, and a step or a joint one. */
+  onInput: ((history: number, step: number | JointEffect, next: number) => void) | null = null;
+  readonly #instance: Instance;
+  readonly #steps: StepMemo;
+  readonly #codec: Codec | null;
+  readonly #known = new ByteTable();
+  /** Decoded histories: recorders are asked about the same ones again and again. */
+  readonly #values = new Map<number, object>();
+  readonly #next = new PairMap();
+  /** (history, effect of a joint step) -> next history */
+  readonly #nextJoint = new PairMap();
+  readonly #isJoint: ReadonlySet<JointStep>;
+  readonly #asked = new Sample<{
+    readonly history: number;
+    readonly step: number;
+    readonly next: number;
+  }>(SAMPLE_SIZE);
+
+  /**
+   * @param kept whether a checked property reads the history; otherwise it is not part of the
+   * state.
+   */
+  constructor(instance: Instance, steps: StepMemo, kept: boolean) {
+    this.#instance = instance;
+    this.#steps = steps;
+    this.#codec = kept ? instance.history : null;
+    this.#isJoint = new Set(
+      kept ? instance.joint.filter((step) => isRecordedTogether(instance, step)) : [],
+    );
+    const initial = instance.model.history?.initial;
+    this.#known.intern(
+      this.#codec === null || initial === undefined
+        ? new Uint8Array(0)
+        : insideSchema("initial", { rule: "history" }, () => this.#codec!.encode(initial)),
+    );
+  }
+
+  /** Whether a checked property reads the history, so that it is part of the state. */
+  get isKept(): boolean {
+    return this.#codec !== null;
+  }
+
+  get size(): number {
+    return this.#known.size;
+  }
+
+  /** Whether a step may change the history. */
+  records(step: number): boolean {
+    return this.#codec !== null && this.#recorder(step).recorder !== undefined;
+  }
+
+  value(history: number): object {
+    const known = this.#values.get(history);
+    if (known !== undefined) return known;
+    const value = deepFreeze(this.#codec!.decode(this.#known.get(history)) as object);
+    if (this.#values.size === KEPT_VALUES) this.#values.clear();
+    this.#values.set(history, value);
+    return value;
+  }
+
+  /** The id of a history given as a value, such as the end of a replayed trace. */
+  intern(value: object): number {
+    return this.#known.intern(this.#codec!.encode(value));
+  }
+
+  /** The id of the history after a step. @throws InvalidModel */
+  after(history: number, step: number): number {
+    const known = this.#next.get(history, step);
+    if (known >= 0) return known;
+    const next = this.#record(history, step);
+    if (this.#steps.repeats.takesNext(true)) this.#expectSame(history, step, next);
+    this.#next.set(history, step, next);
+    if (this.#asked.takesNext()) this.#asked.keep({ history, step, next });
+    this.onInput?.(history, step, next);
+    return next;
+  }
+
+  /** The id of the history after a joint step. @throws InvalidModel */
+  afterJoint(history: number, effect: JointEffect): number {
+    if (!this.#isJoint.has(effect.step)) return history;
+    const known = this.#nextJoint.get(history, effect.id);
+    if (known >= 0) return known;
+    const next = this.#recordJointly(history, effect);
+    this.#nextJoint.set(history, effect.id, next);
+    this.onInput?.(history, effect, next);
+    return next;
+  }
+
+  /** Runs a sample of the recorders again; see `StepMemo`. @throws InvalidModel */
+  rerunSample(): void {
+    for (const { history, step, next } of this.#asked.kept.toReversed())
+      this.#expectSame(history, step, next);
+  }
+
+  #expectSame(history: number, step: number, next: number): void {
+    if (next === this.#record(history, step)) return;
+    throw notDeterministic({ rule: `history.${this.#recorder(step).name}` });
+  }
+
+  #record(history: number, step: number): number {
+    const node = this.#instance.nodes[this.#steps.node(step)]!;
+    const { name, tag, recorder } = this.#recorder(step);
+    const event = this.#steps.value(node, this.#steps.event(step));
+    const place = { rule: `history.${name}` };
+    const before = this.#steps.state(node.index, this.#steps.before(step));
+    const after = this.#steps.state(node.index, this.#steps.after(step));
+    return this.#derive(history, place, (past) =>
+      recorded(recorder!, past, { node, tag, event, before, after }),
+    );
+  }
+
+  #recordJointly(history: number, { step, before, after }: JointEffect): number {
+    const place = { rule: `history.${step.name}` };
+    const [earlier, later] = [before, after].map((locals) =>
+      step.nodes.map((node, at) => this.#steps.state(node, locals[at]!)),
+    );
+    const record = (): number =>
+      this.#derive(history, place, (past) =>
+        recordedTogether(this.#instance, past, { step, before: earlier!, after: later! }),
+      );
+    const next = record();
+    if (this.#steps.repeats.takesNext(true) && next !== record()) throw notDeterministic(place);
+    return next;
+  }
+
+  #derive(history: number, place: FaultPlace, record: (past: object) => object): number {
+    const next = callModel(() => record(this.value(history)), place);
+    return insideSchema("history", place, () => this.#known.intern(this.#codec!.encode(next)));
+  }
+
+  #recorder(step: number): { name: string; tag: string; recorder: Recorder | undefined } {
+    const node = this.#instance.nodes[this.#steps.node(step)]!;
+    const { name, tag } = this.#steps.handler(node, this.#steps.event(step));
+    return { name, tag, recorder: recorderOf(this.#instance.model, node.role, tag) };
+  }
+}
+
+const notDeterministic = (place: FaultPlace): InvalidModel =>
+  new InvalidModel("it is not deterministic: two runs on equal input differ", place);

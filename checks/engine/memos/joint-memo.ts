@@ -1,0 +1,167 @@
+/** Memo of joint steps: (step, local states of its nodes) -> their next states and sends. */
+import { InvalidModel } from "../../base/errors.ts";
+import { ChoiceMap } from "../../base/memory/choice-map.ts";
+import type { Instance } from "../../model/instance.ts";
+import { askJointly } from "../../model/joint-rule.ts";
+import type { JointStep } from "../../model/joint-steps.ts";
+import { insideSchema } from "../../model/inside-schema.ts";
+import { envelopesOf } from "../../model/sends.ts";
+import type { Outcome } from "../../../models/language/protocol.ts";
+import type { CellTable } from "./cells.ts";
+import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import { JointGuards } from "./joint-guards.ts";
+import type { ObsoleteMessages } from "./obsolete.ts";
+import { SAMPLE_SIZE, Sample } from "./sample.ts";
+import type { StepMemo } from "./steps.ts";
+
+/** The effect of a joint step: the local states of `step.nodes` before it and after it. */
+export interface JointEffect {
+  /** No other effect has this number. */
+  readonly id: number;
+  readonly step: JointStep;
+  readonly before: readonly number[];
+  readonly after: readonly number[];
+  readonly sends: readonly number[];
+}
+
+/** The size at which the memo is cleared, and rules run again. */
+const MAX_KEPT = 2 ** 22;
+
+interface Sources {
+  readonly instance: Instance;
+  readonly envelopes: EnvelopeTable;
+  readonly steps: StepMemo;
+  /** One table for each node. */
+  readonly cells: readonly CellTable[];
+  readonly obsolete: ObsoleteMessages;
+}
+
+interface SampledRun {
+  readonly step: JointStep;
+  readonly locals: readonly number[];
+  readonly answer: JointEffect | null;
+}
+
+export class JointMemo {
+  readonly #sources: Sources;
+  readonly guards: JointGuards;
+  /** The envelopes sent by steps that change no local state. */
+  readonly bareSends = new Set<number>();
+  /** Called for each input that has just been memoised, with the local states of its nodes. */
+  onInput:
+    | ((number: number, locals: readonly number[], effect: JointEffect | null) => void)
+    | null = null;
+  /**
+   * By the number of partners: (step, local states of its nodes) -> 0, where the rule declines, or
+   * an index into `#effects`.
+   */
+  #known: ChoiceMap[] = [];
+  #size = 0;
+  #effects: (JointEffect | null)[] = [null];
+  #made = 0;
+  readonly #sample = new Sample<SampledRun>(SAMPLE_SIZE);
+
+  constructor(sources: Sources) {
+    const { instance, steps } = sources;
+    this.#sources = sources;
+    this.guards = new JointGuards(instance, steps);
+  }
+
+  /** The local state of a node, as `take` needs it; -1: it is down, or a traitor. */
+  localOf(node: number, cell: number): number {
+    const table = this.#sources.cells[node]!;
+    return table.isUp(cell) && table.isLoyal(cell) ? table.local(cell) : -1;
+  }
+
+  /**
+   * The effect of a joint step in a global state; null if it is not enabled.
+   * @param number index of the step in `instance.joint`.
+   * @param locals `localOf` each node.
+   */
+  take(number: number, locals: Int32Array): JointEffect | null {
+    const step = this.#sources.instance.joint[number]!;
+    const { nodes } = step;
+    for (const node of nodes) if (locals[node]! < 0) return null;
+    if (this.guards.isShut(number, locals[step.node]!)) return null;
+    const map = (this.#known[nodes.length] ??= new ChoiceMap(nodes.length));
+    const known = map.get(number, nodes, locals);
+    if (known >= 0) return this.#effects[known]!;
+    const states = nodes.map((node) => locals[node]!);
+    const answer = this.#derive(step, states);
+    map.add(number, nodes, locals, answer === null ? 0 : this.#effects.push(answer) - 1);
+    if (++this.#size > MAX_KEPT) {
+      this.#known = [];
+      this.#effects = [null];
+      this.#size = 0;
+    }
+    this.onInput?.(number, states, answer);
+    return answer;
+  }
+
+  /** Runs a sample of the memoised inputs again; see `StepMemo`. @throws InvalidModel */
+  rerunSample(): void {
+    for (const { step, locals, answer } of this.#sample.kept.toReversed())
+      expectSame(step, answer, this.#run(step, locals));
+  }
+
+  #derive(step: JointStep, locals: readonly number[]): JointEffect | null {
+    this.#sources.steps.onRun();
+    const answer = this.#run(step, locals);
+    if (this.#sources.steps.repeats.takesNext(true))
+      expectSame(step, answer, this.#run(step, locals));
+    answer?.after.forEach((after, at) =>
+      this.#sources.obsolete.noteJoint(step.nodes[at]!, {
+        before: locals[at]!,
+        after,
+        rule: step.name,
+      }),
+    );
+    if (answer !== null && isEqual(answer.after, locals))
+      for (const sent of answer.sends) this.bareSends.add(sent);
+    if (this.#sample.takesNext()) this.#sample.keep({ step, locals, answer });
+    return answer;
+  }
+
+  #run(step: JointStep, locals: readonly number[]): JointEffect | null {
+    const states = step.nodes.map((node, at) => this.#sources.steps.state(node, locals[at]!));
+    const outcomes = askJointly(this.#sources.instance, step, states);
+    return outcomes && this.#interned(step, locals, outcomes);
+  }
+
+  #interned(
+    step: JointStep,
+    before: readonly number[],
+    outcomes: readonly Outcome<object>[],
+  ): JointEffect {
+    const { instance, envelopes, steps } = this.#sources;
+    const { nodes, name } = step;
+    const place = { rule: name };
+    const after = nodes.map((node, at) => {
+      const { state } = outcomes[at]!;
+      if (state === steps.state(node, before[at]!)) return before[at]!;
+      return insideSchema("state", place, () => steps.internState(node, state));
+    });
+    const sends = nodes.flatMap((node, at) =>
+      envelopesOf(instance, envelopes.intern, node, outcomes[at]!, place),
+    );
+    return { id: this.#made++, step, before, after, sends };
+  }
+}
+
+/** @throws InvalidModel if two runs on equal input differ. */
+const expectSame = (
+  { name }: JointStep,
+  one: JointEffect | null,
+  other: JointEffect | null,
+): void => {
+  const isSame =
+    one === null || other === null
+      ? one === other
+      : isEqual(one.after, other.after) && isEqual(one.sends, other.sends);
+  if (isSame) return;
+  const message = "it is not deterministic: two runs on equal input differ";
+  throw new InvalidModel(message, { rule: name });
+};
+
+const isEqual = (one: readonly number[], other: readonly number[]): boolean =>
+  one.length === other.length && one.every((id, at) => id === other[at]);

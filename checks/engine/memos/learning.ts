@@ -1,0 +1,54 @@
+/** Finds what traitors learn from the messages that are sent to them: the signatures of others. */
+import { learntFrom } from "../../semantics/adversary/knowledge.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+
+interface Sources {
+  readonly instance: Instance;
+  readonly envelopes: EnvelopeTable;
+}
+
+export class Learning {
+  /** The schemas of all signed values that were sent to traitors. */
+  readonly schemas = new Set<number>();
+  readonly #sources: Sources;
+  readonly #memo = new Map<ReadonlySet<number>, Map<number, readonly number[]>>();
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+  }
+
+  /**
+   * The signed values that traitors read in some sends. In rounds each loyal node has its own ids
+   * of them, for its inbox.
+   */
+  from(traitors: ReadonlySet<number>, sends: readonly number[]): readonly number[] {
+    const { instance, envelopes } = this.#sources;
+    if (instance.signatures.isEmpty || traitors.size === 0) return [];
+    const toTraitors = sends.filter((sent) => traitors.has(envelopes.receiver(sent)));
+    return [...new Set(toTraitors.flatMap((sent) => this.#known(traitors, sent)))];
+  }
+
+  #known(traitors: ReadonlySet<number>, sent: number): readonly number[] {
+    const known = this.#memo.get(traitors) ?? new Map<number, readonly number[]>();
+    this.#memo.set(traitors, known);
+    const found = known.get(sent) ?? this.#derive(traitors, sent);
+    known.set(sent, found);
+    return found;
+  }
+
+  #derive(traitors: ReadonlySet<number>, sent: number): readonly number[] {
+    const { instance, envelopes } = this.#sources;
+    const learnt = learntFrom(this.#sources, traitors, sent);
+    const { shape } = instance.nodes[envelopes.receiver(sent)]!.receives[envelopes.tag(sent)]!;
+    for (const { schema } of instance.signatures.within(shape, envelopes.payload(sent)))
+      this.schemas.add(schema);
+    if (!instance.inRounds) return learnt.map((signed) => envelopes.internKnown(0, signed, 0));
+    // A traitor answers in the round after it has read something, as everybody does.
+    const round = envelopes.round(sent) + 1;
+    const loyal = instance.nodes.filter(({ index }) => !traitors.has(index));
+    return learnt.flatMap((signed) =>
+      loyal.map(({ index }) => envelopes.internKnown(index, signed, round)),
+    );
+  }
+}

@@ -1,0 +1,54 @@
+/** Messages that traitors make up, with the steps that follow. Of equal effects, one is kept. */
+import type { Instance, Node } from "../../model/instance.ts";
+import { losesLinks } from "../../model/partitions.ts";
+import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import { NONE } from "../../semantics/network/events.ts";
+import type { History } from "./ghost-state.ts";
+import type { StepMemo } from "./steps.ts";
+
+export interface Lie {
+  readonly envelope: number;
+  readonly step: number;
+  /** Names what the node does. Lies of equal effect lead to the same state. */
+  readonly effect: string;
+}
+
+interface Sources {
+  readonly instance: Instance;
+  readonly steps: StepMemo;
+  readonly envelopes: EnvelopeTable;
+  readonly history: History;
+}
+
+export class Lies {
+  readonly #sources: Sources;
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+  }
+
+  /** Picks the messages that matter to a node, in their order. */
+  among(said: readonly number[], node: Node, local: number): readonly Lie[] {
+    const { instance, steps, envelopes, history } = this.#sources;
+    const all = said.flatMap((envelope): readonly Lie[] => {
+      if (node.receives[envelopes.tag(envelope)]!.votes !== null) return [];
+      const step = steps.stepOnLie(node.index, local, envelope);
+      if (step === NONE) return [];
+      const [after, sends] = [steps.after(step), steps.sends(step)];
+      const isRecorded = history.records(step);
+      if (after === local && sends.length === 0 && !isRecorded) return [];
+      // Where links can be cut, one traitor may be heard while another is not.
+      const link = losesLinks(instance) ? `from ${envelopes.sender(envelope)}: ` : "";
+      const effect = link + (isRecorded ? `step ${step}` : [after, ...sends].join());
+      return [{ envelope, step, effect }];
+    });
+    return distinct(all);
+  }
+}
+
+/** The first lie of each effect. */
+export const distinct = (lies: readonly Lie[]): readonly Lie[] => {
+  const found = new Map<string, Lie>();
+  for (const lie of lies) if (!found.has(lie.effect)) found.set(lie.effect, lie);
+  return [...found.values()];
+};

@@ -1,0 +1,292 @@
+/**
+ * The step memo: (node, local state, event) -> (next local state, sends). A rule runs when its
+ * input is first seen. Some of these runs are repeated: at once, and in `rerunSample`.
+ */
+import { InvalidModel, type FaultPlace } from "../../base/errors.ts";
+import { callModel, applyRule, type RuleResult } from "../../model/apply.ts";
+import { firstDifference } from "../../model/difference.ts";
+import { deepFreeze } from "../../model/freeze.ts";
+import type { AnyRule } from "../../model/apply.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { insideSchema } from "../../model/inside-schema.ts";
+import { envelopesOf } from "../../model/sends.ts";
+import { print } from "../../model/schema/print.ts";
+import { ByteTable } from "../../base/memory/byte-table.ts";
+import { Declined } from "../../base/memory/declined.ts";
+import { Coverage } from "./coverage.ts";
+import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import { messageEvent, NONE } from "../../semantics/network/events.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
+import { Repeats, SAMPLE_SIZE, Sample } from "./sample.ts";
+import { equal } from "../../../models/language/protocol.ts";
+import { uncheckedOf } from "../../model/genuine.ts";
+
+/** Decoded local states to cache for each node. */
+const KEPT_STATES = 1 << 12;
+
+export class StepMemo {
+  /**
+   * Called before protocol code runs. One transition list can take very many runs, so the callee
+   * may throw `Interrupted` to end it.
+   */
+  onRun: () => void = () => {};
+  /** Called for each input that has just been memoised. */
+  onInput: ((node: number, local: number, event: number) => void) | null = null;
+  readonly #instance: Instance;
+  readonly #envelopes: EnvelopeTable;
+  readonly #locals: readonly ByteTable[];
+  readonly #memo: readonly PairMap[];
+  readonly #nodes: number[] = [];
+  readonly #before: number[] = [];
+  readonly #events: number[] = [];
+  readonly #after: number[] = [];
+  readonly #sends: (readonly number[])[] = [];
+  /** Rule id of each step, in `coverage`. */
+  readonly #rules: number[] = [];
+  /** Shared by all memos of protocol code. */
+  readonly repeats = new Repeats();
+  readonly #asked = new Sample<Asked>(SAMPLE_SIZE);
+  readonly coverage: Coverage;
+  /** By node and tag. */
+  readonly #declined: readonly Declined[][];
+  readonly #values: readonly Map<number, object>[];
+
+  constructor(instance: Instance, envelopes: EnvelopeTable) {
+    this.#instance = instance;
+    this.#envelopes = envelopes;
+    this.coverage = new Coverage(instance);
+    this.#locals = instance.nodes.map(() => new ByteTable());
+    this.#memo = instance.nodes.map(() => new PairMap());
+    this.#declined = instance.nodes.map(() => []);
+    this.#values = instance.nodes.map(() => new Map());
+  }
+
+  get size(): number {
+    return this.#after.length;
+  }
+
+  /** The id of the step's rule in `coverage`. */
+  rule = (step: number): number => this.#rules[step]!;
+  node = (step: number): number => this.#nodes[step]!;
+  before = (step: number): number => this.#before[step]!;
+  event = (step: number): number => this.#events[step]!;
+  after = (step: number): number => this.#after[step]!;
+  sends = (step: number): readonly number[] => this.#sends[step]!;
+
+  /**
+   * The id of the step that an event causes, or `NONE`. Runs the rule if the input is new. @throws
+   * InvalidModel
+   */
+  step(node: number, local: number, event: number): number {
+    const known = this.#memo[node]!.get(local, event);
+    if (known >= 0) return known - 1;
+    const step = this.#run(this.#instance.nodes[node]!, local, event);
+    this.#memo[node]!.set(local, event, step + 1);
+    this.onInput?.(node, local, event);
+    return step;
+  }
+
+  /** All memoised inputs of a node, as pairs of a local state and an event. */
+  inputs(node: number): Iterable<readonly [number, number]> {
+    return this.#memo[node]!.keys();
+  }
+
+  /**
+   * Like `step`, for a message that traitors make up. They can say so much, most of which a rule
+   * declines at a glance, that what it has looked at is remembered.
+   */
+  stepOnLie(node: number, local: number, envelope: number): number {
+    const event = messageEvent(envelope);
+    const known = this.#memo[node]!.get(local, event);
+    if (known >= 0) return known - 1;
+    const declined = this.#declinedBy(this.#instance.nodes[node]!, this.#envelopes.tag(envelope));
+    if (declined.has(local, envelope)) {
+      this.coverage.declines(
+        this.coverage.rule(this.#placeOf(this.#instance.nodes[node]!, event).rule),
+      );
+      this.#memo[node]!.set(local, event, NONE + 1);
+      this.onInput?.(node, local, event);
+      return NONE;
+    }
+    const step = this.step(node, local, event);
+    if (step === NONE) declined.add(local, envelope);
+    return step;
+  }
+
+  #declinedBy(node: Node, tag: number): Declined {
+    const known = this.#declined[node.index]!;
+    const { rule, name } = node.receives[tag]!;
+    return (known[tag] ??= new Declined(
+      [(local) => this.state(node.index, local), this.#envelopes.event.bind(this.#envelopes)],
+      print,
+      (state, event) => callModel(() => rule(state, event, node.context), { rule: name }),
+    ));
+  }
+
+  /** Like `step`, but caches no `NONE`: for callers that remember it themselves. */
+  stepUncached(node: number, local: number, event: number): number {
+    const known = this.#memo[node]!.get(local, event);
+    if (known >= 0) return known - 1;
+    const step = this.#run(this.#instance.nodes[node]!, local, event);
+    if (step !== NONE) this.#memo[node]!.set(local, event, step + 1);
+    return step;
+  }
+
+  /** The cached step of an input that was tried before. Never runs the rule. */
+  cachedStep(node: number, local: number, event: number): number {
+    return Math.max(NONE, this.#memo[node]!.get(local, event) - 1);
+  }
+
+  /** The id of a local state. @throws OutsideSchema */
+  internState(node: number, state: unknown): number {
+    return this.#locals[node]!.intern(this.#instance.nodes[node]!.state.encode(state));
+  }
+
+  /** The number of local states of a node seen so far; their ids are below it. */
+  locals(node: number): number {
+    return this.#locals[node]!.size;
+  }
+
+  /** The local state after a power loss, which resets unsynced fields. @throws InvalidModel */
+  afterLoss(node: Node, local: number): number {
+    const state = node.afterPowerLoss(this.state(node.index, local));
+    const place = { rule: `unsynced fields of ${node.role}` };
+    return insideSchema("state", place, () => this.internState(node.index, state));
+  }
+
+  /** A local state's canonical bytes; a view, valid until the next `internState`. */
+  stateBytes(node: number, local: number): Uint8Array {
+    return this.#locals[node]!.get(local);
+  }
+
+  /** A local state as a frozen value. */
+  state(node: number, local: number): object {
+    const values = this.#values[node]!;
+    const known = values.get(local);
+    if (known !== undefined) return known;
+    const bytes = this.stateBytes(node, local);
+    const value = deepFreeze(this.#instance.nodes[node]!.state.decode(bytes) as object);
+    if (values.size === KEPT_STATES) values.clear();
+    values.set(local, value);
+    return value;
+  }
+
+  /** The rule that handles an event at a node, with the event's tag. */
+  handler(node: Node, event: number): Handler {
+    const number = event >> 1;
+    if ((event & 1) === 0) return node.receives[this.#envelopes.tag(number)]!;
+    return node.roundEnd ?? node.inputs[number]!;
+  }
+
+  /** The event as it is passed to a rule. */
+  value(node: Node, event: number): object {
+    const number = event >> 1;
+    if ((event & 1) === 0) return this.#envelopes.event(number);
+    return node.roundEnd === null ? node.inputs[number]!.payload : Object.freeze({ round: number });
+  }
+
+  /** The round in which messages sent at this event are read; 0 outside rounds. */
+  #roundAfter(event: number): number {
+    if (!this.#instance.inRounds) return 0;
+    return 1 + ((event & 1) === 1 ? event >> 1 : this.#envelopes.round(event >> 1));
+  }
+
+  /**
+   * Runs a sample of all memoised inputs again, the latest first. A rule that depends on shared
+   * mutable state, such as a variable of its module, gives a different answer by now. @throws
+   * InvalidModel
+   */
+  rerunSample(): void {
+    for (const { node, local, event, step } of this.#asked.kept.toReversed()) {
+      const known = step === NONE ? null : { after: this.after(step), sends: this.sends(step) };
+      const place = this.#placeOf(node, event);
+      const again = this.#answer(this.handler(node, event).rule, node, local, event, place);
+      this.#expectSame(node, known, this.#interned(node, event, again, place), place);
+    }
+  }
+
+  #run(node: Node, local: number, event: number): number {
+    this.onRun();
+    const place = this.#placeOf(node, event);
+    const { rule: call } = this.handler(node, event);
+    const answer = this.#answer(call, node, local, event, place);
+    const run = this.#interned(node, event, answer, place);
+    if (this.repeats.takesNext(this.#instance.inRounds)) {
+      // Most of the cost of a call is in checking and encoding its answer.
+      const again = this.#answer(uncheckedOf(call), node, local, event, place);
+      if (!equal(answer, again))
+        this.#expectSame(node, run, this.#interned(node, event, again, place), place);
+    }
+    const rule = this.coverage.rule(place.rule);
+    if (run === null) this.coverage.declines(rule);
+    else {
+      this.#rules.push(rule);
+      this.#nodes.push(node.index);
+      this.#before.push(local);
+      this.#events.push(event);
+      this.#sends.push(run.sends);
+      this.#after.push(run.after);
+    }
+    const step = run === null ? NONE : this.#after.length - 1;
+    if (this.#asked.takesNext()) this.#asked.keep({ node, local, event, step });
+    return step;
+  }
+
+  #answer(rule: AnyRule, node: Node, local: number, event: number, place: FaultPlace): RuleResult {
+    const [state, value] = [this.state(node.index, local), this.value(node, event)];
+    return applyRule(rule, state, value, node.context, place);
+  }
+
+  #interned(node: Node, event: number, answer: RuleResult, place: FaultPlace): Run {
+    if (answer === null) return null;
+    const intern = this.#envelopes.internIn(this.#roundAfter(event));
+    const after = insideSchema("state", place, () => this.internState(node.index, answer.state));
+    return { after, sends: envelopesOf(this.#instance, intern, node.index, answer, place) };
+  }
+
+  #expectSame(node: Node, run: Run, again: Run, place: FaultPlace): void {
+    if (same(run, again)) return;
+    const field = firstDifference(this.#shown(node, run), this.#shown(node, again));
+    const message = "it is not deterministic: two runs on equal input differ";
+    throw new InvalidModel(message, { ...place, ...(field && { field }) });
+  }
+
+  #placeOf(node: Node, event: number): FaultPlace {
+    const { name, tag } = this.handler(node, event);
+    return { rule: name, event: () => `${tag} ${print(this.value(node, event))}` };
+  }
+
+  /** Decodes a rule's result, to name the field that differs. */
+  #shown(node: Node, run: Run): unknown {
+    if (run === null) return null;
+    const sends = run.sends.map((envelope) => ({
+      to: this.#envelopes.receiver(envelope),
+      tag: this.#envelopes.tag(envelope),
+      payload: this.#envelopes.payload(envelope),
+    }));
+    return { state: this.state(node.index, run.after), sends };
+  }
+}
+
+export interface Handler {
+  /** The rule's name, `role.Tag`. */
+  readonly name: string;
+  readonly tag: string;
+  readonly rule: AnyRule;
+  /** For inputs, the rule as the author wrote it; null if there is none. */
+  readonly written?: AnyRule | null;
+}
+
+/** One run of a rule, to be repeated by `rerunSample`. */
+interface Asked {
+  readonly node: Node;
+  readonly local: number;
+  readonly event: number;
+  readonly step: number;
+}
+
+type Run = { readonly after: number; readonly sends: readonly number[] } | null;
+const same = (a: Run, b: Run): boolean =>
+  a?.after === b?.after &&
+  a?.sends.length === b?.sends.length &&
+  (a === null || a.sends.every((envelope, at) => envelope === b?.sends[at]));

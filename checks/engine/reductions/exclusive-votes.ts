@@ -1,0 +1,78 @@
+/** Finds votes of one loyal node that no run has both of, from the graph of its local states. */
+import type { Tables } from "../states/tables.ts";
+import { withoutVotes } from "../../model/votes.ts";
+import type { Start } from "../states/starts.ts";
+
+/** A step of a node, by the local state after it. */
+interface Edge {
+  readonly to: number;
+  readonly sends: readonly number[];
+}
+
+export class ExclusiveVotes {
+  readonly #tables: Tables;
+  /** By node and local state, each without the votes of others. */
+  readonly #edges: readonly Map<number, Edge[]>[];
+  /** Votes that are in flight at the start. */
+  readonly #initial: ReadonlySet<number>;
+  /** For a vote, all that its sender may send with it or after it. */
+  readonly #later = new Map<number, ReadonlySet<number>>();
+
+  constructor(tables: Tables, starts: readonly Start[]) {
+    const { instance, steps, cells, ballots } = tables;
+    this.#tables = tables;
+    this.#edges = instance.nodes.map(() => new Map());
+    const owns = instance.nodes.map((): number[] => []);
+    const own = (at: number, local: number): number =>
+      (owns[at]![local] ??= steps.internState(
+        at,
+        withoutVotes(instance.nodes[at]!, steps.state(at, local)),
+      ));
+    const add = (node: number, before: number, after: number, sends: readonly number[]): void => {
+      const [edges, from] = [this.#edges[node]!, own(node, before)];
+      if (!edges.has(from)) edges.set(from, []);
+      edges.get(from)!.push({ to: own(node, after), sends });
+    };
+    for (let step = 0; step < steps.size; step++)
+      add(steps.node(step), steps.before(step), steps.after(step), steps.sends(step));
+    for (const node of instance.nodes.filter(({ faults }) => faults.powerLoss >= 0))
+      for (let local = steps.locals(node.index) - 1; local >= 0; local--)
+        add(node.index, local, steps.afterLoss(node, local), []);
+    const sent = starts.flatMap(({ columns }) =>
+      cells.flatMap((table, node) => [...table.envelopesIn(table.inbox(columns[node]!))]),
+    );
+    this.#initial = new Set(
+      sent.flatMap((one) => (ballots.of(one) === null ? [] : [ballots.direct(one)])),
+    );
+  }
+
+  /** Both are in the envelopes in which their signers send them. */
+  exclude(one: number, other: number): boolean {
+    const { envelopes } = this.#tables;
+    const isSent = (vote: number): boolean =>
+      this.#sentFrom(vote).has(vote) && !this.#initial.has(vote);
+    return (
+      envelopes.sender(one) === envelopes.sender(other) &&
+      isSent(one) &&
+      isSent(other) &&
+      !this.#sentFrom(one).has(other) &&
+      !this.#sentFrom(other).has(one)
+    );
+  }
+
+  #sentFrom(vote: number): ReadonlySet<number> {
+    const known = this.#later.get(vote);
+    if (known !== undefined) return known;
+    const edges = this.#edges[this.#tables.envelopes.sender(vote)]!;
+    const taken = new Set([...edges.values()].flat().filter(({ sends }) => sends.includes(vote)));
+    const reached = new Set<number>();
+    for (const { to } of taken) {
+      if (reached.has(to)) continue;
+      reached.add(to);
+      for (const edge of edges.get(to) ?? []) taken.add(edge);
+    }
+    const later = new Set([...taken].flatMap(({ sends }) => sends));
+    this.#later.set(vote, later);
+    return later;
+  }
+}

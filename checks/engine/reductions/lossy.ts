@@ -1,0 +1,22 @@
+/**
+ * Finds where `lossy` differs from `drop: Infinity` for safety properties. It leaves lost messages
+ * in flight, which only shows where something counts them.
+ */
+import { NotReducible } from "../../model/reductions.ts";
+import { isRetransmitting } from "../states/quiescence.ts";
+import { askedOf } from "../../model/properties/claims.ts";
+import type { JudgedSearch } from "../search/judged-search.ts";
+
+/**
+ * @param claimsMore whether the report says of any property that no run settles it.
+ * @throws NotReducible
+ */
+export const verifyLossy = ({ tables, found, judge }: JudgedSearch, claimsMore: boolean): void => {
+  const { lossy, caps } = tables.instance.scenario;
+  if (lossy !== true) return;
+  if (caps !== undefined && found.outside.length > 0 && claimsMore)
+    throw new NotReducible("lossy", "lost messages would count against the caps");
+  for (const [claim, { row }] of judge.settled)
+    if (askedOf(claim) === "final" && isRetransmitting(tables, found.columns(row)))
+      throw new NotReducible("lossy", "a node that repeats a lost message is not quiescent");
+};

@@ -1,0 +1,47 @@
+/**
+ * Finds joint steps that a node stops by being down, cut off or a traitor. A model's clock is such
+ * a step, and a lease that never ends breaks no invariant.
+ */
+import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
+import { groupedBy } from "../../base/grouped.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import type { JointStep } from "../../model/joint-steps.ts";
+
+/** The tags of the joint steps that can never happen. `unused` of the scenario excuses them. */
+export const stoppedSteps = (instance: Instance): readonly string[] => {
+  const { nodes, apart, partitions } = instance;
+  const isStopped = (traitors: ReadonlySet<number>) => (step: JointStep) =>
+    step.nodes.some(
+      (at) => traitors.has(at) || (nodes[at]!.startsDown && nodes[at]!.faults.restart < 0),
+    ) ||
+    (partitions.length === 0 && step.links.some((link) => apart.links.includes(link)));
+  return tagsOf(instance, (steps) =>
+    coalitionsOf(instance).every((traitors) => steps.every(isStopped(traitors))),
+  );
+};
+
+/** The tags of the joint steps that need all their partners, of whom one may be missing. */
+export const stoppableSteps = (instance: Instance): readonly string[] => {
+  const { nodes, apart, partitions, traitors } = instance;
+  const mayBeDown = ({ startsDown, faults: { crash, crashMidStep, powerLoss } }: Node): boolean =>
+    startsDown || Math.max(crash, crashMidStep, powerLoss) >= 0;
+  const cuts = new Set([apart, ...partitions].flatMap(({ links }) => links));
+  const mayStop = (step: JointStep): boolean =>
+    traitors > 0 ||
+    step.nodes.some((at) => mayBeDown(nodes[at]!)) ||
+    step.links.some((link) => cuts.has(link));
+  const isOfAll = ({ tag }: JointStep): boolean =>
+    (instance.bug?.joint?.[tag]?.partners ?? instance.model.joint![tag]!.partners) === "all";
+  const stopped = stoppedSteps(instance);
+  return tagsOf(instance, (steps) => steps.some((step) => isOfAll(step) && mayStop(step))).filter(
+    (tag) => !stopped.includes(tag),
+  );
+};
+
+const tagsOf = (
+  { joint, scenario }: Instance,
+  holds: (steps: readonly JointStep[]) => boolean,
+): readonly string[] =>
+  [...groupedBy(joint, ({ tag }) => tag)].flatMap(([tag, steps]) =>
+    holds(steps) && scenario.unused?.includes(tag) !== true ? [tag] : [],
+  );

@@ -1,0 +1,149 @@
+/**
+ * Indexes a search with counted votes by the local states of one node: the votes that had been sent
+ * to it in each, and the other events that were tried there.
+ */
+import type { Tables } from "../states/tables.ts";
+import { Declined } from "../../base/memory/declined.ts";
+import { callModel } from "../../model/apply.ts";
+import type { Node } from "../../model/instance.ts";
+import { messageEvent } from "../../semantics/network/events.ts";
+import { print } from "../../model/schema/print.ts";
+import { InvalidModel } from "../../base/errors.ts";
+import { NotReducible } from "../../model/reductions.ts";
+
+/** The votes in one inbox. */
+export interface SentVotes {
+  readonly inbox: readonly number[];
+  /** Each of them as its signer would send it. */
+  readonly direct: ReadonlySet<number>;
+}
+
+/** The events at a local state. */
+export interface Events {
+  /** Events that are not counted, and that may depend on the votes which the node holds. */
+  readonly others: readonly number[];
+  /** One vote for each thing that anybody may vote for. */
+  readonly ballots: readonly number[];
+}
+
+export class VoteContexts {
+  readonly node: Node;
+  readonly #tables: Tables;
+  /** By coalition and local state; then by the text of the inbox. */
+  readonly #sent = new Map<string, Map<string, SentVotes>>();
+  readonly #tried = new Map<number, number[]>();
+  readonly #events = new Map<number, Events>();
+  /** All messages to the node that may become obsolete. */
+  readonly #perishable: readonly number[];
+  /** By tag: the messages that are declined without a look at any votes. */
+  readonly #ignored: readonly Declined[];
+
+  constructor(tables: Tables, node: Node) {
+    const { cells, ballots, steps, envelopes } = tables;
+    this.#tables = tables;
+    this.node = node;
+    const table = cells[node.index]!;
+    for (let cell = 0; cell < table.size; cell++) {
+      if (!table.isLoyal(cell)) continue;
+      const inbox = [...table.envelopesIn(table.inbox(cell))].filter(
+        (one) => ballots.of(one) !== null,
+      );
+      const key = `${table.coalition(cell)} ${table.local(cell)}`;
+      const known = this.#sent.get(key) ?? new Map<string, SentVotes>();
+      this.#sent.set(key, known);
+      if (!known.has(inbox.join()))
+        known.set(inbox.join(), {
+          inbox,
+          direct: new Set(inbox.map((one) => ballots.direct(one))),
+        });
+    }
+    for (const [local, event] of steps.inputs(node.index)) {
+      const known = this.#tried.get(local);
+      if (known === undefined) this.#tried.set(local, [event]);
+      else known.push(event);
+    }
+    this.#perishable = Array.from({ length: envelopes.size }, (_, envelope) => envelope).filter(
+      (one) =>
+        envelopes.receiver(one) === node.index && node.receives[envelopes.tag(one)]?.obsolete,
+    );
+    this.#ignored = node.receives.map(
+      ({ rule, name }) =>
+        new Declined(
+          [(local) => steps.state(node.index, local), (envelope) => envelopes.event(envelope)],
+          print,
+          (state, event) => {
+            if (
+              callModel(() => rule(this.#sealed(state), event, node.context), { rule: name }) !==
+              null
+            )
+              throw SEALED;
+          },
+        ),
+    );
+  }
+
+  /** Every set of votes that was in the inbox together with a local state. */
+  sent(coalition: number, local: number): readonly SentVotes[] {
+    return [...(this.#sent.get(`${coalition} ${local}`)?.values() ?? [])];
+  }
+
+  isObsolete(local: number, envelope: number): boolean {
+    return this.#tables.obsolete.filters[this.node.index]?.(local, envelope) === true;
+  }
+
+  events(local: number): Events {
+    const known = this.#events.get(local) ?? this.#derive(local);
+    this.#events.set(local, known);
+    return known;
+  }
+
+  #derive(local: number): Events {
+    const { ballots } = this.#tables;
+    const tried = (this.#tried.get(local) ?? []).toSorted((a, b) => a - b);
+    const messages = tried.filter((event) => (event & 1) === 0).map((event) => event >> 1);
+    const obsolete = this.#perishable.filter((envelope) => this.isObsolete(local, envelope));
+    for (const envelope of obsolete) this.#expectObsoleteCopies(local, envelope);
+    const uncounted = new Set([
+      ...messages.filter((envelope) => ballots.of(envelope) === null),
+      ...obsolete,
+    ]);
+    return {
+      others: [
+        ...tried.filter((event) => (event & 1) === 1),
+        ...[...uncounted].filter((envelope) => !this.#isIgnored(local, envelope)).map(messageEvent),
+      ],
+      ballots: [...new Set(messages.flatMap((envelope) => ballots.of(envelope) ?? []))],
+    };
+  }
+
+  /** A vote that is sent to a node stands for the copies that traitors could forward to it. */
+  #expectObsoleteCopies(local: number, vote: number): void {
+    const { instance, ballots, envelopes } = this.#tables;
+    if (instance.traitors === 0 || !ballots.isCast(vote)) return;
+    const copies = instance.nodes.flatMap(({ index }) =>
+      index === this.node.index ? [] : (ballots.forwardedBy(index, vote) ?? []),
+    );
+    if (copies.every((copy) => this.isObsolete(local, copy))) return;
+    const { name } = this.node.receives[envelopes.tag(vote)]!;
+    throw new NotReducible("countsVotes", `obsolete.${name} depends on who forwards a vote`);
+  }
+
+  #isIgnored(local: number, envelope: number): boolean {
+    const ignored = this.#ignored[this.#tables.envelopes.tag(envelope)]!;
+    if (!ignored.has(local, envelope)) ignored.add(local, envelope);
+    return ignored.has(local, envelope);
+  }
+
+  /** A state whose sets of votes throw when they are read. */
+  #sealed(state: object): object {
+    return new Proxy(state, {
+      get: (target, name) => {
+        if (this.node.receives.some(({ votes }) => votes?.field === name)) throw SEALED;
+        return Reflect.get(target, name) as unknown;
+      },
+    });
+  }
+}
+
+/** One error for all, since each new one collects a stack. */
+const SEALED = new InvalidModel("the votes are not known", { rule: "votes" });

@@ -1,0 +1,309 @@
+/**
+ * Checks for one node that counted votes simulate single deliveries. It pairs each local state of
+ * the search with the states that the node reaches if votes arrive one by one, in any order. Each
+ * step from there must be invisible, or have the effect of steps of the search.
+ */
+import type { Counted } from "../transitions/counted-votes.ts";
+import { attempt } from "../transitions/offers.ts";
+import type { Tables } from "../states/tables.ts";
+import { InvalidModel } from "../../base/errors.ts";
+import type { Node } from "../../model/instance.ts";
+import { NotReducible } from "../../model/reductions.ts";
+import { messageEvent, NONE } from "../../semantics/network/events.ts";
+import { areSameSends } from "../../semantics/network/same-sends.ts";
+import { askedOf, type Claim } from "../../model/properties/claims.ts";
+import { type SentVotes, VoteContexts } from "./vote-contexts.ts";
+import { VoteViews } from "./vote-views.ts";
+import type { ExclusiveVotes } from "./exclusive-votes.ts";
+
+export interface Pair {
+  readonly coalition: number;
+  /** The local state in the search. */
+  readonly counted: number;
+  /** The local state after single deliveries. */
+  readonly single: number;
+  /** The delivered votes that are still held or not obsolete, as their signers send them. */
+  readonly received: readonly number[];
+}
+
+/** Steps of the search, each with the local state after it. */
+type Steps = readonly Pick<Counted, "step" | "local">[];
+
+/** The most steps of the search that one delivery may stand for. */
+const MAX_STEPS = 6;
+
+/** Whether a property depends on what must happen, and not only on what may. */
+export const needProgress = (claims: readonly Claim[]): boolean =>
+  claims.some((claim) => askedOf(claim) !== "state" && askedOf(claim) !== "step");
+
+export class VoteSimulation {
+  /** The inputs tried so far: a measure of time that does not depend on the machine. */
+  work = 0;
+  readonly #tables: Tables;
+  readonly #node: Node;
+  readonly #contexts: VoteContexts;
+  readonly #views: VoteViews;
+  readonly #exclusive: ExclusiveVotes;
+  readonly #histories: number;
+  readonly #needsProgress: boolean;
+
+  constructor(tables: Tables, node: Node, claims: readonly Claim[], exclusive: ExclusiveVotes) {
+    this.#exclusive = exclusive;
+    this.#tables = tables;
+    this.#node = node;
+    this.#contexts = new VoteContexts(tables, node);
+    this.#views = new VoteViews(tables, node, claims);
+    this.#histories = tables.history.size;
+    this.#needsProgress = needProgress(claims);
+  }
+
+  /** The pairs after each event. @throws NotReducible if one has no counterpart in the search. */
+  successors(pair: Pair): readonly Pair[] {
+    const { coalition, counted, single } = pair;
+    const all = this.#contexts.sent(coalition, counted);
+    this.work += all.length / 16;
+    // Votes of different runs never meet.
+    const inboxes = all.filter((sent) => this.#contains(sent, pair));
+    if (inboxes.length === 0) return [];
+    const observer = this.#views.distinguishing(counted, single);
+    if (observer !== null)
+      throw refuted(`${observer} reads the votes that a ${this.#node.role} holds`);
+    return [
+      ...this.#contexts
+        .events(counted)
+        .others.flatMap((event) => this.#afterOther(pair, inboxes, event)),
+      ...this.#deliverable(pair, inboxes).flatMap((vote) => this.#afterVote(pair, inboxes, vote)),
+      ...this.#afterPowerLoss(pair),
+      ...(this.#needsProgress ? inboxes.flatMap((sent) => this.#expectProgress(pair, sent)) : []),
+    ];
+  }
+
+  #traitorsOf({ coalition }: Pair): readonly number[] {
+    return [...this.#tables.coalitions[coalition]!];
+  }
+
+  /** Whether an inbox may be there after these votes were delivered. It keeps all that are live. */
+  #contains({ direct }: SentVotes, pair: Pair): boolean {
+    const { coalitions, envelopes } = this.#tables;
+    return pair.received.every(
+      (vote) =>
+        direct.has(vote) ||
+        coalitions[pair.coalition]!.has(envelopes.sender(vote)) ||
+        (this.#mayHaveLeft(pair, vote) &&
+          ![...direct].some((other) => this.#exclusive.exclude(vote, other))),
+    );
+  }
+
+  /** Whether a vote is obsolete as its signer sends it, or as a traitor forwards it. */
+  #mayHaveLeft(pair: Pair, vote: number): boolean {
+    const { ballots } = this.#tables;
+    const forwarded = this.#traitorsOf(pair).flatMap((by) => ballots.forwardedBy(by, vote) ?? []);
+    return [vote, ...forwarded].some((form) => this.#contexts.isObsolete(pair.counted, form));
+  }
+
+  /** The votes that loyal nodes have sent, those of traitors, and all that traitors may forward. */
+  #deliverable(pair: Pair, inboxes: readonly SentVotes[]): readonly number[] {
+    const { ballots } = this.#tables;
+    const traitors = this.#traitorsOf(pair);
+    const sent = [...new Set(inboxes.flatMap(({ inbox }) => inbox))];
+    const own = this.#contexts
+      .events(pair.counted)
+      .ballots.flatMap((one) => ballots.castByAll(traitors, one));
+    const forwarded = traitors.flatMap((by) =>
+      [...sent, ...own].flatMap((vote) => ballots.forwardedBy(by, vote) ?? []),
+    );
+    return [...new Set([...sent, ...own, ...forwarded])];
+  }
+
+  #afterOther(pair: Pair, inboxes: readonly SentVotes[], event: number): readonly Pair[] {
+    const { steps } = this.#tables;
+    const first = attempt(() => steps.step(this.#node.index, pair.counted, event));
+    // The search has ended without an error, so that it never runs this rule here.
+    if (first instanceof InvalidModel) return [];
+    const step = this.#step(pair, event);
+    if (first === NONE && step === NONE) return [];
+    // A step that only changes the votes stutters in the search, and still satisfies fairness.
+    const isHidden = (): boolean =>
+      this.#needsProgress &&
+      steps.after(first) === pair.counted &&
+      steps.after(step) !== pair.single;
+    const after =
+      first === NONE || step === NONE || isHidden()
+        ? null
+        : this.#follow(pair, inboxes, step, [{ step: first, local: steps.after(first) }]);
+    if (after !== null) return after;
+    throw refuted(
+      `${steps.handler(this.#node, event).name} depends on the votes that its node holds`,
+    );
+  }
+
+  #afterVote(before: Pair, inboxes: readonly SentVotes[], vote: number): readonly Pair[] {
+    const { ballots, steps } = this.#tables;
+    const step = this.#step(before, messageEvent(vote));
+    if (step === NONE) return [];
+    const received = [...new Set([...before.received, ballots.direct(vote)])].toSorted(
+      (a, b) => a - b,
+    );
+    const pair = { ...before, received };
+    const after = this.#follow(
+      pair,
+      inboxes.filter((sent) => this.#contains(sent, pair)),
+      step,
+      [],
+    );
+    if (after !== null) return after;
+    const { name } = steps.handler(this.#node, messageEvent(vote));
+    throw refuted(`${name} depends on more than the number of equal votes`);
+  }
+
+  #afterPowerLoss(pair: Pair): readonly Pair[] {
+    if (this.#node.faults.powerLoss < 0) return [];
+    const [counted, single] = [pair.counted, pair.single].map((local) =>
+      this.#tables.steps.afterLoss(this.#node, local),
+    ) as [number, number];
+    if (this.#views.areAlike(counted, single)) return [this.#pairOf(pair, counted, single)];
+    throw refuted(`a power loss of a ${this.#node.role} depends on the votes that it holds`);
+  }
+
+  #step({ single }: Pair, event: number): number {
+    this.work++;
+    return this.#tables.steps.step(this.#node.index, single, event);
+  }
+
+  /**
+   * The pairs after a single step; null if the search cannot follow it with one of the inboxes.
+   * @param first the steps of the search for the event itself.
+   */
+  #follow(
+    pair: Pair,
+    inboxes: readonly SentVotes[],
+    step: number,
+    first: Steps,
+  ): readonly Pair[] | null {
+    const single = this.#tables.steps.after(step);
+    const isExact = (some: Steps): boolean => this.#views.keepsOwn(endOf(pair, some), single);
+    if (isExact(first) && this.#matches(pair, step, first))
+      return [this.#pairOf(pair, endOf(pair, first), single)];
+    const ends = new Set<number>();
+    for (const sent of inboxes) {
+      let found: Steps | undefined;
+      for (const some of this.#continuations(
+        pair,
+        sent,
+        first,
+        this.#tables.steps.sends(step).length,
+      )) {
+        if (!this.#matches(pair, step, some)) continue;
+        if (found === undefined || isExact(some)) found = some;
+        if (isExact(some)) break;
+      }
+      if (found === undefined) return null;
+      ends.add(endOf(pair, found));
+    }
+    return [...ends].map((counted) => this.#pairOf(pair, counted, single));
+  }
+
+  /**
+   * Some steps, and all ways to go on by counting votes with at most so many sends; shortest first.
+   */
+  *#continuations(pair: Pair, sent: SentVotes, first: Steps, sends: number): Generator<Steps> {
+    const { steps } = this.#tables;
+    const queue = [first];
+    const seen = new Set<string>();
+    for (const some of queue) {
+      this.work++;
+      yield some;
+      if (some.length >= (this.#views.allowsSeveral ? MAX_STEPS : 1)) continue;
+      for (const next of this.#counts(pair, sent, endOf(pair, some)).flatMap(
+        ({ counted }) => counted,
+      )) {
+        const longer = [...some, next];
+        const all = longer.flatMap(({ step }) => steps.sends(step));
+        const key = [this.#tables.history.isKept ? next.step : next.local, ...all].join();
+        if (all.length <= sends && !seen.has(key)) queue.push(longer);
+        seen.add(key);
+      }
+    }
+  }
+
+  /** The steps of the search in a local state with the votes of an inbox, and those of traitors. */
+  #counts(pair: Pair, { inbox }: SentVotes, local: number) {
+    const { ballots, lists } = this.#tables;
+    const traitors = this.#traitorsOf(pair);
+    const isLive = (vote: number): boolean => !this.#contexts.isObsolete(local, vote);
+    const live = inbox.filter(isLive);
+    const things = new Set(
+      [...live, ...pair.received.filter(isLive)].map((vote) => ballots.of(vote)!),
+    );
+    return [...things]
+      .map((thing) => ballots.like(thing, live, traitors))
+      .filter(({ length }) => length > 0)
+      .map((votes) => ({
+        votes,
+        counted: lists.votes.ballotOf(this.#node, local, votes, traitors).counted,
+      }));
+  }
+
+  /** Whether steps of the search have the effect of a single step. */
+  #matches(pair: Pair, single: number, some: Steps): boolean {
+    const { steps, envelopes, history } = this.#tables;
+    const all = some.map(({ step }) => step);
+    const isSame =
+      this.#views.areAlike(endOf(pair, some), steps.after(single)) &&
+      areSameSends(all.flatMap(steps.sends), steps.sends(single), envelopes) &&
+      (some.length < 2 || this.#views.isOneStep([pair.counted, ...some.map(({ local }) => local)]));
+    if (!isSame || ![single, ...all].some((step) => history.records(step))) return isSame;
+    this.work += this.#histories;
+    const after = (before: number, step: number): number =>
+      history.records(step) ? history.after(before, step) : before;
+    for (let before = 0; before < this.#histories; before++) {
+      // A history that never meets this step may leave its schema.
+      const [one, other] = [[single], all].map((taken) =>
+        attempt(() => taken.reduce(after, before)),
+      );
+      if (one !== other && !(one instanceof InvalidModel && other instanceof InvalidModel))
+        return false;
+    }
+    return true;
+  }
+
+  /**
+   * Where the search must count some votes, the node must be able to take one of them: otherwise
+   * the search makes progress that single deliveries do not. Returns the pairs after counts that
+   * only note the node's own vote.
+   */
+  #expectProgress(pair: Pair, sent: SentVotes): readonly Pair[] {
+    const { envelopes, steps } = this.#tables;
+    const isLoyal = (vote: number): boolean =>
+      !this.#traitorsOf(pair).includes(envelopes.sender(vote));
+    const isSilent = ({ step, local }: Counted): boolean =>
+      steps.sends(step).length === 0 &&
+      !this.#tables.history.records(step) &&
+      this.#views.areAlike(local, pair.counted);
+    return this.#counts(pair, sent, pair.counted).flatMap(({ votes, counted }) => {
+      const required = counted.filter(({ vote }) => isLoyal(vote));
+      if (
+        required.every(isSilent) ||
+        votes.some((vote) => isLoyal(vote) && this.#canTake(pair, vote))
+      )
+        return required.filter(isSilent).map(({ local }) => this.#pairOf(pair, local, pair.single));
+      const { name } = steps.handler(this.#node, messageEvent(votes[0]!));
+      throw refuted(`${name} can miss a quorum although all its votes were delivered`);
+    });
+  }
+
+  /** A vote that is delivered again does not count: the node may lose it again, for ever. */
+  #canTake(pair: Pair, vote: number): boolean {
+    return !pair.received.includes(vote) && this.#step(pair, messageEvent(vote)) !== NONE;
+  }
+
+  #pairOf(before: Pair, counted: number, single: number): Pair {
+    const isKept = (vote: number): boolean =>
+      !this.#contexts.isObsolete(counted, vote) || this.#views.holds(single, vote);
+    return { ...before, counted, single, received: before.received.filter(isKept) };
+  }
+}
+
+const endOf = ({ counted }: Pair, some: Steps): number => some.at(-1)?.local ?? counted;
+
+const refuted = (reason: string): NotReducible => new NotReducible("countsVotes", reason);

@@ -1,0 +1,121 @@
+/** Compares local states of a node apart from the votes that they hold. */
+import {
+  type Context,
+  equal,
+  type NodeId,
+  type Observation,
+  type Standing,
+} from "../../../models/language/protocol.ts";
+import type { Tables } from "../states/tables.ts";
+import type { Look } from "../../model/ask.ts";
+import { guardedContext } from "../../model/guarded.ts";
+import type { Node } from "../../model/instance.ts";
+import { readBy } from "../../model/observed.ts";
+import { holdsVote, withoutVotes } from "../../model/votes.ts";
+import { askedOf, type Claim } from "../../model/properties/claims.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const STANDINGS: readonly Standing[] = [true, false].flatMap((up) =>
+  [true, false].map((inboxEmpty) => ({ up, inboxEmpty })),
+);
+
+interface Observer {
+  readonly name: string;
+  readonly observation: Observation;
+  /** Whether a state that lies between two others can change its result. */
+  readonly seesSteps: boolean;
+}
+
+export class VoteViews {
+  /** Whether one step may stand for several: not if the history between them is observed. */
+  readonly allowsSeveral: boolean;
+  readonly #tables: Tables;
+  readonly #node: Node;
+  readonly #observers: readonly Observer[];
+  /** The fields that hold votes. */
+  readonly #fields: ReadonlySet<string>;
+  readonly #seen: (readonly string[])[] = [];
+
+  constructor(tables: Tables, node: Node, claims: readonly Claim[]) {
+    const { within } = tables.instance.scenario;
+    const all = [
+      ...claims.map((claim) => ({
+        name: `property ${claim.name}`,
+        observation: claim.property.observation,
+        seesSteps: askedOf(claim) === "step" || askedOf(claim) === "run",
+      })),
+      ...(within === undefined ? [] : [{ name: "within", ...within, seesSteps: true }]),
+    ];
+    this.#tables = tables;
+    this.#node = node;
+    this.#fields = new Set(node.receives.flatMap(({ votes }) => votes?.field ?? []));
+    this.#observers = all.filter(({ observation }) => observation[node.role] !== undefined);
+    this.allowsSeveral = all.every(
+      ({ observation, seesSteps }) => !seesSteps || observation["history"] === undefined,
+    );
+  }
+
+  /** Whether two states are equal in all fields but their sets of votes. */
+  areAlike(one: number, other: number): boolean {
+    const [these, those] = [one, other].map(
+      (local) => this.#tables.steps.state(this.#node.index, local) as Fields,
+    );
+    return (
+      one === other ||
+      Object.keys({ ...these, ...those }).every(
+        (name) => this.#fields.has(name) || equal(these![name], those![name]),
+      )
+    );
+  }
+
+  /** Whether a state is another one without the votes of other nodes. */
+  keepsOwn(counted: number, single: number): boolean {
+    const stateOf = (local: number): object => this.#tables.steps.state(this.#node.index, local);
+    return counted === single || equal(stateOf(counted), withoutVotes(this.#node, stateOf(single)));
+  }
+
+  /** Whether a vote is in its set. */
+  holds(local: number, vote: number): boolean {
+    const { steps, envelopes } = this.#tables;
+    const { votes } = this.#node.receives[envelopes.tag(vote)]!;
+    const { from, ...payload } = envelopes.event(vote) as { readonly from: NodeId };
+    return holdsVote(steps.state(this.#node.index, local), votes!, { by: from, payload });
+  }
+
+  /**
+   * The name of a property or bound that sees a difference between two states; null if none does.
+   */
+  distinguishing(one: number, other: number): string | null {
+    const [these, those] = [this.#seenOf(one), this.#seenOf(other)];
+    return this.#observers.find((_, at) => these[at] !== those[at])?.name ?? null;
+  }
+
+  /** Whether properties of steps and runs see at most one change along some states. */
+  isOneStep(locals: readonly number[]): boolean {
+    const seen = locals.map((local) =>
+      this.#seenOf(local)
+        .filter((_, at) => this.#observers[at]!.seesSteps)
+        .join(),
+    );
+    return seen.filter((text, at) => at > 0 && text !== seen[at - 1]).length <= 1;
+  }
+
+  #seenOf(local: number): readonly string[] {
+    const { index, role, context, faults, startsDown } = this.#node;
+    const mayBeDown = startsDown || faults.crash >= 0 || faults.powerLoss >= 0;
+    return (this.#seen[local] ??= this.#observers.map(({ observation }) =>
+      STANDINGS.filter(({ up }) => up || mayBeDown)
+        .map((one) => {
+          const standing: Context & Standing = guardedContext({
+            ...context,
+            ...one,
+          });
+          const look = () =>
+            (observation[role] as Look)(this.#tables.steps.state(index, local), standing);
+          return readBy(look, { rule: `observation of ${role}` }).text;
+        })
+        .join(),
+    ));
+  }
+}

@@ -1,0 +1,34 @@
+/**
+ * Memoises the effects of menus: (node, local state, menu) -> for each offer the step it leads to.
+ */
+import type { Menu } from "../../semantics/adversary/menus.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { messageEvent, NONE } from "../../semantics/network/events.ts";
+import type { Steps } from "./tables.ts";
+
+export class MenuEffects {
+  readonly #steps: Steps;
+  /** For each node: (local state, menu key) -> index in `#lists`. */
+  readonly #known: readonly PairMap[];
+  readonly #lists: Int32Array[] = [];
+
+  constructor({ nodes }: Instance, steps: Steps) {
+    this.#steps = steps;
+    this.#known = nodes.map(() => new PairMap());
+  }
+
+  /** Returns the step for each offer, or `NONE` where it changes nothing and sends nothing. */
+  of({ index }: Node, local: number, { key, offers }: Menu): Int32Array {
+    const known = this.#known[index]!.get(local, key);
+    if (known >= 0) return this.#lists[known]!;
+    const steps = this.#steps;
+    const list = Int32Array.from(offers, ({ envelope }) => {
+      const step = steps.stepUncached(index, local, messageEvent(envelope));
+      if (step === NONE) return NONE;
+      return steps.after(step) !== local || steps.sends(step).length > 0 ? step : NONE;
+    });
+    this.#known[index]!.set(local, key, this.#lists.push(list) - 1);
+    return list;
+  }
+}

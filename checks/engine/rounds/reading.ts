@@ -1,0 +1,188 @@
+/**
+ * Derives every result of a node's turn. Messages of loyal senders are fixed; each traitor may have
+ * sent any subset of its menu. Messages without an effect are skipped, and of all choices with the
+ * same result one is kept.
+ */
+import { LieCounter, type LieCount } from "../../semantics/adversary/lie-counter.ts";
+import type { Adversary, Menu, Speaker } from "../../semantics/adversary/menus.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { Drafts, type Draft } from "./drafts.ts";
+import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
+import type { MenuEffects } from "./menu-effects.ts";
+import type { Learning, Steps } from "./tables.ts";
+
+export interface ReadingSources {
+  readonly instance: Instance;
+  readonly envelopes: EnvelopeTable;
+  readonly steps: Steps;
+  readonly adversary: Adversary;
+  readonly effects: MenuEffects;
+  readonly learning: Learning;
+  /**
+   * Whether lies are counted. If so, each traitor has a state as well, that of a loyal node in its
+   * place: it reads what it is sent, and its own sends are the truth that lies are measured
+   * against.
+   */
+  readonly counting: boolean;
+}
+
+/** The input of a node's turn. */
+export interface TurnInput {
+  readonly node: Node;
+  readonly traitors: ReadonlySet<number>;
+  readonly round: number;
+  /** Messages sent to it for this round, by sender and in canonical order. */
+  readonly messages: readonly number[];
+  /** The signed values that traitors have by this round. */
+  readonly known: readonly number[];
+  readonly start: Draft;
+}
+
+export class Reader {
+  readonly #sources: ReadingSources;
+  /**
+   * Called with the number of drafts made. May throw to end the turn at a limit, since a single
+   * turn can have millions of drafts.
+   */
+  onWork: (drafts: number) => void = () => {};
+
+  constructor(sources: ReadingSources) {
+    this.#sources = sources;
+  }
+
+  /** Returns every distinct result of a turn, in a fixed order. */
+  read({ node, traitors, round, messages, known, start }: TurnInput): readonly Draft[] {
+    const { instance, envelopes, counting } = this.#sources;
+    const isLoyal = !traitors.has(node.index);
+    let drafts: readonly Draft[] = [start];
+    for (const { index: sender } of instance.nodes) {
+      const sent = messages.filter((envelope) => envelopes.sender(envelope) === sender);
+      if (isLoyal && traitors.has(sender))
+        drafts = this.#readTraitor(
+          node,
+          { sender, round, traitors, known },
+          counting ? sent : [],
+          drafts,
+        );
+      else drafts = sent.reduce((some, one) => this.#readLoyal(node, one, some, isLoyal), drafts);
+    }
+    const end = roundEvent(round);
+    const ended = drafts.map((draft) => this.#fire(node, draft, end, isLoyal) ?? draft);
+    return this.#merged(traitors, ended);
+  }
+
+  #readLoyal(
+    node: Node,
+    envelope: number,
+    drafts: readonly Draft[],
+    counts: boolean,
+  ): readonly Draft[] {
+    return drafts.map((draft) => {
+      const read = this.#fire(node, draft, messageEvent(envelope), counts) ?? draft;
+      const { lieCount } = read;
+      return counts ? { ...read, lieCount: { ...lieCount, events: lieCount.events + 1 } } : read;
+    });
+  }
+
+  /** Branches over every set of messages that a traitor may have sent, merging equal results. */
+  #readTraitor(
+    node: Node,
+    speaker: Speaker,
+    truths: readonly number[],
+    drafts: readonly Draft[],
+  ): readonly Draft[] {
+    const menu = this.#sources.adversary.menu(node, speaker);
+    if (!this.#sources.counting) return this.#readMenu(node, menu, truths, drafts, null);
+    const counter = new LieCounter(
+      menu.offers.map(({ slot, envelope }) => ({ slot, isTrue: truths.includes(envelope) })),
+    );
+    return this.#readMenu(node, menu, truths, drafts, counter).map((draft) => ({
+      ...draft,
+      lieCount: counter.closed(draft.lieCount, Infinity),
+    }));
+  }
+
+  /**
+   * Branches on each message of a menu in order: read or not. Skips those without effect on any
+   * draft, unless a loyal node would have sent them.
+   */
+  #readMenu(
+    node: Node,
+    menu: Menu,
+    truths: readonly number[],
+    drafts: readonly Draft[],
+    counter: LieCounter | null,
+  ): readonly Draft[] {
+    const { effects } = this.#sources;
+    let some = drafts;
+    for (let place = 0; place < menu.offers.length; place++) {
+      const { envelope } = menu.offers[place]!;
+      const steps = some.map(({ local }) => effects.of(node, local, menu)[place]!);
+      this.onWork(some.length);
+      const isTrue = truths.includes(envelope);
+      if (!isTrue && steps.every((step) => step === NONE)) continue;
+      some = this.#offer({ envelope, isTrue }, some, steps, (draft, said) =>
+        counter === null ? draft.lieCount : counter.after(draft.lieCount, said, place),
+      );
+    }
+    return some;
+  }
+
+  /**
+   * Branches on one message: read or not. A true message may be read even if it changes nothing,
+   * because leaving it out counts as a lie.
+   */
+  #offer(
+    { envelope, isTrue }: { readonly envelope: number; readonly isTrue: boolean },
+    drafts: readonly Draft[],
+    steps: readonly number[],
+    charged: (draft: Draft, said: boolean) => LieCount,
+  ): readonly Draft[] {
+    const found = new Drafts();
+    drafts.forEach((draft, at) => {
+      const step = steps[at]!;
+      if (step !== NONE || isTrue) {
+        const read = step === NONE ? draft : this.#after(draft, step);
+        const said = [...draft.said, envelope];
+        found.add({ ...read, said, lieCount: charged(draft, true) });
+      }
+      found.add({ ...draft, lieCount: charged(draft, false) });
+    });
+    return found.all;
+  }
+
+  #fire(node: Node, draft: Draft, event: number, counts: boolean): Draft | null {
+    const step = this.#sources.steps.step(node.index, draft.local, event);
+    if (step === NONE) return null;
+    const after = this.#after(draft, step);
+    return counts ? after : { ...after, anyRuleFired: draft.anyRuleFired, fires: [] };
+  }
+
+  #after(draft: Draft, step: number): Draft {
+    const { steps } = this.#sources;
+    return {
+      ...draft,
+      local: steps.after(step),
+      sends: [...draft.sends, ...steps.sends(step)],
+      fires: [...draft.fires, step],
+      anyRuleFired: true,
+    };
+  }
+
+  /**
+   * Merges equal results. Unless lies are counted, of sends to traitors only the signatures make a
+   * difference.
+   */
+  #merged(traitors: ReadonlySet<number>, drafts: readonly Draft[]): readonly Draft[] {
+    const { envelopes, counting, learning } = this.#sources;
+    const heard = (sent: number): boolean => counting || !traitors.has(envelopes.receiver(sent));
+    const found = new Drafts();
+    for (const draft of drafts)
+      found.add({
+        ...draft,
+        sends: [...draft.sends, ...learning.from(traitors, draft.sends)].filter(heard),
+      });
+    return found.all;
+  }
+}

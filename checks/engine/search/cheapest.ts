@@ -1,0 +1,235 @@
+/**
+ * Uniform-cost search for the cheapest violation: fewest lies, then fewest events at loyal nodes.
+ * Paths with more lies than the answer are never expanded. Of equal costs, the first in the order
+ * of actions wins.
+ */
+import { Interrupted } from "../../base/errors.ts";
+import type { Action } from "../../semantics/actions.ts";
+import type { Claim } from "../../model/properties/claims.ts";
+import { StateJudge, type Standing } from "../evaluation/state-judge.ts";
+import { pathFrom, type NumberedAction, type Path } from "../states/path.ts";
+import { mayEndIn } from "../states/quiescence.ts";
+import { distinctStarts, type Start } from "../states/starts.ts";
+import type { Tables } from "../states/tables.ts";
+import { movesIn, type Move } from "../states/moves.ts";
+
+export interface Cheapest {
+  readonly claim: Claim;
+  readonly path: Path;
+}
+
+/** A node of the search tree: the state after some turns, and what it took to get there. */
+export interface SearchNode {
+  readonly columns: readonly number[];
+  readonly lies: number;
+  readonly events: number;
+  readonly start: Start;
+  /** The last action; null at the root. */
+  readonly action: Action | null;
+  /** Index of the action among all that are possible; at the root, index of the initial state. */
+  readonly number: number;
+  readonly parent: SearchNode | null;
+  readonly depth: number;
+}
+
+/** Limits of a search by cost. */
+interface Within {
+  /** Limits the depth, for models whose runs do not end by themselves. */
+  readonly mostRounds?: number;
+  /** Whether a move is tried at all. */
+  readonly allows?: (from: SearchNode, move: Move) => boolean;
+  readonly mostNodes?: number;
+}
+
+/**
+ * The cheapest violation of any claim; null if there is none.
+ * @param tables must count lies; see `countingTables`.
+ * @param stop is polled; returns whether to give up.
+ * @throws Interrupted if the search was stopped, or has visited too many nodes.
+ */
+export const cheapest = async (
+  tables: Tables,
+  claims: readonly Claim[],
+  stop: () => Promise<boolean>,
+  within: Within = {},
+): Promise<Cheapest | null> => {
+  const stateJudge = new StateJudge(tables, claims);
+  const isOutside = outsideOf(tables, stateJudge, within);
+  let best: { readonly node: SearchNode; readonly claim: Claim } | null = null;
+  // Of violations with equal cost, the one whose claim is declared first is shown.
+  const consider = (node: SearchNode, claim: Claim | null): Cheapest | null => {
+    if (best !== null && costsMore(node, best.node)) return cheapestTo(best);
+    if (claim === null) return null;
+    if (best === null || claims.indexOf(claim) < claims.indexOf(best.claim)) best = { node, claim };
+    return null;
+  };
+  const judge = (node: SearchNode, standing: Standing): Cheapest | null =>
+    consider(node, stateJudge.violated(node.columns, standing));
+  const judgeStep = (node: SearchNode): Cheapest | null =>
+    consider(node, violatedByStep(stateJudge, node));
+  const found = await firstByCost(tables, { isOutside, judge, judgeStep }, stop, within);
+  return found ?? (best === null ? null : cheapestTo(best));
+};
+
+/** Passes the violations of a claim to `isEnough`, the cheapest first, until it returns true. */
+export const cheapestOf = async (
+  tables: Tables,
+  claim: Claim,
+  isEnough: (found: Cheapest) => boolean,
+  stop: () => Promise<boolean>,
+  within: Within = {},
+): Promise<null> => {
+  const stateJudge = new StateJudge(tables, [claim]);
+  const show = (node: SearchNode, violated: Claim | null): Cheapest | null => {
+    if (violated === null) return null;
+    const found = cheapestTo({ node, claim });
+    return isEnough(found) ? found : null;
+  };
+  const visitor: Visitor<Cheapest> = {
+    isOutside: outsideOf(tables, stateJudge, within),
+    judge: (node, standing) => show(node, stateJudge.violated(node.columns, standing)),
+    judgeStep: (node) => show(node, violatedByStep(stateJudge, node)),
+  };
+  await firstByCost(tables, visitor, stop, within);
+  return null;
+};
+
+const violatedByStep = (stateJudge: StateJudge, { parent, columns }: SearchNode): Claim | null =>
+  parent === null ? null : stateJudge.violatedByStep(parent.columns, columns);
+
+const outsideOf = (
+  { instance }: Tables,
+  stateJudge: StateJudge,
+  { mostRounds = Infinity }: Within,
+): Visitor<Cheapest>["isOutside"] => {
+  const mostTurns = (mostRounds + 1) * instance.nodes.length;
+  return ({ columns, depth }) => depth >= mostTurns || stateJudge.isOutside(columns);
+};
+
+const cheapestTo = ({ node, claim }: { node: SearchNode; claim: Claim }): Cheapest => ({
+  claim,
+  path: pathTo(node),
+});
+
+const costsMore = (a: SearchNode, b: SearchNode): boolean => a.lies > b.lies || a.events > b.events;
+
+export interface Visitor<T> {
+  /** Whether a node's successors are skipped. */
+  readonly isOutside: (node: SearchNode) => boolean;
+  /** Called for each node. Any result but null ends the search. */
+  readonly judge: (node: SearchNode, standing: Standing) => T | null;
+  /** Called for each step, also to a state that is known. Any result but null ends the search. */
+  readonly judgeStep?: (node: SearchNode) => T | null;
+}
+
+/**
+ * Visits each distinct state once, by ascending cost, until the visitor has an answer. Null if it
+ * has none.
+ * @throws Interrupted if the search was stopped, or has visited too many nodes.
+ */
+export const firstByCost = async <T>(
+  tables: Tables,
+  { isOutside, judge, judgeStep }: Visitor<T>,
+  stop: () => Promise<boolean>,
+  { allows = () => true, mostNodes = MAX_NODES }: Within = {},
+): Promise<T | null> => {
+  const queue = new Queue();
+  const seen = new Set<string>();
+  for (const [number, start] of distinctStarts(tables).entries())
+    queue.add({
+      number,
+      columns: start.columns,
+      lies: 0,
+      events: 0,
+      start,
+      action: null,
+      parent: null,
+      depth: 0,
+    });
+  let count = 0;
+  for (let node = queue.take(); node !== null; node = queue.take()) {
+    const bySteps = judgeStep?.(node) ?? null;
+    if (bySteps !== null) return bySteps;
+    const key = (tables.symmetry?.canonical(node.columns) ?? node.columns).join();
+    if (seen.has(key)) continue;
+    seen.add(key);
+    const isLeftOut = isOutside(node);
+    const next = isLeftOut ? [] : movesIn(tables, node.columns);
+    const mayEnd = !isLeftOut && mayEndIn(tables, node.columns, next);
+    const answer = judge(node, isLeftOut ? "outside" : mayEnd ? "end" : "inside");
+    if (answer !== null) return answer;
+    for (const move of next) if (allows(node, move)) queue.add(after(node, move));
+    const isOver = ++count >= mostNodes || isFlooded(tables, node.columns);
+    if (isOver || (count % NODES_BETWEEN_STOPS === 0 && (await stop())))
+      throw new Interrupted("searching by cost");
+  }
+  return null;
+};
+
+/**
+ * Whether an inbox has more messages than a search by cost can carry along. What a traitor would
+ * send if it were loyal costs nothing, and may never end.
+ */
+const isFlooded = ({ instance, cells }: Tables, columns: readonly number[]): boolean =>
+  !instance.inRounds &&
+  cells.some((table, node) => table.envelopesIn(table.inbox(columns[node]!)).length > MAX_WAITING);
+
+const MAX_WAITING = 64;
+
+const after = (
+  parent: SearchNode,
+  { columns, lies, events, action, number }: Move,
+): SearchNode => ({
+  columns,
+  lies: parent.lies + lies,
+  events: parent.events + events,
+  start: parent.start,
+  action,
+  number,
+  parent,
+  depth: parent.depth + 1,
+});
+
+/** Visited nodes between two calls of `stop`. With symmetry, one may take tens of milliseconds. */
+const NODES_BETWEEN_STOPS = 1 << 6;
+/**
+ * The most nodes to visit. Beyond them another counterexample is reported, with a note that fewer
+ * lies may be enough.
+ */
+const MAX_NODES = 1 << 22;
+
+/** The path from the root to a node. */
+export const pathTo = (node: SearchNode): Path => {
+  const taken: NumberedAction[] = [];
+  let at = node;
+  for (; at.parent !== null; at = at.parent) taken.push({ number: at.number, action: at.action! });
+  return pathFrom(at.start, at.number, taken.toReversed());
+};
+
+/** Bucket queue, ordered by lies, then by events, then first in, first out. */
+class Queue {
+  readonly #buckets: SearchNode[][][] = [];
+  #lies = 0;
+  #events = 0;
+  #taken = 0;
+
+  add(node: SearchNode): void {
+    const byEvents = (this.#buckets[node.lies] ??= []);
+    (byEvents[node.events] ??= []).push(node);
+  }
+
+  /**
+   * Removes the cheapest node. Costs never decrease along a path, so emptied buckets stay empty.
+   */
+  take(): SearchNode | null {
+    for (; this.#lies < this.#buckets.length; this.#lies++, this.#events = 0) {
+      const byEvents = this.#buckets[this.#lies] ?? [];
+      for (; this.#events < byEvents.length; this.#events++, this.#taken = 0) {
+        const bucket = byEvents[this.#events] ?? [];
+        if (this.#taken < bucket.length) return bucket[this.#taken++]!;
+        byEvents[this.#events] = [];
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,30 @@
+/** Limits of a search: those that the user sets, and a default for memory. */
+import type { Limits } from "./budget.ts";
+import type { Host } from "../../base/host/host.ts";
+import type { AskedLimits } from "../../results/report.ts";
+
+/** The share of free memory that a search may take by default. */
+const SHARE_OF_FREE = 3 / 4;
+
+export const limitsOf = (
+  asked: AskedLimits,
+  { memory, freeMemory }: Pick<Host, "memory" | "freeMemory">,
+): Limits => ({
+  maxStates: asked.maxStates ?? Infinity,
+  maxDepth: asked.maxDepth ?? Infinity,
+  maxMemory:
+    asked.maxMemory === undefined
+      ? memory() + SHARE_OF_FREE * freeMemory()
+      : asked.maxMemory * 2 ** 20,
+  timeout: asked.timeout ?? Infinity,
+});
+
+/** The memory limit in MiB for each of several searches that run at once. */
+export const partOfMemory = (
+  searches: number,
+  { memory, freeMemory }: Pick<Host, "memory" | "freeMemory">,
+): number => Math.round((memory() + (SHARE_OF_FREE * freeMemory()) / searches) / 2 ** 20);
+
+/** The memory limit in MiB, if it stopped the search; else null. */
+export const memoryLimitOf = ({ maxMemory }: Limits, stopped: string | null): number | null =>
+  stopped === "memory" ? Math.round(maxMemory / 2 ** 20) : null;

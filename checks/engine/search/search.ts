@@ -1,0 +1,273 @@
+/**
+ * Breadth-first search, level by level, within limits. It runs in slices of some milliseconds,
+ * yields between them, and ends when an observer has seen enough.
+ */
+import { Interrupted, InvalidModel, OutOfMemory, unlessInterrupted } from "../../base/errors.ts";
+import type { Host } from "../../base/host/host.ts";
+import { LOOKS_APART, Pacer } from "../../base/pacer.ts";
+import { Bounds } from "../evaluation/bounds.ts";
+import type { CheckOptions, CheckReport, Progress } from "../../results/report.ts";
+import { BATCH } from "../store/batch.ts";
+import { Expander } from "../expand/expander.ts";
+import type { Observer } from "../memos/observer.ts";
+import { FoundStates } from "./found.ts";
+import { lowerBound } from "./levels.ts";
+import { pacing, type Limits } from "./budget.ts";
+import { inOrder, startsOf, type Start } from "../states/starts.ts";
+import type { Tables } from "../states/tables.ts";
+
+export type Watching = Pick<CheckOptions, "onProgress" | "signal" | "goOn">;
+
+type Yield = () => Promise<void>;
+
+/** Cost of a rule call for pacing, in turn drafts. */
+const RULE_COST = 1 << 6;
+/** Rows to reserve memory for: the most that can arrive between two memory checks. */
+const ROWS_AHEAD = LOOKS_APART * BATCH;
+
+export class Search {
+  readonly tables: Tables;
+  stopped: CheckReport["stopped"] = null;
+  readonly found: FoundStates;
+
+  readonly #observers: readonly Observer[];
+  readonly #expander: Expander;
+  readonly #limits: Limits;
+  readonly #pacer: Pacer;
+
+  /** @param observers may end the search, but never affect what is explored. */
+  constructor(tables: Tables, observers: readonly Observer[], limits: Limits, host: Host) {
+    this.tables = tables;
+    this.#observers = [tables.steps.coverage, ...observers];
+    this.#limits = limits;
+    const ahead = (): number => this.#expander.store.bytesFor(ROWS_AHEAD);
+    this.#pacer = new Pacer(host, { ...limits, ahead });
+    const bounds = new Bounds(tables);
+    this.#expander = new Expander(tables, bounds, this.#observers, {
+      interrupted: () => this.#isExhausted(),
+      sliceOver: () => this.#pacer.isSliceOver,
+    });
+    this.#expander.limit = limits.maxStates;
+    this.found = new FoundStates(tables, this.#expander, bounds.outside);
+  }
+
+  get states(): number {
+    return this.found.size - this.found.outside.length;
+  }
+
+  /** Whether the search started from the end of a trace. */
+  get goesOn(): boolean {
+    return this.found.starts.some(({ past }) => past.length > 0);
+  }
+
+  get generated(): number {
+    return this.found.starts.length + this.#expander.generated;
+  }
+
+  /** Whether every state within the bounds has been expanded. */
+  get isComplete(): boolean {
+    const { outside, expanded, size } = this.found;
+    return (
+      this.stopped === null && size - expanded === outside.length - lowerBound(outside, expanded)
+    );
+  }
+
+  get seconds(): number {
+    return this.#pacer.seconds;
+  }
+
+  /**
+   * Searches until all states are explored, a level has a violation, or a limit is reached.
+   * @param from replaces the initial states.
+   */
+  async run(watching: Watching, from?: Start): Promise<void> {
+    const isOver = (): boolean =>
+      watching.goOn !== true && this.#observers.some(({ hasSeenEnough }) => hasSeenEnough);
+    await this.#work(watching, async (yieldNow) => {
+      await this.#begin(yieldNow, from);
+      while (this.#canContinue && !isOver()) await this.#expandLevel(yieldNow);
+    });
+  }
+
+  /** Expands one more level after a violation has ended the search; false if nothing is left. */
+  async deepen(watching: Watching): Promise<boolean> {
+    if (!this.#canContinue) return false;
+    // Readers may have interned ids that no stored row contains yet.
+    this.#withinMemory(() => this.#expander.widen());
+    await this.#work(watching, (yieldNow) => this.#expandLevel(yieldNow));
+    return true;
+  }
+
+  /**
+   * Runs a part of the search with limits and yields in place. Afterwards it reruns a sample of all
+   * memoised calls, to find rules that are not deterministic.
+   */
+  async #work(
+    { onProgress, signal }: Watching,
+    body: (yieldNow: Yield) => Promise<void>,
+  ): Promise<void> {
+    const yieldNow = async (): Promise<void> => {
+      onProgress?.(this.#progress());
+      await this.#pacer.host.pause();
+      if (signal?.aborted === true) this.stopped ??= "interrupt";
+    };
+    const { steps, turns, joint, history, obsolete } = this.tables;
+    const work = pacing(() => this.#isExhausted());
+    turns.reader.onWork = work;
+    steps.onRun = () => work(RULE_COST);
+    await body(yieldNow);
+    turns.reader.onWork = () => {};
+    steps.onRun = () => {};
+    // A violation that was found before a budget of states or depth ran out is reported, too.
+    if (this.stopped === null || this.stopped === "states" || this.stopped === "depth") {
+      for (const memo of [steps, joint, history]) memo.rerunSample();
+      obsolete.verify(this.tables.symmetry?.generators ?? []);
+    }
+    this.#expander.addToCoverage();
+    await yieldNow();
+  }
+
+  async #begin(yieldNow: Yield, from: Start | undefined): Promise<void> {
+    if (from === undefined) await this.#findStarts(yieldNow);
+    else this.found.starts = [from];
+    this.found.levels.push(0);
+    this.#withinMemory(() => {
+      for (const { columns } of this.found.starts) this.#expander.addInitial(columns);
+    });
+    if (this.found.size < this.found.starts.length) this.stopped ??= "states";
+    await this.#nextSlice(yieldNow);
+  }
+
+  /** Whether unexpanded states are left, and no limit has been reached. */
+  get #canContinue(): boolean {
+    return this.stopped === null && this.found.expanded < this.found.size;
+  }
+
+  async #expandLevel(yieldNow: Yield): Promise<void> {
+    const to = this.found.size;
+    if (this.found.levels.length >= this.#limits.maxDepth) this.#closeFrontier(to);
+    while (this.found.expanded < to && this.stopped === null) {
+      this.#withinMemory(() => this.#expandSlice(to));
+      if (this.#pacer.wasSliceOver) await this.#nextSlice(yieldNow);
+    }
+    if (this.stopped !== null) this.#withinMemory(() => this.#expander.finish());
+    if (this.#expander.continuesAtLimit && this.#expander.refused) this.stopped ??= "depth";
+    if (this.found.size > to) this.found.levels.push(to);
+  }
+
+  /** Yields to the event loop, and begins another time slice. */
+  async #nextSlice(yieldNow: Yield): Promise<void> {
+    await yieldNow();
+    this.#pacer.begin();
+  }
+
+  /**
+   * Whether work after the search, such as minimising a counterexample, has to end. Call it often:
+   * it also yields.
+   */
+  async isOver({ signal, onProgress }: Watching): Promise<boolean> {
+    if (!this.#pacer.isDue) return false;
+    await this.#nextSlice(async () => {
+      onProgress?.(this.#progress());
+      await this.#pacer.host.pause();
+    });
+    return signal?.aborted === true || this.isSpent();
+  }
+
+  /** Does work after the search. Null if a limit ends it: then the search counts as stopped. */
+  async finish<T>(
+    watching: Watching,
+    work: (isOver: () => Promise<boolean>) => Promise<T>,
+  ): Promise<T | null> {
+    this.#pacer.begin();
+    const done = await unlessInterrupted(() => work(() => this.isOver(watching)));
+    if (done === null)
+      this.stopped ??= watching.signal?.aborted === true ? "interrupt" : this.#pacer.runOut(true);
+    return done;
+  }
+
+  /** Whether time or memory has run out, checked at once. */
+  isSpent = (): boolean => this.#pacer.runOut(true) !== null;
+
+  /** Runs work, and treats a failed allocation as reaching the memory limit. */
+  #withinMemory(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.#endedBy(error);
+    }
+  }
+
+  #endedBy(error: unknown): void {
+    if (error instanceof OutOfMemory) this.stopped = "memory";
+    else if (!(error instanceof Interrupted)) throw error;
+  }
+
+  /**
+   * Expands rows for one time slice, skipping those outside the scenario's bounds. At least one
+   * stretch of rows is begun, however short the slice, so that the search always progresses.
+   */
+  #expandSlice(to: number): void {
+    const { outside } = this.found;
+    do {
+      const at = lowerBound(outside, this.found.expanded);
+      if (outside[at] === this.found.expanded) {
+        this.found.expanded++;
+        continue;
+      }
+      const { row, stop } = this.#expander.expand(
+        this.found.expanded,
+        Math.min(to, outside[at] ?? to),
+      );
+      this.found.expanded = row;
+      if (stop === "limit") this.stopped ??= "states";
+    } while (this.found.expanded < to && this.stopped === null && !this.#pacer.wasSliceOver);
+  }
+
+  /**
+   * Whether a limit is reached. Called inside a row too, since a row may have very many successors.
+   */
+  #isExhausted(): boolean {
+    this.stopped ??= this.#pacer.runOut();
+    return this.stopped !== null;
+  }
+
+  /**
+   * Makes the rows below `to` the last: they are expanded and judged, but nothing more is stored.
+   */
+  #closeFrontier(to: number): void {
+    this.#expander.limit = to;
+    this.#expander.continuesAtLimit = true;
+  }
+
+  #progress(): Progress {
+    return {
+      states: this.states,
+      generated: this.generated,
+      depth: this.found.levels.length,
+      frontier: this.found.size - this.found.expanded,
+      seconds: this.seconds,
+      memory: this.#pacer.host.memory(),
+    };
+  }
+
+  /** Finds all distinct initial states, as far as the limits allow. */
+  async #findStarts(yieldNow: Yield): Promise<void> {
+    const found = new Map<string, Start>();
+    const { symmetry } = this.tables;
+    this.#pacer.begin();
+    try {
+      for (const start of startsOf(this.tables)) {
+        const name = (symmetry?.canonical(start.columns) ?? start.columns).join();
+        if (!found.has(name)) found.set(name, start);
+        if (found.size > this.#limits.maxStates || this.#isExhausted()) break;
+        if (this.#pacer.isDue) await this.#nextSlice(yieldNow);
+      }
+    } catch (error) {
+      this.#endedBy(error);
+    }
+    if (found.size === 0 && this.stopped === null)
+      throw new InvalidModel("there is no way in which all nodes may start", { rule: "initially" });
+    this.found.starts = inOrder(found.values());
+  }
+}

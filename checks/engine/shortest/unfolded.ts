@@ -1,0 +1,88 @@
+/**
+ * The shortest paths of a search that counts symmetric states as one. Its own graph says which
+ * classes of states lie on them, so that only members of these are visited, and not all that a
+ * search without symmetry would find.
+ */
+import { Interrupted } from "../../base/errors.ts";
+import { successors, type Successor } from "../states/path.ts";
+import { distinctStarts, type Start } from "../states/starts.ts";
+import type { ClaimChecker } from "../evaluation/claim-checker.ts";
+import type { Search } from "../search/search.ts";
+import {
+  ROWS_BETWEEN_PAUSES,
+  SETTLED_BY_STEP,
+  type Edge,
+  type IsOver,
+  type ShortestGraph,
+} from "./shortest-graph.ts";
+
+/** The most transitions to look at: each takes as long as many that the search has found. */
+const MAX_UNFOLDED = 100_000;
+
+/** A state on a shortest path. */
+interface Member {
+  /** Stands for the row that it has in a search without symmetry. */
+  readonly row: number;
+  readonly columns: readonly number[];
+  /** The row of its class. */
+  readonly ofClass: number;
+}
+
+interface Unfolded extends ShortestGraph {
+  /** The initial states, by row. */
+  readonly starts: readonly Start[];
+}
+
+/**
+ * Replaces the classes in a graph of shortest paths by their members. Null if these have more than
+ * `MAX_UNFOLDED` transitions.
+ * @throws Interrupted if `isOver` returns true.
+ */
+export const unfolded = async (
+  { found, tables }: Search,
+  checker: ClaimChecker,
+  { levels: classes }: ShortestGraph,
+  isOver: IsOver,
+): Promise<Unfolded | null> => {
+  const starts = distinctStarts(tables);
+  const levels: Map<number, readonly Edge[]>[] = [];
+  let here: readonly Member[] = starts
+    .map(({ columns }, row) => ({ row, columns, ofClass: found.rowOf(columns) }))
+    .filter(({ ofClass }) => classes[0]!.has(ofClass));
+  let [rows, looked] = [starts.length, 0];
+  for (const [at, level] of classes.entries()) {
+    const next = new Map<string, Member>();
+    const rowAfter = (columns: readonly number[]): number | null => {
+      const name = columns.join();
+      if (!next.has(name)) {
+        const ofClass = found.rowOf(columns);
+        if (!classes[at + 1]?.has(ofClass)) return null;
+        next.set(name, { row: rows++, columns, ofClass });
+      }
+      return next.get(name)!.row;
+    };
+    const onPaths = new Map<number, readonly Edge[]>();
+    for (const { row, columns, ofClass } of here) {
+      if (row % ROWS_BETWEEN_PAUSES === 0 && (await isOver())) throw new Interrupted("unfolding");
+      const isSettled = level.get(ofClass)!.length === 0;
+      const after = isSettled ? [] : [...successors(tables, columns)];
+      onPaths.set(row, edgesOf(checker, columns, after, rowAfter));
+      looked += after.length;
+      if (looked > MAX_UNFOLDED) return null;
+    }
+    levels.push(onPaths);
+    here = [...next.values()];
+  }
+  return { levels, starts };
+};
+
+const edgesOf = (
+  checker: ClaimChecker,
+  from: readonly number[],
+  after: readonly Successor[],
+  rowAfter: (columns: readonly number[]) => number | null,
+): readonly Edge[] =>
+  after.flatMap(({ action, columns }, number): readonly Edge[] => {
+    const to = checker.byStep(from, columns) ? SETTLED_BY_STEP : rowAfter(columns);
+    return to === null ? [] : [{ action, number, to }];
+  });

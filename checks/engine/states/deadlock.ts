@@ -1,0 +1,27 @@
+/** Whether a state is a deadlock: no action is enabled, except those that a run may end without. */
+import { isOptional, kindOf, subjectOf } from "../../semantics/actions.ts";
+import { isEnabled } from "./enabled.ts";
+import { entriesOf } from "../store/entries.ts";
+import { traitorsAct } from "./quiescence.ts";
+import type { Tables } from "./tables.ts";
+
+/** @param columns of the state: a cell for each node, the environment and the history. */
+export const isStuck = (tables: Tables, columns: readonly number[]): boolean => {
+  const { lists, envelopes } = tables;
+  const isOfTraitor = traitorsAct(tables, columns);
+  for (let place = 0; place < lists.pool.firsts.length; place++) {
+    const node = lists.columnOf(place);
+    const isLasting = (action: number): boolean => {
+      const [kind, subject] = [kindOf(action), subjectOf(action)];
+      return !isOptional(kind, envelopes.isLossy) && !isOfTraitor({ kind, node, subject });
+    };
+    const start = lists.listAt(place, columns);
+    const { words } = lists.pool;
+    for (const entry of entriesOf(words, start))
+      if (isLasting(entry.action) && isEnabled(tables, columns, entry)) return false;
+    // Actions without an effect have no entry, but they are enabled too.
+    for (let at = words[start + 1]!; at < words[start + 3]!; at += 2)
+      if (words[at]! >= 0 && isLasting(words[at]!)) return false;
+  }
+  return true;
+};

@@ -1,0 +1,244 @@
+/**
+ * Verifies that the rules of a symmetric search commute with permutations of its nodes. Each new
+ * input of a memo is run again under generators of the group. These runs are new inputs in turn, so
+ * every memo is closed under the group, and the check is exact. It calls rules as often as a plain
+ * search would, which for joint steps of five nodes can be ten times the cost of the search.
+ */
+import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
+import type { JointStep } from "../../model/joint-steps.ts";
+import { asymmetry } from "../../model/reductions.ts";
+import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
+import { areSameSends } from "../../semantics/network/same-sends.ts";
+import type { ImageSources, Images } from "./images.ts";
+import type { JointEffect, JointMemo } from "../memos/joint-memo.ts";
+import { groupedBy } from "../../base/grouped.ts";
+import { textOf } from "../../model/observed.ts";
+import type { Observed } from "../../../models/language/protocol.ts";
+import type { Counted, CountedVotes } from "../transitions/counted-votes.ts";
+import type { Ballots } from "../../semantics/network/votes.ts";
+import type { Node } from "../../model/instance.ts";
+
+type Sources = ImageSources & {
+  readonly joint: JointMemo;
+  readonly ballots: Ballots;
+  readonly lists: { readonly votes: CountedVotes };
+};
+
+/** A new input of a memo. */
+interface Pending {
+  /** The function of the model that was called. */
+  readonly name: () => string;
+  /** Whether the permuted input gives the permuted result. */
+  readonly commutes: (generator: GroupGenerator) => boolean;
+}
+
+/** The inputs that are verified exactly. Of later ones it is each 16th, without its orbit. */
+const MAX_EXACT = 2 ** 21;
+const SAMPLED_EACH = 2 ** 4;
+
+/** The extent of the check. */
+export interface Equivariance {
+  /** Set to verify all inputs, however many. */
+  isExhaustive: boolean;
+  isSampled: boolean;
+}
+
+/** From now on the memos throw `NotReducible` for a function that tells symmetric nodes apart. */
+export const verifyEquivariance = (sources: Sources, images: readonly Images[]): Equivariance => {
+  const { instance, steps, joint, history } = sources;
+  const generators = images.map((one) => new GroupGenerator(sources, one));
+  const worklist: Pending[] = [];
+  const extent = { isExhaustive: false, isSampled: false };
+  let [isBusy, inputs, skipped] = [false, 0, 0];
+  const verify = (name: Pending["name"], commutes: Pending["commutes"]): void => {
+    extent.isSampled ||= ++inputs > MAX_EXACT && !extent.isExhaustive;
+    if (extent.isSampled && (isBusy || ++skipped % SAMPLED_EACH > 0)) return;
+    worklist.push({ name, commutes });
+    if (isBusy) return;
+    isBusy = true;
+    try {
+      for (let next = worklist.pop(); next !== undefined; next = worklist.pop())
+        for (const generator of generators)
+          if (!commutesWith(next, generator))
+            throw asymmetry(instance, next.name(), generator.images.permutation);
+    } finally {
+      isBusy = false;
+    }
+  };
+  const nameOf = (node: number, event: number): string =>
+    steps.handler(instance.nodes[node]!, event).name;
+  steps.onInput = (node, local, event) =>
+    verify(
+      () => nameOf(node, event),
+      (generator) => generator.step(node, local, event) !== null,
+    );
+  sources.lists.votes.onInput = (node, local, cast, traitors) =>
+    verify(
+      () =>
+        `${nameOf(node.index, messageEvent(cast[0]!))}, with its votes counted in a fixed order,`,
+      (generator) => generator.keepsCounts(node, local, cast, traitors),
+    );
+  joint.guards.onInput = (number, local) =>
+    verify(
+      () => instance.joint[number]!.name,
+      (generator) => generator.keepsGuard(number, local),
+    );
+  joint.onInput = (number, locals, effect) =>
+    verify(
+      () => instance.joint[number]!.name,
+      (generator) => generator.keepsJoint(instance.joint[number]!, locals, effect),
+    );
+  history.onInput = (before, step, after) =>
+    verify(
+      () =>
+        typeof step === "number"
+          ? `history.${nameOf(steps.node(step), steps.event(step))}`
+          : `history.${step.step.name}`,
+      (generator) => generator.keepsHistory(before, step, after),
+    );
+  return extent;
+};
+
+/** A function that fails only on the permuted input does not commute either. */
+const commutesWith = ({ commutes }: Pending, generator: GroupGenerator): boolean => {
+  try {
+    return commutes(generator);
+  } catch (error) {
+    if (error instanceof InvalidModel || error instanceof OutsideSchema) return false;
+    throw error;
+  }
+};
+
+/** Runs the memoised functions of a model on inputs under one permutation. */
+class GroupGenerator {
+  readonly images: Images;
+  readonly #sources: Sources;
+  /** For each node and input, the inputs of the node's image that may correspond to it. */
+  readonly #inputs: readonly (readonly (readonly number[])[])[];
+  /** The number of the image of each joint step; -1 if it has none. */
+  readonly #joint: ReadonlyMap<JointStep, number>;
+
+  constructor(sources: Sources, images: Images) {
+    this.#sources = sources;
+    this.images = images;
+    const { nodes, joint } = sources.instance;
+    const { permutation } = images;
+    this.#inputs = nodes.map(({ index, inputs }) => {
+      const others = nodes[permutation[index]!]!.inputs;
+      const byKey = groupedBy([...others.keys()], (at) =>
+        keyOf(others[at]!.tag, others[at]!.payload),
+      );
+      return inputs.map(
+        ({ tag, shape, payload }) => byKey.get(keyOf(tag, images.renamed(shape, payload))) ?? [],
+      );
+    });
+    const numbers = new Map(
+      joint.map(({ tag, node, partners, payload }, at) => [
+        keyOf(tag, [node, new Set(partners), payload]),
+        at,
+      ]),
+    );
+    this.#joint = new Map(
+      joint.map((step) => {
+        const [node, ...partners] = step.nodes.map((one) => permutation[one]!);
+        const key = keyOf(step.tag, [
+          node,
+          new Set(partners),
+          images.renamed(step.shape, step.payload),
+        ]);
+        return [step, numbers.get(key) ?? -1];
+      }),
+    );
+  }
+
+  /** The step on the permuted input, or `NONE`; null if it is not the image of the input's step. */
+  step(node: number, local: number, event: number): number | null {
+    const { steps } = this.#sources;
+    const step = steps.step(node, local, event);
+    const [other, before] = [this.images.permutation[node]!, this.images.localOf(node, local)];
+    const candidates =
+      (event & 1) === 0
+        ? [steps.stepOnLie(other, before, this.images.envelopeOf(event >> 1))]
+        : this.#inputs[node]![event >> 1]!.map((at) => steps.step(other, before, inputEvent(at)));
+    const isImage = (image: number): boolean =>
+      step === NONE || image === NONE
+        ? step === image
+        : steps.after(image) === this.images.localOf(node, steps.after(step)) &&
+          this.#sendsImages(steps.sends(step), steps.sends(image));
+    return candidates.find(isImage) ?? null;
+  }
+
+  /** Votes are counted in the order of their senders, which a permutation changes. */
+  keepsCounts(
+    node: Node,
+    local: number,
+    cast: readonly number[],
+    traitors: readonly number[],
+  ): boolean {
+    const { instance, ballots, lists, steps, history } = this.#sources;
+    const { permutation } = this.images;
+    const others = traitors.map((one) => permutation[one]!).toSorted((a, b) => a - b);
+    const votes = cast
+      .map((vote) => this.images.envelopeOf(vote))
+      .toSorted(this.#sources.envelopes.compare);
+    const { counted } = lists.votes.ballotOf(node, local, cast, traitors);
+    const images = lists.votes.ballotOf(
+      instance.nodes[permutation[node.index]!]!,
+      this.images.localOf(node.index, local),
+      ballots.like(votes[0]!, votes, others),
+      others,
+    ).counted;
+    const isImage = ({ step, local: after }: Counted, at: number): boolean =>
+      images[at]!.local === this.images.localOf(node.index, after) &&
+      this.#sendsImages(steps.sends(step), steps.sends(images[at]!.step)) &&
+      (!history.records(step) ||
+        images[at]!.step === this.step(node.index, steps.before(step), steps.event(step)));
+    return counted.length === images.length && counted.every(isImage);
+  }
+
+  keepsGuard(number: number, local: number): boolean {
+    const { instance, joint } = this.#sources;
+    const step = instance.joint[number]!;
+    const image = this.#joint.get(step)!;
+    return (
+      image >= 0 &&
+      joint.guards.isShut(number, local) ===
+        joint.guards.isShut(image, this.images.localOf(step.node, local))
+    );
+  }
+
+  keepsJoint(step: JointStep, before: readonly number[], effect: JointEffect | null): boolean {
+    const image = this.#jointImage(step, before);
+    if (effect === null || image === null) return effect === image;
+    const isImage = (node: number, at: number): boolean =>
+      image.after[image.step.nodes.indexOf(this.images.permutation[node]!)] ===
+      this.images.localOf(node, effect.after[at]!);
+    return step.nodes.every(isImage) && this.#sendsImages(effect.sends, image.sends);
+  }
+
+  keepsHistory(before: number, step: number | JointEffect, after: number): boolean {
+    const { history, steps } = this.#sources;
+    const [from, to] = [this.images.historyOf(before), this.images.historyOf(after)];
+    if (typeof step === "number")
+      return (
+        to ===
+        history.after(from, this.step(steps.node(step), steps.before(step), steps.event(step))!)
+      );
+    return to === history.afterJoint(from, this.#jointImage(step.step, step.before)!);
+  }
+
+  #jointImage(step: JointStep, before: readonly number[]): JointEffect | null {
+    const { instance, joint } = this.#sources;
+    const locals = new Int32Array(instance.nodes.length);
+    for (const [at, node] of step.nodes.entries())
+      locals[this.images.permutation[node]!] = this.images.localOf(node, before[at]!);
+    return joint.take(this.#joint.get(step)!, locals);
+  }
+
+  #sendsImages(sends: readonly number[], others: readonly number[]): boolean {
+    const images = sends.map((envelope) => this.images.envelopeOf(envelope));
+    return areSameSends(images, others, this.#sources.envelopes);
+  }
+}
+
+const keyOf = (tag: string, value: unknown): string => `${tag} ${textOf(value as Observed)}`;

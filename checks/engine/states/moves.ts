@@ -1,0 +1,43 @@
+/**
+ * Lists what can happen in a state, with its cost: the number of lies, then the number of events at
+ * loyal nodes. Only tables that keep a shadow of each traitor count lies; see `countingTables`.
+ */
+import type { Action } from "../../semantics/actions.ts";
+import { afterTurn, successors, type NumberedAction } from "./path.ts";
+import { traitorsOf, type Tables } from "./tables.ts";
+
+export interface Move extends NumberedAction {
+  readonly columns: readonly number[];
+  readonly lies: number;
+  readonly events: number;
+}
+
+/** All moves in a state, in the fixed order of actions. */
+export const movesIn = (tables: Tables, columns: readonly number[]): readonly Move[] =>
+  tables.instance.inRounds ? turnsIn(tables, columns) : actionsIn(tables, columns);
+
+/** Each possible turn of the node whose turn it is. */
+const turnsIn = (tables: Tables, columns: readonly number[]): readonly Move[] =>
+  tables.instance.nodes.flatMap((node) =>
+    tables.turns.of(node, columns[node.index]!).map((turn, number) => ({
+      action: { kind: "turn" as const, node: node.index, subject: number },
+      number,
+      columns: afterTurn(tables, columns, turn),
+      lies: turn.lies,
+      events: turn.events,
+    })),
+  );
+
+const actionsIn = (tables: Tables, columns: readonly number[]): readonly Move[] => {
+  const traitors = traitorsOf(tables, columns);
+  const isUnread = ({ kind, subject }: Action): boolean =>
+    kind === "discard" && traitors.has(tables.envelopes.sender(subject));
+  return [...successors(tables, columns)].map(({ action, columns: after }, number) => ({
+    action,
+    number,
+    columns: after,
+    lies: action.said === "lie" ? 1 : 0,
+    // No rule sees what is discarded, and no trace shows it of a traitor.
+    events: traitors.has(action.node) || isUnread(action) ? 0 : 1,
+  }));
+};

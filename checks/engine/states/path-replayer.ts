@@ -1,0 +1,39 @@
+/** Replays paths of a search. Nothing else has to choose between actions and rounds. */
+import { pathText, type Path } from "./path.ts";
+import type { Tables } from "./tables.ts";
+import { readsHistory, type Claim } from "../../model/properties/claims.ts";
+import { actionReplayer, withoutIn } from "../../semantics/traces/counterexample.ts";
+import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
+import type { Replayer } from "../../semantics/traces/replayer.ts";
+import { strategyReplayer } from "../../semantics/traces/round-counterexample.ts";
+import { withFewestLies, withoutShadows } from "./shadows.ts";
+import { strategyOf } from "./strategies.ts";
+
+/**
+ * @param tables the tables that the paths refer to.
+ * @param claims all that are judged: some may read the history.
+ */
+export const replayerOf = (tables: Tables, claims: readonly Claim[]): Replayer<Path> => {
+  const { instance, envelopes, turns } = tables;
+  // Typed paths number actions as counting tables do, if there are any.
+  const hasNumbers =
+    withoutIn(instance).without === undefined &&
+    (turns.counting || (!instance.inRounds && instance.traitors === 0));
+  const pathOf = (path: Path): string | null => (hasNumbers ? pathText(path) : null);
+  if (!instance.inRounds) {
+    const keepsHistory = readsHistory(instance, claims);
+    const { traceOf, snapshots } = actionReplayer(
+      new Interpreter(instance, keepsHistory, envelopes),
+    );
+    return {
+      traceOf: (path) => ({ ...traceOf(withoutShadows(tables, path)), path: pathOf(path) }),
+      snapshots: (path) => snapshots(withoutShadows(tables, path)),
+      withFewestLies: (path) => withFewestLies(tables, path),
+    };
+  }
+  const { traceOf, snapshots } = strategyReplayer(instance);
+  return {
+    traceOf: (path) => ({ ...traceOf(strategyOf(tables, path)), path: pathOf(path) }),
+    snapshots: (path) => snapshots(strategyOf(tables, path)),
+  };
+};

@@ -1,0 +1,158 @@
+/** Paths: an initial state, and the actions that lead from it to a state. */
+import { subjectOf, type Action } from "../../semantics/actions.ts";
+import type { Start } from "./starts.ts";
+import { type Tables, traitorsOf } from "./tables.ts";
+import { entriesOf, type ReadEntry } from "../store/entries.ts";
+import type { TurnOutcome } from "../rounds/turns.ts";
+import type { JointEffect } from "../memos/joint-memo.ts";
+
+export interface Path extends Pick<Start, "outcomes" | "columns" | "traitors"> {
+  /** Index of the initial state. */
+  readonly initial: number;
+  readonly actions: readonly Action[];
+  /**
+   * The index of each action among all that are enabled there. Null for a path that continues a
+   * trace, whose actions have no indices.
+   */
+  readonly numbers: readonly number[] | null;
+}
+
+/** An action, and its index among all that are enabled. */
+export interface NumberedAction {
+  readonly action: Action;
+  readonly number: number;
+}
+
+/** @param initial index of the start. */
+export const pathFrom = (
+  { outcomes, columns, traitors, past }: Start,
+  initial: number,
+  taken: readonly NumberedAction[],
+): Path => ({
+  outcomes,
+  columns,
+  traitors,
+  initial,
+  actions: [...past, ...taken.map(({ action }) => action)],
+  numbers: past.length > 0 ? null : taken.map(({ number }) => number),
+});
+
+/** A path that goes on with more actions. */
+export const continued = (path: Path, taken: readonly NumberedAction[]): Path => ({
+  ...path,
+  actions: [...path.actions, ...taken.map(({ action }) => action)],
+  numbers: path.numbers && [...path.numbers, ...taken.map(({ number }) => number)],
+});
+
+/** The columns after a node's turn, with its sends delivered to the inboxes. */
+export const afterTurn = (
+  { envelopes, sending }: Tables,
+  columns: readonly number[],
+  turn: TurnOutcome,
+): readonly number[] => {
+  const next = [...columns];
+  next[turn.node] = turn.next;
+  for (const envelope of turn.sends) {
+    const to = envelopes.receiver(envelope);
+    next[to] = sending.send(envelope, next[to]!);
+  }
+  return next;
+};
+
+/** A path as users type it, such as `0.2.1`; null if its actions have no indices. */
+export const pathText = ({ initial, numbers }: Pick<Path, "initial" | "numbers">): string | null =>
+  numbers === null ? null : [initial, ...numbers].join(".");
+
+/** An enabled action, and the columns of the state after it. */
+export interface Successor {
+  readonly action: Action;
+  readonly columns: readonly number[];
+}
+
+/**
+ * All successors of a state, in the fixed order of actions. Like the inner loop, but on unpacked
+ * columns, and slower.
+ */
+export function* successors(
+  tables: Tables,
+  from: readonly number[],
+): Generator<Successor & { readonly entry: ReadEntry }> {
+  const { lists, midSteps } = tables;
+  const nodes = from.length - 2;
+  for (let place = 0; place < lists.pool.firsts.length; place++) {
+    const node = lists.columnOf(place);
+    const start = lists.listAt(place, from);
+    for (const entry of entriesOf(lists.pool.words, start)) {
+      const columns = afterEntry(tables, from, node, entry);
+      if (columns === null) continue;
+      const action = midSteps.read(node === nodes ? -1 : node, entry.action);
+      yield { action: ownedBy(tables, action), columns, entry };
+    }
+  }
+}
+
+/**
+ * Joint steps are listed with the environment, but are reported at the node that initiates them.
+ */
+const ownedBy = ({ instance }: Tables, action: Action): Action =>
+  action.kind === "joint" ? { ...action, node: instance.joint[action.subject]!.node } : action;
+
+/** The columns after an entry's action; null if its gate is shut or its joint step not enabled. */
+export const afterEntry = (
+  tables: Tables,
+  from: readonly number[],
+  node: number,
+  { delta, step, action, gate, isRecorded, isJoint, sends }: ReadEntry,
+): readonly number[] | null => {
+  const { environment, history, sending } = tables;
+  const columns = [...from];
+  const [around, past] = [from.length - 2, from.length - 1];
+  columns[node]! += delta;
+  if (gate !== null && !environment.isOpen(from[around]!, gate)) return null;
+  if (isJoint && !join(tables, columns, subjectOf(action))) return null;
+  if (gate !== null) columns[around] = environment.pass(columns[around]!, gate);
+  if (isRecorded) columns[past] = history.after(from[past]!, step);
+  for (const { receiver, envelope } of sends)
+    columns[receiver] = sending.send(envelope, columns[receiver]!);
+  return columns;
+};
+
+/** The envelopes that the action of an entry sends in a state. */
+export const sendsOf = (
+  tables: Tables,
+  from: readonly number[],
+  { isJoint, action, sends }: ReadEntry,
+): readonly number[] =>
+  isJoint
+    ? (jointEffectIn(tables, from, subjectOf(action))?.sends ?? [])
+    : sends.map(({ envelope }) => envelope);
+
+/** The effect of a joint step in a state, whatever its gate; null if its nodes cannot take it. */
+export const jointEffectIn = (
+  { cells, joint }: Tables,
+  columns: readonly number[],
+  number: number,
+): JointEffect | null =>
+  joint.take(
+    number,
+    Int32Array.from(cells, (_, node) => joint.localOf(node, columns[node]!)),
+  );
+
+/** Applies a joint step to the columns; false if it is not enabled. */
+const join = (tables: Tables, columns: number[], number: number): boolean => {
+  const { cells, envelopes, environment, sending, history, learning } = tables;
+  const effect = jointEffectIn(tables, columns, number);
+  if (effect === null) return false;
+  for (const [at, of] of effect.step.nodes.entries()) {
+    const table = cells[of]!;
+    columns[of] = table.next(columns[of]!, effect.after[at]!, table.inbox(columns[of]!));
+  }
+  const learnt = learning.from(traitorsOf(tables, columns), effect.sends);
+  columns[cells.length] = environment.learn(columns[cells.length]!, learnt);
+  for (const envelope of effect.sends) {
+    const to = envelopes.receiver(envelope);
+    columns[to] = sending.send(envelope, columns[to]!);
+  }
+  columns[columns.length - 1] = history.afterJoint(columns.at(-1)!, effect);
+  return true;
+};

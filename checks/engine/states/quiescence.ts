@@ -1,0 +1,54 @@
+/** Quiescence: no action changes the state, except those that a run may end without. */
+import { isLeftToChance, type Action, type Kind } from "../../semantics/actions.ts";
+import { sendsOf, successors, type Successor } from "./path.ts";
+import { traitorsOf, type Tables } from "./tables.ts";
+import { retransmits } from "../../semantics/retransmission.ts";
+
+type Sources = Pick<Tables, "envelopes" | "cells" | "coalitions">;
+
+/** @param next all successors of the state. */
+export const isAtRest = (
+  tables: Sources,
+  columns: readonly number[],
+  next: readonly Successor[],
+): boolean => {
+  const isOfTraitor = traitorsAct(tables, columns);
+  return next.every(
+    ({ action, columns: after }) =>
+      isLeftToChance(action, tables.envelopes.isLossy) ||
+      isOfTraitor(action) ||
+      isSame(columns, after),
+  );
+};
+
+/** Whether a state that `isAtRest` would not be if lost messages left the network. */
+export const isRetransmitting = (tables: Tables, from: readonly number[]): boolean =>
+  tables.envelopes.isLossy &&
+  retransmits(
+    Array.from(successors(tables, from), ({ action, columns, entry }) => ({
+      action,
+      changesState: !isSame(from, columns),
+      sends: sendsOf(tables, from, entry),
+    })),
+  );
+
+/** Whether a run may end in a state. In rounds it ends when nobody has a turn any more. */
+export const mayEndIn = (
+  tables: Sources & Pick<Tables, "instance">,
+  columns: readonly number[],
+  next: readonly Successor[],
+): boolean => (tables.instance.inRounds ? next.length === 0 : isAtRest(tables, columns, next));
+
+/** Tells actions of traitors' shadows, and what becomes of their messages, from all others. */
+export const traitorsAct = (
+  tables: Sources,
+  columns: readonly number[],
+): ((action: Pick<Action, "node" | "subject"> & { readonly kind: Kind }) => boolean) => {
+  const traitors = traitorsOf(tables, columns);
+  return ({ kind, node, subject }) =>
+    traitors.has(node) ||
+    ((kind === "deliver" || kind === "discard") && traitors.has(tables.envelopes.sender(subject)));
+};
+
+export const isSame = (a: readonly number[], b: readonly number[]): boolean =>
+  a.every((number, column) => number === b[column]);

@@ -1,0 +1,102 @@
+/** Initial states as columns of a row, in the order of canonical bytes. */
+import type { Outcome } from "../../../models/language/protocol.ts";
+import { combinations, initialOutcomes, mayStart } from "../../model/initial.ts";
+import { insideSchema } from "../../model/inside-schema.ts";
+import { envelopesOf } from "../../model/sends.ts";
+import { compareBytes } from "../../model/schema/compare.ts";
+import type { Action } from "../../semantics/actions.ts";
+import type { Tables } from "./tables.ts";
+
+export interface Start {
+  readonly columns: readonly number[];
+  /** The initial outcome of each node; arbitrary for a traitor without a state. */
+  readonly outcomes: readonly Outcome<object>[];
+  /** Node indices, ascending. */
+  readonly traitors: readonly number[];
+  /** The actions before this state, if the search continues a trace; otherwise empty. */
+  readonly past: readonly Action[];
+  /** Sort key: the traitors, then the canonical bytes of each node's state and inbox. */
+  readonly key: readonly Uint8Array[];
+}
+
+/** All combinations of initial outcomes and coalitions. The same state may occur more than once. */
+export function* startsOf(tables: Tables): Generator<Start> {
+  const { cells } = tables;
+  const choices = initialOutcomes(tables.instance);
+  for (const coalition of tables.coalitions.keys()) {
+    // `initially` speaks of all nodes, so that a traitor's outcome matters where there is one.
+    const isFree = tables.instance.model.initially === undefined;
+    const counts = choices.map(({ length }, node) =>
+      isFree && cells[node]!.isStateless(coalition) ? 1 : length,
+    );
+    for (const chosen of combinations(counts)) {
+      const outcomes = choices.map((some, node) => some[chosen[node]!]!);
+      if (mayStart(tables.instance, outcomes)) yield startFrom(tables, coalition, outcomes);
+    }
+  }
+}
+
+/**
+ * The initial state for a coalition and the nodes' outcomes, with their first sends in the inboxes.
+ */
+export const startFrom = (
+  tables: Tables,
+  coalition: number,
+  outcomes: readonly Outcome<object>[],
+): Start => {
+  const { instance, envelopes, environment, steps, cells, coalitions, turns, learning } = tables;
+  const acting = cells.map((table) => !table.isStateless(coalition));
+  const places = instance.nodes.map(({ role }) => ({ rule: `initial.${role}` }));
+  const columns = instance.nodes.map(({ index }) => {
+    if (!acting[index]) return cells[index]!.intern(0, 0, false, coalition);
+    const intern = () => steps.internState(index, outcomes[index]!.state);
+    const local = insideSchema("state", places[index]!, intern);
+    return cells[index]!.intern(local, 0, !instance.nodes[index]!.startsDown, coalition);
+  });
+  const sent = instance.nodes
+    .filter(({ index }) => acting[index])
+    .flatMap(({ index }) =>
+      envelopesOf(instance, envelopes.intern, index, outcomes[index]!, places[index]!),
+    );
+  const learnt = learning.from(coalitions[coalition]!, sent);
+  const known = instance.inRounds ? [...learnt, turns.first(coalition)] : [];
+  for (const envelope of [...tables.forwarding.with(coalitions[coalition]!, sent), ...known]) {
+    const to = envelopes.receiver(envelope);
+    columns[to] = cells[to]!.send(columns[to]!, envelope);
+  }
+  const states = columns.flatMap((cell, node) => (acting[node] ? keyOf(tables, node, cell) : []));
+  const traitors = [...coalitions[coalition]!];
+  const key = [Uint8Array.from(traitors), ...states];
+  const around = environment.learn(0, instance.inRounds ? [] : learnt);
+  return { columns: [...columns, around, 0], outcomes, traitors, past: [], key };
+};
+
+const keyOf = (tables: Tables, node: number, cell: number): readonly Uint8Array[] => {
+  const { envelopes, steps } = tables;
+  const cells = tables.cells[node]!;
+  const inbox = [...cells.envelopesIn(cells.inbox(cell))];
+  const state = steps.stateBytes(node, cells.local(cell));
+  const parts = [state, Uint8Array.of(inbox.length), ...inbox.map((sent) => envelopes.key(sent))];
+  return parts.map((bytes) => bytes.slice());
+};
+
+export const inOrder = (starts: Iterable<Start>): readonly Start[] =>
+  [...starts].toSorted((a, b) => compareKeys(a.key, b.key));
+
+/** All distinct initial states, in order. */
+export const distinctStarts = (tables: Tables): readonly Start[] => {
+  const found = new Map<string, Start>();
+  for (const start of startsOf(tables)) {
+    const name = start.columns.join();
+    if (!found.has(name)) found.set(name, start);
+  }
+  return inOrder(found.values());
+};
+
+const compareKeys = (a: readonly Uint8Array[], b: readonly Uint8Array[]): number => {
+  for (const [at, bytes] of a.entries()) {
+    const order = b[at] === undefined ? 1 : compareBytes(bytes, b[at]);
+    if (order !== 0) return order;
+  }
+  return a.length - b.length;
+};

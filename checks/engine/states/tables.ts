@@ -1,0 +1,146 @@
+/** The intern tables and memos of one search. They refer to each other by id. */
+import { bits, Environment } from "../memos/environment.ts";
+import { Fairness } from "../../semantics/fairness.ts";
+import { History } from "../memos/ghost-state.ts";
+import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
+import { type Adversary, Menus } from "../../semantics/adversary/menus.ts";
+import type { Instance } from "../../model/instance.ts";
+import { Lies } from "../memos/lies.ts";
+import { Learning } from "../memos/learning.ts";
+import { MidSteps } from "../../semantics/actions.ts";
+import { CellTable, type Loyalty } from "../memos/cells.ts";
+import { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import { Knowledge } from "../../semantics/network/known.ts";
+import { Ballots } from "../../semantics/network/votes.ts";
+import { JointMemo } from "../memos/joint-memo.ts";
+import { ObsoleteMessages } from "../memos/obsolete.ts";
+import { SendMemo } from "../memos/send-memo.ts";
+import { StepMemo } from "../memos/steps.ts";
+import { Symmetry } from "./symmetry.ts";
+import { TransitionMemo } from "../transitions/transitions.ts";
+import { MenuEffects } from "../rounds/menu-effects.ts";
+import { Turns } from "../rounds/turns.ts";
+import { type Equivariance, verifyEquivariance } from "./equivariance.ts";
+import { Forwarding } from "../../semantics/adversary/forwarding.ts";
+
+export interface Tables {
+  readonly instance: Instance;
+  readonly envelopes: EnvelopeTable;
+  readonly ballots: Ballots;
+  readonly steps: StepMemo;
+  /** One table for each node. */
+  readonly cells: readonly CellTable[];
+  readonly environment: Environment;
+  readonly history: History;
+  readonly lists: TransitionMemo;
+  readonly sending: SendMemo;
+  /** Every set of nodes that can be the traitors; a coalition is an index into this list. */
+  readonly coalitions: readonly ReadonlySet<number>[];
+  readonly adversary: Adversary;
+  readonly effects: MenuEffects;
+  readonly turns: Turns;
+  readonly joint: JointMemo;
+  readonly midSteps: MidSteps;
+  readonly lies: Lies;
+  readonly learning: Learning;
+  readonly forwarding: Forwarding;
+  readonly obsolete: ObsoleteMessages;
+  readonly fairness: Fairness;
+  /** Whether an observation was seen to depend on `inboxEmpty`, which some reductions falsify. */
+  readonly observed: { dependsOnInbox: boolean };
+  /** Null unless states that differ in an exchange of nodes count as one. */
+  readonly symmetry: Symmetry | null;
+  /** Set where the memos verify the symmetry. */
+  readonly equivariance?: Equivariance;
+}
+
+/** The traitors of a state, which are the same in all its cells. Without nodes there are none. */
+export const traitorsOf = (
+  { cells, coalitions }: Pick<Tables, "cells" | "coalitions">,
+  columns: readonly number[],
+): ReadonlySet<number> => coalitions[cells[0]?.coalition(columns[0]!) ?? 0]!;
+
+/** @param isSymmetric whether states that differ in an exchange of nodes count as one. */
+export const tablesOf = (
+  instance: Instance,
+  keepsHistory: boolean,
+  isSymmetric = false,
+): Tables => {
+  const envelopes = new EnvelopeTable(instance);
+  const steps = new StepMemo(instance, envelopes);
+  const adversary = new Menus(instance, envelopes);
+  const effects = new MenuEffects(instance, steps);
+  const base = { instance, envelopes, steps, adversary, effects };
+  const tables = tablesOver(base, keepsHistory, false);
+  if (!isSymmetric) return tables;
+  const symmetry = new Symmetry(tables);
+  return { ...tables, symmetry, equivariance: verifyEquivariance(tables, symmetry.generators) };
+};
+
+/**
+ * Tables for the second search, which counts lies. They share the step memo, but here traitors have
+ * local states, too.
+ */
+export const countingTables = (tables: Tables): Tables => {
+  const counting = tablesOver(tables, tables.history.isKept, true);
+  const isSymmetric = tables.instance.scenario.symmetric === true && !tables.instance.inRounds;
+  return isSymmetric ? { ...counting, symmetry: new Symmetry(counting) } : counting;
+};
+
+const tablesOver = (
+  base: Pick<Tables, "instance" | "envelopes" | "steps" | "adversary" | "effects">,
+  keepsHistory: boolean,
+  counting: boolean,
+): Tables => {
+  const { instance, envelopes, steps, adversary, effects } = base;
+  const coalitions = coalitionsOf(instance);
+  const obsolete = new ObsoleteMessages({ instance, envelopes, steps });
+  const resetsLinks = instance.scenario.resetsLinks === true;
+  const cells = instance.nodes.map(({ index }) => {
+    const loyalties = coalitions.map((traitors): Loyalty => {
+      if (!traitors.has(index)) return "loyal";
+      return counting ? "shadow" : "traitor";
+    });
+    return new CellTable(envelopes, loyalties, resetsLinks, obsolete.filters[index]!);
+  });
+  const left = instance.budgets.pools.map(({ amount }) => amount);
+  const down = bits(instance.nodes.flatMap(({ startsDown, index }) => (startsDown ? [index] : [])));
+  const { learn } = new Knowledge(instance, envelopes);
+  const cut = bits(instance.apart.links);
+  const environment = new Environment({ left, down, cut, known: [] }, learn);
+  const history = new History(instance, steps, keepsHistory);
+  const learning = new Learning(base);
+  const turns = new Turns({ ...base, cells, coalitions, counting, learning });
+  const joint = new JointMemo({ instance, envelopes, steps, cells, obsolete });
+  const midSteps = new MidSteps();
+  const lies = new Lies({ ...base, history });
+  const parts = {
+    instance,
+    envelopes,
+    ballots: new Ballots(instance, envelopes),
+    steps,
+    cells,
+    coalitions,
+    adversary,
+    environment,
+    history,
+    turns,
+    midSteps,
+    lies,
+    learning,
+    forwarding: new Forwarding(base),
+    obsolete,
+    fairness: new Fairness(instance, envelopes),
+  };
+  const lists = new TransitionMemo({ ...parts, coverage: steps.coverage });
+  const sending = new SendMemo({ instance, envelopes, cells });
+  return {
+    ...parts,
+    effects,
+    lists,
+    sending,
+    joint,
+    observed: { dependsOnInbox: false },
+    symmetry: null,
+  };
+};

@@ -1,0 +1,49 @@
+/**
+ * Parent of each row, -1 for initial states. Rows are stored in the order in which their parents
+ * are expanded, so parents ascend and are delta-encoded in one byte each.
+ */
+import { resized } from "../../base/memory/capacity.ts";
+
+/** Rows are in blocks of 64; the first parent of each block is stored in full. */
+const BLOCK_BITS = 6;
+const IN_BLOCK = (1 << BLOCK_BITS) - 1;
+/** In place of a delta that does not fit into a byte: the parent is in `#escaped`. */
+const ESCAPE = 255;
+
+export class Parents {
+  #steps = new Uint8Array(0);
+  #firsts = new Int32Array(0);
+  readonly #escaped = new Map<number, number>();
+  #last = -1;
+
+  reserve(rows: number): void {
+    this.#steps = resized(this.#steps, this.#steps.length, rows);
+    this.#firsts = resized(this.#firsts, this.#firsts.length, (rows >> BLOCK_BITS) + 1);
+  }
+
+  /** Sets the parent of the next row. Rows must be set in ascending order. */
+  set(row: number, parent: number): void {
+    // phase: appending
+    const step = parent - this.#last;
+    this.#last = parent;
+    this.#steps[row] = step;
+    if ((row & IN_BLOCK) === 0) this.#firsts[row >> BLOCK_BITS] = parent;
+    else if (step >>> 0 >= ESCAPE) this.#setEscaped(row, parent);
+  }
+
+  of(row: number): number {
+    // phase: other
+    let sum = 0;
+    for (let at = row; (at & IN_BLOCK) !== 0; at--) {
+      const step = this.#steps[at]!;
+      if (step === ESCAPE) return sum + this.#escaped.get(at)!;
+      sum += step;
+    }
+    return sum + this.#firsts[row >> BLOCK_BITS]!;
+  }
+
+  #setEscaped(row: number, parent: number): void {
+    this.#steps[row] = ESCAPE;
+    this.#escaped.set(row, parent);
+  }
+}

@@ -1,0 +1,170 @@
+/**
+ * Lists what a node can do on the votes that have been sent: on the first, on the first two, and so
+ * on. Each number of votes that leads to something new is one action, and its message the last of
+ * them.
+ */
+import type { Node } from "../../model/instance.ts";
+import { withoutVotes, withVotes } from "../../model/votes.ts";
+import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
+import { NONE } from "../../semantics/network/events.ts";
+import type { Ballots } from "../../semantics/network/votes.ts";
+import { actionOf } from "../../semantics/actions.ts";
+import type { CellTable } from "../memos/cells.ts";
+import type { History } from "../memos/ghost-state.ts";
+import type { Offer } from "./list-sources.ts";
+import type { StepMemo } from "../memos/steps.ts";
+
+interface Sources {
+  readonly envelopes: EnvelopeTable;
+  readonly ballots: Ballots;
+  readonly steps: StepMemo;
+  readonly history: History;
+  readonly cells: readonly CellTable[];
+  readonly coalitions: readonly ReadonlySet<number>[];
+}
+
+/** Numbers of groups are above those of local states. */
+const FIRST_GROUP = 2 ** 30;
+
+/** A step on some votes, and the local state after it, without the votes of others. */
+export interface Counted {
+  readonly step: number;
+  readonly local: number;
+  /** The last vote. */
+  readonly vote: number;
+}
+
+/** The steps of a node on votes for one thing. */
+export interface Ballot {
+  /** Its number in `Ballots`. */
+  readonly number: number;
+  readonly counted: readonly Counted[];
+}
+
+const NOTHING: readonly Ballot[] = [];
+
+/** The traitors among whom the node in a cell is. */
+export const traitorsAround = (
+  { cells, coalitions }: Pick<Sources, "cells" | "coalitions">,
+  { index }: Node,
+  cell: number,
+): readonly number[] => [...coalitions[cells[index]!.coalition(cell)]!];
+
+/** Lists the votes that loyal nodes have sent to a node, with those of traitors for the same. */
+export const votesSentTo = (
+  sources: Pick<Sources, "ballots" | "cells" | "coalitions">,
+  node: Node,
+  cell: number,
+): readonly (readonly number[])[] => {
+  const table = sources.cells[node.index]!;
+  const sent = table.envelopesIn(table.inbox(cell)).slice();
+  return sources.ballots.sorted(sent, traitorsAround(sources, node, cell));
+};
+
+export class CountedVotes {
+  /** Called for each list of votes that is new to a local state among these traitors. */
+  onInput:
+    | ((node: Node, local: number, cast: readonly number[], traitors: readonly number[]) => void)
+    | null = null;
+  readonly #announced = new Set<string>();
+  readonly #sources: Sources;
+  /** For each node, by the numbers of a local state and of votes for one thing. */
+  readonly #steps: readonly Map<number, readonly Counted[]>[];
+  readonly #groups = new PairMap();
+  #groupCount = 0;
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+    this.#steps = sources.cells.map(() => new Map<number, readonly Counted[]>());
+  }
+
+  /** Votes that loyal nodes have sent, and those of traitors for the same. */
+  sentTo(node: Node, cell: number): readonly Ballot[] {
+    if (node.receives.every(({ votes }) => votes === null)) return [];
+    const local = this.#sources.cells[node.index]!.local(cell);
+    const traitors = traitorsAround(this.#sources, node, cell);
+    return votesSentTo(this.#sources, node, cell).map((cast) =>
+      this.ballotOf(node, local, cast, traitors),
+    );
+  }
+
+  /**
+   * Votes that only traitors cast.
+   * @param said messages of one of them. What one can vote for, all can.
+   */
+  among(said: readonly number[], node: Node, cell: number): readonly Ballot[] {
+    const { ballots, cells } = this.#sources;
+    const cast = said.filter(ballots.isCast);
+    if (cast.length === 0) return NOTHING;
+    const traitors = traitorsAround(this.#sources, node, cell);
+    const local = cells[node.index]!.local(cell);
+    return cast
+      .map((vote) => this.ballotOf(node, local, ballots.castByAll(traitors, vote), traitors))
+      .filter(({ counted }) => counted.length > 0);
+  }
+
+  /** The steps of a node on some ballots, as offers. */
+  offers(node: Node, cell: number, on: readonly Ballot[]): readonly Offer[] {
+    const inbox = this.#sources.cells[node.index]!.inbox(cell);
+    const traitors = traitorsAround(this.#sources, node, cell);
+    return on.flatMap(({ counted }) =>
+      counted.map(({ step, vote, local }) => {
+        const isLie = traitors.includes(this.#sources.envelopes.sender(vote));
+        const action = actionOf(isLie ? "lie" : "deliver", vote);
+        return { step, action, local, inbox, gate: null };
+      }),
+    );
+  }
+
+  /** The steps of a node on votes for one thing, in the order of `Ballots.like`. */
+  ballotOf(
+    node: Node,
+    local: number,
+    cast: readonly number[],
+    traitors: readonly number[],
+  ): Ballot {
+    const known = this.#steps[node.index]!;
+    const group = this.#groupOf(local, cast);
+    const counted = known.get(group) ?? this.#stepsOn(node, local, cast);
+    known.set(group, counted);
+    if (this.onInput !== null) {
+      const [{ size }, key] = [this.#announced, [node.index, group, ...traitors].join()];
+      if (this.#announced.add(key).size > size) this.onInput(node, local, cast, traitors);
+    }
+    return { number: this.#sources.ballots.of(cast[0]!)!, counted };
+  }
+
+  /** A number for a local state and a list of votes. */
+  #groupOf(local: number, cast: readonly number[]): number {
+    let group = local;
+    for (const vote of cast) {
+      const next = this.#groups.intern(group, vote, FIRST_GROUP + this.#groupCount);
+      if (next === FIRST_GROUP + this.#groupCount) this.#groupCount++;
+      group = next;
+    }
+    return group;
+  }
+
+  /** The steps on the first of these votes, on the first two, and so on, as far as they differ. */
+  #stepsOn(node: Node, local: number, cast: readonly number[]): readonly Counted[] {
+    const { envelopes, ballots, steps, history } = this.#sources;
+    const { votes } = node.receives[envelopes.tag(cast[0]!)]!;
+    const state = steps.state(node.index, local);
+    const found = new Map<string, Counted>();
+    for (const last of cast) {
+      const heard = ballots.before(cast, last);
+      const before = steps.internState(node.index, withVotes(state, votes!, heard));
+      const step = steps.stepOnLie(node.index, before, last);
+      if (step === NONE) continue;
+      const left = withoutVotes(node, steps.state(node.index, steps.after(step)));
+      const after = steps.internState(node.index, left);
+      const sends = steps.sends(step);
+      const isRecorded = history.records(step);
+      if (after === local && sends.length === 0 && !isRecorded) continue;
+      const effect = isRecorded ? `step ${step}` : [after, ...sends].join();
+      if (!found.has(effect)) found.set(effect, { step, local: after, vote: last });
+    }
+    return [...found.values()];
+  }
+}

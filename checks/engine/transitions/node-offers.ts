@@ -1,0 +1,116 @@
+/** Lists what a node can do in a cell, faults apart. */
+import type { Node } from "../../model/instance.ts";
+import { losesLinks } from "../../model/partitions.ts";
+import { deliverable, isDeliverable } from "../../semantics/network/inbox.ts";
+import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
+import { actionOf } from "../../semantics/actions.ts";
+import type { CountedVotes } from "./counted-votes.ts";
+import { reasonsOf } from "./detection.ts";
+import type { Gate } from "../memos/environment.ts";
+import type { ListSources, Offer } from "./list-sources.ts";
+import { answerTo } from "./offers.ts";
+import type { Told } from "./forgery-table.ts";
+
+export class NodeOffers {
+  readonly #sources: ListSources;
+  readonly #votes: CountedVotes;
+
+  constructor(sources: ListSources, votes: CountedVotes) {
+    this.#sources = sources;
+    this.#votes = votes;
+  }
+
+  /** Deliveries, and discards of declined messages at the head of a queue. */
+  deliveries(node: Node, cell: number): readonly Offer[] {
+    const { envelopes } = this.#sources;
+    const cells = this.#sources.cells[node.index]!;
+    const inbox = cells.inbox(cell);
+    const list = cells.envelopesIn(inbox).slice();
+    const offers: Offer[] = [];
+    for (let at = 0; at < list.length; at++) {
+      if (!isDeliverable(list, at, envelopes)) continue;
+      if (node.receives[envelopes.tag(list[at]!)]!.votes !== null) continue;
+      const envelope = list[at]!;
+      const gate = this.#linkTo(node, envelope);
+      const asked = answerTo(this.#sources, node, cell, messageEvent(envelope), gate);
+      if (asked.step === NONE && !asked.error && envelopes.kind(envelope) !== "fifo") continue;
+      offers.push({
+        ...asked,
+        action: actionOf(asked.step === NONE ? "discard" : "deliver", envelope),
+        inbox: cells.inboxAfter(inbox, at),
+        gate,
+      });
+    }
+    return offers;
+  }
+
+  /** Votes that loyal nodes have sent, and those of traitors for the same. */
+  votes(node: Node, cell: number): readonly Offer[] {
+    return this.#votes.offers(node, cell, this.#votes.sentTo(node, cell));
+  }
+
+  /**
+   * Messages that traitors make up, unless a loyal node in the place of one has sent the same, or
+   * others vote for it.
+   */
+  told(node: Node, cell: number, { lies, ballots }: Told): readonly Offer[] {
+    if (lies.length === 0 && ballots.length === 0) return [];
+    const { envelopes, cells } = this.#sources;
+    const table = cells[node.index]!;
+    const inbox = table.inbox(cell);
+    const list = table.envelopesIn(inbox).slice();
+    // What waits in a queue cannot be read yet, unless it is made up.
+    const sent = new Set(deliverable(list, envelopes).map((at) => list[at]!));
+    const made = lies
+      .filter(({ envelope }) => !sent.has(envelope))
+      .map(({ envelope, step }): Offer => {
+        const action = actionOf("lie", envelope);
+        return { step, action, inbox, gate: this.#linkTo(node, envelope) };
+      });
+    const others = new Set(this.#votes.sentTo(node, cell).map(({ number }) => number));
+    const cast = ballots.filter(({ number }) => !others.has(number));
+    return [...made, ...this.#votes.offers(node, cell, cast)];
+  }
+
+  /** The gate of a delivery: its link must not be cut. */
+  #linkTo(node: Node, envelope: number): Gate | null {
+    const { instance, envelopes } = this.#sources;
+    if (!losesLinks(instance)) return null;
+    return { open: [envelopes.sender(envelope) * instance.nodes.length + node.index] };
+  }
+
+  /** Timers and requests. */
+  inputs(node: Node, cell: number): readonly Offer[] {
+    const inbox = this.#sources.cells[node.index]!.inbox(cell);
+    const isLoyal = this.#sources.cells[node.index]!.isLoyal(cell);
+    const offers: Offer[] = [];
+    for (const [number, { kind, budget, detects }] of node.inputs.entries()) {
+      if (kind === "restart") continue;
+      const reasons =
+        detects === null ? [{ kind, gate: {} }] : reasonsOf(this.#sources, node, cell, detects);
+      for (const reason of reasons) {
+        // What would be the truth costs a traitor nothing.
+        const conditions = { ...(budget >= 0 && isLoyal && { spends: [budget] }), ...reason.gate };
+        const gate = Object.keys(conditions).length === 0 ? null : conditions;
+        const asked = answerTo(this.#sources, node, cell, inputEvent(number), gate);
+        if (asked.step === NONE && !asked.error) continue;
+        offers.push({ ...asked, action: actionOf(reason.kind, number), inbox, gate });
+      }
+    }
+    return offers;
+  }
+
+  /** The restarts of a node that is down. */
+  restarts(node: Node, cell: number): readonly Offer[] {
+    if (node.faults.restart < 0) return [];
+    const table = this.#sources.cells[node.index]!;
+    const spends = table.isLoyal(cell) && { spends: [node.faults.restart] };
+    const gate = { ...spends, comesUp: node.index };
+    return node.inputs.flatMap(({ kind }, number) => {
+      if (kind !== "restart") return [];
+      const asked = answerTo(this.#sources, node, cell, inputEvent(number), gate);
+      if (asked.step === NONE && !asked.error) return [];
+      return [{ ...asked, action: actionOf("restart", number), inbox: table.inbox(cell), gate }];
+    });
+  }
+}

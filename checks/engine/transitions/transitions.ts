@@ -1,0 +1,133 @@
+/**
+ * The transition memo: cell -> list of all actions that the cell allows, with their effects. Lists
+ * are derived from the step memo; the inner loop reads them millions of times.
+ *
+ * The lists of a state have *places*, in the order of their actions: one for each node, one for the
+ * environment, if any action belongs to no node, and one more for each node if what traitors can
+ * tell it depends on the environment, too.
+ */
+import type { Node } from "../../model/instance.ts";
+import { actionOf } from "../../semantics/actions.ts";
+import { writeEnvironment } from "./environment-lists.ts";
+import { writeFaults, writeMidSteps } from "./fault-lists.ts";
+import { ListPool } from "../store/list-pool.ts";
+import type { ListSources, Offer } from "./list-sources.ts";
+import { CountedVotes } from "./counted-votes.ts";
+import { ListWriter } from "./list-writer.ts";
+import { NodeOffers } from "./node-offers.ts";
+import { writeOffer } from "./offers.ts";
+import { NONE } from "../../semantics/network/events.ts";
+import { NOTHING_TOLD, ToldTable } from "./forgery-table.ts";
+
+export class TransitionMemo {
+  readonly pool: ListPool;
+  readonly votes: CountedVotes;
+  readonly #writer: ListWriter;
+  readonly #sources: ListSources;
+  readonly #offers: NodeOffers;
+  readonly #told: ToldTable;
+  /** Whether what traitors can tell depends on the environment, and has lists of its own. */
+  readonly hasTold: boolean;
+  /** The first place of what traitors can tell; that of the first node. */
+  readonly firstTold: number;
+
+  constructor(sources: ListSources) {
+    this.#sources = sources;
+    const votes = new CountedVotes(sources);
+    this.votes = votes;
+    this.#offers = new NodeOffers(sources, votes);
+    this.#told = new ToldTable({ ...sources, votes });
+    const { joint, partitions, nodes, traitors, signatures, inRounds } = sources.instance;
+    this.hasTold = traitors > 0 && !signatures.isEmpty && !inRounds;
+    this.firstTold = nodes.length + (joint.length + partitions.length > 0 ? 1 : 0);
+    this.pool = new ListPool(this.firstTold + (this.hasTold ? nodes.length : 0));
+    this.#writer = new ListWriter(this.pool, sources);
+  }
+
+  /** The column whose id an action at a place changes. */
+  columnOf = (place: number): number => (place < this.firstTold ? place : place - this.firstTold);
+
+  /**
+   * Returns the number of a state's list among those of a place.
+   * @param columns of the state.
+   */
+  numberAt(place: number, columns: readonly number[]): number {
+    if (place < this.firstTold) return columns[place]!;
+    const { nodes } = this.#sources.instance;
+    const node = this.columnOf(place);
+    return this.numberTold(node, columns[node]!, columns[nodes.length]!);
+  }
+
+  /** The number of the list of what traitors can tell a node. */
+  numberTold(node: number, cell: number, environment: number): number {
+    return this.#told.numberOf(this.#sources.instance.nodes[node]!, cell, environment);
+  }
+
+  /** The offset of the list of a state at a place. */
+  listAt(place: number, columns: readonly number[]): number {
+    return this.list(place, this.numberAt(place, columns));
+  }
+
+  /**
+   * The offset of a list in the pool, derived if it is missing.
+   * @param number of the list: the id of a cell or environment, or as `numberTold` returns it.
+   * @param row the row that is being expanded, for the coverage; omitted by mere readers.
+   */
+  list(place: number, number: number, row = Infinity): number {
+    this.pool.reserve(place, number + 1);
+    const known = this.pool.starts[this.pool.firsts[place]! + number]!;
+    if (known >= 0) return known;
+    if (place >= this.firstTold) return this.#deriveTold(place, number, row);
+    return this.#derive(place, number, row);
+  }
+
+  #deriveTold(place: number, number: number, row: number): number {
+    const node = this.#sources.instance.nodes[this.columnOf(place)]!;
+    const cell = this.#told.cellOf(node.index, number);
+    this.#writer.begin({ place, number, node: node.index, cell, row, isRecorded: true });
+    const offers = this.#offers.told(node, cell, this.#told.toldBy(node.index, number));
+    this.#write(node, cell, offers);
+    writeMidSteps({ sources: this.#sources, writer: this.#writer, node, cell }, offers);
+    return this.#writer.end();
+  }
+
+  #derive(index: number, cell: number, row: number): number {
+    const node = this.#sources.instance.nodes[index];
+    const isRecorded = this.#sources.cells[index]?.isLoyal(cell) ?? true;
+    this.#writer.begin({ place: index, number: cell, node: index, cell, row, isRecorded });
+    if (node === undefined) writeEnvironment(this.#sources, this.#writer, cell);
+    else if (this.#sources.instance.inRounds) this.#writeTurns(node, cell);
+    else if (this.#sources.cells[index]!.isUp(cell)) this.#writeAll(node, cell);
+    else if (this.#sources.cells[index]!.isDown(cell))
+      this.#write(node, cell, this.#offers.restarts(node, cell));
+    return this.#writer.end();
+  }
+
+  #writeTurns(node: Node, cell: number): void {
+    if (!this.#sources.cells[node.index]!.isUp(cell)) return;
+    const outcomes = this.#sources.turns.ofUncached(node, cell);
+    for (const [place, { next, sends, fires }] of outcomes.entries()) {
+      for (const step of fires) this.#writer.note(step);
+      const action = actionOf("turn", place);
+      this.#writer.write({ action, next, step: NONE, gate: -1, sends });
+    }
+  }
+
+  #writeAll(node: Node, cell: number): void {
+    const isLoyal = this.#sources.cells[node.index]!.isLoyal(cell);
+    // What depends on signatures of others has a list of its own.
+    const told = isLoyal && this.hasTold ? NOTHING_TOLD : this.#told.withoutSignatures(node, cell);
+    const offers = [
+      ...this.#offers.deliveries(node, cell),
+      ...this.#offers.inputs(node, cell),
+      ...this.#offers.votes(node, cell),
+      ...this.#offers.told(node, cell, told),
+    ];
+    this.#write(node, cell, offers);
+    if (isLoyal) writeFaults(this.#sources, this.#writer, node, cell, offers);
+  }
+
+  #write(node: Node, cell: number, offers: readonly Offer[]): void {
+    for (const offer of offers) writeOffer(this.#sources, this.#writer, node, cell, offer);
+  }
+}

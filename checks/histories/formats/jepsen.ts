@@ -1,0 +1,87 @@
+/** The maps in which Jepsen records a history: one for each call, and one for its outcome. */
+import { UsageError } from "../../base/errors.ts";
+import type { Json } from "../../results/trace.ts";
+import { answerTo, callNamed } from "./calls.ts";
+import type { Event, Outcome } from "./event.ts";
+import { briefly, keyOf, nameOf, type Entry } from "./entry.ts";
+
+const OUTCOMES: ReadonlyMap<Json, Outcome["kind"]> = new Map([
+  ["ok", "answered"],
+  ["fail", "failed"],
+  ["info", "unknown"],
+]);
+
+/**
+ * @param entries with the fields `process`, `type`, `f` and `value`, and perhaps `key`. They are
+ * read twice, and kept only if they have to be sorted.
+ */
+export function* eventsOfJepsen(entries: () => Iterable<Entry>): Generator<Event> {
+  let [isKeyed, isSorted, last] = [false, true, -Infinity];
+  for (const entry of ofClients(entries())) {
+    isKeyed ||= callsOneKey(entry);
+    if (indexOf(entry) < last) isSorted = false;
+    last = indexOf(entry);
+  }
+  for (const entry of isSorted ? ofClients(entries()) : inOrder([...ofClients(entries())]))
+    yield eventOf(isKeyed ? withKey(entry) : entry);
+}
+
+/** The nemesis, which makes faults, is no client. Some call it with `:invoke`. */
+function* ofClients(entries: Iterable<Entry>): Generator<Entry> {
+  for (const entry of entries) if (wordIn(entry, "process") !== "nemesis") yield entry;
+}
+
+const indexOf = ({ fields }: Entry): number => Number(fields["index"] ?? Number.NaN);
+
+/** By `index`, if each entry has its own: files of several parts may be joined in any order. */
+const inOrder = (entries: readonly Entry[]): readonly Entry[] => {
+  const indexes = new Set(entries.map(indexOf));
+  if (indexes.has(Number.NaN) || indexes.size < entries.length) return entries;
+  return entries.toSorted((one, other) => indexOf(one) - indexOf(other));
+};
+
+const wordIn = (entry: Entry, field: string): string =>
+  nameOf(entry.fields[field] ?? "")
+    .replace(/^:/, "")
+    .toLowerCase();
+
+/**
+ * Whether a call reads `[KEY nil]` or sets `[KEY [FROM TO]]`, as Jepsen writes it where each key is
+ * an object of its own.
+ */
+const callsOneKey = (entry: Entry): boolean => {
+  const { value } = entry.fields;
+  if (wordIn(entry, "type") !== "invoke" || !Array.isArray(value) || value.length !== 2)
+    return false;
+  const [key, own] = value;
+  if (wordIn(entry, "f") === "read") return own === null;
+  return wordIn(entry, "f") === "cas" && !Array.isArray(key) && Array.isArray(own);
+};
+
+const withKey = (entry: Entry): Entry => {
+  const { value } = entry.fields;
+  if (!Array.isArray(value) || value.length !== 2) return entry;
+  return { ...entry, fields: { ...entry.fields, key: value[0], value: value[1] } };
+};
+
+const eventOf = (entry: Entry): Event => {
+  const { fields, written, line } = entry;
+  const { process, key = null, value = null } = fields;
+  const type = wordIn(entry, "type");
+  const kind = type === "invoke" ? "call" : OUTCOMES.get(type);
+  if (process === undefined && fields["type"] === undefined)
+    throw new UsageError(
+      `${line}: expected {"client": "ann", "do": "write", "value": 1}, then ` +
+        `{"client": "ann", "answer": null}, or a history of Jepsen; actual ${briefly(written)}`,
+    );
+  if (process === undefined || kind === undefined)
+    throw new UsageError(
+      `${line}: expected process, type (invoke, ok, fail or info), f and value; ` +
+        `actual ${briefly(written)}`,
+    );
+  const client = nameOf(process);
+  const f = wordIn(entry, "f");
+  if (kind === "call")
+    return { client, line, kind, key: keyOf(key), call: callNamed(f, value, line) };
+  return { client, line, kind, answer: kind === "answered" ? answerTo(f, value, line) : null };
+};

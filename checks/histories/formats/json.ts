@@ -1,0 +1,40 @@
+/** Reads JSON objects one after the other: on a line each, indented, or in an array. */
+import { UsageError } from "../../base/errors.ts";
+import type { Json } from "../../results/trace.ts";
+import { briefly, entryOf, type Entry } from "./entry.ts";
+import { LineCounter } from "./places.ts";
+
+/** Braces in strings are not tokens, and neither are the commas and brackets of an array. */
+const TOKEN = /"(?:[^"\\]|\\[^])*"|[{}]|[^\s,[\]{}"]+/g;
+
+/** The outermost objects of a text. @throws UsageError that begins with the line */
+export function* entriesOfJson(text: string): Generator<Entry> {
+  const lines = new LineCounter(text);
+  let [depth, start] = [0, 0];
+  for (const { 0: token, index } of text.matchAll(TOKEN)) {
+    if (depth === 0) start = index;
+    if (depth === 0 && token !== "{")
+      throw new UsageError(`${lines.lineAt(index)}: expected an object, actual ${briefly(token)}`);
+    if (token === "{") depth++;
+    else if (token === "}" && --depth === 0) {
+      const line = lines.lineAt(start);
+      yield entryOf(parsed(text.slice(start, index + 1), line), line);
+    }
+  }
+  if (depth > 0) throw new UsageError(`${lines.lineAt(start)}: this object is never closed`);
+}
+
+const parsed = (object: string, line: number): { readonly [name: string]: Json } => {
+  try {
+    return JSON.parse(object.replace(NUMBER, exactly));
+  } catch {
+    throw new UsageError(`${line}: not JSON: ${briefly(object)}`);
+  }
+};
+
+/** Long integers; strings too, so that none is looked for inside them. */
+const NUMBER = /"(?:[^"\\]|\\[^])*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
+
+/** Quotes an integer that a number cannot hold. */
+const exactly = (token: string): string =>
+  token.startsWith('"') || Number.isSafeInteger(Number(token)) ? token : `"${token}"`;

@@ -1,0 +1,54 @@
+/**
+ * Reads the project's own form of a history, whose fields are those of an operation:
+ *
+ *     {"client": "ann", "do": "write", "value": 3}
+ *     {"client": "ann", "answer": null}
+ *
+ * In place of `answer` may stand `"outcome": "failed"`, if the call did not take effect, or
+ * `"outcome": "unknown"`.
+ */
+import { UsageError } from "../../base/errors.ts";
+import { briefly, keyOf, nameOf, type Entry } from "./entry.ts";
+import type { Call } from "../linearizability/history.ts";
+import type { Event } from "./event.ts";
+
+/** Fields of which a line has one: the client calls, or learns what has become of its call. */
+const SAID = ["do", "answer", "outcome"] as const;
+
+export const isOwn = ({ fields }: Entry): boolean => "client" in fields;
+
+export function* eventsOfOwn(entries: Iterable<Entry>): Generator<Event> {
+  for (const entry of entries) yield eventOf(entry);
+}
+
+const eventOf = (entry: Entry): Event => {
+  const { fields, line } = entry;
+  const { client: name = null, key = null, answer, outcome } = fields;
+  if (name === null) throw unreadable(entry);
+  const client = nameOf(name);
+  const said = SAID.filter((name) => fields[name] !== undefined);
+  if (said.length > 1)
+    throw new UsageError(
+      `${line}: expected only one of do, answer and outcome on a line; actual ${said.join(", ")}`,
+    );
+  if (fields["do"] !== undefined)
+    return { client, line, kind: "call", key: keyOf(key), call: callIn(fields) };
+  if (answer !== undefined) return { client, line, kind: "answered", answer };
+  if (outcome === "failed" || outcome === "unknown")
+    return { client, line, kind: outcome, answer: null };
+  throw unreadable(entry);
+};
+
+const unreadable = ({ written, line }: Entry): UsageError =>
+  new UsageError(
+    `${line}: expected do, answer, or outcome (failed or unknown) beside client; ` +
+      `actual ${briefly(written)}`,
+  );
+
+/** Fields that a call may have, in the order in which it is shown. */
+const GIVEN = ["value", "from", "to", "amount"] as const;
+
+const callIn = (fields: Entry["fields"]): Call => {
+  const given = GIVEN.flatMap((name) => (name in fields ? [[name, fields[name]!] as const] : []));
+  return { do: nameOf(fields["do"]!).toLowerCase(), ...Object.fromEntries(given) };
+};

@@ -1,0 +1,81 @@
+/**
+ * An object as a machine with numbered states: what it does in each of them for the operations of a
+ * history, and whether that agrees with what clients were answered.
+ */
+import type { Json } from "../../results/trace.ts";
+import { ANYTHING, withAnything } from "./anything.ts";
+import type { Operation, Question } from "./history.ts";
+import { objectOf, type AnyObject } from "./objects.ts";
+import { isCompound, textOf } from "./values.ts";
+
+/** No state: the operation cannot take effect, or would have been answered otherwise. */
+export const IMPOSSIBLE = -1;
+
+/** Bytes for a state beside its text, about. */
+const STATE_BYTES = 100;
+
+export class Machine {
+  /** Bytes that the states take, about. */
+  bytes = 0;
+  readonly #object: AnyObject;
+  readonly #operations: readonly Operation[];
+  readonly #states: unknown[] = [];
+  readonly #ids = new Map<unknown, number>();
+
+  constructor(operations: readonly Operation[], question: Question) {
+    const one = unifier();
+    this.#operations = operations.map((operation) => unified(operation, one));
+    const object = objectOf(this.#operations, { ...question, initial: one(question.initial) });
+    const hasGaps = operations.some(({ call }) => call === ANYTHING);
+    this.#object = hasGaps ? withAnything(object, question.object) : object;
+    this.#idOf(this.#object.initial);
+  }
+
+  /** The state after an operation in another state, or `IMPOSSIBLE`. The first state is 0. */
+  next(state: number, index: number): number {
+    const operation = this.#operations[index]!;
+    const { answer } = operation;
+    const before = this.#states[state];
+    const effect = this.#object.apply(before, operation);
+    if (effect === null || (answer !== undefined && effect.answer !== answer)) return IMPOSSIBLE;
+    return effect.state === before ? state : this.#idOf(effect.state);
+  }
+
+  #idOf(state: unknown): number {
+    const key = this.#object.isList ? JSON.stringify(state) : state;
+    const known = this.#ids.get(key);
+    if (known !== undefined) return known;
+    this.#ids.set(key, this.#states.length);
+    this.bytes += STATE_BYTES + bytesOf(key) + (key === state ? 0 : bytesOf(state));
+    return this.#states.push(state) - 1;
+  }
+}
+
+/** Two bytes a character; eight an item, and half as much again for a list to grow. */
+const bytesOf = (value: unknown): number => {
+  if (typeof value === "string") return 2 * value.length;
+  return Array.isArray(value) ? STATE_BYTES + 12 * value.length : 0;
+};
+
+/** Copies an operation only if it has a list or a record. */
+const unified = (operation: Operation, one: (value: Json) => Json): Operation => {
+  const { call, answer } = operation;
+  if (![answer, call["value"], call["from"], call["to"]].some(isCompound)) return operation;
+  const fields = Object.entries(call).map(([name, value]) => [name, one(value)]);
+  return {
+    ...operation,
+    call: Object.fromEntries(fields),
+    answer: answer === undefined ? undefined : one(answer),
+  };
+};
+
+/** Returns the same list or record for equal ones, so that `===` compares values. */
+const unifier = (): ((value: Json) => Json) => {
+  const known = new Map<string, Json>();
+  return (value) => {
+    if (!isCompound(value)) return value;
+    const text = textOf(value);
+    if (!known.has(text)) known.set(text, value);
+    return known.get(text)!;
+  };
+};

@@ -1,0 +1,89 @@
+/** Transactions on lists, as Jepsen records them: `[["append", "x", 1], ["r", "x", [1]]]`. */
+import { UsageError } from "../../base/errors.ts";
+import { isRecord } from "../../base/records.ts";
+
+/** The name of a list, or an element of one. */
+export type Name = number | string;
+
+export type Step =
+  | { readonly do: "append"; readonly list: Name; readonly element: Name }
+  | { readonly do: "read"; readonly list: Name; readonly elements: readonly Name[] };
+
+export interface Transaction {
+  /** The position of its last operation in the history, from 0. */
+  readonly operation: number;
+  /** `unknown`: nobody was told whether it committed. */
+  readonly outcome: "committed" | "aborted" | "unknown";
+  /** Reads are left out unless it committed. */
+  readonly steps: readonly Step[];
+  /** The position of its call; null if the history has only outcomes. */
+  readonly start: number | null;
+}
+
+interface Call {
+  readonly at: number;
+  readonly value: unknown;
+}
+
+/**
+ * Joins calls and outcomes, which have the fields `type` (`invoke`, `ok`, `fail` or `info`),
+ * `process`, `f` and `value`. Operations whose `f` is not `txn`, such as faults, are skipped.
+ * @throws UsageError that names the operation
+ */
+export const transactionsOf = (operations: readonly unknown[]): readonly Transaction[] => {
+  const transactions: Transaction[] = [];
+  const calls = new Map<unknown, Call>();
+  const endUnknown = ({ at, value }: Call): void => {
+    const steps = stepsOf(value, at, false);
+    transactions.push({ operation: at, outcome: "unknown", steps, start: at });
+  };
+  for (const [at, operation] of operations.entries()) {
+    if (!isRecord(operation)) throw wrong(at, "a map", operation);
+    const { type, process, f, value } = operation;
+    const call = calls.get(process);
+    if ((f ?? "txn") !== "txn") continue;
+    if (type === "invoke") {
+      // A process that calls again without an answer has given up.
+      if (call !== undefined) endUnknown(call);
+      calls.set(process, { at, value });
+    } else {
+      const outcome = OUTCOMES.get(type);
+      if (outcome === undefined) throw wrong(at, "type invoke, ok, fail or info", type);
+      const isCommitted = outcome === "committed";
+      const steps = stepsOf(isCommitted ? value : (value ?? call?.value), at, isCommitted);
+      transactions.push({ operation: at, outcome, steps, start: call?.at ?? null });
+      calls.delete(process);
+    }
+  }
+  for (const call of calls.values()) endUnknown(call);
+  return transactions;
+};
+
+const OUTCOMES: ReadonlyMap<unknown, Transaction["outcome"]> = new Map([
+  ["ok", "committed"],
+  ["fail", "aborted"],
+  ["info", "unknown"],
+]);
+
+const stepsOf = (value: unknown, at: number, isCommitted: boolean): readonly Step[] => {
+  if (!Array.isArray(value)) throw wrong(at, "a list of appends and reads", value);
+  return value.flatMap((step: unknown): readonly Step[] => {
+    const [name, list, written] = Array.isArray(step) ? (step as readonly unknown[]) : [];
+    if (name === "append") return [{ do: "append", list: nameOf(list), element: nameOf(written) }];
+    // The empty list is null in databases that have no row for it.
+    const elements = written ?? [];
+    if ((name !== "r" && name !== "read") || !Array.isArray(elements))
+      throw wrong(at, `["append", LIST, ELEMENT] or ["r", LIST, ELEMENTS]`, step);
+    return isCommitted ? [{ do: "read", list: nameOf(list), elements: elements.map(nameOf) }] : [];
+  });
+};
+
+const nameOf = (value: unknown): Name =>
+  typeof value === "number" || typeof value === "string" ? value : textOf(value);
+
+const textOf = (value: unknown): string =>
+  JSON.stringify(value, (_, part: unknown) => (typeof part === "bigint" ? String(part) : part)) ??
+  "nothing";
+
+const wrong = (at: number, expected: string, actual: unknown): UsageError =>
+  new UsageError(`operation ${at}: expected ${expected}; actual ${textOf(actual)}`);

@@ -1,0 +1,112 @@
+/** Judges histories of transactions on lists by the isolation levels that they exclude. */
+import { UsageError } from "../../base/errors.ts";
+import { unknownName } from "../../base/names.ts";
+import { findingsInCycles } from "./circular.ts";
+import { dependenciesOf } from "./dependencies.ts";
+import { type Finding, listText } from "./finding.ts";
+import { type Step, type Transaction, transactionsOf } from "./history.ts";
+import { findingsInside } from "./inside.ts";
+import { ANOMALIES, type AnomalyName, type Level, LEVELS } from "./levels.ts";
+import { listsOf } from "./lists.ts";
+import { findingsInReads } from "./reads.ts";
+
+export interface TransactionsReport {
+  /** The level that was asked about. */
+  readonly level: Level;
+  /** Whether the history excludes it. */
+  readonly isExcluded: boolean;
+  /** All levels from the weakest to the strongest. */
+  readonly possible: readonly Level[];
+  readonly excluded: readonly Level[];
+  readonly committed: number;
+  readonly aborted: number;
+  /** Transactions of which nobody was told whether they committed. */
+  readonly unknown: number;
+  /** One of each kind, the worst first. */
+  readonly anomalies: readonly Anomaly[];
+}
+
+export interface Anomaly {
+  readonly name: AnomalyName;
+  readonly title: string;
+  /** The weakest level that forbids it. All stronger ones do, too. */
+  readonly excludes: Level;
+  /** The transactions that `why` calls T1, T2 and so on. */
+  readonly transactions: readonly {
+    /** The position of the outcome in the history, from 0. */
+    readonly operation: number;
+    readonly steps: readonly string[];
+  }[];
+  readonly why: readonly string[];
+}
+
+export interface TransactionsOptions {
+  /** The level that has to hold. Default: serializable. */
+  readonly level?: Level;
+}
+
+/**
+ * Finds out which isolation levels a history excludes, and why.
+ * @param operations as Jepsen records them: `type` is `invoke`, `ok`, `fail` or `info`, `process`
+ * tells which outcome belongs to which call, `f` is `txn`, and `value` has the steps, such as
+ * `[["append", "x", 1], ["r", "x", [1]]]`.
+ * @throws UsageError if it is not such a history
+ */
+export const transactions = (
+  operations: readonly unknown[],
+  { level = "serializable" }: TransactionsOptions = {},
+): TransactionsReport => {
+  if (!LEVELS.includes(level)) throw new UsageError(unknownName("level", level, LEVELS));
+  const history = transactionsOf(operations);
+  if (history.length === 0) throw new UsageError("no transactions in this history");
+  const lists = listsOf(history);
+  const found = [
+    ...history.flatMap(findingsInside),
+    ...lists.flatMap((list) => findingsInReads(list, history)),
+  ];
+  const cycles = findingsInCycles(dependenciesOf(history, lists), found);
+  const anomalies = worstFirst([...found, ...cycles]).map((one) => anomalyOf(one, history));
+  const weakest = Math.min(...anomalies.map(({ excludes }) => LEVELS.indexOf(excludes)));
+  const countOf = (wanted: Transaction["outcome"]): number =>
+    history.filter(({ outcome }) => outcome === wanted).length;
+  return {
+    level,
+    isExcluded: LEVELS.indexOf(level) >= weakest,
+    possible: LEVELS.filter((_, at) => at < weakest),
+    excluded: LEVELS.filter((_, at) => at >= weakest),
+    committed: countOf("committed"),
+    aborted: countOf("aborted"),
+    unknown: countOf("unknown"),
+    anomalies,
+  };
+};
+
+/** One finding of each kind, the one that takes the fewest words. */
+const worstFirst = (findings: readonly Finding[]): readonly Finding[] => {
+  const lengthOf = ({ why }: Finding): number => why.join().length;
+  const briefest = new Map<AnomalyName, Finding>();
+  for (const finding of findings) {
+    const known = briefest.get(finding.name);
+    if (known === undefined || lengthOf(finding) < lengthOf(known))
+      briefest.set(finding.name, finding);
+  }
+  return Object.keys(ANOMALIES).flatMap((name) => briefest.get(name as AnomalyName) ?? []);
+};
+
+const anomalyOf = (
+  { name, transactions: found, why }: Finding,
+  history: readonly Transaction[],
+): Anomaly => ({
+  name,
+  ...ANOMALIES[name],
+  transactions: found.map((by) => {
+    const { operation, steps } = history[by]!;
+    return { operation, steps: steps.map(stepText) };
+  }),
+  why,
+});
+
+const stepText = (step: Step): string =>
+  step.do === "append"
+    ? `append ${step.element} to ${step.list}`
+    : `read ${listText(step.elements)} in ${step.list}`;

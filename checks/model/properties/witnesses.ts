@@ -1,0 +1,36 @@
+/** Distinguishes the witnesses of a model from its other properties, and refuses the wrong kind. */
+import type { Model } from "../../../models/language/protocol.ts";
+import { UsageError } from "../../base/errors.ts";
+import type { CheckOptions } from "../../results/report.ts";
+import { named } from "../named.ts";
+import { asksForWitness } from "../kinds.ts";
+
+/** Whether a property is a witness that a scenario has to reach. */
+export const isWitnessIn = (model: Model, property: string, scenario: string): boolean =>
+  asksForWitness(model.properties[property]?.kind ?? "") &&
+  model.scenarios[scenario]?.outOfReach?.includes(property) !== true;
+
+/** @throws UsageError for a name that is no witness of the model. */
+export const refuseOthers = (model: Model, property: string): void => {
+  const { kind } = named("property", model.properties, property, model);
+  if (asksForWitness(kind)) return;
+  const witnesses = Object.entries(model.properties).flatMap(([name, other]) =>
+    asksForWitness(other.kind) ? [name] : [],
+  );
+  const known = witnesses.length === 0 ? "it has none" : `known: ${witnesses.join(", ")}`;
+  throw new UsageError(`${property} of ${model.name} is ${kind}, and no witness (${known})`);
+};
+
+/** @throws UsageError for a witness, unless the scenario says that it is out of reach. */
+export const refuseWitness = (
+  model: Model,
+  property: string,
+  { scenario, bug }: Pick<CheckOptions, "scenario" | "bug">,
+): void => {
+  named("property", model.properties, property, model);
+  const name = scenario ?? model.bugs[bug ?? ""]?.in ?? Object.keys(model.scenarios)[0] ?? "";
+  if (!isWitnessIn(model, property, name)) return;
+  throw new UsageError(
+    `${property} of ${model.name} is a witness: it is reached or not, and never violated`,
+  );
+};

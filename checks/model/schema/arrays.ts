@@ -1,0 +1,36 @@
+/** Tells lists, maps and sets apart in a JSON state, where all three are arrays. */
+import type { ArrayKinds } from "../../results/trace.ts";
+import type { Shape } from "./shape.ts";
+
+/**
+ * The kind of each array that is no set, by path. `*` stands for any index or key: `heard.*.times`.
+ */
+export const arrayKindsOf = (shape: Shape): ArrayKinds => Object.fromEntries(kindsAt("", shape));
+
+type Kinds = readonly (readonly [path: string, kind: ArrayKinds[string]])[];
+
+const kindsAt = (path: string, shape: Shape): Kinds => {
+  const inside = (name: string, of: Shape): Kinds => kindsAt(belowPath(path, name), of);
+  switch (shape.kind) {
+    case "struct":
+      return shape.fields.flatMap(({ name, shape: field }) => inside(name, field));
+    case "tuple":
+      return [[path, "list"], ...shape.items.flatMap((item) => inside("*", item))];
+    case "list":
+      return [[path, "list"], ...inside("*", shape.item)];
+    case "map":
+      return [[path, "map"], ...inside("*", shape.value)];
+    case "union":
+      return shape.members.flatMap((member) => kindsAt(path, member));
+    case "refined":
+      return kindsAt(path, shape.of);
+    case "set":
+    case "literal":
+    case "node":
+    case "int":
+    case "string":
+      return [];
+  }
+};
+
+const belowPath = (path: string, name: string): string => (path === "" ? name : `${path}.${name}`);

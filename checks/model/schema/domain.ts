@@ -1,0 +1,229 @@
+/** Enumerates the domain of a finite shape, in the order of canonical bytes. */
+import { UsageError } from "../../base/errors.ts";
+import { accepts } from "./explain.ts";
+import { chooserOf } from "./members.ts";
+import { type Field, hasSignatures, type Shape, type SignedShape } from "./shape.ts";
+import { fieldPath, itemPath } from "./wording.ts";
+
+const MAX_VALUES = 1_000_000;
+
+export const HOW_TO_BOUND = "bound it with literals, int(min, max) or list(item, max)";
+
+/** The domain is infinite or too large to enumerate. */
+export class NotFinite extends UsageError {
+  readonly path: string;
+  constructor(path: string, what: string) {
+    super(`${path === "" ? "the value" : path} has ${what}`);
+    this.path = path;
+  }
+}
+
+/**
+ * All values of a shape. @throws NotFinite for an infinite domain, or one of more than a million
+ * values.
+ * @param peers the values of `Peer`. Default: any node, as for a receiver that is not known.
+ */
+export const domainOf = (
+  shape: Shape,
+  nodes: readonly string[],
+  peers: readonly string[] = nodes,
+): readonly unknown[] => valuesOf(shape, { nodes, peers }, "");
+
+/**
+ * All values of the fields of a timer, a request or a joint step.
+ * @throws UsageError that names the rule, if they are not finite.
+ */
+export const payloadsOf = (
+  rule: string,
+  ...of: Parameters<typeof domainOf>
+): readonly unknown[] => {
+  try {
+    return domainOf(...of);
+  } catch (error) {
+    if (!(error instanceof NotFinite)) throw error;
+    throw new UsageError(`${rule}: every value is tried, and ${error.message}; ${HOW_TO_BOUND}`);
+  }
+};
+
+/** All values of a shape in which only such signed values occur as `sign` returns. */
+export const signedDomainOf = (
+  shape: Shape,
+  nodes: readonly string[],
+  sign: Sign,
+): readonly unknown[] => valuesOf(shape, { nodes, peers: nodes, sign }, "");
+
+/**
+ * Returns the signed values of a shape that can be made.
+ * @param contents all that a node may sign.
+ */
+export type Sign = (shape: SignedShape, contents: () => readonly object[]) => readonly unknown[];
+
+interface Ids {
+  readonly nodes: readonly string[];
+  readonly peers: readonly string[];
+  /** Absent: anybody may have signed. */
+  readonly sign?: Sign;
+}
+
+const valuesOf = (shape: Shape, ids: Ids, path: string): readonly unknown[] => {
+  const within = (inner: Shape, at: string): readonly unknown[] => valuesOf(inner, ids, at);
+  switch (shape.kind) {
+    case "literal":
+      return shape.values;
+    case "node":
+      return shape.peer === true ? ids.peers : ids.nodes;
+    case "int":
+      return wholeNumbers(shape.min, shape.max, path);
+    case "string":
+      throw new NotFinite(path, "no finite number of values: it is any string");
+    case "struct": {
+      if (!hasSignatures(shape) || ids.sign === undefined)
+        return structs(shape.fields, path, within);
+      const unsigned = shape.fields.filter(({ name }) => name !== "by");
+      return ids.sign(shape, () => structs(unsigned, path, within));
+    }
+    case "tuple":
+      return products(
+        shape.items.map((item, i) => within(item, itemPath(path, i))),
+        path,
+      );
+    case "list":
+      return lists(shape, within(shape.item, itemPath(path, "")), path);
+    case "set": {
+      const items = (): readonly unknown[] => within(shape.item, itemPath(path, ""));
+      if (hasSignatures(shape) && ids.sign !== undefined)
+        return ids.sign(shape, items as () => readonly object[]);
+      return subsets(items(), path).map((chosen) => new Set(chosen));
+    }
+    case "map":
+      return maps(shape, path, within);
+    case "union": {
+      // A value that fits two members is listed once, under the member that the encoder would
+      // choose.
+      const choose = chooserOf(shape.members, accepts);
+      const all = shape.members.flatMap((member, index) =>
+        within(member, path).filter((value) => choose(value) === index),
+      );
+      refuseTooMany(all.length, path);
+      return all;
+    }
+    case "refined":
+      return within(shape.of, path).filter((value) => shape.holds(value));
+  }
+};
+
+type Within = (shape: Shape, path: string) => readonly unknown[];
+
+/**
+ * Called with the expected size before the values are built, so that a huge domain cannot exhaust
+ * memory.
+ */
+const refuseTooMany = (count: number, path: string): void => {
+  if (count > MAX_VALUES) throw new NotFinite(path, "more than 1,000,000 values");
+};
+
+const wholeNumbers = (min: number, max: number, path: string): readonly number[] => {
+  if (min <= Number.MIN_SAFE_INTEGER || max >= Number.MAX_SAFE_INTEGER)
+    throw new NotFinite(path, "no finite number of values: it is any whole number");
+  const length = max - min + 1;
+  refuseTooMany(length, path);
+  return Array.from({ length }, (_, index) => min + index);
+};
+
+/** The cartesian product in lexicographic order: the last factor changes fastest. */
+const products = (
+  factors: readonly (readonly unknown[])[],
+  path: string,
+): readonly (readonly unknown[])[] => {
+  refuseTooMany(
+    factors.reduce((product, factor) => product * factor.length, 1),
+    path,
+  );
+  return factors.reduce<readonly (readonly unknown[])[]>(
+    (heads, factor) => heads.flatMap((head) => factor.map((item) => [...head, item])),
+    [[]],
+  );
+};
+
+const structs = (fields: readonly Field[], path: string, within: Within): readonly object[] => {
+  // The encoder writes 0 for an absent field, so absence comes first.
+  const factors = fields.map(({ name, shape, optional }) => {
+    const values = within(shape, fieldPath(path, name));
+    return optional ? [undefined, ...values] : values;
+  });
+  return products(factors, path).map((items) =>
+    Object.fromEntries(
+      fields.flatMap(({ name }, index) =>
+        items[index] === undefined ? [] : [[name, items[index]]],
+      ),
+    ),
+  );
+};
+
+const lists = (
+  { min, max }: Shape & { kind: "list" },
+  items: readonly unknown[],
+  path: string,
+): readonly unknown[] => {
+  if (max >= Number.MAX_SAFE_INTEGER)
+    throw new NotFinite(path, "no finite number of values: it is a list of any length");
+  const all: unknown[] = [];
+  for (let length = min; length <= max; length++) {
+    refuseTooMany(all.length + items.length ** length, path);
+    const factors = Array.from({ length }, () => items);
+    for (const list of products(factors, path)) all.push(list);
+  }
+  return all;
+};
+
+const subsets = (items: readonly unknown[], path: string): readonly (readonly unknown[])[] => {
+  refuseTooMany(2 ** items.length, path);
+  return subsetsOf(items);
+};
+
+/** Subsets of at most `most` items, by size, then in lexicographic order; the empty one first. */
+export const subsetsOf = <T>(
+  items: readonly T[],
+  most: number = items.length,
+): readonly (readonly T[])[] =>
+  upTo(Math.min(most, items.length)).flatMap((size) => choices(items, size));
+
+const upTo = (most: number): readonly number[] =>
+  Array.from({ length: most + 1 }, (_, index) => index);
+
+const choices = <T>(items: readonly T[], size: number): readonly (readonly T[])[] => {
+  if (size === 0) return [[]];
+  return items.flatMap((item, index) =>
+    choices(items.slice(index + 1), size - 1).map((rest) => [item, ...rest]),
+  );
+};
+
+type Pair = readonly [key: unknown, item: unknown];
+
+const maps = (shape: Shape & { kind: "map" }, path: string, within: Within): readonly unknown[] => {
+  const keys = within(shape.key, itemPath(path, "key"));
+  const values = within(shape.value, itemPath(path, ""));
+  refuseTooMany((values.length + 1) ** keys.length, path);
+  const all = upTo(keys.length).flatMap((size) => mapsOf(size, keys, values));
+  return all.map((pairs) =>
+    shape.record
+      ? Object.fromEntries(pairs.map(([key, item]) => [String(key), item]))
+      : new Map(pairs),
+  );
+};
+
+/**
+ * All maps of one size. Keys and values alternate, as in the bytes: first key, its value, second
+ * key.
+ */
+const mapsOf = (
+  size: number,
+  keys: readonly unknown[],
+  values: readonly unknown[],
+): readonly (readonly Pair[])[] => {
+  if (size === 0) return [[]];
+  return keys.flatMap((key, index) => {
+    const rests = mapsOf(size - 1, keys.slice(index + 1), values);
+    return values.flatMap((item) => rests.map((rest) => [[key, item] as const, ...rest]));
+  });
+};

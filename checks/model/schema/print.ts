@@ -1,0 +1,46 @@
+/** Prints values for traces: `{phase: prepared, votes: {node1, node2}}`. */
+import { isPromise } from "../../base/thenable.ts";
+
+export const print = (value: unknown): string => {
+  if (typeof value === "string") return isWord(value) ? value : quote(value);
+  if (typeof value === "function") return "a function";
+  if (typeof value === "symbol") return "a symbol";
+  if (typeof value === "bigint") return `${value}n`;
+  if (typeof value !== "object" || value === null) return String(value);
+  if (Array.isArray(value)) return `[${value.map(print).join(", ")}]`;
+  if (value instanceof Set) return braces(Array.from(value, print));
+  if (value instanceof Map)
+    return braces(Array.from(value, ([key, item]) => `${print(key)} -> ${print(item)}`));
+  return braces(Object.entries(value).map(([name, item]) => `${print(name)}: ${print(item)}`));
+};
+
+/**
+ * Describes a value of the wrong type for an error message. Class instances are named, not printed.
+ */
+export const described = (value: unknown): string => {
+  if (isPromise(value)) return "a promise";
+  if (typeof value === "string") return quote(value);
+  if (typeof value === "function" && value.name !== "") return `the function ${value.name}`;
+  const maker: unknown = typeof value === "object" ? value?.constructor : undefined;
+  const isPlain = typeof maker !== "function" || PLAIN.has(maker);
+  return isPlain ? print(value) : `an object of the class ${maker.name}`;
+};
+
+const PLAIN: ReadonlySet<unknown> = new Set([Object, Array, Set, Map]);
+
+const braces = (parts: readonly string[]): string => `{${parts.join(", ")}}`;
+
+/** Whether a string can be printed without quotes and not be mistaken for another value. */
+const isWord = (text: string): boolean =>
+  /^[A-Za-z_](?:[\w-]*\w)?$/.test(text) &&
+  !/^(?:null|true|false|undefined|NaN|Infinity)$/.test(text);
+
+/**
+ * Quotes a string and escapes control, bidirectional and invisible characters: a hostile string
+ * must not rewrite the trace that shows it.
+ */
+export const quote = (text: string): string =>
+  JSON.stringify(text).replace(
+    /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu,
+    (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`,
+  );

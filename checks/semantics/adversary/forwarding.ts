@@ -1,0 +1,75 @@
+/**
+ * Lets traitors forward the signed votes that they have read, where a scenario counts votes. A copy
+ * from the traitor is put into the inbox of each loyal node that counts such votes, and may be
+ * counted like any other. No copy is needed where the same step sends the vote to that node.
+ */
+import type { Instance } from "../../model/instance.ts";
+import type { EnvelopeTable } from "../network/envelopes.ts";
+import { accepts } from "../../model/schema/explain.ts";
+import { hasSignatures, partsOf } from "../../model/schema/shape.ts";
+import { learntFrom } from "./knowledge.ts";
+
+interface Sources {
+  readonly instance: Instance;
+  readonly envelopes: EnvelopeTable;
+}
+
+/** A forwarded vote, and the envelope in which its signer would send it to the same node. */
+interface Copy {
+  readonly forwarded: number;
+  readonly direct: number;
+}
+
+export class Forwarding {
+  readonly #sources: Sources;
+  readonly #isNeeded: boolean;
+  /** By the traitors and an envelope that one of them receives. */
+  readonly #copies = new Map<string, readonly Copy[]>();
+
+  constructor(sources: Sources) {
+    const { scenario, signatures, traitors } = sources.instance;
+    this.#sources = sources;
+    this.#isNeeded = scenario.countsVotes === true && traitors > 0 && !signatures.isEmpty;
+  }
+
+  /** The sends of a step, followed by the copies that traitors can make of them. */
+  with(traitors: ReadonlySet<number>, sends: readonly number[]): readonly number[] {
+    if (!this.#isNeeded) return sends;
+    const copies = sends
+      .filter((sent) => traitors.has(this.#sources.envelopes.receiver(sent)))
+      .flatMap((sent) => this.#copiesOf(traitors, sent))
+      .filter(({ direct }) => !sends.includes(direct));
+    return [...sends, ...copies.map(({ forwarded }) => forwarded)];
+  }
+
+  #copiesOf(traitors: ReadonlySet<number>, sent: number): readonly Copy[] {
+    const key = [...traitors, sent].join();
+    const copies = this.#copies.get(key) ?? this.#derive(traitors, sent);
+    this.#copies.set(key, copies);
+    return copies;
+  }
+
+  #derive(traitors: ReadonlySet<number>, sent: number): readonly Copy[] {
+    const { instance, envelopes } = this.#sources;
+    const { nodes, indexOf, signatures } = instance;
+    const learnt = learntFrom(this.#sources, traitors, sent);
+    const loyal = nodes.filter(({ index }) => !traitors.has(index));
+    return loyal.flatMap(({ index, receives }) =>
+      receives.flatMap(({ votes, shape }, tag) => {
+        const [vote] = partsOf(shape);
+        const has = votes?.has;
+        if (typeof has !== "object" || vote === undefined || !hasSignatures(vote)) return [];
+        return learnt
+          .filter(
+            ({ schema, value }) => schema === signatures.schemaOf(vote) && accepts(vote, value),
+          )
+          .map(({ value }) => {
+            const from = (sender: number) =>
+              envelopes.intern(sender, index, tag, { [has.signed]: value });
+            const signer = indexOf.get((value as { readonly by: string }).by)!;
+            return { forwarded: from(envelopes.receiver(sent)), direct: from(signer) };
+          });
+      }),
+    );
+  }
+}

@@ -1,0 +1,129 @@
+/**
+ * All contents that can be signed under one schema, and who has signed them: traitors sign whatever
+ * they like, and have some signatures of others.
+ */
+import { haveOneEach, type Signatures, type SignedValue } from "../../model/signatures.ts";
+
+/** A signed value of others that traitors have, and its key. */
+export interface KnownValue {
+  readonly key: string;
+  readonly signed: SignedValue;
+}
+
+interface Sources {
+  readonly signatures: Signatures;
+  /** The schema of votes for the contents. */
+  readonly votes: number;
+  readonly ids: readonly string[];
+  readonly traitors: readonly string[];
+}
+
+/** Places in the list of all contents, ascending. */
+type Places = readonly number[];
+
+export class Signable {
+  readonly #contents: readonly object[];
+  readonly #sources: Sources;
+  /** By the key of a vote, its signer and the place of what is signed. */
+  readonly #votes = new Map<string, { readonly at: number; readonly by: string }>();
+  /** Sets of contents, by their places. */
+  readonly #sets = new Map<string, ReadonlySet<object>>();
+
+  constructor(contents: readonly object[], sources: Sources) {
+    this.#contents = contents;
+    this.#sources = sources;
+    for (const [at, content] of contents.entries())
+      for (const by of sources.ids) this.#votes.set(this.#keyOf(content, by), { at, by });
+  }
+
+  /** Each content with the nodes whose signatures under it are there. */
+  signers(votes: readonly KnownValue[]): readonly (readonly [object, readonly string[]])[] {
+    const signers = this.#signers(votes);
+    return this.#contents.map((content, at) => [content, signers[at]!]);
+  }
+
+  /**
+   * The contents that enough nodes have signed, or that are in a certificate.
+   * @param shown the certificates that traitors have.
+   */
+  proved(
+    votes: readonly KnownValue[],
+    shown: readonly KnownValue[],
+    needed: number,
+  ): readonly object[] {
+    const signers = this.#signers(votes);
+    const known = new Set(this.#placesIn(shown).flat());
+    return this.#contents.filter((_, at) => signers[at]!.length >= needed || known.has(at));
+  }
+
+  /**
+   * The sets of contents of which each has a signer of its own, and all together have enough; and
+   * those that are in a certificate. By size, then in the order of the contents.
+   */
+  provedSets(
+    votes: readonly KnownValue[],
+    shown: readonly KnownValue[],
+    needed: number,
+  ): readonly ReadonlySet<object>[] {
+    const signers = this.#signers(votes);
+    const known = this.#placesIn(shown);
+    const { traitors } = this.#sources;
+    const isOwn = (at: number): boolean => signers[at] === traitors;
+    const isIn = (chosen: Places, one: Places): boolean => chosen.every((at) => one.includes(at));
+    const all = [...this.#contents.keys()];
+    const ofOthers = all.filter((at) => !isOwn(at) || known.some((one) => one.includes(at)));
+    const found: Places[] = [];
+    let chosen: readonly Places[] = [[]];
+    for (let size = 1; size <= needed; size++) {
+      const larger = chosen.flatMap((before) => {
+        // No traitor signs two of them.
+        const isFull = before.filter(isOwn).length >= traitors.length;
+        return (isFull ? ofOthers : all)
+          .filter((at) => at > (before.at(-1) ?? -1))
+          .map((at) => [...before, at]);
+      });
+      chosen = larger.filter((places) => {
+        const each = places.map((at) => signers[at]!);
+        const isSigned = haveOneEach(each);
+        const isShown = known.some((one) => one.length === size && isIn(places, one));
+        if (isShown || (isSigned && new Set(each.flat()).size >= needed)) found.push(places);
+        return isSigned || known.some((one) => isIn(places, one));
+      });
+    }
+    return found.map(this.#setOf);
+  }
+
+  #signers(votes: readonly KnownValue[]): readonly (readonly string[])[] {
+    const { ids, traitors } = this.#sources;
+    const signers = this.#contents.map(() => traitors);
+    for (const { key } of votes) {
+      const vote = this.#votes.get(key);
+      if (vote === undefined) continue;
+      const before = signers[vote.at]!;
+      signers[vote.at] = ids.filter((id) => id === vote.by || before.includes(id));
+    }
+    return signers;
+  }
+
+  /** The places of what is in some certificates, as far as it can be made. */
+  #placesIn(shown: readonly KnownValue[]): readonly Places[] {
+    const [anybody] = this.#sources.ids;
+    return shown.flatMap(({ signed: { value } }) => {
+      const contents = value instanceof Set ? [...value] : [value];
+      const places = contents.map((one) => this.#votes.get(this.#keyOf(one, anybody!))?.at);
+      return places.every((at) => at !== undefined) ? [places.toSorted((a, b) => a - b)] : [];
+    });
+  }
+
+  readonly #setOf = (places: Places): ReadonlySet<object> => {
+    const name = places.join();
+    const known = this.#sets.get(name) ?? new Set(places.map((at) => this.#contents[at]!));
+    this.#sets.set(name, known);
+    return known;
+  };
+
+  #keyOf(content: object, by: string): string {
+    const { signatures, votes } = this.#sources;
+    return signatures.keyOf({ schema: votes, value: { ...content, by } });
+  }
+}

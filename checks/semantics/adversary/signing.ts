@@ -1,0 +1,169 @@
+/**
+ * Lists what traitors may say where messages are signed: whatever can be put together from their
+ * own signatures, and from the signed values that have reached one of them.
+ *
+ * Traitors learn much that makes no difference. So each list is made once for the signatures that
+ * matter to it, and lists that turn out equal are one.
+ */
+import type { Instance, Node } from "../../model/instance.ts";
+import type { SignedValue } from "../../model/signatures.ts";
+import { codecOf } from "../../model/schema/codec.ts";
+import { signedDomainOf, subsetsOf } from "../../model/schema/domain.ts";
+import {
+  hasSignatures,
+  isSigned,
+  partsOf,
+  type Shape,
+  type SignedShape,
+} from "../../model/schema/shape.ts";
+import { finite, type Forgery, forgeriesFor, forgeriesIn } from "./forgeries.ts";
+import { type KnownValue, Signable } from "./signable.ts";
+
+const MAKERS = new WeakMap<Instance, Map<string, Maker>>();
+
+/**
+ * Lists the messages that traitors can make for a node. Equal lists are the same object.
+ * @param has the values signed by others that have reached one of them.
+ * @param tag of the messages; omitted for all.
+ */
+export const forgeriesBy = (
+  traitors: ReadonlySet<number>,
+  has: readonly SignedValue[],
+  instance: Instance,
+  node: Node,
+  tag?: number,
+): readonly Forgery[] => {
+  if (instance.signatures.isEmpty) return forgeriesFor(instance, node, tag);
+  const makers = MAKERS.get(instance) ?? new Map<string, Maker>();
+  MAKERS.set(instance, makers);
+  const name = [...traitors].join(" ");
+  const maker = makers.get(name) ?? new Maker(instance, traitors);
+  makers.set(name, maker);
+  return maker.forgeriesFor(node, new Known(instance, has), tag);
+};
+
+/** The signed values that traitors have, by schema. */
+class Known {
+  readonly #under = new Map<number, KnownValue[]>();
+
+  constructor({ signatures }: Instance, values: readonly SignedValue[]) {
+    for (const signed of values) {
+      const known = { key: signatures.keyOf(signed), signed };
+      const under = this.#under.get(signed.schema);
+      if (under === undefined) this.#under.set(signed.schema, [known]);
+      else under.push(known);
+    }
+  }
+
+  of = (schema: number): readonly KnownValue[] => this.#under.get(schema) ?? [];
+
+  /** Names all values of these schemas. */
+  under(schemas: readonly number[]): string {
+    const keys = schemas.map((schema) => this.of(schema).map(({ key }) => key));
+    return keys.map((some) => some.toSorted().join("|")).join("/");
+  }
+}
+
+/** All values of a shape that can be made. Equal lists have equal numbers. */
+interface Made {
+  readonly number: number;
+  readonly values: readonly unknown[];
+}
+
+/** Lists what one coalition can make. */
+class Maker {
+  readonly #instance: Instance;
+  readonly #own: readonly string[];
+  /** For each shape, by the lists of its parts and the signatures that matter to it. */
+  readonly #made = new Map<Shape, Map<string, Made>>();
+  readonly #numbers = new Map<string, number>();
+  readonly #forgeries = new Map<string, readonly Forgery[]>();
+  /** Contents that can be signed under a shape, by the lists of its parts. */
+  readonly #signable = new Map<Shape, Map<string, Signable>>();
+  readonly #keys = new WeakMap<object, string>();
+  #lists = 0;
+
+  constructor(instance: Instance, traitors: ReadonlySet<number>) {
+    this.#instance = instance;
+    this.#own = [...traitors].map((index) => instance.nodes[index]!.id);
+  }
+
+  forgeriesFor(node: Node, known: Known, tag?: number): readonly Forgery[] {
+    const asked = tag === undefined ? node.receives : [node.receives[tag]!];
+    const all = asked.map((one) => finite(one, ({ shape }) => this.#all(shape, known).number));
+    const name = [node.role, tag, ...all].join(" ");
+    const forgeries =
+      this.#forgeries.get(name) ??
+      forgeriesIn(node, ({ shape }) => this.#all(shape, known).values, tag);
+    this.#forgeries.set(name, forgeries);
+    return forgeries;
+  }
+
+  #all(shape: Shape, known: Known): Made {
+    const { signatures } = this.#instance;
+    const made = this.#made.get(shape) ?? new Map<string, Made>();
+    this.#made.set(shape, made);
+    const own = hasSignatures(shape) ? known.under(signatures.schemasOf(shape)) : "";
+    const parts = signedWithin(shape).map((inner) => this.#all(inner, known).number);
+    const name = `${own} ${parts.join()}`;
+    const all = made.get(name) ?? this.#list(shape, known, parts.join());
+    made.set(name, all);
+    return all;
+  }
+
+  /** @param parts names the lists of its parts, on which its contents depend. */
+  #list(shape: Shape, known: Known, parts: string): Made {
+    const { everyone } = this.#instance.setting;
+    const values = signedDomainOf(shape, everyone, (inner, contentsOf) => {
+      if (inner !== shape) return this.#all(inner, known).values;
+      const all = this.#signable.get(shape) ?? new Map<string, Signable>();
+      this.#signable.set(shape, all);
+      const signable = all.get(parts) ?? this.#signableOf(inner, contentsOf());
+      all.set(parts, signable);
+      return this.#sign(inner, signable, known);
+    });
+    // Equal signed values mostly follow from different signatures. Otherwise the parts tell.
+    if (!hasSignatures(shape)) return { number: this.#lists++, values };
+    const codec = codecOf(shape, everyone);
+    const keyOf = (value: object): string => {
+      const key = this.#keys.get(value) ?? codec.encode(value).join();
+      this.#keys.set(value, key);
+      return key;
+    };
+    const name = [shape.kind, ...(values as readonly object[]).map(keyOf)].join("|");
+    const number = this.#numbers.get(name) ?? this.#lists++;
+    this.#numbers.set(name, number);
+    return { number, values };
+  }
+
+  #signableOf(shape: SignedShape, contents: readonly object[]): Signable {
+    const { signatures, setting } = this.#instance;
+    const votes = signatures.schemasOf(shape).at(-1)!;
+    return new Signable(contents, {
+      signatures,
+      votes,
+      ids: setting.everyone,
+      traitors: this.#own,
+    });
+  }
+
+  #sign(shape: SignedShape, signable: Signable, known: Known): readonly unknown[] {
+    const [certificates, votes] = this.#instance.signatures.schemasOf(shape).map(known.of);
+    if (shape.kind === "set") return signable.provedSets(votes!, certificates!, shape.needed!);
+    if (shape.needed !== undefined) return signable.proved(votes!, certificates!, shape.needed);
+    const isCertificate = shape.fields.some(
+      ({ name, shape: { kind } }) => name === "by" && kind === "set",
+    );
+    return signable.signers(certificates!).flatMap(([value, signers]) => {
+      const chosen = isCertificate ? subsetsOf(signers).map((ids) => new Set(ids)) : signers;
+      return chosen.map((by) => ({ ...value, by }));
+    });
+  }
+}
+
+/** The outermost shapes inside a shape that have signatures. */
+const signedWithin = (shape: Shape): readonly Shape[] =>
+  partsOf(shape).flatMap((inner) => {
+    if (hasSignatures(inner)) return [inner];
+    return isSigned(inner) ? signedWithin(inner) : [];
+  });

@@ -1,0 +1,37 @@
+/** Derives the `Circumstances` of a trace from its instance. */
+import type { Instance } from "../../model/instance.ts";
+import { toJson } from "../../model/schema/to-json.ts";
+import type { Step } from "../../results/trace.ts";
+import type { Circumstances, Wait } from "./causality.ts";
+
+export const circumstancesOf = (instance: Instance, steps: readonly Step[]): Circumstances => {
+  const kinds = new Map(
+    instance.nodes.flatMap(({ id, receives }) =>
+      receives.map(({ tag, network }) => [JSON.stringify([id, tag]), network] as const),
+    ),
+  );
+  const reasons = reasonsIn(instance);
+  return {
+    // In synchronous rounds each message is read exactly once.
+    network: (to, tag) =>
+      (instance.inRounds ? undefined : kinds.get(JSON.stringify([to, tag]))) ?? "bag",
+    resetsLinks: instance.scenario.resetsLinks === true,
+    areSigned: !instance.signatures.isEmpty,
+    waits: steps.map(({ action, node, message }) =>
+      action === "timer" ? (reasons.get(keyOf(node, message)) ?? null) : null,
+    ),
+  };
+};
+
+/** Timers that detect silence, by node, tag and fields. */
+const reasonsIn = ({ nodes }: Instance): ReadonlyMap<string, Wait> =>
+  new Map(
+    nodes.flatMap(({ id, inputs }) =>
+      inputs.flatMap(({ tag, payload, detects }) =>
+        detects === null ? [] : [[keyOf(id, { tag, payload: toJson(payload) }), detects] as const],
+      ),
+    ),
+  );
+
+const keyOf = (node: Step["node"], message: Step["message"]): string =>
+  JSON.stringify([node, message]);

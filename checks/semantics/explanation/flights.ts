@@ -1,0 +1,43 @@
+/** Follows each message of a trace from its sending to its end. */
+import type { Counterexample } from "../../results/trace.ts";
+import { replaySteps, type Circumstances, type TraceState, type TraceEvents } from "./causality.ts";
+import { NO_ORIGIN, PLAIN, type Flight } from "./flight.ts";
+
+/** All messages: first those that ended, in the order of their ends, then those still in flight. */
+export const flightsOf = (
+  trace: TraceEvents & Pick<Counterexample, "pending" | "traitors">,
+  circumstances: Circumstances,
+): readonly Flight[] => {
+  const { now } = replaySteps(trace, circumstances);
+  return [...now.flights, ...toTraitors(now, trace), ...pendingIn(now, trace)];
+};
+
+/**
+ * Messages to traitors. Traitors take no turns, so these count as delivered when the next round
+ * begins.
+ */
+const toTraitors = (
+  { inFlight }: TraceState,
+  { steps, traitors }: Pick<Counterexample, "steps" | "traitors">,
+): readonly Flight[] =>
+  traitors.flatMap((traitor) =>
+    inFlight.loseAll(traitor).flatMap((message): readonly Flight[] => {
+      const { round } = steps[message.sent - 1] ?? { round: null };
+      const ended = steps.findIndex((step) => step.round === (round ?? -1) + 1) + 1;
+      return ended === 0 ? [] : [{ ...message, ...PLAIN, ended, fate: "delivered" }];
+    }),
+  );
+
+/**
+ * Messages still in flight. Each copy is removed once it is matched, so that equal copies get
+ * different origins.
+ */
+const pendingIn = (
+  { inFlight, circumstances }: TraceState,
+  { pending }: Pick<Counterexample, "pending">,
+): readonly Flight[] =>
+  pending.map(({ from, ...message }) => {
+    const origin = inFlight.earliest(from, message) ?? NO_ORIGIN;
+    if (circumstances.network(message.to, message.tag) !== "set") inFlight.lose(from, message);
+    return { from, ...message, ...origin, ...PLAIN, ended: null, fate: "pending" };
+  });

@@ -1,0 +1,88 @@
+/**
+ * The causal shape of a trace, which tells whether two counterexamples differ in more than the
+ * names of nodes and the order of independent steps.
+ */
+import type { Instance } from "../../model/instance.ts";
+import type { Counterexample, Json, Step } from "../../results/trace.ts";
+import { predecessorsOf } from "./causality.ts";
+import { circumstancesOf } from "./circumstances.ts";
+
+/** The shape of a trace without idle steps, whose successors inherit their causes. */
+export const traceShape = (instance: Instance, trace: Counterexample): string => {
+  const { steps } = trace;
+  const isIdle = idleIn(trace);
+  const causes: number[][] = [];
+  for (const followed of predecessorsOf(trace, circumstancesOf(instance, steps)))
+    causes.push([
+      ...new Set(followed.flatMap((step) => (isIdle[step - 1]! ? causes[step - 1]! : [step]))),
+    ]);
+  const kept = steps.flatMap((_, at) => (isIdle[at]! ? [] : [at]));
+  const numbers = new Map(kept.map((at, place) => [at + 1, place + 1]));
+  return shapeOf(
+    kept.map((at) => steps[at]!),
+    kept.map((at) => causes[at]!.map((step) => numbers.get(step)!)),
+  );
+};
+
+const MAY_BE_IDLE: ReadonlySet<Step["action"]> = new Set(["deliver", "timer", "request", "turn"]);
+
+const idleIn = ({ initial, steps }: Counterexample): readonly boolean[] => {
+  const states: Record<string, Json> = { ...initial };
+  return steps.map(({ action, node, state, sends, unsent, lie }) => {
+    const before = node === null ? null : (states[node] ?? null);
+    if (node !== null) states[node] = state;
+    const isSame = JSON.stringify(before) === JSON.stringify(state);
+    const isQuiet = sends.length === 0 && unsent === null && !lie;
+    return MAY_BE_IDLE.has(action) && isSame && isQuiet;
+  });
+};
+
+/**
+ * A canonical text of the causal graph: equal for traces with the same kinds of steps and the same
+ * causes, up to renaming of nodes and reordering of independent steps. Each line has a kind of
+ * step, the lines of its direct causes, and how many such steps there are. Steps of one line are
+ * not told apart, so different graphs may rarely get the same text.
+ */
+export const shapeOf = (
+  steps: readonly Step[],
+  predecessors: readonly (readonly number[])[],
+): string => {
+  const heights: number[] = [];
+  for (const followed of predecessors)
+    heights.push(1 + Math.max(0, ...followed.map((step) => heights[step - 1]!)));
+  const numbers: number[] = steps.map(() => 0);
+  const lines: string[] = [];
+  // Causes lie in lower layers, so their lines are known.
+  for (const layer of layersOf(heights)) {
+    const counts = new Map<string, number[]>();
+    for (const at of layer) {
+      const followed = predecessors[at]!.map((step) => numbers[step - 1]!);
+      const key = JSON.stringify([...kindOf(steps[at]!), followed.toSorted((a, b) => a - b)]);
+      counts.set(key, [...(counts.get(key) ?? []), at]);
+    }
+    for (const key of [...counts.keys()].toSorted()) {
+      const alike = counts.get(key)!;
+      for (const at of alike) numbers[at] = lines.length;
+      lines.push(`${alike.length} ${key}`);
+    }
+  }
+  return lines.join("\n");
+};
+
+/** The indices of the steps of each height, lowest first. */
+const layersOf = (heights: readonly number[]): readonly (readonly number[])[] => {
+  const layers: number[][] = [];
+  for (const [at, height] of heights.entries()) (layers[height - 1] ??= []).push(at);
+  return layers;
+};
+
+/** The kind of a step, without its nodes and payloads. */
+const kindOf = (step: Step): readonly (string | number | boolean | readonly string[])[] => [
+  step.action,
+  step.rule ?? "",
+  step.message?.tag ?? "",
+  step.unsent !== null,
+  step.side.length,
+  step.partners.length,
+  step.reads.map(({ message, rule, lie }) => `${message?.tag} ${rule} ${lie}`).toSorted(),
+];

@@ -1,0 +1,41 @@
+/** Evaluates all properties after every step of a trace. */
+import { KINDS } from "../../model/kinds.ts";
+import type { Claim } from "../../model/properties/claims.ts";
+import { isDue, settles, type Snapshot } from "../../model/properties/evaluate.ts";
+import type { Why } from "../../results/trace.ts";
+
+/** The `alwaysPossible` property that a trace violates, and from which step on. */
+export interface OutOfReach {
+  readonly claim: Claim;
+  /** The number of steps after which its goal is unreachable. */
+  readonly since: number;
+}
+
+/**
+ * Leaves out other `alwaysPossible` properties: a trace does not tell where they hold.
+ * @param snapshots what properties see after 0, 1, 2, ... steps.
+ */
+export const truthsOf = (
+  claims: readonly Claim[],
+  snapshots: readonly Snapshot[],
+  outOfReach?: OutOfReach,
+): Why["truths"] =>
+  claims.flatMap((claim) => {
+    const { kind } = claim.property;
+    const truth = (holds: readonly boolean[]) => [{ property: claim.name, kind, holds }];
+    if (claim === outOfReach?.claim) return truth(snapshots.map((_, at) => at < outOfReach.since));
+    if (kind === "alwaysPossible") return [];
+    const { isWitness, asked } = KINDS[kind];
+    if (asked === "run") return truth(pendingIn(snapshots, claim).map((isPending) => !isPending));
+    // A witness holds once it is met; any other claim holds unless it is violated.
+    return truth(snapshots.map((now, at) => settles(now, claim, snapshots[at - 1]) === isWitness));
+  });
+
+/** For each state, whether a liveness property was triggered and still waits for its goal. */
+const pendingIn = (snapshots: readonly Snapshot[], claim: Claim): readonly boolean[] => {
+  let isPending = false;
+  return snapshots.map((snapshot, at) => {
+    isPending = settles(snapshot, claim) && (isPending || isDue(snapshot, claim, at === 0));
+    return isPending;
+  });
+};

@@ -1,0 +1,77 @@
+/** Explains the end of a trace: who broke the property, and which steps led there. */
+import type { Instance } from "../../model/instance.ts";
+import type { Asked } from "../../model/kinds.ts";
+import { askedOf, type Claim } from "../../model/properties/claims.ts";
+import type { ObservedValue, Snapshot } from "../../model/properties/evaluate.ts";
+import { locateProperty } from "../../base/host/property.ts";
+import { toJson } from "../../model/schema/to-json.ts";
+import type { Counterexample, Why } from "../../results/trace.ts";
+import { breakersOf } from "./breakers.ts";
+import { causesOf, type Causes } from "./causality.ts";
+import { circumstancesOf } from "./circumstances.ts";
+import { heardIn, lastStepsOf, pastOf } from "./past.ts";
+import { truthsOf, type OutOfReach } from "./truths.ts";
+
+export interface Ending {
+  /** All properties that are judged, and the one that the trace violates or meets. */
+  readonly claims: readonly Claim[];
+  readonly claim: Claim;
+  readonly trace: Pick<Counterexample, "initial" | "sent" | "steps" | "traitors">;
+  /** The situations that properties see after 0, 1, 2, ... steps. */
+  readonly snapshots: readonly Snapshot[];
+  readonly outOfReach?: OutOfReach;
+}
+
+export const whyOf = (ending: Ending): Why => {
+  const { claims, claim, trace, snapshots } = ending;
+  const { instance } = snapshots[0]!;
+  const { nodes: breakers, needed } = breakersOf(claim, snapshots);
+  const causes = causesOf(trace, circumstancesOf(instance, trace.steps));
+  return {
+    property: claim.name,
+    kind: claim.property.kind,
+    source: locateProperty(instance.model, claim.name),
+    nodes: breakers.flatMap(({ node }) => (node === null ? [] : [node.id])),
+    seen: breakers.map(({ node, value }) => ({ node: node?.id ?? null, value: toJson(value) })),
+    truths: truthsOf(claims, snapshots, ending.outOfReach),
+    past: pastOf(targetsOf(ending, needed, causes), causes.predecessors),
+    heard: heardIn(trace, causes.predecessors),
+  };
+};
+
+/** Whether every step is a cause, since all contribute to the fact that nothing more can happen. */
+const RESTS_ON_ALL: Readonly<Record<Asked, boolean>> = {
+  state: false,
+  final: true,
+  deadlock: true,
+  step: false,
+  run: true,
+};
+
+/** The direct causes of the end, from which its causal past is computed. */
+const targetsOf = (
+  { claim, trace, snapshots }: Ending,
+  needed: readonly ObservedValue[],
+  { waitingFor }: Causes,
+): readonly number[] => {
+  const { steps } = trace;
+  if (RESTS_ON_ALL[askedOf(claim)]) return [...steps.keys()].map((at) => at + 1);
+  const last = lastStepsOf(steps);
+  const ofNeeded = needed.flatMap(({ node, looksAtInbox }) => {
+    if (node === null) return changesOfHistory(snapshots);
+    return [
+      ...(last.has(node.id) ? [last.get(node.id)!] : []),
+      ...(looksAtInbox ? waitingFor(node.id) : []),
+    ];
+  });
+  return steps.length === 0 ? [] : [...ofNeeded, steps.length];
+};
+
+/** The steps that changed the history. */
+const changesOfHistory = (snapshots: readonly Snapshot[]): readonly number[] => {
+  const texts = snapshots.map(({ instance, history }) => textOf(instance, history));
+  return [...texts.keys()].filter((at) => at > 0 && texts[at] !== texts[at - 1]);
+};
+
+const textOf = ({ history: codec }: Instance, history: object | undefined): string =>
+  codec === null || history === undefined ? "" : codec.encode(history).join();

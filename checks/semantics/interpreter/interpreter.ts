@@ -1,0 +1,327 @@
+/**
+ * The plain semantics of a model: a global state is a value, and an action returns another one.
+ * Every counterexample is run through this interpreter before it is shown, so that no report rests
+ * on memos and packed states alone.
+ */
+import type { Outcome } from "../../../models/language/protocol.ts";
+import { isFault, isLeftToChance, type Action } from "../actions.ts";
+import { EnvelopeTable } from "../network/envelopes.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { insideSchema } from "../../model/inside-schema.ts";
+import { askJointly, isWilling } from "../../model/joint-rule.ts";
+import { deliverable, leave } from "../network/inbox.ts";
+import type { Snapshot } from "../../model/properties/evaluate.ts";
+import { RuleRunner, type Fired } from "./rule-runner.ts";
+import {
+  deliverAll,
+  healed,
+  Impossible,
+  inFlight,
+  isSameWorld,
+  isSilent,
+  isSilentByChoice,
+  needActing,
+  needLinks,
+  needSignatures,
+  NotEnabled,
+  partitioned,
+  spend,
+  still,
+  withNodeDown,
+  withMessageFault,
+  withoutObsolete,
+  type ActionResult,
+  type World,
+} from "./world.ts";
+import { Forwarding } from "../adversary/forwarding.ts";
+import type { Transition } from "../fairness.ts";
+import { retransmits } from "../retransmission.ts";
+
+export class Interpreter {
+  readonly instance: Instance;
+  readonly envelopes: EnvelopeTable;
+  readonly #rules: RuleRunner;
+  readonly #forwarding: Forwarding;
+  readonly #keepsHistory: boolean;
+
+  /** @param keepsHistory whether the history is part of the state, because a property reads it. */
+  constructor(
+    instance: Instance,
+    keepsHistory: boolean,
+    envelopes: EnvelopeTable = new EnvelopeTable(instance),
+  ) {
+    this.instance = instance;
+    this.#keepsHistory = keepsHistory;
+    this.envelopes = envelopes;
+    this.#rules = new RuleRunner(instance, envelopes);
+    this.#forwarding = new Forwarding({ instance, envelopes });
+  }
+
+  /** The initial world, given the initial outcome of each node. */
+  start(outcomes: readonly Outcome<object>[], traitors: readonly number[] = []): World {
+    const { nodes, budgets, model, apart } = this.instance;
+    const sends = nodes.flatMap(({ index, role }) =>
+      traitors.includes(index)
+        ? []
+        : this.#rules.sends(index, outcomes[index]!, { rule: `initial.${role}` }),
+    );
+    const quiet: World = {
+      states: nodes.map((node) => this.#rules.canonical(node, outcomes[node.index]!.state)),
+      up: nodes.map(({ startsDown }) => !startsDown),
+      inboxes: nodes.map(() => []),
+      left: budgets.pools.map(({ amount }) => amount),
+      cut: new Set(apart.links),
+      history: this.#keepsHistory
+        ? this.#rules.canonicalHistory("history", () => model.history!.initial)
+        : undefined,
+      traitors,
+      known: new Map(),
+    };
+    return withoutObsolete(this.#send(quiet, sends), this.instance, this.envelopes);
+  }
+
+  /**
+   * Applies an action.
+   * @throws Impossible if it is not enabled, InvalidModel if the model is at fault.
+   */
+  take(world: World, action: Action): ActionResult {
+    const taken = this.#take(world, action);
+    return { ...taken, world: withoutObsolete(taken.world, this.instance, this.envelopes) };
+  }
+
+  #send(world: World, sends: readonly number[]): World {
+    const all = this.#forwarding.with(new Set(world.traitors), sends);
+    return deliverAll(world, this.instance, all, this.envelopes);
+  }
+
+  #take(world: World, action: Action): ActionResult {
+    const { kind, subject } = action;
+    if (kind === "turn") throw new Impossible("turns belong to rounds, and are run by strategies");
+    if (kind === "joint") return this.#join(world, subject);
+    if (kind === "heal") return still(healed(world, this.instance));
+    if (kind === "partition" || kind === "one-way")
+      return still(partitioned(world, this.instance, subject));
+    const node = this.instance.nodes[action.node]!;
+    if (kind === "restart") return this.#restart(world, node, subject);
+    needActing(world, [node]);
+    if (kind === "crash" || kind === "power-loss") return still(this.#crash(world, node, kind));
+    if (kind === "drop" || kind === "duplicate") {
+      const place = this.#placeOf(world, node, subject);
+      const tag = this.envelopes.tag(subject);
+      return still(withMessageFault(world, kind, node, place, tag));
+    }
+    const fired =
+      kind === "deliver" || kind === "discard"
+        ? this.#receive(world, node, action)
+        : this.#fireInput(world, node, action);
+    return this.#sendAll(fired, node, action);
+  }
+
+  /** All enabled actions that are no faults, and no messages that traitors make up. */
+  *moves(world: World): Generator<Action> {
+    const received = this.instance.nodes.flatMap(({ index: node }) => {
+      const inbox = world.inboxes[node]!;
+      const isLoyal = (at: number) => !world.traitors.includes(this.envelopes.sender(inbox[at]!));
+      return deliverable(inbox, this.envelopes)
+        .filter(isLoyal)
+        .flatMap((at): readonly Action[] => [
+          { kind: "deliver", node, subject: inbox[at]! },
+          { kind: "discard", node, subject: inbox[at]! },
+        ]);
+    });
+    for (const action of [...received, ...this.spontaneous(world)])
+      if (this.#isPossible(world, action)) yield action;
+  }
+
+  /** Timers, requests, restarts, joint steps and the heal, whether or not they are enabled. */
+  spontaneous(world: World): readonly Action[] {
+    const { nodes, joint } = this.instance;
+    const inputs = nodes.flatMap((node) =>
+      node.inputs.map(({ kind, detects }, subject): Action => {
+        const isInduced = detects !== null && isSilentByChoice(world, this.instance, node, detects);
+        return { kind, node: node.index, subject, ...(isInduced && { isInduced }) };
+      }),
+    );
+    const steps = joint.map(({ node }, subject): Action => ({ kind: "joint", node, subject }));
+    return [...inputs, ...steps, { kind: "heal", node: -1, subject: 0 }];
+  }
+
+  /** A view of a world for properties. */
+  snapshot(world: World): Snapshot {
+    return {
+      instance: this.instance,
+      states: world.states,
+      history: world.history,
+      isUp: (node) => world.up[node]!,
+      isLoyal: (node) => !world.traitors.includes(node),
+      isInboxEmpty: (node) =>
+        inFlight(world, this.envelopes).every((sent) => this.envelopes.receiver(sent) !== node),
+      isQuiescent: () => this.isQuiescent(world),
+      isStuck: () => this.#lastingMoves(world).next().done === true,
+    };
+  }
+
+  /** The enabled actions without which no run ends. */
+  *#lastingMoves(world: World): Generator<Action> {
+    for (const action of this.moves(world))
+      if (!isLeftToChance(action, this.envelopes.isLossy)) yield action;
+  }
+
+  /** Whether only actions that a run may end without could still change the world. */
+  isQuiescent(world: World): boolean {
+    for (const action of this.#lastingMoves(world))
+      if (this.transition(world, action).changesState) return false;
+    return !(
+      this.envelopes.isLossy &&
+      retransmits(Array.from(this.moves(world), (action) => this.transition(world, action)))
+    );
+  }
+
+  /** An enabled action with its effect. */
+  transition(world: World, action: Action): Transition {
+    const { world: after, sends } = this.take(world, action);
+    return { action, changesState: !isSameWorld(this.instance, world, after), sends };
+  }
+
+  #isPossible(world: World, action: Action): boolean {
+    try {
+      this.take(world, action);
+      return true;
+    } catch (error) {
+      if (error instanceof Impossible) return false;
+      throw error;
+    }
+  }
+
+  #crash(world: World, node: Node, kind: "crash" | "power-loss"): World {
+    const fault = kind === "crash" ? "crash" : "powerLoss";
+    const spent = spend(world, node.faults[fault], `${kind} of ${node.id}`);
+    const down = withNodeDown(spent, this.instance, node.index);
+    if (kind === "crash") return down;
+    const place = { rule: `unsynced fields of ${node.role}` };
+    const state = insideSchema("state", place, () =>
+      this.#rules.canonical(node, node.afterPowerLoss(world.states[node.index]!)),
+    );
+    return { ...down, states: down.states.with(node.index, state) };
+  }
+
+  #restart(world: World, node: Node, subject: number): ActionResult {
+    if (world.up[node.index]) throw new Impossible(`${node.id} is up`);
+    if (world.traitors.includes(node.index)) throw new Impossible(`${node.id} is a traitor`);
+    const spent = spend(world, node.faults.restart, `restart of ${node.id}`);
+    const up = { ...spent, up: world.up.with(node.index, true) };
+    const input = node.inputs[subject]!;
+    const fired = this.#rules.fire(up, node, input, input.payload);
+    if (fired === null) throw new NotEnabled(input.name, "not enabled");
+    return this.#sendAll(fired, node, { kind: "restart", node: node.index, subject });
+  }
+
+  #placeOf({ inboxes }: World, node: Node, envelope: number): number {
+    const inbox = inboxes[node.index]!;
+    const place = deliverable(inbox, this.envelopes).find((at) => inbox[at] === envelope);
+    if (place !== undefined) return place;
+    const { tag } = node.receives[this.envelopes.tag(envelope)]!;
+    const from = this.instance.nodes[this.envelopes.sender(envelope)]!.id;
+    throw new Impossible(`${tag} from ${from} is not there for ${node.id} to receive`);
+  }
+
+  #receive(world: World, node: Node, { kind, subject }: Action): Fired {
+    const message = node.receives[this.envelopes.tag(subject)]!;
+    const link = this.envelopes.sender(subject) * this.instance.nodes.length + node.index;
+    needLinks(world, this.instance, [link]);
+    if (message.votes !== null) return this.#rules.count(world, node, subject, message.votes);
+    const without = this.#withoutMessage(world, node, subject);
+    const fired = this.#rules.fire(without, node, message, this.envelopes.event(subject));
+    const isQueued = this.envelopes.kind(subject) === "fifo";
+    if ((fired !== null) !== (kind === "deliver") || (fired === null && !isQueued))
+      throw new NotEnabled(message.name, fired === null ? "not enabled" : "enabled");
+    return fired ?? { world: without, sends: [] };
+  }
+
+  /** The world in which a message has left the inbox. Those of traitors are in none. */
+  #withoutMessage(world: World, node: Node, envelope: number): World {
+    if (world.traitors.includes(this.envelopes.sender(envelope))) {
+      needSignatures(world, this.instance, envelope, this.envelopes);
+      return world;
+    }
+    const place = this.#placeOf(world, node, envelope);
+    const rest = leave(world.inboxes[node.index]!, place, this.envelopes);
+    return { ...world, inboxes: world.inboxes.with(node.index, rest) };
+  }
+
+  /** Whether an input may fire without an error: a perfect timer needs its peer to be silent. */
+  isDue(world: World, node: Node, subject: number): boolean {
+    const { detects } = node.inputs[subject]!;
+    return detects === null || isSilent(world, this.instance, node, detects, this.envelopes);
+  }
+
+  /** Fires a request or a timer; as `suspect`, a timer that errs about its peer. */
+  #fireInput(world: World, node: Node, { kind, subject }: Action): Fired {
+    const input = node.inputs[subject]!;
+    const { budget, detects, tag } = input;
+    const spent = budget < 0 ? world : spend(world, budget, tag);
+    const isErring = kind === "suspect";
+    if (
+      detects !== null &&
+      isSilent(world, this.instance, node, detects, this.envelopes) === isErring
+    )
+      throw new Impossible(
+        isErring
+          ? `there is a reason to give up ${detects.peer}: ${tag} does not err`
+          : `there is no reason to give up ${detects.peer}: ${tag} does not expire`,
+      );
+    const charged = isErring ? spend(spent, detects?.suspect ?? -1, `suspect of ${tag}`) : spent;
+    const fired = this.#rules.fire(charged, node, input, input.payload);
+    if (fired === null) throw new NotEnabled(input.name, "not enabled");
+    return fired;
+  }
+
+  #join(world: World, number: number): ActionResult {
+    const step = this.instance.joint[number];
+    if (step === undefined) throw new Impossible("there is no such joint step");
+    const { node, partners, links, budget, tag, name } = step;
+    const nodes = [node, ...partners].map((index) => this.instance.nodes[index]!);
+    needActing(world, nodes);
+    needLinks(world, this.instance, links);
+    const spent = budget < 0 ? world : spend(world, budget, tag);
+    const states = nodes.map(({ index }) => world.states[index]!);
+    const outcomes = isWilling(this.instance, step, states[0]!)
+      ? askJointly(this.instance, step, states)
+      : null;
+    if (outcomes === null) throw new NotEnabled(name, "not enabled");
+    const place = { rule: name };
+    const after = nodes.map((one, at) =>
+      insideSchema("state", place, () => this.#rules.canonical(one, outcomes[at]!.state)),
+    );
+    const sends = nodes.flatMap(({ index }, at) => this.#rules.sends(index, outcomes[at]!, place));
+    const taken = {
+      ...spent,
+      states: nodes.reduce((all, { index }, at) => all.with(index, after[at]!), spent.states),
+      history: this.#rules.historyTogether(world.history, { step, before: states, after }),
+    };
+    const next = deliverAll(taken, this.instance, sends, this.envelopes);
+    return { world: next, sends, unsent: [] };
+  }
+
+  /** Sends the messages of a step, or only some of them if the node crashes in mid-step. */
+  #sendAll({ world, sends }: Fired, node: Node, action: Action): ActionResult {
+    const { leaving } = action;
+    if (leaving === undefined)
+      return {
+        world: this.#send(world, sends),
+        sends,
+        unsent: [],
+      };
+    if (!isFault(action) || action.kind === "discard" || action.kind === "suspect")
+      throw new Impossible(`${node.id} cannot crash in the middle of a ${action.kind}`);
+    const spent = spend(world, node.faults.crashMidStep, `crash of ${node.id} in mid-step`);
+    const down = withNodeDown(spent, this.instance, node.index);
+    const leaves = (_: number, at: number): boolean => (leaving & (1 << at)) !== 0;
+    const left = sends.filter(leaves);
+    return {
+      world: this.#send(down, left),
+      sends: left,
+      unsent: sends.filter((envelope, at) => !leaves(envelope, at)),
+    };
+  }
+}

@@ -1,0 +1,111 @@
+/** Calls rules on plain values, and validates and canonicalises what they return. */
+import type { Outcome } from "../../../models/language/protocol.ts";
+import type { FaultPlace } from "../../base/errors.ts";
+import type { EnvelopeTable } from "../network/envelopes.ts";
+import { applyRule, callModel } from "../../model/apply.ts";
+import { deepFreeze } from "../../model/freeze.ts";
+import type { AnyRule } from "../../model/apply.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { insideSchema } from "../../model/inside-schema.ts";
+import {
+  isRecordedTogether,
+  recorded,
+  recordedTogether,
+  recorderOf,
+  type RecordedTogether,
+} from "../../model/recorders.ts";
+import { envelopesOf } from "../../model/sends.ts";
+import { withoutVotes, withVotes, type Votes } from "../../model/votes.ts";
+import { Ballots } from "../network/votes.ts";
+import { Impossible, NotEnabled, type World } from "./world.ts";
+import { equal } from "../../../models/language/protocol.ts";
+
+/** The effect of a rule on its node, before its messages are sent. */
+export interface Fired {
+  readonly world: World;
+  readonly sends: readonly number[];
+}
+
+interface Named {
+  readonly rule: AnyRule;
+  readonly name: string;
+  readonly tag: string;
+}
+
+export class RuleRunner {
+  readonly #instance: Instance;
+  readonly #envelopes: EnvelopeTable;
+  readonly #ballots: Ballots;
+
+  constructor(instance: Instance, envelopes: EnvelopeTable) {
+    this.#instance = instance;
+    this.#envelopes = envelopes;
+    this.#ballots = new Ballots(instance, envelopes);
+  }
+
+  /** Runs a rule, and records the history. Returns null if the rule is not enabled. */
+  fire(world: World, node: Node, { rule, name, tag }: Named, event: object): Fired | null {
+    const before = world.states[node.index]!;
+    const place = { rule: name };
+    const outcome = applyRule(rule, before, event, node.context, place);
+    if (outcome === null) return null;
+    const sends = this.sends(node.index, outcome, place);
+    const after = insideSchema("state", place, () => this.canonical(node, outcome.state));
+    const recorder = recorderOf(this.#instance.model, node.role, tag);
+    const history =
+      recorder === undefined || world.history === undefined
+        ? world.history
+        : this.canonicalHistory(`history.${name}`, () =>
+            recorded(recorder, world.history!, { node, tag, event, before, after }),
+          );
+    return { world: { ...world, states: world.states.with(node.index, after), history }, sends };
+  }
+
+  /**
+   * Runs the rule of a vote, as if all that count before it had been heard.
+   * @throws Impossible if it is not enabled.
+   */
+  count(world: World, node: Node, envelope: number, votes: Votes): Fired {
+    const { index } = node;
+    const message = node.receives[this.#envelopes.tag(envelope)]!;
+    const all = this.#ballots.like(envelope, world.inboxes[index]!, world.traitors);
+    if (!all.includes(envelope)) throw new Impossible(`nobody has sent this ${message.tag}`);
+    const heard = this.#ballots.before(all, envelope);
+    const before = this.canonical(node, withVotes(world.states[index]!, votes, heard));
+    const hearing = { ...world, states: world.states.with(index, before) };
+    const fired = this.fire(hearing, node, message, this.#envelopes.event(envelope));
+    if (fired === null) throw new NotEnabled(message.name, "not enabled");
+    const after = this.canonical(node, withoutVotes(node, fired.world.states[index]!));
+    const isIdle = equal(after, world.states[index]) && fired.sends.length === 0;
+    if (isIdle && fired.world.history === world.history)
+      throw new NotEnabled(message.name, "without effect on so few votes");
+    return { ...fired, world: { ...fired.world, states: fired.world.states.with(index, after) } };
+  }
+
+  /** The history after a joint step. */
+  historyTogether(history: World["history"], taken: RecordedTogether): World["history"] {
+    return history === undefined || !isRecordedTogether(this.#instance, taken.step)
+      ? history
+      : this.canonicalHistory(`history.${taken.step.name}`, () =>
+          recordedTogether(this.#instance, history, taken),
+        );
+  }
+
+  /** A frozen copy with sets and maps in canonical order, as the search passes it to rules. */
+  canonical(node: Node, state: object): object {
+    return deepFreeze(node.state.decode(node.state.encode(state)) as object);
+  }
+
+  /** @param rule the name that an InvalidModel blames. @param record computes the history. */
+  canonicalHistory(rule: string, record: () => object): object {
+    const codec = this.#instance.history!;
+    const bytes = insideSchema("history", { rule }, () =>
+      codec.encode(callModel(record, { rule })),
+    );
+    return deepFreeze(codec.decode(bytes) as object);
+  }
+
+  sends(sender: number, outcome: Outcome<object>, place: FaultPlace): readonly number[] {
+    return envelopesOf(this.#instance, this.#envelopes.intern, sender, outcome, place);
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * Signatures that traitors have of others. In rounds every loyal node keeps a list of them beside
+ * its inbox, since it decides what the node may be told. Without rounds, there is one list for all.
+ *
+ * Most votes matter only as parts of one certificate that names nobody. As soon as traitors have
+ * enough of them, the list has the certificate in their place, so that fewer states differ.
+ */
+import type { Instance, Message } from "../../model/instance.ts";
+import { hasSignatures, partsOf, type Shape } from "../../model/schema/shape.ts";
+import type { EnvelopeTable } from "./envelopes.ts";
+import type { Inbox } from "./inbox.ts";
+
+/** A list with one more value. The earlier of two that differ in the round only stays. */
+export const earliest = (known: Inbox, value: number, envelopes: EnvelopeTable): Inbox => {
+  const before = [...known].find((other) => envelopes.saysLike(other, value));
+  if (before !== undefined && envelopes.round(before) <= envelopes.round(value)) return known;
+  return [...[...known].filter((other) => other !== before), value];
+};
+
+/** A certificate, as an envelope, and the number of votes that it needs. */
+interface Proof {
+  readonly certificate: number;
+  readonly needed: number;
+}
+
+export class Knowledge {
+  readonly #instance: Instance;
+  readonly #envelopes: EnvelopeTable;
+  /** By the schema of the votes, or its own, the one certificate for which votes matter. */
+  readonly #schemas = new Map<number, { readonly schema: number; readonly needed: number }>();
+  /** For each value, the certificate that it belongs to. */
+  readonly #proofs = new Map<number, Proof | null>();
+
+  constructor(instance: Instance, envelopes: EnvelopeTable) {
+    this.#instance = instance;
+    this.#envelopes = envelopes;
+    if (instance.signatures.isEmpty) return;
+    const { certificates } = instance.signatures;
+    const shown = new Set(instance.nodes.flatMap((node) => node.receives.flatMap(this.#shownIn)));
+    for (const { schema, votes, needed, isMixed } of certificates) {
+      const isOnly = certificates.every(
+        (other) => other.votes !== votes || other.schema === schema,
+      );
+      if (isMixed || !isOnly || shown.has(votes)) continue;
+      this.#schemas.set(votes, { schema, needed }).set(schema, { schema, needed });
+    }
+  }
+
+  /** The list with one more value, in ascending order. */
+  readonly learn = (known: readonly number[], value: number): readonly number[] => {
+    const proof = this.#proofOf(value);
+    if (proof === null) return known.includes(value) ? known : ascending([...known, value]);
+    const { certificate, needed } = proof;
+    if (known.includes(certificate)) return known;
+    const isVote = (one: number): boolean => this.#proofOf(one)?.certificate === certificate;
+    const votes = new Set(known.filter(isVote)).add(value);
+    const isProved = value === certificate || votes.size + this.#instance.traitors >= needed;
+    const rest = known.filter((one) => !isVote(one));
+    return ascending([...rest, ...(isProved ? [certificate] : votes)]);
+  };
+
+  #proofOf(value: number): Proof | null {
+    const known = this.#proofs.get(value);
+    if (known !== undefined) return known;
+    const signed = this.#envelopes.known(value);
+    const found = this.#schemas.get(signed.schema);
+    const proof = found === undefined ? null : this.#proofBy(value, found);
+    this.#proofs.set(value, proof);
+    return proof;
+  }
+
+  #proofBy(value: number, { schema, needed }: { schema: number; needed: number }): Proof {
+    const receiver = this.#envelopes.receiver(value);
+    const { by: _, ...contents } = this.#envelopes.known(value).value as { readonly by?: string };
+    const certificate = this.#envelopes.internKnown(receiver, { schema, value: contents }, 0);
+    return { certificate, needed };
+  }
+
+  /**
+   * The schemas of votes that a message shows as they are. Counted votes are passed on by
+   * `Forwarding`.
+   */
+  readonly #shownIn = ({ shape, votes }: Message): readonly number[] => {
+    const { signatures } = this.#instance;
+    const isCounted = votes !== null && typeof votes.has === "object";
+    const within = (inner: Shape): readonly number[] => [
+      ...(hasSignatures(inner) && inner.needed === undefined ? [signatures.schemaOf(inner)] : []),
+      ...partsOf(inner).flatMap(within),
+    ];
+    return isCounted ? partsOf(shape).flatMap(partsOf).flatMap(within) : within(shape);
+  };
+}
+
+const ascending = (values: readonly number[]): readonly number[] =>
+  values.toSorted((a, b) => a - b);

@@ -1,0 +1,54 @@
+/**
+ * The number of strategies that an exploration covers, computed before it begins. A run in which
+ * all nodes are loyal shows which messages are due, and a traitor may fill in each of its own
+ * freely.
+ */
+import { loyalRun } from "./run.ts";
+import { combinations, initialOutcomes } from "../../model/initial.ts";
+import type { Instance } from "../../model/instance.ts";
+import { domainOf } from "../../model/schema/domain.ts";
+import { coalitionsOf } from "../adversary/coalitions.ts";
+
+/** A message of a loyal run, and the number of values that a traitor could put there. */
+interface MessageSlot {
+  readonly from: number;
+  readonly to: number;
+  readonly ways: number;
+}
+
+/**
+ * Returns the number of strategies over all coalitions and starts, or null if the loyal run never
+ * ends.
+ */
+export const strategiesOf = (instance: Instance): number | null => {
+  const choices = initialOutcomes(instance);
+  const coalitions = coalitionsOf(instance);
+  let sum = 0;
+  for (const chosen of combinations(choices.map(({ length }) => length))) {
+    const outcomes = choices.map((some, node) => some[chosen[node]!]!);
+    const spoken = slotsIn(instance, outcomes);
+    if (spoken === null) return null;
+    for (const traitors of coalitions) {
+      // A traitor's own initial state is not part of its strategy: count only the first.
+      if ([...traitors].some((node) => chosen[node] !== 0)) continue;
+      const open = spoken.filter(({ from, to }) => traitors.has(from) && !traitors.has(to));
+      sum += open.reduce((product, { ways }) => product * ways, 1);
+    }
+  }
+  return sum;
+};
+
+const slotsIn = (
+  instance: Instance,
+  outcomes: ReturnType<typeof initialOutcomes>[number],
+): readonly MessageSlot[] | null => {
+  const run = loyalRun(instance, outcomes);
+  if (!run.hasEnded) return null;
+  return run.turns.flatMap(({ node: to, heard }) =>
+    heard.flatMap(({ from, envelope }) => {
+      if (envelope === null) return [];
+      const { slot } = instance.nodes[to]!.receives[run.envelopes.tag(envelope)]!;
+      return [{ from, to, ways: domainOf(slot.contents, instance.setting.everyone).length }];
+    }),
+  );
+};

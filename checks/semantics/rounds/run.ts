@@ -1,0 +1,278 @@
+/**
+ * Runs a strategy round by round through the rules, without tables or memos. Each traitor has a
+ * shadow, a loyal node in its place that receives the same messages: a lie is a difference from
+ * what the shadow would send. Traitors tell each other the truth.
+ */
+import type { Said, Strategy } from "../adversary/strategy.ts";
+import { groupedBy } from "../../base/grouped.ts";
+import { EnvelopeTable } from "../network/envelopes.ts";
+import { applyRule } from "../../model/apply.ts";
+import { deepFreeze } from "../../model/freeze.ts";
+import { combinations, initialOutcomes } from "../../model/initial.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { insideSchema } from "../../model/inside-schema.ts";
+import { envelopesOf } from "../../model/sends.ts";
+import type { Snapshot } from "../../model/properties/evaluate.ts";
+import { HeardSignatures } from "./heard-signatures.ts";
+import type { Heard, NamedRule, Turn } from "./turn.ts";
+
+export class RoundRun {
+  readonly instance: Instance;
+  readonly envelopes: EnvelopeTable;
+  readonly strategy: Strategy;
+  readonly turns: Turn[] = [];
+  /** The number of slots in which loyal nodes have read a lie. */
+  lies = 0;
+  /** Whether the run is over: a round has passed in which no rule fired. */
+  hasEnded = false;
+  /** The state of every node; for a traitor, the state of its shadow. */
+  readonly states: object[];
+  /**
+   * Messages of loyal nodes and shadows, by receiver: to be read in this round, and in the next.
+   */
+  #inboxes: number[][];
+  #nextInboxes: number[][];
+  #round = 0;
+  /** The node whose turn is next, and whether a rule of a loyal node has fired in this round. */
+  #nextNode = 0;
+  #anyRuleFired = false;
+  readonly #traitors: ReadonlySet<number>;
+  readonly #said: ReadonlyMap<string, readonly Said[]>;
+  readonly #signatures: HeardSignatures;
+
+  constructor(instance: Instance, strategy: Strategy, envelopes = new EnvelopeTable(instance)) {
+    this.instance = instance;
+    this.envelopes = envelopes;
+    this.strategy = strategy;
+    this.#traitors = new Set(strategy.traitors);
+    this.#signatures = new HeardSignatures(instance, envelopes, this.#traitors);
+    this.#said = groupedBy(strategy.said, ({ round, from, to }) => `${round} ${from} ${to}`);
+    this.#inboxes = instance.nodes.map(() => []);
+    this.#nextInboxes = instance.nodes.map(() => []);
+    this.states = instance.nodes.map((node) =>
+      this.#canonical(node, strategy.outcomes[node.index]!),
+    );
+    for (const { index, role } of instance.nodes) {
+      const outcome = strategy.outcomes[index]!;
+      const sent = envelopesOf(instance, envelopes.intern, index, outcome, {
+        rule: `initial.${role}`,
+      });
+      for (const envelope of sent) this.#inboxes[envelopes.receiver(envelope)]!.push(envelope);
+      this.#signatures.note(sent);
+    }
+  }
+
+  /** Messages that loyal nodes send as they start. Throws once a turn has been taken. */
+  get sentAtFirst(): readonly number[] {
+    if (this.turns.length > 0) throw new Error("what was sent at first has been read");
+    const sent = this.#inboxes.flatMap((inbox) => this.#inOrder(inbox));
+    return sent.filter((envelope) => !this.#traitors.has(this.envelopes.sender(envelope)));
+  }
+
+  /** Runs until loyal nodes have had so many turns in all, or the run has ended. */
+  run(turns: number): this {
+    // Turns of shadows do not count, so any that come next are taken too: they may end the round.
+    while (!this.hasEnded && (this.turns.length < turns || this.#traitors.has(this.#nextNode)))
+      this.#play();
+    return this;
+  }
+
+  get round(): number {
+    return this.#round;
+  }
+
+  /** A snapshot of the current state for properties; later turns do not change it. */
+  get snapshot(): Snapshot {
+    const { hasEnded } = this;
+    const isEmpty = this.instance.nodes.map(({ index }) =>
+      [this.#inboxes[index]!, this.#nextInboxes[index]!].every((inbox) =>
+        inbox.every((envelope) => this.#traitors.has(this.envelopes.sender(envelope))),
+      ),
+    );
+    return {
+      instance: this.instance,
+      states: [...this.states],
+      history: undefined,
+      isUp: () => true,
+      isLoyal: (node) => !this.#traitors.has(node),
+      isInboxEmpty: (node) => isEmpty[node]!,
+      isStuck: () => false,
+      isQuiescent: () => hasEnded,
+    };
+  }
+
+  /** Plays the turn of the next node, and begins a new round after the last one. */
+  #play(): void {
+    const node = this.instance.nodes[this.#nextNode]!;
+    if (this.#traitors.has(node.index)) this.#shadow(node);
+    else this.turns.push(this.#turn(node));
+    if (++this.#nextNode < this.instance.nodes.length) return;
+    this.hasEnded = !this.#anyRuleFired && this.#mayEnd();
+    this.#anyRuleFired = false;
+    this.#nextNode = 0;
+    this.#round++;
+    this.#inboxes = this.#nextInboxes;
+    this.#nextInboxes = this.instance.nodes.map(() => []);
+  }
+
+  /**
+   * Whether a round without a rule may be the last: a traitor silent in one round may still speak
+   * in the next, as long as a loyal run would last.
+   */
+  #mayEnd(): boolean {
+    return this.#traitors.size === 0 || this.#round + 1 >= leastRounds(this.instance);
+  }
+
+  #shadow(node: Node): void {
+    for (const envelope of this.#take(node)) this.#receive(node, envelope);
+    this.#end(node);
+  }
+
+  #turn(node: Node): Turn {
+    const before = this.states[node.index]!;
+    const inbox = this.#take(node);
+    const sends: number[] = [];
+    const heard = this.instance.nodes.flatMap(({ index: from }) => {
+      const truths = inbox.filter((envelope) => this.envelopes.sender(envelope) === from);
+      const told = this.#traitors.has(from)
+        ? this.#saidBy(from, node, truths)
+        : truths.map((envelope) => ({ envelope, lie: false, truth: null }));
+      return told.map(({ envelope, lie, truth }): Heard => {
+        const taken = envelope === null ? null : this.#receive(node, envelope);
+        if (taken !== null) {
+          sends.push(...taken.sends);
+          this.#anyRuleFired ||= taken.matters || !this.#traitors.has(from);
+        }
+        return { from, envelope, rule: taken?.named ?? null, lie, truth };
+      });
+    });
+    const ended = this.#end(node);
+    sends.push(...(ended?.sends ?? []));
+    this.#anyRuleFired ||= ended !== null;
+    return {
+      round: this.#round,
+      node: node.index,
+      heard,
+      ended: ended?.named ?? null,
+      before,
+      after: this.states[node.index]!,
+      sends,
+    };
+  }
+
+  /**
+   * Returns what a traitor says to a node, and marks lies: slots whose messages differ from those
+   * of its shadow. Adds them to `lies`.
+   */
+  #saidBy(from: number, node: Node, truths: readonly number[]) {
+    const { envelopes } = this;
+    const said = this.#inOrder(
+      (this.#said.get(`${this.#round} ${from} ${node.index}`) ?? []).map(({ tag, payload }) =>
+        envelopes.intern(from, node.index, tag, payload, this.#round),
+      ),
+    );
+    for (const one of said) this.#signatures.expectFor(one);
+    const all = [...new Set([...said, ...truths])];
+    const slots = groupedBy(all, (one) => this.#slotOf(node, one));
+    const lying = new Map<string, number | null>();
+    for (const [slot, members] of slots)
+      if (members.some((one) => said.includes(one) !== truths.includes(one)))
+        lying.set(slot, members.find((one) => truths.includes(one)) ?? null);
+    this.lies += lying.size;
+    const told: { envelope: number | null; lie: boolean; truth: number | null }[] = said.map(
+      (envelope) => {
+        const slot = this.#slotOf(node, envelope);
+        const isLie = lying.has(slot) && !truths.includes(envelope);
+        return { envelope, lie: isLie, truth: isLie ? lying.get(slot)! : null };
+      },
+    );
+    const heardSlots = new Set(said.map((one) => this.#slotOf(node, one)));
+    for (const [slot, truth] of lying)
+      if (!heardSlots.has(slot)) told.push({ envelope: null, lie: true, truth });
+    return told;
+  }
+
+  #slotOf(node: Node, envelope: number): string {
+    const tag = this.envelopes.tag(envelope);
+    const payload = this.envelopes.payload(envelope) as object;
+    return `${tag} ${node.receives[tag]!.slot.of(payload)}`;
+  }
+
+  #take(node: Node): readonly number[] {
+    const inbox = this.#inOrder(this.#inboxes[node.index]!);
+    this.#inboxes[node.index] = [];
+    return inbox;
+  }
+
+  #inOrder(envelopes: readonly number[]): readonly number[] {
+    return envelopes.toSorted(this.envelopes.compare);
+  }
+
+  #receive(node: Node, envelope: number) {
+    const message = node.receives[this.envelopes.tag(envelope)]!;
+    return this.#fire(node, message, this.envelopes.event(envelope));
+  }
+
+  #end(node: Node) {
+    return this.#fire(node, node.roundEnd!, { round: this.#round });
+  }
+
+  #fire(node: Node, named: NamedRule, event: object) {
+    const before = this.states[node.index]!;
+    const place = { rule: named.name };
+    const outcome = applyRule(named.rule, before, deepFreeze(event), node.context, place);
+    if (outcome === null) return null;
+    const after = insideSchema("state", place, () => this.#canonical(node, outcome));
+    const intern = this.envelopes.internIn(this.#round + 1);
+    const sends = envelopesOf(this.instance, intern, node.index, outcome, place);
+    this.states[node.index] = after;
+    this.#signatures.note(sends);
+    for (const envelope of sends)
+      this.#nextInboxes[this.envelopes.receiver(envelope)]!.push(envelope);
+    const matters = sends.length > 0 || !sameState(node, before, after);
+    return { named, sends, matters };
+  }
+
+  /** Returns a state as rules receive it: frozen, with sets and maps in canonical order. */
+  #canonical(node: Node, { state }: { readonly state: object }): object {
+    return deepFreeze(node.state.decode(node.state.encode(state)) as object);
+  }
+}
+
+/** A run of loyal nodes that lasts longer than this counts as endless. */
+export const MAX_ROUNDS = 64;
+
+const MIN_ROUNDS = new WeakMap<Instance, number>();
+
+/**
+ * The number of rounds in the longest run of loyal nodes. Every run with traitors lasts at least as
+ * long, since a traitor may hold back in one round what it says in a later one.
+ */
+export const leastRounds = (instance: Instance): number => {
+  const known = MIN_ROUNDS.get(instance);
+  if (known !== undefined) return known;
+  const choices = initialOutcomes(instance);
+  let most = 0;
+  for (const chosen of combinations(choices.map(({ length }) => length))) {
+    const outcomes = choices.map((some, node) => some[chosen[node]!]!);
+    most = Math.max(most, loyalRun(instance, outcomes).round);
+  }
+  MIN_ROUNDS.set(instance, most);
+  return most;
+};
+
+/**
+ * Runs an instance with loyal nodes only, to its end or for `MAX_ROUNDS`. There are no answers to
+ * traitors in it: whoever does not receive a message should not be sent it.
+ */
+export const loyalRun = (instance: Instance, outcomes: Strategy["outcomes"]): RoundRun =>
+  new RoundRun({ ...instance, traitors: 0 }, { traitors: [], outcomes, said: [] }).run(
+    MAX_ROUNDS * instance.nodes.length,
+  );
+
+const sameState = ({ state }: Node, a: object, b: object): boolean =>
+  state.encode(a).join() === state.encode(b).join();
+
+/** Counts the messages that loyal nodes have read, and the silences that they noticed. */
+export const readsIn = (turns: readonly Turn[]): number =>
+  turns.reduce((sum, { heard }) => sum + heard.length, 0);

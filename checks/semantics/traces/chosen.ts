@@ -1,0 +1,30 @@
+/** Finds what a trace assumes of nodes that have several initial states. */
+import { isRecord } from "../../base/records.ts";
+import { initialOutcomes } from "../../model/initial.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { Counterexample, Json } from "../../results/trace.ts";
+import { sameJson, toJson } from "../../model/schema/to-json.ts";
+
+/** For each loyal node, the fields of its initial state that could have been otherwise. */
+export const chosenIn = (
+  instance: Instance,
+  initial: Counterexample["initial"],
+  traitors: readonly number[],
+): Pick<Counterexample, "chosen"> => {
+  const chosen = initialOutcomes(instance).flatMap((outcomes, index) => {
+    const { id } = instance.nodes[index]!;
+    const state = initial[id]!;
+    const others = outcomes.map((one) => toJson(one.state)).filter((one) => !sameJson(one, state));
+    return others.length === 0 || traitors.includes(index) ? [] : [[id, differing(state, others)]];
+  });
+  return chosen.length === 0 ? {} : { chosen: Object.fromEntries(chosen) };
+};
+
+/** The fields of a state that differ in one of the others; all if it only lacks some of theirs. */
+const differing = (state: Json, others: readonly Json[]): Json => {
+  if (!isRecord(state)) return state;
+  const fields = Object.entries(state).filter(([name, value]) =>
+    others.some((other) => !isRecord(other) || !(name in other) || !sameJson(other[name]!, value)),
+  );
+  return fields.length === 0 ? state : Object.fromEntries(fields);
+};

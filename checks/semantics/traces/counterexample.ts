@@ -1,0 +1,265 @@
+/** Builds the reported trace of a path by running the path through the plain interpreter. */
+import type { Outcome } from "../../../models/language/protocol.ts";
+import { InvalidModel } from "../../base/errors.ts";
+import type { Instance } from "../../model/instance.ts";
+import { locateRules } from "../../base/host/locate.ts";
+import type { Counterexample, Message, Step } from "../../results/report.ts";
+import { arrayKindsOf } from "../../model/schema/arrays.ts";
+import { toJson } from "../../model/schema/to-json.ts";
+import { chosenIn } from "./chosen.ts";
+import type { Interpreter } from "../interpreter/interpreter.ts";
+import { inFlight, NotEnabled, type ActionResult, type World } from "../interpreter/world.ts";
+import { isFault, type Action } from "../actions.ts";
+import { Ballots } from "../network/votes.ts";
+import { earlierInQueue } from "../network/inbox.ts";
+import type { Replayer } from "./replayer.ts";
+import { vanishedIn } from "./vanished.ts";
+
+/** An initial state and the actions from it, on plain values. */
+export interface PlainPath {
+  /** The initial outcome of each node; arbitrary for a traitor without a state. */
+  readonly outcomes: readonly Outcome<object>[];
+  /** Node indices, ascending. */
+  readonly traitors: readonly number[];
+  readonly actions: readonly Action[];
+}
+
+/**
+ * The result of each action of a path, after one for the initial world.
+ * @throws InvalidModel if an action is not enabled: then a rule is not deterministic.
+ */
+export const follow = (
+  interpreter: Interpreter,
+  { outcomes, actions, traitors }: PlainPath,
+): readonly ActionResult[] => {
+  let taken: ActionResult = { world: interpreter.start(outcomes, traitors), sends: [], unsent: [] };
+  return [
+    taken,
+    ...actions.map((action) => (taken = repeatAction(interpreter, taken.world, action))),
+  ];
+};
+
+const repeatAction = (interpreter: Interpreter, world: World, action: Action): ActionResult => {
+  try {
+    return interpreter.take(world, action);
+  } catch (error) {
+    if (!(error instanceof NotEnabled)) throw error;
+    const message = `it is not deterministic: when the trace was run again, ${error.message}`;
+    throw new InvalidModel(message, { rule: error.rule });
+  }
+};
+
+/** Runs actions again. Its traces say `minimal`, since a search finds shortest paths. */
+export const actionReplayer = (interpreter: Interpreter): Replayer<PlainPath> => ({
+  traceOf: (path) => traceOf(interpreter, path),
+  snapshots: (path) => follow(interpreter, path).map(({ world }) => interpreter.snapshot(world)),
+});
+
+/** The trace of a path, whatever it leads to. */
+export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexample => {
+  const taken = follow(interpreter, path);
+  const fired = path.actions.map((action) => firedBy(interpreter, action));
+  const places = locateRules(fired.map((event) => event?.written ?? {}));
+  const steps = path.actions.map((action, at) => ({
+    ...stepOf(interpreter, action, taken[at + 1]!),
+    ...lostBy(interpreter, action, taken[at]!.world),
+    ...countedBefore(interpreter, action, taken[at]!.world),
+    ...vanishedBy(interpreter, path, taken, at),
+    rule: (fired[at]?.written ?? null) === null ? null : fired[at]!.name,
+    section: fired[at]?.written?.section ?? null,
+    source: (fired[at]?.written ?? null) === null ? null : (places[at] ?? null),
+  }));
+  const initial = statesOf(interpreter.instance, taken[0]!.world);
+  return {
+    length: steps.length,
+    lies: path.actions.filter(({ said }) => said === "lie").length,
+    faults: path.actions.filter(isFault).length,
+    traitors: path.traitors.map((index) => interpreter.instance.nodes[index]!.id),
+    minimal: true,
+    initial,
+    ...chosenIn(interpreter.instance, initial, path.traitors),
+    ...downIn(interpreter.instance, taken[0]!.world),
+    ...apartIn(interpreter.instance),
+    ...withoutIn(interpreter.instance),
+    arrays: arraysOf(interpreter.instance),
+    sent: sentIn(interpreter, taken[0]!.world),
+    steps,
+    pending: pendingIn(interpreter, path, taken.at(-1)!.world),
+    path: null,
+    why: null,
+  };
+};
+
+export const arraysOf = ({ nodes }: Instance): NonNullable<Counterexample["arrays"]> =>
+  Object.fromEntries(nodes.map(({ id, shape }) => [id, arrayKindsOf(shape)]));
+
+const statesOf = ({ nodes }: Instance, { states }: World): Counterexample["initial"] =>
+  Object.fromEntries(nodes.map(({ id, index }) => [id, toJson(states[index])]));
+
+const downIn = ({ nodes }: Instance, { up }: World): Pick<Counterexample, "down"> => {
+  const down = nodes.flatMap(({ id, index }) => (up[index]! ? [] : [id]));
+  return down.length === 0 ? {} : { down };
+};
+
+const apartIn = ({ nodes, apart }: Instance): Pick<Counterexample, "apart"> =>
+  apart.side.length === 0 ? {} : { apart: apart.side.map((index) => nodes[index]!.id) };
+
+/** Symmetry is left out, since it changes no action. */
+export const withoutIn = (instance: Instance): Pick<Counterexample, "without"> => {
+  const without = instance.without.filter((name) => name !== "symmetric");
+  return without.length === 0 ? {} : { without };
+};
+
+export const sentIn = (interpreter: Interpreter, world: World): Counterexample["sent"] =>
+  inFlight(world, interpreter.envelopes).map((envelope) => messageOf(interpreter, envelope));
+
+/** Messages in flight at the end. In a set they are never removed: there, only undelivered ones. */
+const pendingIn = (
+  interpreter: Interpreter,
+  { actions }: PlainPath,
+  world: World,
+): readonly Message[] => {
+  const { envelopes } = interpreter;
+  const arrived = deliveredBy(actions);
+  return inFlight(world, envelopes)
+    .filter((envelope) => envelopes.kind(envelope) !== "set" || !arrived.has(envelope))
+    .map((envelope) => messageOf(interpreter, envelope));
+};
+
+const deliveredBy = (actions: readonly Action[]): ReadonlySet<number> =>
+  new Set(actions.flatMap((one) => (one.kind === "deliver" ? [one.subject] : [])));
+
+/** @param taken the results of `follow`. @param at the index of an action of the path. */
+const vanishedBy = (
+  interpreter: Interpreter,
+  { actions }: PlainPath,
+  taken: readonly ActionResult[],
+  at: number,
+): Pick<Step, "vanished"> => {
+  const delivered = deliveredBy(actions.slice(0, at));
+  const situation = { action: actions[at]!, before: taken[at]!.world, delivered };
+  const vanished = vanishedIn(interpreter, situation, taken[at + 1]!).map(
+    ({ envelope, reason }) => ({ ...messageOf(interpreter, envelope), reason }),
+  );
+  return vanished.length === 0 ? {} : { vanished };
+};
+
+type Interned = Pick<Interpreter, "instance" | "envelopes">;
+
+/** Converts an interned envelope to the form that reports have. */
+export const messageOf = ({ instance, envelopes }: Interned, envelope: number): Message => {
+  const { id, receives } = instance.nodes[envelopes.receiver(envelope)]!;
+  const { tag } = receives[envelopes.tag(envelope)]!;
+  const from = instance.nodes[envelopes.sender(envelope)]!.id;
+  return { from, to: id, tag, payload: toJson(envelopes.payload(envelope)) };
+};
+
+/** The event that an action is about, with its rule; null for actions without an event. */
+export const eventOf = ({ instance, envelopes }: Interned, action: Action): Event | null => {
+  const { kind, node, subject } = action;
+  switch (kind) {
+    case "joint": {
+      const { tag, name, rule, payload } = instance.joint[subject]!;
+      return { tag, name, written: rule, payload };
+    }
+    case "timer":
+    case "request":
+    case "suspect":
+    case "restart":
+      return instance.nodes[node]!.inputs[subject]!;
+    case "deliver":
+    case "discard":
+    case "drop":
+    case "duplicate": {
+      const { tag, name, rule } = instance.nodes[node]!.receives[envelopes.tag(subject)]!;
+      return { tag, name, written: rule, payload: envelopes.payload(subject) as object };
+    }
+    case "crash":
+    case "power-loss":
+    case "turn":
+    case "partition":
+    case "one-way":
+    case "heal":
+      return null;
+  }
+};
+
+/** The event whose rule an action fires; null if it fires none. */
+export const firedBy = (interned: Interned, action: Action): Event | null =>
+  FIRES_NO_RULE.has(action.kind) ? null : eventOf(interned, action);
+
+interface Event {
+  readonly tag: string;
+  readonly name: string;
+  readonly written: (object & { readonly section?: string }) | null;
+  readonly payload: object;
+}
+
+const MESSAGES: ReadonlySet<string> = new Set(["deliver", "discard", "drop", "duplicate"]);
+/** Actions whose event has a rule that was not called, or that returned null. */
+const FIRES_NO_RULE: ReadonlySet<string> = new Set(["discard", "drop", "duplicate"]);
+
+const stepOf = (
+  interpreter: Interpreter,
+  action: Action,
+  { world, sends, unsent }: ActionResult,
+): Omit<Step, "rule" | "section" | "source"> => {
+  const { instance, envelopes } = interpreter;
+  const { nodes } = instance;
+  const { kind, node, subject, leaving } = action;
+  const event = eventOf(interpreter, action);
+  const idOf = (index: number): string => nodes[index]!.id;
+  const isParting = kind === "partition" || kind === "one-way";
+  const partners = kind === "joint" ? instance.joint[subject]!.partners : [];
+  return {
+    action: kind,
+    node: node < 0 ? null : idOf(node),
+    from: MESSAGES.has(kind) ? idOf(envelopes.sender(subject)) : null,
+    message: event === null ? null : { tag: event.tag, payload: toJson(event.payload) },
+    lie: action.said === "lie",
+    round: null,
+    reads: [],
+    state: node < 0 ? null : toJson(world.states[node]),
+    sends: sends.map((envelope) => sentAs(interpreter, envelope)),
+    unsent: leaving === undefined ? null : unsent.map((envelope) => sentAs(interpreter, envelope)),
+    side: isParting ? instance.partitions[subject]!.side.map(idOf) : [],
+    partners: partners.map((at) => ({ node: idOf(at), state: toJson(world.states[at]) })),
+  };
+};
+
+/** The messages that a delivery overtakes in a lossy queue. @param before the world before it. */
+const lostBy = (
+  { instance, envelopes }: Interpreter,
+  { kind, node, subject }: Action,
+  { inboxes }: World,
+): Pick<Step, "lost"> => {
+  if (kind !== "deliver" || !envelopes.isLossy) return {};
+  const inbox = inboxes[node]!;
+  const place = inbox.indexOf(subject);
+  // What a traitor says overtakes nothing.
+  if (place < 0) return {};
+  const lost = earlierInQueue(inbox, place, envelopes).map((envelope) => {
+    const { tag, payload } = messageOf({ instance, envelopes }, envelope);
+    return { tag, payload };
+  });
+  return lost.length === 0 ? {} : { lost };
+};
+
+/** The votes that a node counts before the one that is delivered. */
+const countedBefore = (
+  { instance, envelopes }: Interpreter,
+  { kind, node, subject }: Action,
+  { inboxes, traitors }: World,
+): Pick<Step, "counted"> => {
+  if (kind !== "deliver" || instance.nodes[node]!.receives[envelopes.tag(subject)]!.votes === null)
+    return {};
+  const ballots = new Ballots(instance, envelopes);
+  const votes = ballots.like(subject, inboxes[node]!, traitors);
+  const counted = ballots.before(votes, subject).map(({ by }) => by);
+  return counted.length === 0 ? {} : { counted };
+};
+
+const sentAs = (interpreter: Interpreter, envelope: number): Step["sends"][number] => {
+  const { to, tag, payload } = messageOf(interpreter, envelope);
+  return { to, tag, payload };
+};

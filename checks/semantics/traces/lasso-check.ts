@@ -1,0 +1,170 @@
+/** Judges runs without end on plain values: whether they break a promise, and are fair. */
+import { InvalidModel } from "../../base/errors.ts";
+import { isUpToTraitors, type Action } from "../actions.ts";
+import { type Classes, Fairness, Starvation } from "../fairness.ts";
+import { whyOf } from "../explanation/why.ts";
+import type { Claim } from "../../model/properties/claims.ts";
+import { isDue, settles } from "../../model/properties/evaluate.ts";
+import type { Counterexample } from "../../results/trace.ts";
+import { actionReplayer, follow, traceOf, type PlainPath } from "./counterexample.ts";
+import type { Interpreter } from "../interpreter/interpreter.ts";
+import { Impossible, isSameWorld, keyOf, type World } from "../interpreter/world.ts";
+
+/** The most worlds after a trap that a replay looks at. */
+export const MAX_FOLLOWING = 20_000;
+
+/**
+ * Returns the ending of a run that breaks a promise; null if it does not.
+ * Undefined if too much can follow the run to say whether it ends in a trap.
+ * @param loop the number of steps before those that repeat for ever; by default, any is tried.
+ */
+export const endingOf = (
+  interpreter: Interpreter,
+  claim: Claim,
+  path: PlainPath,
+  loop?: number,
+): Ending | null | undefined => {
+  const worlds = follow(interpreter, path).map(({ world }) => world);
+  if (claim.property.kind === "alwaysPossible") {
+    const isPossible = canReach(interpreter, claim, worlds.at(-1)!, MAX_FOLLOWING);
+    if (isPossible === null) return undefined;
+    return isPossible ? null : { trap: { goesOn: [], wayOut: null } };
+  }
+  // Of several loops, the shortest.
+  const begins = loop === undefined ? [...worlds.keys()].toReversed() : [loop];
+  const { actions } = path;
+  const found = begins.find((at) =>
+    breaksPromise(interpreter, claim, { worlds, actions, loop: at }),
+  );
+  return found === undefined ? null : { loop: found };
+};
+
+type Ending = Pick<Counterexample, "loop" | "trap">;
+
+/**
+ * The trace of a broken promise, with an explanation.
+ * @param isShortest whether it is known that only the last step leads into a trap.
+ */
+export const endlessTrace = (
+  interpreter: Interpreter,
+  path: PlainPath,
+  { claim, claims }: { readonly claim: Claim; readonly claims: readonly Claim[] },
+  ending: Ending,
+  isShortest = false,
+): Counterexample => {
+  const trace = { ...traceOf(interpreter, path), minimal: false };
+  const { snapshots } = actionReplayer(interpreter);
+  const outOfReach = ending.trap && {
+    outOfReach: { claim, since: isShortest ? trace.length : trapEntry(interpreter, claim, path) },
+  };
+  const why = whyOf({ claim, claims, trace, snapshots: snapshots(path), ...outOfReach });
+  return { ...trace, why, ...ending };
+};
+
+/** The number of steps after which a run that ends in a trap is in it for good. */
+const trapEntry = (interpreter: Interpreter, claim: Claim, path: PlainPath): number =>
+  follow(interpreter, path)
+    .slice(0, -1)
+    .findLastIndex(({ world }) => canReach(interpreter, claim, world, MAX_FOLLOWING) !== false) + 1;
+
+/** A run: its worlds after 0, 1, 2, ... steps, and the actions between them. */
+interface Run {
+  readonly worlds: readonly World[];
+  readonly actions: readonly Action[];
+  /** The number of steps before those that repeat for ever. */
+  readonly loop: number;
+}
+
+/**
+ * Whether a run breaks a promise: from some state on, in which it is due, it is never kept; and the
+ * run returns to where its loop begins, and puts off nothing for ever.
+ */
+export const breaksPromise = (interpreter: Interpreter, claim: Claim, run: Run): boolean => {
+  const { worlds, loop } = run;
+  const { instance } = interpreter;
+  const { kept, isOwed } = obligationAfter(interpreter, claim, worlds);
+  const closes = worlds[loop] !== undefined && isSameWorld(instance, worlds[loop], worlds.at(-1)!);
+  return isOwed && kept < loop && closes && isFair(interpreter, run);
+};
+
+/**
+ * The last of some worlds with the goal, or -1; and whether the property was triggered after it.
+ */
+export const obligationAfter = (
+  interpreter: Interpreter,
+  claim: Claim,
+  worlds: readonly World[],
+) => {
+  const seen = worlds.map((world) => interpreter.snapshot(world));
+  const kept = seen.findLastIndex((snapshot) => !settles(snapshot, claim));
+  const isOwed = seen.some((snapshot, at) => at > kept && isDue(snapshot, claim, at === 0));
+  return { kept, isOwed };
+};
+
+/** Whether the loop of a run is fair. A run that only a limit of the scenario stops is not. */
+const isFair = (interpreter: Interpreter, { worlds, actions, loop }: Run): boolean => {
+  const { instance, envelopes } = interpreter;
+  const fairness = new Fairness(instance, envelopes);
+  const classify = (world: World, action: Action): Classes =>
+    fairness.classify(interpreter.transition(world, action), world.traitors);
+  if (loop === actions.length && limitedIn(interpreter, worlds[loop]!, true).length > 0)
+    return false;
+  const starvation = new Starvation();
+  for (const [at, world] of worlds.entries()) {
+    if (at < loop) continue;
+    const enabled = [...interpreter.moves(world)].flatMap((one) => classify(world, one).enables);
+    const served = actions[at] === undefined ? [] : classify(world, actions[at]).serves;
+    starvation.visit({ enabled, served });
+  }
+  return starvation.isFair;
+};
+
+/**
+ * The timers and joint steps that would change a world if their limits were not used up.
+ * @param mayLose whether the run may lose what they send.
+ */
+const limitedIn = (interpreter: Interpreter, world: World, mayLose: boolean): readonly Action[] => {
+  const { instance, envelopes } = interpreter;
+  const fairness = new Fairness(instance, envelopes);
+  const changes = (action: Action, pool: number): boolean => {
+    try {
+      const raised = { ...world, left: world.left.with(pool, 1) };
+      const { world: after, sends } = interpreter.take(raised, action);
+      const { inboxes } = mayLose && sends.every(fairness.isRepeatable) ? world : after;
+      return !isSameWorld(instance, world, { ...after, inboxes });
+    } catch (error) {
+      if (error instanceof Impossible || error instanceof InvalidModel)
+        return error instanceof InvalidModel;
+      throw error;
+    }
+  };
+  return interpreter.spontaneous(world).filter((action) => {
+    const pool = fairness.limitOf(action);
+    return world.left[pool] === 0 && changes(action, pool);
+  });
+};
+
+/**
+ * Whether fault-free steps lead from a world to the goal, or to where a limit hides what follows;
+ * null if more than `most` worlds follow.
+ */
+export const canReach = (
+  interpreter: Interpreter,
+  claim: Claim,
+  from: World,
+  most: number,
+): boolean | null => {
+  const worlds = new Map([[keyOf(interpreter.instance, from), from]]);
+  for (const world of worlds.values()) {
+    if (!settles(interpreter.snapshot(world), claim)) return true;
+    if (limitedIn(interpreter, world, false).length > 0) return true;
+    if (worlds.size > most) return null;
+    for (const action of interpreter.moves(world)) {
+      if (isUpToTraitors(action)) continue;
+      const next = interpreter.take(world, action).world;
+      const key = keyOf(interpreter.instance, next);
+      if (!worlds.has(key)) worlds.set(key, next);
+    }
+  }
+  return false;
+};

@@ -1,0 +1,123 @@
+/** The format of stored traces: what a replay needs, without anything that the model determines. */
+import type { CheckReport } from "../../results/report.ts";
+import type { ActionKind, Counterexample, Json, Read, Sent, Step } from "../../results/trace.ts";
+
+/** A recorded trace. A report of `check` with a counterexample is one, too. */
+export interface Trace {
+  readonly scenario: string;
+  /** The bug that the model had; none by default. */
+  readonly bug?: string | null;
+  readonly parameters: Readonly<Record<string, Json>>;
+  /** The property that the last step violates. */
+  readonly property: string | null;
+  /** The properties that were judged; by default, all of the model. */
+  readonly properties?: readonly { readonly name: string }[];
+  readonly counterexample: Recorded;
+}
+
+export interface Recorded {
+  readonly traitors?: readonly string[];
+  /** Reductions of the scenario that the steps are run without; none by default. */
+  readonly without?: NonNullable<Counterexample["without"]>;
+  readonly initial: Counterexample["initial"];
+  /** Messages in flight before the first step; none by default. */
+  readonly sent?: readonly (RecordedMessage & { readonly from: string; readonly to: string })[];
+  readonly steps: readonly RecordedStep[];
+  /** The number of steps before those that repeat for ever; by default, none do. */
+  readonly loop?: number;
+}
+
+export interface RecordedStep {
+  readonly action: ActionKind;
+  readonly node?: string | null;
+  readonly from?: string | null;
+  readonly message?: RecordedMessage | null;
+  /** For a message of a traitor: false if a loyal node in its place would have sent it, too. */
+  readonly lie?: boolean;
+  /** The state after a restart, since a node may restart in several ways. */
+  readonly state?: Json;
+  /** Messages that were sent: for restarts, and for steps during which the node crashes. */
+  readonly sends?: readonly Sent[];
+  readonly unsent?: readonly Sent[] | null;
+  readonly side?: readonly string[];
+  readonly partners?: readonly { readonly node: string }[];
+  readonly round?: number | null;
+  readonly reads?: readonly { readonly from: string; readonly message: RecordedMessage | null }[];
+}
+
+export interface RecordedMessage {
+  readonly tag: string;
+  /** The fields; none by default. */
+  readonly payload?: Json;
+}
+
+/** The fields that all reports of a violation have in common. */
+export interface Violation extends Pick<
+  CheckReport,
+  | "model"
+  | "scenario"
+  | "bug"
+  | "parameters"
+  | "property"
+  | "counterexample"
+  | "assumptions"
+  | "fallbacks"
+> {
+  /** All properties that were judged. */
+  readonly properties: readonly { readonly name: string }[];
+  readonly others?: CheckReport["others"];
+}
+
+/** Extracts the recorded trace from a report; null if it has no counterexample. */
+export const recordedOf = (
+  report: Violation,
+  /** All properties of the model: the trace names the judged ones only if some are missing. */
+  declared: readonly string[],
+): Trace | null => {
+  const { scenario, bug, parameters, property, properties, counterexample } = report;
+  if (counterexample === null || property === null) return null;
+  const { traitors, without, initial, sent, steps, loop } = counterexample;
+  const judged = new Set(properties.map(({ name }) => name));
+  return {
+    scenario,
+    ...(bug !== null && { bug }),
+    parameters,
+    property,
+    ...(!declared.every((name) => judged.has(name)) && {
+      properties: properties.map(({ name }) => ({ name })),
+    }),
+    counterexample: {
+      ...(traitors.length > 0 && { traitors }),
+      ...(without !== undefined && { without }),
+      initial,
+      ...(sent.length > 0 && { sent }),
+      steps: steps.map((step) => recordedStep(step, traitors)),
+      ...(loop !== undefined && { loop }),
+    },
+  };
+};
+
+const recordedStep = (step: Step, traitors: readonly string[]): RecordedStep => {
+  const { action, node, from, message, round, reads, state, sends, unsent, side, partners } = step;
+  const heard = reads.flatMap((read) =>
+    read.message === null ? [] : [{ from: read.from, message: recordedMessage(read.message) }],
+  );
+  const isRestart = action === "restart";
+  return {
+    action,
+    ...(round !== null && { round }),
+    ...(node !== null && { node }),
+    ...(from !== null && { from }),
+    ...(message !== null && !isRestart && { message: recordedMessage(message) }),
+    ...(action === "deliver" && traitors.includes(from!) && !step.lie && { lie: false }),
+    ...(isRestart && { state }),
+    ...((isRestart || unsent !== null) && sends.length > 0 && { sends }),
+    ...(unsent !== null && { unsent }),
+    ...(side.length > 0 && { side }),
+    ...(partners.length > 0 && { partners: partners.map((partner) => ({ node: partner.node })) }),
+    ...(heard.length > 0 && { reads: heard }),
+  };
+};
+
+const recordedMessage = ({ tag, payload }: NonNullable<Read["message"]>): RecordedMessage =>
+  JSON.stringify(payload) === "{}" ? { tag } : { tag, payload };

@@ -1,0 +1,118 @@
+/**
+ * Replays a recorded trace in rounds. The traitors, the initial states and the messages of traitors
+ * are taken from the trace; everything else has to come out as recorded.
+ */
+import type { Said, Strategy, StrategyPrefix } from "../adversary/strategy.ts";
+import { CannotHappen, MalformedStep } from "../../base/errors.ts";
+import { combinations } from "../../model/initial.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { Claim } from "../../model/properties/claims.ts";
+import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
+import { print } from "../../model/schema/print.ts";
+import { messageOf } from "./counterexample.ts";
+import { readsIn, RoundRun } from "../rounds/run.ts";
+import type { Turn } from "../rounds/turn.ts";
+import type { Recorded, RecordedStep } from "./recorded.ts";
+import type { Message } from "../../results/report.ts";
+import {
+  atStep,
+  matchingFirst,
+  matchingOutcomes,
+  nodeNamed,
+  traitorsIn,
+  readMessage,
+  type Followed,
+} from "./trace-parts.ts";
+
+export const followRounds = (
+  instance: Instance,
+  claim: Claim,
+  { steps, initial, sent = [], traitors: named = [] }: Recorded,
+): Followed<StrategyPrefix> => {
+  const traitors = traitorsIn(instance, named);
+  const said = steps.flatMap((step, index) =>
+    atStep(index + 1, () => saidIn(instance, traitors, step)),
+  );
+  const choices = matchingOutcomes(instance, initial);
+  let refusal: unknown = null;
+  // Several outcomes may have the recorded state, and differ in what they send.
+  const starts = [...combinations(choices.map(({ length }) => length))].map((chosen) =>
+    choices.map((some, node) => some[chosen[node]!]!),
+  );
+  const strategies = starts.map((outcomes) => ({ traitors, outcomes, said }));
+  for (const strategy of matchingFirst(strategies, sent, (one) => sentAt(instance, one)))
+    try {
+      const run = follow(instance, strategy, steps, (snapshot) => settles(snapshot, claim));
+      return {
+        run: { strategy, turns: run.turns.length },
+        length: readsIn(run.turns),
+        isViolated: settles(run.snapshot, claim),
+      };
+    } catch (error) {
+      refusal ??= error;
+    }
+  throw refusal;
+};
+
+const sentAt = (instance: Instance, strategy: Strategy): readonly Message[] => {
+  const run = new RoundRun(instance, strategy);
+  return run.sentAtFirst.map((envelope) => messageOf(run, envelope));
+};
+
+const saidIn = (
+  instance: Instance,
+  traitors: readonly number[],
+  step: RecordedStep,
+): readonly Said[] => {
+  const { round = null, reads = [] } = step;
+  if (step.action !== "turn" || round === null)
+    throw new MalformedStep(`a ${step.action}, and the model runs in rounds`);
+  const reader = nodeNamed(instance, step.node);
+  return reads.flatMap(({ from, message }) => {
+    const sender = nodeNamed(instance, from).index;
+    if (message === null || !traitors.includes(sender)) return [];
+    return [{ round, from: sender, to: reader.index, ...readMessage(instance, reader, message) }];
+  });
+};
+
+const follow = (
+  instance: Instance,
+  strategy: Strategy,
+  steps: readonly RecordedStep[],
+  isOver: (snapshot: Snapshot) => boolean,
+): RoundRun => {
+  const run = new RoundRun(instance, strategy);
+  for (const [index, step] of steps.entries()) {
+    if (isOver(run.snapshot)) break;
+    atStep(index + 1, () => {
+      const turn = run.run(index + 1).turns[index];
+      compare(run, step, turn);
+    });
+  }
+  return run;
+};
+
+/** @throws CannotHappen if a recorded step differs from the turn that the model takes now. */
+const compare = (run: RoundRun, step: RecordedStep, turn: Turn | undefined): void => {
+  const refuse = (why: string): never => {
+    throw new CannotHappen(`it cannot happen: ${why}`);
+  };
+  if (turn === undefined) return refuse("the run is over");
+  const { id } = run.instance.nodes[turn.node]!;
+  if (id !== step.node || turn.round !== step.round)
+    return refuse(`it is the turn of ${id} in round ${turn.round}`);
+  const recorded = (step.reads ?? []).flatMap(({ from, message }) =>
+    message === null ? [] : [{ from, tag: message.tag, payload: message.payload ?? {} }],
+  );
+  const heard = turn.heard.filter(({ envelope }) => envelope !== null);
+  heard.forEach(({ from, envelope }, place) => {
+    const { tag, payload } = messageOf(run, envelope!);
+    const read = recorded[place];
+    const now = `${tag} ${print(payload)} from ${run.instance.nodes[from]!.id}`;
+    if (read === undefined) return refuse(`${id} reads ${now} too`);
+    const then = `${read.tag} ${print(read.payload)} from ${read.from}`;
+    if (now !== then) refuse(`${id} reads ${now}, not ${then}`);
+  });
+  const missing = recorded[heard.length];
+  if (missing !== undefined) refuse(`${missing.from} does not send ${missing.tag} to ${id}`);
+};

@@ -1,0 +1,176 @@
+/** Replays a recorded trace, step by step, against the current text of its model. */
+import type { Model, Outcome } from "../../../models/language/protocol.ts";
+import { grouped } from "../../base/counted.ts";
+import { UsageError } from "../../base/errors.ts";
+import { combinations, mayStart } from "../../model/initial.ts";
+import { instanceOf } from "../../model/instance.ts";
+import { askedOf, claimsOf, readsHistory, type Claim } from "../../model/properties/claims.ts";
+import { settles } from "../../model/properties/evaluate.ts";
+import type { Counterexample } from "../../results/report.ts";
+import { parametersFromJson } from "../../model/parameters.ts";
+import { actionReplayer, sentIn, traceOf, type PlainPath } from "./counterexample.ts";
+import { endingOf, endlessTrace, MAX_FOLLOWING } from "./lasso-check.ts";
+import { followRounds } from "./replay-rounds.ts";
+import { counterexampleOf, type Replayer } from "./replayer.ts";
+import { strategyReplayer } from "./round-counterexample.ts";
+import {
+  atStep,
+  matchingFirst,
+  matchingOutcomes,
+  traitorsIn,
+  type Followed,
+} from "./trace-parts.ts";
+import { Interpreter } from "../interpreter/interpreter.ts";
+import type { Recorded, RecordedStep, Trace } from "./recorded.ts";
+import type { World } from "../interpreter/world.ts";
+import { actionOf } from "./trace-actions.ts";
+
+interface ReplayOutcome {
+  readonly outcome: "violates" | "holds";
+  readonly property: string;
+  readonly length: number;
+  /** Builds the full trace of the replay, with the states and messages of the current model. */
+  readonly show: () => Counterexample;
+}
+
+/**
+ * Replays a trace until its property is violated, or to its end.
+ * @throws CannotHappen that names the step which is not enabled, UsageError for a trace with names
+ * or values that the model does not have.
+ */
+export const replayTrace = (model: Model, trace: Trace): ReplayOutcome => {
+  const { scenario, bug = null, property, properties, counterexample } = trace;
+  const parameters = parametersFromJson(model, trace.parameters);
+  const instance = instanceOf(model, {
+    scenario,
+    parameters,
+    without: counterexample.without,
+    ...(bug !== null && { bug }),
+  });
+  const judged = properties?.map(({ name }) => name) ?? Object.keys(model.properties);
+  const claims = claimsOf(instance, [...judged, ...(property ? [property] : [])], false);
+  const claim = claims.find(({ name }) => name === property);
+  if (claim === undefined) throw new UsageError("the trace names no property that it violates");
+  const ended = <T>(
+    replayer: Replayer<T>,
+    { run, length, isViolated }: Followed<T>,
+  ): ReplayOutcome => ({
+    outcome: isViolated ? "violates" : "holds",
+    property: claim.name,
+    length,
+    show: () =>
+      isViolated
+        ? counterexampleOf(replayer, run, { claim, claims, minimal: false })
+        : replayer.traceOf(run),
+  });
+  if (instance.inRounds)
+    return ended(strategyReplayer(instance), followRounds(instance, claim, counterexample));
+  const interpreter = new Interpreter(instance, readsHistory(instance, claims));
+  if (askedOf(claim) === "run")
+    return replayPromise(interpreter, { claim, claims }, counterexample);
+  return ended(actionReplayer(interpreter), followActions(interpreter, claim, counterexample));
+};
+
+/** Follows a run without end, or into a trap: only at its end is there anything to judge. */
+const replayPromise = (
+  interpreter: Interpreter,
+  asked: { readonly claim: Claim; readonly claims: readonly Claim[] },
+  recorded: Recorded,
+): ReplayOutcome => {
+  const run = endOf(interpreter, recorded);
+  const { length } = run.actions;
+  const { name } = asked.claim;
+  const ending = endingOf(interpreter, asked.claim, run, recorded.loop ?? length);
+  if (ending === undefined)
+    throw new UsageError(
+      `${name}: more than ${grouped(MAX_FOLLOWING)} states follow the end of the trace; ` +
+        "check the model instead",
+    );
+  if (ending === null)
+    return { outcome: "holds", property: name, length, show: () => traceOf(interpreter, run) };
+  const show = (): Counterexample => endlessTrace(interpreter, run, asked, ending);
+  return { outcome: "violates", property: name, length, show };
+};
+
+const followActions = (
+  interpreter: Interpreter,
+  claim: Claim,
+  recorded: Recorded,
+): Followed<PlainPath> => {
+  // A changed model may violate the claim earlier, and not allow the remaining steps.
+  const isSettled = ({ world, previous }: Pick<TraceEnd, "world" | "previous">): boolean =>
+    settles(
+      interpreter.snapshot(world),
+      claim,
+      previous === null ? undefined : interpreter.snapshot(previous),
+    );
+  const end = endOf(interpreter, recorded, isSettled);
+  return { run: end, length: end.actions.length, isViolated: isSettled(end) };
+};
+
+/** The last world of a replayed trace, and the path to it. */
+export interface TraceEnd extends PlainPath {
+  readonly world: World;
+  /** The world before the last step, if there is a step. */
+  readonly previous: World | null;
+}
+
+/**
+ * Runs the recorded steps. Several initial worlds may have the recorded states, and differ in the
+ * messages sent. Those with the recorded messages are tried first; the first one in which all steps
+ * are enabled is used.
+ * @param isOver called before each step; true skips the remaining steps.
+ * @throws UsageError that names the step which is not enabled.
+ */
+export const endOf = (
+  interpreter: Interpreter,
+  { traitors: named = [], initial, sent = [], steps }: Recorded,
+  isOver: (end: TraceEnd) => boolean = () => false,
+): TraceEnd => {
+  let refusal: Error | null = null;
+  const traitors = traitorsIn(interpreter.instance, named);
+  const starts = [...startsOf(interpreter, matchingOutcomes(interpreter.instance, initial))];
+  const sentAt = (one: (typeof starts)[number]) =>
+    sentIn(interpreter, interpreter.start(one, traitors));
+  for (const outcomes of matchingFirst(starts, sent, sentAt))
+    try {
+      let end: TraceEnd = {
+        world: interpreter.start(outcomes, traitors),
+        previous: null,
+        outcomes,
+        traitors,
+        actions: [],
+      };
+      for (const [index, step] of steps.entries()) {
+        if (isOver(end)) break;
+        end = takeStep(interpreter, end, step, index + 1);
+      }
+      return end;
+    } catch (error) {
+      if (!(error instanceof Error)) throw error;
+      refusal ??= error;
+    }
+  throw refusal ?? new UsageError("initial: the nodes do not start so together");
+};
+
+function* startsOf(
+  interpreter: Interpreter,
+  choices: readonly (readonly Outcome<object>[])[],
+): Generator<readonly Outcome<object>[]> {
+  for (const chosen of combinations(choices.map(({ length }) => length))) {
+    const outcomes = choices.map((some, node) => some[chosen[node]!]!);
+    if (mayStart(interpreter.instance, outcomes)) yield outcomes;
+  }
+}
+
+const takeStep = (
+  interpreter: Interpreter,
+  end: TraceEnd,
+  step: RecordedStep,
+  number: number,
+): TraceEnd =>
+  atStep(number, () => {
+    const action = actionOf(interpreter, end.world, step);
+    const { world } = interpreter.take(end.world, action);
+    return { ...end, world, previous: end.world, actions: [...end.actions, action] };
+  });

@@ -1,0 +1,129 @@
+/** Builds the reported trace of a strategy by running it through the rules. */
+import type { Strategy, StrategyPrefix } from "../adversary/strategy.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { Claim } from "../../model/properties/claims.ts";
+import { settles } from "../../model/properties/evaluate.ts";
+import { locateRules } from "../../base/host/locate.ts";
+import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
+import { toJson } from "../../model/schema/to-json.ts";
+import { chosenIn } from "./chosen.ts";
+import { arraysOf, messageOf } from "./counterexample.ts";
+import type { Replayer } from "./replayer.ts";
+import { readsIn, RoundRun } from "../rounds/run.ts";
+import type { Heard, Turn } from "../rounds/turn.ts";
+
+/** Replays strategies. Its traces are not `minimal`: fewer lies may be enough. */
+export const strategyReplayer = (instance: Instance): Replayer<StrategyPrefix> => ({
+  traceOf: ({ strategy, turns }) => roundTraceOf(new RoundRun(instance, strategy), turns),
+  snapshots: ({ strategy, turns }) => {
+    const { length } = new RoundRun(instance, strategy).run(turns).turns;
+    const run = new RoundRun(instance, strategy);
+    // The run may end after its last turn, which is no turn of its own, but seen by properties.
+    return Array.from(
+      { length: length + 1 },
+      (_, at) => run.run(at === length ? turns : at).snapshot,
+    );
+  },
+});
+
+/** The trace of the first `turns` turns of a run, whatever they lead to. */
+export const roundTraceOf = (run: RoundRun, turns: number): Counterexample => {
+  const { instance, strategy } = run;
+  const initial = Object.fromEntries(
+    instance.nodes.map(({ id, index }) => [id, toJson(run.states[index])]),
+  );
+  const sent = run.sentAtFirst.map((envelope) => messageOf(run, envelope));
+  run.run(turns);
+  return {
+    length: readsIn(run.turns),
+    lies: run.lies,
+    faults: 0,
+    traitors: strategy.traitors.map((index) => instance.nodes[index]!.id),
+    minimal: false,
+    initial,
+    ...chosenIn(instance, initial, strategy.traitors),
+    arrays: arraysOf(instance),
+    sent,
+    steps: stepsOf(run),
+    pending: [],
+    path: null,
+    why: null,
+  };
+};
+
+/**
+ * The number of loyal turns after which a strategy first violates a claim.
+ * @throws Error if it never does: that is an engine bug.
+ */
+export const turnsUntil = (instance: Instance, strategy: Strategy, claim: Claim): number => {
+  const run = new RoundRun(instance, strategy);
+  while (!settles(run.snapshot, claim)) {
+    if (run.hasEnded)
+      throw new Error(`the strategy found for "${claim.name}" does not bear it out`);
+    run.run(run.turns.length + 1);
+  }
+  return run.turns.length;
+};
+
+const stepsOf = (run: RoundRun): readonly Step[] => {
+  const places = sourcesOf(run.turns);
+  return run.turns.map((turn) => {
+    const { id } = run.instance.nodes[turn.node]!;
+    const reads = turn.heard.map((heard) => readOf(run, heard, places));
+    return {
+      action: "turn",
+      node: id,
+      from: null,
+      message: null,
+      ...citationOf(turn.ended, places),
+      lie: reads.some(({ lie }) => lie),
+      round: turn.round,
+      reads,
+      state: toJson(turn.after),
+      sends: turn.sends.map((envelope) => {
+        const { to, tag, payload } = messageOf(run, envelope);
+        return { to, tag, payload };
+      }),
+      unsent: null,
+      side: [],
+      partners: [],
+    };
+  });
+};
+
+type Places = ReadonlyMap<object, string | null>;
+
+/** Locates each rule only once: a long counterexample has thousands of reads. */
+const sourcesOf = (turns: readonly Turn[]): Places => {
+  const fired = turns.flatMap(({ heard, ended }) => [...heard.map(({ rule }) => rule), ended]);
+  const rules = [...new Set(fired.flatMap((named) => (named === null ? [] : [named.rule])))];
+  const places = locateRules(rules);
+  return new Map(rules.map((rule, at) => [rule, places[at] ?? null]));
+};
+
+const citationOf = (
+  named: Heard["rule"],
+  places: Places,
+): Pick<Read, "rule" | "section" | "source"> =>
+  named === null
+    ? { rule: null, section: null, source: null }
+    : {
+        rule: named.name,
+        section: named.rule.section ?? null,
+        source: places.get(named.rule) ?? null,
+      };
+
+const readOf = (run: RoundRun, heard: Heard, places: Places): Read => {
+  const said = (envelope: number | null): { tag: string; payload: Json } | null => {
+    if (envelope === null) return null;
+    const { tag, payload } = messageOf(run, envelope);
+    return { tag, payload };
+  };
+  return {
+    from: run.instance.nodes[heard.from]!.id,
+    message: said(heard.envelope),
+    ...citationOf(heard.rule, places),
+    lie: heard.lie,
+    truth: said(heard.truth),
+  };
+};

@@ -1,0 +1,152 @@
+/** Reads parts of a recorded trace by the schemas of the current model. */
+import type { Outcome } from "../../../models/language/protocol.ts";
+import {
+  CannotHappen,
+  InvalidModel,
+  MalformedStep,
+  OutsideSchema,
+  UsageError,
+} from "../../base/errors.ts";
+import { initialOutcomes } from "../../model/initial.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { unknownName } from "../../base/names.ts";
+import type { Counterexample, Json, Message } from "../../results/report.ts";
+import { isRecord } from "../../base/records.ts";
+import { fromJson } from "../../model/schema/json.ts";
+import { toJson } from "../../model/schema/to-json.ts";
+import type { Recorded, RecordedMessage } from "./recorded.ts";
+import { Impossible } from "../interpreter/world.ts";
+
+/** A recorded trace that was replayed until its claim was violated, or to its end. */
+export interface Followed<T> {
+  readonly run: T;
+  readonly length: number;
+  readonly isViolated: boolean;
+}
+
+/**
+ * The initial outcomes of each node that have the recorded state. A changed model may have other
+ * fields: then those outcomes that agree with the record in all common fields.
+ * @throws CannotHappen if a node has none.
+ */
+export const matchingOutcomes = (
+  instance: Instance,
+  initial: Counterexample["initial"],
+): readonly (readonly Outcome<object>[])[] =>
+  initialOutcomes(instance).map((outcomes, index) => {
+    const node = instance.nodes[index]!;
+    const bytes = (state: unknown): string => node.state.encode(state).join();
+    const wanted = orOutsideSchema(() => bytes(readState(instance, node, initial)));
+    const same = outcomes.filter(({ state }) => bytes(state) === wanted);
+    if (same.length > 0) return same;
+    const recorded = initial[node.id] ?? null;
+    const similar = outcomes.filter(({ state }) => haveEqualCommonFields(toJson(state), recorded));
+    if (similar.length > 0) return similar;
+    const why = wanted instanceof OutsideSchema ? wanted.message : "not a state in which it starts";
+    throw new CannotHappen(`initial.${node.id}: ${why}`);
+  });
+
+/** Returns an OutsideSchema error instead of throwing it, since it may explain a refusal. */
+const orOutsideSchema = (read: () => string): string | OutsideSchema => {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof OutsideSchema) return error;
+    throw error;
+  }
+};
+
+/** Whether two records have different fields, and agree in all that are common. */
+const haveEqualCommonFields = (state: Json, recorded: Json): boolean => {
+  if (!isRecord(state) || !isRecord(recorded)) return false;
+  const [now, then] = [Object.keys(state), Object.keys(recorded)];
+  const common = now.filter((name) => then.includes(name));
+  const isOther = common.length < now.length || common.length < then.length;
+  const isSame = (name: string): boolean =>
+    JSON.stringify(state[name]) === JSON.stringify(recorded[name]);
+  return isOther && common.every(isSame);
+};
+
+/** Sorts ways to start: those that send exactly the recorded messages come first. */
+export const matchingFirst = <T>(
+  starts: readonly T[],
+  recorded: NonNullable<Recorded["sent"]>,
+  sentAt: (start: T) => readonly Message[],
+): readonly T[] => {
+  const textOf = (messages: NonNullable<Recorded["sent"]>): string =>
+    messages
+      .map(({ from, to, tag, payload = {} }) => JSON.stringify([from, to, tag, payload]))
+      .toSorted()
+      .join();
+  const text = textOf(recorded);
+  const fits = (start: T): boolean => textOf(sentAt(start)) === text;
+  return starts.length < 2 ? starts : starts.toSorted((a, b) => Number(fits(b)) - Number(fits(a)));
+};
+
+const readState = (
+  instance: Instance,
+  { id, shape }: Node,
+  initial: Counterexample["initial"],
+): unknown => fromJson(shape, instance.setting.everyone, initial[id] ?? null);
+
+/** Prefixes errors with the part of the trace that they come from. */
+const inPart = <T>(where: string, read: () => T): T => {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof Impossible)
+      throw new CannotHappen(`${where} cannot happen: ${error.message}`);
+    if (error instanceof CannotHappen) throw new CannotHappen(`${where}: ${error.message}`);
+    if (error instanceof OutsideSchema || error instanceof UsageError)
+      throw new UsageError(`${where}: ${error.message}`);
+    if (error instanceof InvalidModel)
+      throw new UsageError(`${where}: rule ${error.rule}: ${error.message}`);
+    throw error;
+  }
+};
+
+/**
+ * Prefixes errors with the number of a step. A step with a name that the model does not have, or no
+ * longer has, counts as one that cannot happen; a trace of another model fails in its other parts.
+ */
+export const atStep = <T>(number: number, read: () => T): T =>
+  inPart(`step ${number}`, () => {
+    try {
+      return read();
+    } catch (error) {
+      const isForeign = error instanceof UsageError || error instanceof OutsideSchema;
+      const isKnown = error instanceof CannotHappen || error instanceof MalformedStep;
+      if (!isForeign || isKnown) throw error;
+      throw new Impossible(error.message);
+    }
+  });
+
+export const nodeNamed = ({ nodes, indexOf }: Instance, name: string | null | undefined): Node => {
+  const index = indexOf.get(name ?? "");
+  if (index === undefined)
+    throw new UsageError(
+      unknownName(
+        "node",
+        String(name ?? null),
+        nodes.map(({ id }) => id),
+      ),
+    );
+  return nodes[index]!;
+};
+
+/** Decodes a recorded message by its receiver's schema. */
+export const readMessage = (
+  { setting }: Instance,
+  { tagNumber, role, receives }: Node,
+  message: RecordedMessage,
+): { readonly tag: number; readonly payload: object } => {
+  const tag = tagNumber.get(message.tag);
+  if (tag === undefined)
+    throw new UsageError(unknownName("message", message.tag, [...tagNumber.keys()], { of: role }));
+  const payload = fromJson(receives[tag]!.shape, setting.everyone, message.payload ?? {});
+  return { tag, payload: payload as object };
+};
+
+/** The indices of the traitors that a trace names. */
+export const traitorsIn = (instance: Instance, named: readonly string[]): readonly number[] =>
+  inPart("traitors", () => named.map((id) => nodeNamed(instance, id).index));

@@ -1,0 +1,66 @@
+/** Finds the messages that leave the network as a side effect of a step. */
+import type { Action } from "../actions.ts";
+import { earlierInQueue } from "../network/inbox.ts";
+import type { Vanished } from "../../results/trace.ts";
+import type { Interpreter } from "../interpreter/interpreter.ts";
+import { inFlight, type ActionResult, type World } from "../interpreter/world.ts";
+
+/**
+ * The envelopes that were in flight before a step, or that it sends, and that are gone after it
+ * without being its subject.
+ * @param delivered envelopes that earlier steps have delivered. A `set` network keeps them, but
+ * nobody waits for them any more.
+ */
+export const vanishedIn = (
+  { instance, envelopes }: Interpreter,
+  { action, before, delivered }: Situation,
+  { world: after, sends }: ActionResult,
+): readonly { readonly envelope: number; readonly reason: Vanished["reason"] }[] => {
+  const { receiver, sender, tag, kind } = envelopes;
+  const sent = sends.filter((envelope) => !after.traitors.includes(receiver(envelope)));
+  const accounted = [...takenBy(envelopes, action, before), ...inFlight(after, envelopes)];
+  const all = [...inFlight(before, envelopes), ...sent];
+  const isReplaced = (old: number, at: number): boolean =>
+    kind(old) === "latest" &&
+    all
+      .slice(Math.max(at + 1, all.length - sent.length))
+      .some((one) => [receiver, sender, tag].every((part) => part(one) === part(old)));
+  // Of equal envelopes, the newest is the one that stays.
+  const gone = [...all.entries()].toReversed().filter(([at, envelope]) => {
+    const place = accounted.indexOf(envelope);
+    if (kind(envelope) === "set")
+      return place < 0 && !delivered.has(envelope) && all.indexOf(envelope) === at;
+    if (place >= 0) accounted.splice(place, 1);
+    return place < 0;
+  });
+  const reasonOf = (envelope: number, at: number): Vanished["reason"] | null => {
+    const { index, receives } = instance.nodes[receiver(envelope)]!;
+    if (instance.scenario.resetsLinks === true && !after.up[index]) return "reset";
+    if (isReplaced(envelope, at)) return "replaced";
+    // A vote may have been counted, which is no delivery of its own.
+    const { obsolete, votes } = receives[tag(envelope)]!;
+    return obsolete === null || votes !== null ? null : "obsolete";
+  };
+  return gone.toReversed().flatMap(([at, envelope]) => {
+    const reason = reasonOf(envelope, at);
+    return reason === null ? [] : [{ envelope, reason }];
+  });
+};
+
+interface Situation {
+  readonly action: Action;
+  readonly before: World;
+  readonly delivered: ReadonlySet<number>;
+}
+
+/** The envelopes that an action itself takes out of an inbox, those that it overtakes included. */
+const takenBy = (
+  envelopes: Interpreter["envelopes"],
+  { kind, node, subject }: Action,
+  { inboxes }: World,
+): readonly number[] => {
+  if (kind !== "deliver" && kind !== "discard" && kind !== "drop") return [];
+  const place = inboxes[node]!.indexOf(subject);
+  if (place < 0) return [];
+  return [subject, ...(kind === "drop" ? [] : earlierInQueue(inboxes[node]!, place, envelopes))];
+};

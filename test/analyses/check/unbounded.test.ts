@@ -1,0 +1,65 @@
+/** A search that does not end since messages pile up says which, and who sends them. */
+import { Schema as S } from "@effect/schema";
+import { describe, expect, it } from "vitest";
+import { become, vocabulary, type Scenario } from "../../../models/language/protocol.ts";
+import { check, type Pile } from "../../../checks/index.ts";
+import { pileText } from "../../../checks/reports/text/pile-text.ts";
+
+const { model, rules, to } = vocabulary({
+  parameters: S.Struct({}),
+  roles: {
+    node: {
+      state: S.Struct({ heard: S.Boolean }),
+      receives: { Beat: {} },
+      timers: { Interval: {} },
+    },
+  },
+});
+
+/** Two nodes tell each other that they are there, again and again. */
+const beats = (scenario: Pick<Scenario, "network" | "caps"> = {}) =>
+  model({
+    name: "beats",
+    source: "a heart",
+    population: () => ({ node: 2 }),
+    initial: { node: () => [become({ heard: false })] },
+    rules: {
+      node: rules.node({
+        Interval: (node, _, { peers }) => become(node, to(peers, "Beat")),
+        Beat: () => become({ heard: true }),
+      }),
+    },
+    properties: {},
+    scenarios: { only: { parameters: {}, ...scenario } },
+  });
+
+describe("messages that pile up", () => {
+  it("are reported by a search that was stopped, with the unlimited timer", async () => {
+    const { coverage } = await check(beats(), { maxDepth: 12 });
+    expect(coverage?.pile).toEqual({
+      tag: "Beat",
+      most: 11,
+      rule: "node.Interval",
+      limits: "Interval",
+    });
+    expect(pileText(coverage!.pile!)).toContain("limits: { Interval: 3 }");
+  });
+
+  it("are passed to onPile during the search", async () => {
+    const controller = new AbortController();
+    const piles: Pile[] = [];
+    const { stopped } = await check(beats(), {
+      signal: controller.signal,
+      onPile: (pile) => {
+        piles.push(pile);
+        controller.abort();
+      },
+    });
+    expect([stopped, piles.length, piles[0]!.tag]).toEqual(["interrupt", 1, "Beat"]);
+  });
+
+  it("are not reported if the scenario bounds them", async () => {
+    for (const bound of [{ network: "latest" }, { caps: { inFlight: 3 } }] as const)
+      expect(await check(beats(bound))).toMatchObject({ stopped: null, coverage: { pile: null } });
+  });
+});

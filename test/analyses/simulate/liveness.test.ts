@@ -1,0 +1,212 @@
+/** Liveness properties on schedules, and that a property which was not checked is always named. */
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import {
+  check,
+  follow,
+  replay,
+  scenes,
+  scheduleArbitrary,
+  simulate,
+} from "../../../checks/index.ts";
+import "../../../checks/vitest.ts";
+import {
+  always,
+  alwaysPossible,
+  atQuiescence,
+  eventually,
+  infinitelyOften,
+  leadsTo,
+  within,
+  type Model,
+  type Property,
+  type Scenario,
+} from "../../../models/language/protocol.ts";
+import oralMessages from "../../../models/traitors/oral-messages.ts";
+import pbft from "../../../models/traitors/pbft.ts";
+import { diceOf } from "../../fuzz/dice.ts";
+import { SCENARIO } from "../../fuzz/names.ts";
+import { isIn, randomGraph, seen, walkOn } from "../../fuzz/promises/graphs.ts";
+import { sized } from "../../support/night.ts";
+
+type Edges = Parameters<typeof walkOn>[0]["edges"];
+
+const LINE = { Walk: { 0: 1, 1: 2 } };
+const CYCLE = { Walk: { 0: 1, 1: 0 } };
+const safe = always(seen, () => true);
+const reaches = (place: number): Property => eventually(seen, isIn(place));
+const KINDS = {
+  eventually: reaches,
+  infinitelyOften: (place: number) => infinitelyOften(seen, isIn(place)),
+  leadsTo: (place: number) => leadsTo(seen, isIn(1), isIn(place)),
+  alwaysPossible: (place: number) => alwaysPossible(seen, isIn(place)),
+};
+
+const walker = (live: Property, edges: Edges, scenario: Partial<Scenario> = {}): Model =>
+  walkOn({ edges, properties: { safe, live }, scenario });
+
+/** Simulates, and makes sure that both ways to replay a counterexample show the violation. */
+const simulated = async (model: Model, options: Parameters<typeof simulate>[1] = {}) => {
+  const report = await simulate(model, { runs: 20, steps: 20, ...options });
+  const { counterexample, scenario, property } = report;
+  if (counterexample === null) return report;
+  expect(replay(model, { ...report, counterexample }).outcome).toBe("violates");
+  const followed = follow(model, counterexample.path!, { scenario, properties: [property!] });
+  expect(followed).toMatchObject({ outcome: "violates", property });
+  return report;
+};
+
+const NOT_QUIESCENT = {
+  verdict: "nothing-found",
+  properties: [{ name: "safe" }],
+  partlyChecked: [],
+  notChecked: [{ name: "live", reason: "not-quiescent" }],
+};
+
+describe.each(Object.entries(KINDS))("simulate on %s", (_, goal) => {
+  it("finds a violation where a schedule comes to rest without the goal", async () => {
+    expect(await simulated(walker(goal(3), LINE))).toMatchObject({
+      verdict: "violated",
+      property: "live",
+      counterexample: { length: 2 },
+    });
+  });
+
+  it("calls it partly checked if all schedules come to rest at the goal", async () => {
+    expect(await simulated(walker(goal(2), LINE))).toMatchObject({
+      verdict: "nothing-found",
+      properties: [{ name: "safe" }, { name: "live" }],
+      partlyChecked: [{ name: "live" }],
+      notChecked: [],
+    });
+  });
+
+  it.each<readonly [string, Edges, Partial<Scenario>]>([
+    ["never end", CYCLE, {}],
+    ["end at a limit of a timer", LINE, { limits: { Walk: 1 } }],
+    ["end outside the bounds", LINE, { within: within(seen, isIn(0, 1)) }],
+  ])("calls it not checked if schedules %s", async (__, edges, scenario) => {
+    expect(await simulated(walker(goal(3), edges, scenario))).toMatchObject(NOT_QUIESCENT);
+  });
+});
+
+describe("a simulation", () => {
+  it("remembers a goal or a trigger that lies behind", async () => {
+    const verdictOf = async (live: Property) => (await simulated(walker(live, LINE))).verdict;
+    expect(await verdictOf(reaches(1))).toBe("nothing-found");
+    expect(await verdictOf(leadsTo(seen, isIn(0), isIn(1)))).toBe("nothing-found");
+    expect(await verdictOf(leadsTo(seen, isIn(1), isIn(0)))).toBe("violated");
+    expect(await verdictOf(infinitelyOften(seen, isIn(1)))).toBe("violated");
+  });
+
+  it("lets a run stay where only an unfair action or a fault is enabled", async () => {
+    const unfair = await simulated(walker(reaches(2), LINE, { unfair: ["Walk"] }));
+    expect(unfair.counterexample).toMatchObject({ length: 0, loop: 0 });
+    const faults = { crash: Infinity, restart: Infinity };
+    const stuck = await simulated(walker(reaches(3), LINE, { faults }));
+    expect(stuck.counterexample).toMatchObject({ length: 2, loop: 2, faults: 0 });
+  });
+
+  it("finds a violation that traitors cause by silence", async () => {
+    const report = await simulated(pbft, { scenario: "three-replicas", steps: 200 });
+    expect(report).toMatchObject({ verdict: "violated", property: "progress" });
+  });
+
+  it("checks a model that has only liveness properties", async () => {
+    const model = walkOn({ edges: LINE, properties: { live: reaches(3) } });
+    expect(await simulated(model)).toMatchObject({ verdict: "violated", property: "live" });
+  });
+
+  it("does not let liveness hide the violation that a scenario pins", async () => {
+    const model = walkOn({
+      edges: LINE,
+      properties: { live: reaches(3), low: always(seen, isIn(0, 1)) },
+      scenario: { unfair: ["Walk"], expect: { verdict: "violated", property: "low" } },
+    });
+    expect(await simulated(model, { steps: 1 })).toMatchObject({
+      verdict: "nothing-found",
+      notChecked: [{ name: "live", reason: "other-expected" }],
+    });
+  });
+
+  it("names a property of quiescence if no schedule comes to rest", async () => {
+    expect(await simulated(walker(atQuiescence(seen, isIn(3)), CYCLE))).toMatchObject(
+      NOT_QUIESCENT,
+    );
+  });
+
+  it("reports only violations that check confirms, on random graphs", async () => {
+    let violations = 0;
+    for (let run = 1; run <= sized(40, 2_000); run++) {
+      const model = randomGraph(diceOf(1, run));
+      for (const { name, status } of (await check(model, { goOn: true })).properties) {
+        const { verdict } = await simulated(model, { properties: [name], runs: 5 });
+        if (verdict !== "violated") continue;
+        expect([run, name, status]).toEqual([run, name, "violated"]);
+        violations++;
+      }
+    }
+    expect(violations).toBeGreaterThan(10);
+  });
+});
+
+describe("a schedule of the arbitrary", () => {
+  it.each([
+    [reaches(3), LINE, { violated: ["live"], notChecked: [] }],
+    [reaches(2), LINE, { violated: [], notChecked: [] }],
+    [reaches(3), CYCLE, { violated: [], notChecked: ["live"] }],
+    [atQuiescence(seen, isIn(3)), CYCLE, { violated: [], notChecked: ["live"] }],
+  ])("says what it violates and what it leaves open: %#", (live, edges, expected) => {
+    expect(fc.sample(scheduleArbitrary(walker(live, edges)), 1)).toMatchObject([expected]);
+  });
+});
+
+it("does not take a path that ends outside the bounds for a violation of liveness", () => {
+  const model = walker(reaches(3), LINE, { within: within(seen, isIn(0, 1)) });
+  expect(follow(model, "0.0.0").outcome).toBe("holds");
+});
+
+describe("a property beside that of a bug", () => {
+  const model: Model = {
+    ...walker(always(seen, isIn(0)), LINE),
+    bugs: { none: { breaks: "safe", in: SCENARIO, length: 1 } },
+  };
+
+  it("is named by simulate", async () => {
+    expect(await simulated(model, { bug: "none" })).toMatchObject({
+      verdict: "nothing-found",
+      notChecked: [{ name: "live", reason: "other-expected" }],
+    });
+  });
+
+  it("fails toHold if it is violated", async () => {
+    await expect(expect(model).toHold({ bug: "none" })).rejects.toThrow("cover live (violated)");
+  });
+});
+
+describe("a liveness property in synchronous rounds", () => {
+  const live = eventually({}, () => false);
+  const model: Model = {
+    ...oralMessages,
+    properties: { safe: always({}, () => true), live },
+    scenarios: { loyal: { parameters: { nodes: 3, traitors: 0 } } },
+    bugs: {},
+  };
+
+  it("is named by simulate and by schedules", async () => {
+    expect((await simulated(model)).notChecked).toEqual([{ name: "live", reason: "rounds" }]);
+    expect(fc.sample(scheduleArbitrary(model), 1)).toMatchObject([{ notChecked: ["live"] }]);
+  });
+
+  it("is named by a followed path and by scenes", async () => {
+    expect(follow(model, "0")).toMatchObject({ outcome: "holds", notChecked: ["live"] });
+    expect(await scenes(model)).toMatchObject({ notChecked: ["live"] });
+  });
+
+  it("fails the matchers, unless it is left out", async () => {
+    const message = "the verdict does not cover live (not-judged)";
+    await expect(expect(model).toHold()).rejects.toThrow(message);
+    await expect(expect(model).not.toViolate()).rejects.toThrow(message);
+    await expect(model).toHold({ properties: ["safe"] });
+  });
+});

@@ -1,0 +1,184 @@
+/** `simulate`: the bugs that it finds, and the coverage that it reports. */
+import { describe, expect, it } from "vitest";
+import { replay } from "../../../checks/index.ts";
+import { KINDS } from "../../../checks/model/kinds.ts";
+import { follow } from "../../../checks/analyses/simulate/follow.ts";
+import { simulate } from "../../../checks/analyses/simulate/simulate.ts";
+import { catalogue } from "../../../models/index.ts";
+import { always, atQuiescence, within, type Model } from "../../../models/language/protocol.ts";
+import { isAskedNow, sized } from "../../support/night.ts";
+import { avoids, counted, counter, graph, seen } from "../../support/toys.ts";
+
+const named = (name: string): Model => catalogue.find((one) => one.name === name)!;
+
+/**
+ * Not found by 1,000 schedules of seed 1: they need many actions in one order, or one of very many
+ * sets of partners.
+ */
+const NOT_FOUND: ReadonlySet<string> = new Set([
+  "three-phase-commit heeds-a-former-leader",
+  "paxos accepts-without-a-promise",
+  "multi-paxos uses-a-ballot-again",
+  "multi-paxos promises-only-used-slots",
+  "multi-paxos-reads reads-without-a-lease",
+  "multi-paxos-reads promises-in-spite-of-a-lease",
+  "multi-paxos-reads counts-from-the-answer",
+  "multi-paxos-reads has-clocks-that-drift",
+  "raft commits-what-it-is-told",
+  "raft figure-8",
+  "figure-8 commits-old-entries",
+  "raft-atomic compares-length-only",
+  "raft-reads has-clocks-that-drift",
+  "raft-reads hands-over-with-its-lease",
+  "raft-reads renews-its-lease",
+  "pbft takes-the-first-certificate",
+  "hotstuff votes-without-lock",
+  "tendermint unlocks-for-old-votes",
+  "zab hides-its-log",
+  "zab enters-before-it-writes",
+  "zab acknowledges-before-it-writes",
+  "zab never-truncates",
+  "zab skips-synchronization",
+  "zab counts-old-agreements",
+  "zab-membership elects-with-the-old-members",
+  "zab-membership names-anybody",
+  "zab-membership takes-over-too-late",
+  "kafka-isr answers-any-epoch",
+  "kafka-isr ignores-epochs",
+  "zookeeper-new-leader enters-before-it-writes",
+]);
+/** Schedules find only some violations of liveness: none that needs a cycle. */
+const breaksLiveness = ({ bugs, properties }: Model, bug: string): boolean =>
+  KINDS[properties[bugs[bug]!.breaks]!.kind].asked === "run";
+
+/** By day each sixteenth of those that are found, since 1,000 schedules may take long. */
+const bugs = catalogue
+  .flatMap((model) =>
+    Object.keys(model.bugs)
+      .filter((bug) => isAskedNow(model, { bug }) && !breaksLiveness(model, bug))
+      .map((bug) => ({ name: model.name, bug })),
+  )
+  .filter(({ name, bug }, at) => sized(at % 16 === 0 && !NOT_FOUND.has(`${name} ${bug}`), true));
+
+describe("1,000 schedules of seed 1", () => {
+  it.each(bugs)("find $bug of $name, unless it is listed as not found", async (of) => {
+    const { bug } = of;
+    const model = named(of.name);
+    const report = await simulate(model, { bug, seed: 1, runs: 1_000 });
+    if (NOT_FOUND.has(`${of.name} ${bug}`)) {
+      expect(report).toMatchObject({ verdict: "nothing-found", random: { done: 1_000 } });
+      return;
+    }
+    expect(report).toMatchObject({ verdict: "violated", property: model.bugs[bug]!.breaks });
+    const counterexample = report.counterexample!;
+    const trace = { ...report, counterexample };
+    expect(replay(model, trace).outcome).toBe("violates");
+    expect(follow(model, counterexample.path!, { bug }).trace).toEqual(counterexample);
+  });
+});
+
+describe("a simulation", () => {
+  it("reports what it found, and after how many schedules", async () => {
+    const report = await simulate(named("two-phase-commit"), {
+      bug: "decides-by-majority",
+      runs: 500,
+      steps: 60,
+    });
+    expect(report).toMatchObject({
+      verdict: "violated",
+      property: "validity-commit",
+      random: { seed: 1, runs: 500, steps: 60, done: 2 },
+      stopped: null,
+      problem: null,
+      counterexample: { length: 7, faults: 0, minimal: false, path: "0.0.3.3.0.3.3.0" },
+    });
+  });
+
+  it("gives equal reports for equal seeds, and different ones for different seeds", async () => {
+    const model = named("presumed-abort");
+    const once = async (seed: number) => {
+      const { seconds: _, ...report } = await simulate(model, { seed, runs: 50, steps: 40 });
+      return JSON.stringify({ ...report, random: null });
+    };
+    expect(await once(3)).toBe(await once(3));
+    expect(await once(4)).not.toBe(await once(3));
+  });
+
+  it("counts steps, states and fired rules", async () => {
+    // Each rule fires in one action, and nothing else can happen.
+    const model = counter({ nodes: 2, tick: 1, add: 2 });
+    const { verdict, coverage, random } = await simulate(model, { runs: 300, steps: 50 });
+    expect({ verdict, random }).toEqual({
+      verdict: "nothing-found",
+      random: { seed: 1, runs: 300, steps: 50, done: 300 },
+    });
+    expect(coverage.rules.map(({ rule }) => rule)).toEqual(["counter.Tick", "counter.Add"]);
+    expect(coverage.rules.reduce((sum, { times }) => sum + times, 0)).toBe(coverage.steps);
+    expect(coverage.longest).toBe(4);
+    expect(coverage.states).toBe(9);
+    expect(coverage.wrongs).toBe(0);
+    expect(coverage.ended).toBeGreaterThan(0);
+    expect(coverage.ended).toBeLessThanOrEqual(300);
+    expect(coverage.steps).toBeGreaterThanOrEqual(4 * coverage.ended);
+  });
+
+  it("stops at the scenario's bounds", async () => {
+    const near = within(counted, ({ counter: [count] }) => count! < 3);
+    const { coverage } = await simulate(counter({ add: 9, within: near }), { runs: 100 });
+    expect([coverage.longest, coverage.states]).toEqual([3, 4]);
+  });
+
+  it("takes at most the given number of steps, which may be 0", async () => {
+    const model = counter({ add: 9 });
+    const short = await simulate(model, { runs: 1_000, steps: 3 });
+    expect(short.coverage).toMatchObject({ longest: 3, states: 4, ended: 0 });
+    const none = await simulate(model, { runs: 10, steps: 0 });
+    expect(none.coverage).toMatchObject({ steps: 0, longest: 0, states: 1, ended: 0 });
+  });
+
+  it("minimises its counterexample", async () => {
+    // Seven walkers may go about, and two of them have to be at e.
+    const holds = always(seen, ({ walker }) => walker.filter((at) => at === "e").length < 2);
+    const edges = { a: ["b", "c"], b: ["a", "d"], c: ["a"], d: ["e"] } as const;
+    const model = graph(edges, { walkers: 7, properties: { holds } });
+    const { counterexample, random } = await simulate(model, { runs: 2_000 });
+    expect(random.done).toBeLessThan(2_000);
+    expect(counterexample!.length).toBe(6);
+    const asked = counterexample!.steps.map(({ node, message }) => `${node} ${message?.tag}`);
+    expect(new Set(asked).size).toBe(2);
+  });
+
+  it("evaluates atQuiescence in quiescent states only", async () => {
+    const rests = atQuiescence(seen, ({ walker: [at] }) => {
+      if (at === "a") throw new Error("it is not over");
+      return at !== "c";
+    });
+    const model = graph({ a: ["b", "c"] }, { properties: { rests } });
+    const report = await simulate(model, { runs: 100 });
+    expect(report).toMatchObject({ verdict: "violated", counterexample: { path: "0.1" } });
+  });
+
+  it("names the property that throws", async () => {
+    const throws = always(seen, ({ walker: [at] }) => {
+      if (at === "b") throw new Error("no bees");
+      return true;
+    });
+    const report = await simulate(graph({ a: ["b"] }, { properties: { throws } }), { runs: 100 });
+    expect(report).toMatchObject({
+      verdict: "invalid-model",
+      counterexample: null,
+      problem: { message: "it throws: no bees", rule: "property throws" },
+    });
+  });
+
+  it("ends at its timeout, or when it is aborted", async () => {
+    const model = graph({ a: ["b"], b: ["a"] }, { walkers: 3, properties: { no: avoids("c") } });
+    const long = { runs: 1_000_000, steps: 200 } as const;
+    const late = await simulate(model, { ...long, timeout: 0.2 });
+    expect(late).toMatchObject({ verdict: "budget-exceeded", stopped: "time", property: null });
+    expect(late.random.done).toBeGreaterThan(0);
+    const told = new AbortController();
+    const ended = simulate(model, { ...long, signal: told.signal, onRuns: () => told.abort() });
+    expect(await ended).toMatchObject({ verdict: "budget-exceeded", stopped: "interrupt" });
+  });
+});

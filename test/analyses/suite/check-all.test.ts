@@ -1,0 +1,106 @@
+/** The library function `checkAll`. */
+import { describe, expect, it } from "vitest";
+import {
+  checkAll,
+  UsageError,
+  type CheckAllOptions,
+  type CheckAllReport,
+  type CheckResult,
+} from "../../../checks/index.ts";
+import { mergeReports } from "../../../checks/analyses/suite/merge-reports.ts";
+import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
+import { document } from "../../cli/strategos.ts";
+import { counter, graph } from "../../support/toys.ts";
+
+const walk = graph({ a: ["b"], b: ["a"] });
+const count = counter({ add: 3, tick: 3 });
+
+const named = ({ results }: Pick<CheckAllReport, "results">): readonly string[] =>
+  results.map(({ model, scenario, bug }) => `${model} ${bug ?? scenario}`);
+
+/** Removes times and memory, which differ from run to run. */
+const timeless = (results: readonly object[]): readonly object[] =>
+  results.map((result) => ({ ...result, seconds: 0, memory: 0 }));
+
+describe("checkAll", () => {
+  it("returns the document that check --all prints as JSON", async () => {
+    const report = await checkAll(twoPhaseCommit);
+    const { results, ...head } = await document(["check", "--all", "two-phase-commit"]);
+    expect(report).toMatchObject(head);
+    expect(Object.keys(report)).toEqual(["version", "results"]);
+    expect(timeless(report.results)).toEqual(timeless(results as readonly object[]));
+    expect(report.results.every(({ ok }) => ok)).toBe(true);
+  });
+
+  it("checks several models in order, and calls onResult after each check", async () => {
+    const told: CheckResult[] = [];
+    const report = await checkAll([walk, count], { onResult: (result) => told.push(result) });
+    expect(named(report)).toEqual(["graph only", "counter only"]);
+    expect(named({ results: told })).toEqual(named(report));
+  });
+
+  it("names the figure that differs from the pinned one", async () => {
+    const expected = { verdict: "holds-within-bounds", states: 9 } as const;
+    const scenarios = { only: { parameters: {}, expect: expected } };
+    const { results } = await checkAll({ ...walk, scenarios });
+    expect(results).toMatchObject([{ ok: false, differences: ["states: expected 9, actual 2"] }]);
+  });
+
+  it("reports the memory of the process for each check", async () => {
+    const { results } = await checkAll([walk, count]);
+    // Node alone takes some 30 MiB.
+    expect(results.map(({ memory = 0 }) => memory > 20 * 2 ** 20)).toEqual([true, true]);
+  });
+
+  it("applies limits to each check separately", async () => {
+    const { results } = await checkAll([walk, count], { maxStates: 1 });
+    expect(results).toMatchObject([
+      { verdict: "budget-exceeded", states: 1, stopped: "states", ok: false },
+      { verdict: "budget-exceeded", states: 1, stopped: "states", ok: false },
+    ]);
+  });
+
+  it("reports progress with the position of the check and the number of all", async () => {
+    const told = new Set<string>();
+    await checkAll([walk, count], {
+      onProgress: (_, { model, place, count: all }) => told.add(`${model} ${place}/${all}`),
+    });
+    expect([...told]).toEqual(["graph 1/2", "counter 2/2"]);
+  });
+
+  it("ends after the running check once its signal is aborted", async () => {
+    const controller = new AbortController();
+    const options: CheckAllOptions = {
+      signal: controller.signal,
+      onResult: () => controller.abort(),
+    };
+    const report = await checkAll([walk, count], options);
+    expect(report.interrupted).toBe(true);
+    expect(named(report)).toEqual(["graph only"]);
+  });
+
+  it("throws if there is nothing to check", async () => {
+    await expect(async () => checkAll([])).rejects.toThrow(UsageError);
+  });
+});
+
+describe("shards of checkAll", () => {
+  it.each([{ index: 0, count: 2 }, { index: 3, count: 2 }, "1/2"])(
+    "refuse %j, which would check nothing",
+    async (shard) => {
+      const options = { shard } as unknown as Parameters<typeof checkAll>[1];
+      await expect(checkAll(walk, options)).rejects.toThrow("shard: expected { index, count }");
+    },
+  );
+
+  it("give the results of the whole run once merged", async () => {
+    const [whole, ...shards] = await Promise.all([
+      checkAll([twoPhaseCommit, walk]),
+      ...[1, 2].map((index) => checkAll([twoPhaseCommit, walk], { shard: { index, count: 2 } })),
+    ]);
+    const parts = shards.map((report, at) => ({ file: `${at}.json`, document: report }));
+    expect(named(shards[0]!)).toHaveLength(5);
+    const merged = [...mergeReports(parts).models.values()].flat();
+    expect(timeless(merged)).toEqual(timeless(whole.results));
+  });
+});

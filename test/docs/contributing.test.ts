@@ -1,0 +1,93 @@
+/** CONTRIBUTING.md adds a protocol: its steps, done in a copy of this repository. */
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
+import { beforeAll, describe, expect, it } from "vitest";
+import { root, temporaryFolder } from "../cli/strategos.ts";
+import { blocksOf, changed, pageAt } from "./page.ts";
+import { runNode } from "../support/processes.ts";
+
+const SOURCES = ["models", "checks", "impl", "scripts", "test"];
+const FILES = [
+  "package.json",
+  "tsconfig.json",
+  "vitest.config.ts",
+  "docs/CLI.md",
+  "dist/pages/index.html",
+];
+const copy = temporaryFolder();
+const read = (name: string): string => readFileSync(join(copy, name), "utf8");
+const write = (name: string, text: string): void => {
+  mkdirSync(dirname(join(copy, name)), { recursive: true });
+  writeFileSync(join(copy, name), text);
+};
+
+/** What a program prints in the copy. Rejects if it fails. */
+const run = async (program: string, ...args: readonly string[]): Promise<string> => {
+  const command = [join("node_modules", program), ...args];
+  const { status, out, err } = await runNode(command, { cwd: copy });
+  if (status !== 0) throw new Error(`${program} failed:\n${out}${err}`);
+  return stripVTControlCharacters(out);
+};
+
+/** In place of pages that need the other protocols. */
+const NO_PAGES = {
+  "scripts/split-brain-page.ts": `export const SPLIT_BRAIN = "page.md";
+export const splitBrainPage = async () => "";
+`,
+  "scripts/comparison-page.ts": `export const COMPARISON = "page.md";
+export const comparisonPage = async () => "";
+`,
+};
+
+describe("a protocol that is added as CONTRIBUTING.md says", () => {
+  beforeAll(() => {
+    for (const name of [...SOURCES, ...FILES])
+      cpSync(join(root, name), join(copy, name), { recursive: true });
+    symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");
+    for (const { language, name, text } of blocksOf(pageAt("CONTRIBUTING.md")))
+      write(name, language === "diff" ? changed(read(name), text) : text);
+    // Pages of the other protocols would take half a minute.
+    const alone = read("models/index.ts")
+      .replaceAll(/^import (?!type|ping).*\n/gm, "")
+      .replaceAll(/models: \[[^\]]*\]/g, (models) =>
+        models.includes("ping") ? "models: [ping]" : "models: []",
+      );
+    write("models/index.ts", alone);
+    for (const [name, text] of Object.entries(NO_PAGES)) write(name, text);
+    write(
+      "models/gallery.ts",
+      read("models/gallery.ts").replace("...ofProtocols, ...ofProducts", ""),
+    );
+  });
+
+  it("is listed, checked by its name, and has its page and its traces", async () => {
+    // In one process, since each would load all sources again.
+    const commands = ["list", "check ping"].map(
+      (line) => `await run(${JSON.stringify(line)}.split(" "));`,
+    );
+    const lines = ['import { run } from "./checks/cli/run.ts";', ...commands];
+    write("commands.ts", [...lines, 'await import("./scripts/docs.ts");'].join("\n"));
+    const printed = await run("tsx/dist/cli.mjs", "commands.ts");
+    expect(printed).toMatch(/^ping +1 scenario +1 bug +CONTRIBUTING.md\n/m);
+    expect(printed).toContain("as expected of scenario two-clients");
+    expect(read("docs/protocols/README.md")).toContain("[ping](ping.md)");
+    expect(read("docs/protocols/ping.md")).toContain(read("test/traces/ping/does-not-wait.txt"));
+  });
+
+  it("passes the tests that are there for every protocol", async () => {
+    const files = ["test/models/kit/catalogue.test.ts", "test/impl/adapters.test.ts"];
+    const printed = await run("vitest/vitest.mjs", "run", ...files, "-t", "ping", "--maxWorkers=1");
+    expect(printed).toMatch(/Test Files +2 passed/);
+  });
+
+  it("compiles", async () => {
+    const settings = {
+      extends: "./tsconfig.json",
+      include: [],
+      files: ["models/index.ts", "impl/index.ts"],
+    };
+    write("tsconfig.added.json", JSON.stringify(settings));
+    await run("typescript/bin/tsc", "--noEmit", "-p", "tsconfig.added.json");
+  });
+});

@@ -1,0 +1,19 @@
+/** Promises about random models, against brute force: all ways back to each state. */
+import { expect, it } from "vitest";
+import { check } from "../../../checks/index.ts";
+import { runAllPromises } from "../../fuzz/promises/runs.ts";
+import { sized } from "../../support/night.ts";
+
+const ANSWERS = ["alwaysPossible", "eventually", "infinitelyOften", "leadsTo"].flatMap((kind) =>
+  ["holds", "violated", "undecided"].map((answer) => `${kind} ${answer}`),
+);
+
+it.each([
+  ["graphs", sized(80, 5_000)],
+  ["models", sized(80, 5_000)],
+] as const)("agree with brute force on random %s", async (drawn, compared) => {
+  const span = { seed: 1, from: 1, compared };
+  const { difference, features } = await runAllPromises(drawn, { ...span, engine: check });
+  expect(difference?.differences).toBeUndefined();
+  expect(ANSWERS.filter((name) => !features.has(name))).toEqual([]);
+});

@@ -1,0 +1,93 @@
+/** How a broken promise is told, stored, and replayed. */
+import { describe, expect, it } from "vitest";
+import { check, replay, type CheckReport } from "../../../checks/index.ts";
+import { instanceOf } from "../../../checks/model/instance.ts";
+import { recordedOf, type Trace } from "../../../checks/semantics/traces/recorded.ts";
+import { itfText } from "../../../checks/reports/trace/itf/itf.ts";
+import { mermaidText } from "../../../checks/reports/trace/mermaid.ts";
+import { testFileText } from "../../../checks/reports/trace/test-file.ts";
+import {
+  alwaysPossible,
+  eventually,
+  leadsTo,
+  type Model,
+} from "../../../models/language/protocol.ts";
+import threePhaseCommit from "../../../models/commit/three-phase-commit.ts";
+import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
+import { diagramOf } from "../../../pages/trace/diagram/geometry.ts";
+import { isIn, seen, walkOn } from "../../fuzz/promises/graphs.ts";
+import { viewOf } from "../../pages/views.ts";
+
+const kept = eventually(seen, isIn(3));
+/** From place 0 to 1, then round and round between 1 and 2. */
+const round: Model = walkOn({ edges: { Walk: { 0: 1, 1: 2, 2: 1 } }, properties: { kept } });
+const trapped = walkOn({
+  edges: { Walk: { 0: 1 }, Run: { 0: 2, 2: 4, 4: 2 } },
+  properties: { kept: alwaysPossible(seen, isIn(1)) },
+});
+
+const stored = (report: CheckReport): Trace => recordedOf(report, ["kept"])!;
+
+describe("a run without end", () => {
+  it("is replayed as long as it closes, is fair, and keeps nothing", async () => {
+    const report = await check(round);
+    const trace = stored(report);
+    expect(trace.counterexample).toMatchObject({ loop: 1, steps: { length: 3 } });
+    expect(replay(round, trace).outcome).toBe("violates");
+    expect(replay(round, JSON.parse(JSON.stringify(report))).outcome).toBe("violates");
+    const { counterexample } = trace;
+    const changed = (part: Partial<Trace["counterexample"]>): string =>
+      replay(round, { ...trace, counterexample: { ...counterexample, ...part } }).outcome;
+    expect(changed({ loop: 0 })).toBe("holds");
+    expect(changed({ steps: counterexample.steps.slice(0, -1) })).toBe("holds");
+    const edges = { Walk: { 0: 1, 1: 2, 2: 1 }, Run: { 1: 3, 2: 3 } };
+    expect(replay(walkOn({ edges, properties: { kept } }), trace).outcome).toBe("holds");
+    const other = { kept: eventually(seen, isIn(2)) };
+    expect(replay({ ...round, properties: other }, trace).outcome).toBe("holds");
+  });
+
+  it("is drawn as a loop wherever it is told", async () => {
+    const report = await check(round);
+    const trace = report.counterexample!;
+    expect(replay(round, stored(report)).story).toContain("steps 2 and 3 repeat for ever");
+    expect(mermaidText(trace, "walk", "violates kept")).toMatch(/\n {2}loop for ever\n.*2\. on/);
+    expect(JSON.parse(itfText(instanceOf(round, {}), trace, ""))).toMatchObject({ loop: 1 });
+    const pinned = { model: "walk", module: "./walk.ts", length: 3, inRounds: false, command: "" };
+    expect(testFileText({ ...pinned, trace: stored(report) })).toContain("\n    loop: 1,\n");
+    const view = await viewOf(round, { scenario: "only" });
+    expect(view.why).toContain("Steps 2 and 3 repeat for ever.");
+    const { rows, loop } = diagramOf(view);
+    expect(loop?.bottom).toBe(rows.at(-1)!.top + rows.at(-1)!.height);
+    const headings = rows.map(({ heading }) => heading);
+    expect(headings).toEqual([null, null, "for ever, again and again:", null]);
+  });
+
+  it("may begin late, where its promise falls due", async () => {
+    const answered = leadsTo(seen, isIn(2), isIn(0));
+    const model = { ...round, properties: { kept: answered } };
+    const { counterexample } = await check(model);
+    expect(counterexample).toMatchObject({ loop: 2, steps: { length: 4 } });
+  });
+});
+
+describe("a trap", () => {
+  it("is told with what goes on there, and replayed for as long as nothing leads out", async () => {
+    const trace = stored(await check(trapped));
+    const { outcome, story } = replay(trapped, trace);
+    expect(outcome).toBe("violates");
+    expect(story).toContain("no step of the protocol leads there now");
+    expect(story).toContain("kept  holds at first, and step 1 breaks it");
+    const edges = { Walk: { 0: 1 }, Run: { 0: 2, 2: 4, 4: 1 } };
+    expect(replay(walkOn({ edges, properties: trapped.properties }), trace).outcome).toBe("holds");
+  });
+});
+
+it("two-phase commit leaves participants without an answer, and three-phase does not", async () => {
+  const scenario = "coordinator-crashes";
+  const two = await check(twoPhaseCommit, { scenario, properties: ["learns-the-decision"] });
+  expect([two.verdict, two.counterexample?.steps.at(-2)?.action]).toEqual(["violated", "crash"]);
+  const ended = threePhaseCommit.properties["nobody-blocked"]!;
+  const decides = eventually(ended.observation, (seen) => ended.holds(seen));
+  const three = await check({ ...threePhaseCommit, properties: { decides } }, { scenario });
+  expect(three.verdict).toBe("holds-within-bounds");
+});

@@ -1,0 +1,130 @@
+import { Schema as S } from "@effect/schema";
+import { describe, expect, it } from "vitest";
+import { check } from "../../../checks/index.ts";
+import {
+  always,
+  become,
+  int,
+  sometimes,
+  vocabulary,
+  type Model,
+} from "../../../models/language/protocol.ts";
+
+const Term = int(0, 3);
+const { model, observe, rules, to } = vocabulary({
+  parameters: S.Struct({ nodes: int(1, 3) }),
+  roles: {
+    node: {
+      state: S.Struct({ term: Term, heard: S.Boolean }),
+      durable: ["term"],
+      receives: { Ping: { term: Term } },
+      requests: { Next: {} },
+    },
+  },
+});
+/** Each node counts its terms and tells the others, who heed the newest term alone. */
+const node = rules.node({
+  Next: ({ term }, _, { peers }) =>
+    term < 3 ? become({ term: term + 1, heard: false }, to(peers, "Ping", { term })) : null,
+  Ping: (state, { term }) =>
+    term < state.term || state.heard ? null : become({ term, heard: true }),
+});
+const terms = observe({ node: ({ term }) => term });
+const heard = observe({ node: (one) => one.heard });
+
+const terming = model({
+  name: "terms",
+  source: "none",
+  population: ({ nodes }) => ({ node: nodes }),
+  initial: { node: () => [become({ term: 0, heard: false })] },
+  rules: { node },
+  properties: {
+    small: always(terms, (seen) => seen.node.every((term) => term < 3)),
+    hears: sometimes(heard, (seen) => seen.node.some(Boolean)),
+  },
+  scenarios: {
+    only: { parameters: { nodes: 2 }, network: "set" },
+    restarts: { parameters: { nodes: 2 }, network: "set", faults: { crash: 1, restart: 1 } },
+  },
+  bugs: {
+    "forgets-its-term": { breaks: "small", in: "restarts", length: 3, durable: { node: [] } },
+  },
+});
+type Claims = NonNullable<Model["obsolete"]>;
+const older = (({ term }: { term: number }, message: { term: number }) =>
+  message.term < term) as unknown as Claims[string];
+const claiming = (claim: Claims[string]): Model => ({ ...terming, obsolete: { node: claim } });
+
+const problemOf = async (subject: Model, options = {}) => {
+  const { verdict, problem } = await check(subject, { goOn: true, ...options });
+  return { verdict, rule: problem?.rule, message: problem?.message };
+};
+
+describe("a message that is obsolete", () => {
+  it("makes no state differ from another, and changes no answer", async () => {
+    const [whole, lean] = [
+      await check(terming, { goOn: true }),
+      await check(claiming(older), { goOn: true }),
+    ];
+    expect([whole.states, lean.states]).toEqual([52, 28]);
+    expect(lean.properties).toEqual(whole.properties);
+    expect(lean.counterexample?.length).toBe(whole.counterexample?.length);
+  });
+
+  it("may be told by its tag alone", async () => {
+    const [byRole, byTag] = [claiming(older), claiming({ Ping: older } as Claims[string])];
+    expect((await check(byTag, { goOn: true })).states).toBe(
+      (await check(byRole, { goOn: true })).states,
+    );
+  });
+
+  it("is kept in a queue, where it holds up those behind it", async () => {
+    const scenarios = { only: { parameters: { nodes: 2 }, network: "queue" } } as const;
+    const [whole, lean] = [terming, claiming(older)].map((one) => ({
+      ...one,
+      scenarios,
+      bugs: {},
+    }));
+    expect((await check(lean!, { goOn: true })).states).toBe(
+      (await check(whole!, { goOn: true })).states,
+    );
+  });
+});
+
+describe("a claim that does not hold", () => {
+  it("is found out where the rule takes the message", async () => {
+    const all = (() => true) as Claims[string];
+    expect(await problemOf(claiming(all))).toEqual({
+      verdict: "invalid-model",
+      rule: "obsolete.node.Ping",
+      message:
+        "the message is obsolete in the state {term: 0, heard: false}, and its rule takes it",
+    });
+  });
+
+  it("is found out where the message matters again after a step", async () => {
+    const whileHeard = ((state: { heard: boolean }) => state.heard) as unknown as Claims[string];
+    const { verdict, message } = await problemOf(claiming(whileHeard));
+    expect(verdict).toBe("invalid-model");
+    expect(message).toMatch(/^the message is obsolete in the state .*, but no longer after node\./);
+  });
+
+  it("is found out after a restart with a bug, which may take the claim back", async () => {
+    const bug = { bug: "forgets-its-term" };
+    const { message } = await problemOf(claiming(older), bug);
+    expect(message).toMatch(/but no longer after node\.Restart$/);
+    const mended = claiming(older);
+    const bugs = {
+      "forgets-its-term": { ...terming.bugs["forgets-its-term"]!, obsolete: { node: undefined } },
+    };
+    expect((await check({ ...mended, bugs }, bug)).verdict).toBe("violated");
+  });
+
+  it.each([
+    [{ nod: older }, 'terms: unknown role in obsolete "nod"; did you mean "node"?'],
+    [{ node: { Pin: older } }, 'unknown message in obsolete.node "Pin"; did you mean "Ping"?'],
+    [{ node: 7 }, "terms: obsolete.node: expected"],
+  ])("is refused where it names nothing: %o", async (obsolete, message) => {
+    await expect(check({ ...terming, obsolete } as unknown as Model)).rejects.toThrow(message);
+  });
+});

@@ -1,0 +1,153 @@
+import { Schema as S } from "@effect/schema";
+import { describe, expect, it } from "vitest";
+import { check } from "../../../checks/index.ts";
+import {
+  add,
+  always,
+  alwaysStep,
+  become,
+  empty,
+  int,
+  NodeId,
+  sometimes,
+  vocabulary,
+  type Model,
+} from "../../../models/language/protocol.ts";
+
+const { model, observe, rules, to } = vocabulary({
+  parameters: S.Struct({ nodes: int(1, 6) }),
+  history: S.Struct({ first: S.NullOr(NodeId) }),
+  roles: {
+    node: {
+      state: S.Struct({ heard: S.ReadonlySet(NodeId), called: S.Boolean }),
+      receives: { Call: { of: NodeId } },
+      requests: { Begin: {} },
+    },
+  },
+});
+/** Each node may call all others, who remember whom they have heard. */
+const node = rules.node({
+  Begin: (state, _, { self, peers }) =>
+    state.called ? null : become({ ...state, called: true }, to(peers, "Call", { of: self })),
+  Call: (state, { of }) =>
+    state.heard.has(of) ? null : become({ ...state, heard: add(state.heard, of) }),
+});
+const called = observe({ node: ({ called }) => called });
+const heard = observe({ node: ({ heard }) => heard.size });
+const first = observe({ history: ({ first }) => first });
+
+const calling = model({
+  name: "calling",
+  source: "none",
+  population: ({ nodes }) => ({ node: nodes }),
+  initial: { node: () => [become({ heard: empty, called: false })] },
+  rules: { node },
+  history: {
+    initial: { first: null },
+    record: { node: ({ first }, _, { self }) => ({ first: first ?? self }) },
+  },
+  properties: {
+    "two-are-silent": always(called, (seen) => seen.node.filter((one) => !one).length >= 2),
+    "one-is-deaf": always(heard, (seen) => seen.node.includes(0)),
+    "hears-one-at-a-time": alwaysStep(heard, (_, after) => {
+      const total = (some: readonly number[]): number => some.reduce((sum, one) => sum + one, 0);
+      return total(after.node) < 3;
+    }),
+    "somebody-is-first": sometimes(first, ({ history }) => history !== null),
+  },
+  scenarios: {
+    plain: { parameters: { nodes: 3 }, network: "set" },
+    alike: { parameters: { nodes: 3 }, network: "set", symmetric: true },
+  },
+  bugs: {},
+});
+const inAlike = { scenario: "alike" };
+
+describe("a symmetric scenario", () => {
+  it("has one state for each way to call, whoever calls", async () => {
+    const counted = { properties: ["two-are-silent"], goOn: true };
+    const calls = {
+      ...calling,
+      rules: { node: { ...calling.rules["node"], Call: () => null } },
+    } as Model;
+    const plain = await check(calls, { ...counted, scenario: "plain" });
+    const alike = await check(calls, { ...counted, ...inAlike });
+    // Any of three nodes has called or not; then only how many have.
+    expect([plain.states, alike.states]).toEqual([2 ** 3, 3 + 1]);
+  });
+
+  it.each(["two-are-silent", "one-is-deaf", "hears-one-at-a-time"])(
+    "has the counterexample of the plain search for %s",
+    async (property) => {
+      const options = { properties: [property] };
+      const plain = await check(calling, { ...options, scenario: "plain" });
+      const alike = await check(calling, { ...options, ...inAlike });
+      expect(alike.counterexample).toEqual(plain.counterexample);
+      expect(alike.verdict).toBe("violated");
+    },
+  );
+
+  it("keeps who is in the history apart by what else is known of them", async () => {
+    const options = { properties: ["somebody-is-first"], goOn: true };
+    const plain = await check(calling, { ...options, scenario: "plain" });
+    const alike = await check(calling, { ...options, ...inAlike });
+    expect(alike.states).toBeLessThan(plain.states / 3);
+    expect(alike.states).toBeGreaterThanOrEqual(plain.states / 6);
+  });
+
+  it("is searched plainly where rules tell its nodes apart, and names the rule", async () => {
+    const first = (state: object, _: unknown, { self }: { self: string }) =>
+      self === "node1" ? null : become(state as never);
+    const partial = {
+      ...calling,
+      rules: { node: { ...calling.rules["node"], Begin: first } },
+    } as unknown as Model;
+    const { fallbacks, states } = await check(partial, inAlike);
+    const reason = "node.Begin distinguishes node1 and node2";
+    expect(fallbacks).toEqual([{ reduction: "symmetric", property: null, reason }]);
+    expect(states).toBe((await check(partial, { scenario: "plain" })).states);
+  });
+
+  it("is searched plainly where a rule tells a node apart that no stored state has", async () => {
+    // One leads: of three such states, which differ in who that is, the search has only one.
+    const Begin = (state: object) => become({ ...state, called: true } as never);
+    const Call = () => null;
+    const Stop = (state: { called: boolean }, _: unknown, { self }: { self: string }) =>
+      state.called && self !== "node1" ? become({ ...state, called: false } as never) : null;
+    const stopping = {
+      ...calling,
+      vocabulary: {
+        ...calling.vocabulary,
+        roles: {
+          node: { ...calling.vocabulary.roles["node"], requests: { Begin: {}, Stop: {} } },
+        },
+      },
+      rules: { node: { Begin, Call, Stop } },
+      scenarios: { alike: { ...calling.scenarios["alike"], limits: { Begin: 1 } } },
+    } as unknown as Model;
+    expect((await check(stopping, inAlike)).fallbacks?.[0]?.reason).toMatch(/^node.Stop /);
+  });
+
+  it("is searched plainly where a property tells its nodes apart", async () => {
+    const byPlace = always(called, (seen) => !seen.node[0]);
+    const partial = { ...calling, properties: { "first-is-silent": byPlace } } as Model;
+    expect((await check(partial, inAlike)).fallbacks?.[0]?.reason).toMatch(
+      /^property first-is-silent /,
+    );
+  });
+
+  it("is refused where nobody can be exchanged, or too many can", async () => {
+    const withNodes = (nodes: number) => check(calling, { ...inAlike, parameters: { nodes } });
+    await expect(withNodes(7)).rejects.toThrow();
+    const alike = calling.scenarios["alike"]!;
+    const alone = { alike: { ...alike, parameters: { ...alike.parameters, nodes: 1 } } };
+    const refused = "no two nodes are interchangeable";
+    await expect(check({ ...calling, scenarios: alone })).rejects.toThrow(refused);
+    // Where other parameters are asked about, as by \`bounds\`, one node alone is as good as any.
+    expect((await withNodes(1)).verdict).not.toBe("invalid-model");
+    const sides = { partition: { times: 1, sides: [["node1"]] } };
+    const scenario = { ...alike, faults: sides };
+    const named = { ...calling, scenarios: { alike: scenario } } as Model;
+    await expect(check(named)).rejects.toThrow("its partitions name their sides");
+  });
+});

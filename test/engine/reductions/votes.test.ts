@@ -1,0 +1,79 @@
+/** Votes that are counted at once lead to the same verdicts as votes that are delivered. */
+import { describe, expect, it } from "vitest";
+import { check } from "../../../checks/index.ts";
+import type { Model, Scenario } from "../../../models/language/protocol.ts";
+import reliableBroadcast from "../../../models/traitors/reliable-broadcast.ts";
+import { sized } from "../../support/night.ts";
+
+const { "counted-votes": counted, "four-nodes": delivered } = reliableBroadcast.scenarios;
+
+/** What a scenario finds: the verdict, and the status of each property. */
+const found = async (scenario: string, parameters: Record<string, number>) => {
+  const options = { scenario, parameters, goOn: true };
+  const { verdict, properties } = await check(reliableBroadcast, options);
+  return { verdict, properties: properties.map(({ name, status }) => [name, status]) };
+};
+
+describe("counted votes", () => {
+  const thresholds = [1, 2, 3].flatMap((echo) =>
+    [1, 2, 3].flatMap((join) => [1, 2, 3].map((deliver) => ({ echo, join, deliver }))),
+  );
+  it.each(thresholds)("agree with delivered ones among three nodes: %o", async (thresholds) => {
+    for (const traitors of [0, 1]) {
+      const parameters = { nodes: 3, traitors, ...thresholds };
+      expect(await found("counted-votes", parameters)).toEqual(
+        await found("four-nodes", parameters),
+      );
+    }
+  });
+
+  it.each(
+    sized([{ traitors: 0 }], [
+      {},
+      { deliver: 2 },
+      { join: 1 },
+      { join: 4 },
+      { echo: 2 },
+    ] as object[]),
+  )("agree with delivered ones among four nodes: %o", async (thresholds) => {
+    const parameters = { nodes: 4, traitors: 1, ...thresholds };
+    const [one, other] = [
+      await found("counted-votes", parameters),
+      await found("four-nodes", parameters),
+    ];
+    expect(one).toEqual(other);
+  });
+});
+
+describe("a scenario with counted votes", () => {
+  const asked = (scenario: Partial<Scenario>, model: Partial<Model> = {}) =>
+    check({
+      ...reliableBroadcast,
+      ...model,
+      bugs: {},
+      scenarios: { counted: { ...counted!, ...scenario } },
+    });
+
+  it("takes no faults of single messages", async () => {
+    await expect(asked({ faults: { drop: 1 } })).rejects.toThrow(
+      "scenario counted: countsVotes: leave out faults.drop, which concerns single votes",
+    );
+    await expect(asked({ lossy: true })).rejects.toThrow("leave out lossy and caps");
+    await expect(asked({ apart: ["relay1"] })).rejects.toThrow("leave out apart");
+  });
+
+  it("needs a model that declares them, by names that it has", async () => {
+    const refusal = (votes: Model["votes"]) => asked({}, { votes } as Partial<Model>);
+    await expect(refusal(undefined)).rejects.toThrow("reliable-broadcast declares no votes");
+    await expect(refusal({ relay: { Vote: "echoes" } })).rejects.toThrow("Vote");
+    await expect(refusal({ relay: { Echo: "echoed" } })).rejects.toThrow(
+      "votes.relay.Echo: echoed is no set of the state",
+    );
+  });
+
+  it("counts fewer states than one that delivers them", () => {
+    const statesOf = (scenario: Scenario | undefined): number =>
+      scenario?.expect?.verdict === "holds-within-bounds" ? scenario.expect.states! : NaN;
+    expect(statesOf(counted)).toBeLessThan(statesOf(delivered) / 1_000);
+  });
+});

@@ -1,0 +1,99 @@
+/** Lists of transitions that do not fit are forgotten, and derived again when they are needed. */
+import { Schema as S } from "@effect/schema";
+import { expect, it } from "vitest";
+import { become, int, vocabulary, within } from "../../../models/language/protocol.ts";
+import { JudgedSearch } from "../../../checks/engine/search/judged-search.ts";
+import { host } from "../../../checks/base/host/host.ts";
+import { instanceOf } from "../../../checks/model/instance.ts";
+import { claimsOf } from "../../../checks/model/properties/claims.ts";
+import { sized } from "../../support/night.ts";
+
+const notes = sized(8, 12);
+const values = sized(40, 1_100);
+/** Words that the lists get; at night as many as ever. */
+const room = sized(2 ** 12, 2 ** 25);
+const minutes = 20;
+const { model, observe, rules, to } = vocabulary({
+  parameters: S.Struct({}),
+  roles: {
+    sender: {
+      state: S.Struct({ posted: S.ReadonlySet(int(1, notes)) }),
+      requests: { Post: { n: int(1, notes) } },
+    },
+    dial: {
+      state: S.Struct({ on: S.Boolean }),
+      receives: { Note: { n: int(1, notes) } },
+      requests: { Turn: { to: int(1, values) } },
+    },
+    clock: { state: S.Struct({ at: int(0, minutes) }), timers: { Tick: {} } },
+  },
+});
+
+/**
+ * A dial with two cells for each set of notes, turned in many ways; thanks to a clock each is met
+ * twice. Its first two are met for as long as the clock goes, when all others were long passed.
+ */
+const house = model({
+  name: "house",
+  source: "none",
+  population: () => ({ sender: 1, dial: 1, clock: 1 }),
+  initial: {
+    sender: () => [become({ posted: new Set<number>() })],
+    dial: () => [become({ on: false })],
+    clock: () => [become({ at: 0 })],
+  },
+  rules: {
+    sender: rules.sender({
+      Post: ({ posted }, { n }, { nodes }) =>
+        posted.has(n)
+          ? null
+          : become({ posted: new Set([...posted, n]) }, to(nodes.dial, "Note", { n })),
+    }),
+    dial: rules.dial({ Note: () => null, Turn: ({ on }) => become({ on: !on }) }),
+    clock: rules.clock({ Tick: ({ at }) => (at < minutes ? become({ at: at + 1 }) : null) }),
+  },
+  properties: {},
+  scenarios: {
+    only: {
+      parameters: {},
+      within: within(
+        observe({ sender: ({ posted }) => posted.size, clock: ({ at }) => at }),
+        ({ sender: [posted], clock: [at] }) => posted === 0 || at! < 2,
+      ),
+    },
+  },
+  bugs: {},
+});
+
+it("counts stay exact when transition lists are evicted from memory", async () => {
+  const instance = instanceOf(house, {});
+  const limits = {
+    maxStates: Infinity,
+    maxDepth: Infinity,
+    maxMemory: Infinity,
+    timeout: Infinity,
+  };
+  const search = new JudgedSearch(instance, claimsOf(instance, [], true), limits, host);
+  const { pool } = search.tables.lists;
+  pool.softLimit = Math.min(pool.softLimit, room);
+  const { onForget } = pool;
+  let forgotten = 0;
+  pool.onForget = () => {
+    forgotten++;
+    onForget();
+  };
+  await search.run({});
+  const cells = 2 * 2 ** notes;
+  const states = 2 * (cells - 2) + 2 * (minutes + 1);
+  // Of the others the clock at its bound; and one note, posted from the first two after that.
+  const cut = cells - 2 + 2 * notes * (minutes - 2);
+  const posts = 2 * (2 * notes * 2 ** (notes - 1) - 2 * notes) + 2 * (minutes + 1) * notes;
+  expect(values * 4 * cells).toBeGreaterThan(room);
+  expect(forgotten).toBeGreaterThan(0);
+  expect(search.found.outside.length).toBe(cut);
+  const generated = 1 + states * (values + 1) - 2 + posts;
+  expect(search).toMatchObject({ states, generated });
+  // What was counted of lists that are forgotten is covered too.
+  const taken = search.tables.steps.coverage.kinds.flatMap((kinds) => [...kinds.values()]);
+  expect(taken.reduce((sum, times) => sum + times, 1)).toBe(generated);
+});

@@ -1,0 +1,70 @@
+/** What users write in the simple form and do not mean: refused before it leads to a verdict. */
+import { describe, expect, it } from "vitest";
+import { expectCalls } from "../../../checks/histories/linearizability/calls.ts";
+import { objectOf } from "../../../checks/histories/formats/operations.ts";
+import { readHistory } from "../../../checks/histories/formats/read-history.ts";
+
+/** Reads lines of one client as `linearize` does. */
+const read = (...lines: readonly object[]): void => {
+  const text = lines.map((line) => JSON.stringify({ client: "ann", ...line })).join("\n");
+  const operations = readHistory(text);
+  expectCalls(operations, objectOf(operations));
+};
+
+const put = { do: "put", key: "x", value: 1 };
+const done = { answer: null };
+
+describe("a key", () => {
+  it.each([
+    ["is missing", { do: "get" }, "get"],
+    ["is misspelt", { do: "get", kye: "x" }, "get"],
+    ["is missing for a call of a register", { do: "read" }, "read"],
+    [
+      "is missing for a compare-and-set",
+      { do: "compare-and-set", from: 1, to: 2 },
+      "compare-and-set",
+    ],
+  ])("that %s is an error where other calls have one", (_, call, name) => {
+    const message = `${name} without a "key", which other calls have`;
+    expect(() => read(put, done, call)).toThrow(`line 3: ${message}`);
+    expect(() => read(call, { outcome: "unknown" }, put)).toThrow(`line 1: ${message}`);
+  });
+
+  it("is needed for the calls that only a store has", () => {
+    for (const call of [{ do: "get" }, { do: "put", value: 1 }, { do: "append", value: "a" }])
+      expect(() => read(call)).toThrow(
+        `line 1: ${call.do} without a "key": an object of one value`,
+      );
+    expect(() => read({ do: "compare-and-set", from: 1, to: 2 })).not.toThrow();
+  });
+});
+
+describe("a line", () => {
+  it.each([
+    ["answer, outcome", { answer: null, outcome: "failed" }],
+    ["do, answer", { ...put, answer: null }],
+  ])("does not say two things at once: %s", (said, line) => {
+    expect(() => read(put, line)).toThrow(
+      `2: expected only one of do, answer and outcome on a line; actual ${said}`,
+    );
+  });
+});
+
+describe("an answer", () => {
+  it.each([
+    [put, "OK", 'put was answered "OK": write "answer": null if it is done'],
+    [{ do: "acquire" }, true, 'acquire was answered true: write "answer": null if it is done'],
+    [
+      { do: "acquire" },
+      false,
+      'acquire was answered false: write "outcome": "failed" if it did not take effect',
+    ],
+    [
+      { do: "compare-and-set", from: 1, to: 2 },
+      "OK",
+      'compare-and-set was answered "OK": expected a boolean',
+    ],
+  ])("to %j is not %j, and the message says what to write", (call, answer, message) => {
+    expect(() => read(call, { answer })).toThrow(`line 1: ${message}`);
+  });
+});

@@ -1,0 +1,72 @@
+/** Every history of a few calls: each way to overlap, with each call and answer of a small set. */
+import { describe, expect, it } from "vitest";
+import {
+  type Call,
+  OBJECTS,
+  type ObjectKind,
+  type Operation,
+} from "../../../checks/histories/linearizability/history.ts";
+import { orderSearch, searchFor } from "../../../checks/histories/linearizability/question.ts";
+import type { Json } from "../../../checks/results/trace.ts";
+import { sized } from "../../support/night.ts";
+import { isKept, ORDERS, questionOf } from "./orders.ts";
+
+const changes = (name: string, field: string, ...values: readonly Json[]) =>
+  values.map((value) => [{ do: name, [field]: value }, [null]] as const);
+
+const CALLS: Record<ObjectKind, readonly (readonly [Call, answers: readonly Json[]])[]> = {
+  register: [
+    ...changes("write", "value", 1, 2),
+    [{ do: "read" }, [0, 1, 2]],
+    [{ do: "compare-and-set", from: 1, to: 2 }, [true, false]],
+  ],
+  store: [
+    ...changes("put", "value", "a"),
+    ...changes("append", "value", "a", "b"),
+    [{ do: "get" }, ["", "a", "ab"]],
+  ],
+  queue: [...changes("enqueue", "value", 1, 2), [{ do: "dequeue" }, [null, 1, 2]]],
+  lock: [
+    [{ do: "acquire" }, [null]],
+    [{ do: "release" }, [null]],
+  ],
+  counter: [...changes("add", "amount", 1, -1), [{ do: "read" }, [0, 1, 2]]],
+};
+
+const CLIENTS = 3;
+
+/** A history and all that go on from it. Clients make their first calls in one order. */
+function* historiesFrom(
+  all: readonly Operation[],
+  object: ObjectKind,
+  most: number,
+): Generator<readonly Operation[]> {
+  yield all;
+  const at = all.length + all.filter(({ end }) => end !== null).length;
+  const clients = Math.min(CLIENTS, new Set(all.map(({ client }) => client)).size + 1);
+  for (const client of Array.from({ length: clients }, (_, index) => `c${index}`)) {
+    const open = all.findIndex((one) => one.client === client && one.end === null);
+    for (const [call, answers] of CALLS[object]) {
+      const next = { client, key: "k", call, answer: undefined, start: at, end: null, line: at };
+      if (open === -1 && all.length < most) yield* historiesFrom([...all, next], object, most);
+      if (all[open]?.call !== call) continue;
+      for (const answer of answers)
+        yield* historiesFrom(all.with(open, { ...all[open], answer, end: at }), object, most);
+    }
+  }
+}
+
+describe.each(OBJECTS)("every small history of a %s", (object) => {
+  it.each(ORDERS)("is %s just if one of all its orders is", (guarantee) => {
+    const question = questionOf(object, guarantee);
+    const verdicts = { true: 0, false: 0 };
+    for (const all of historiesFrom([], object, sized(3, 4))) {
+      const expected = isKept(all, question);
+      verdicts[`${expected}`]++;
+      for (const search of [searchFor, orderSearch])
+        if (search(all, question).goOn(1e6) !== expected)
+          expect.fail(`${search.name} does not say ${expected} of ${JSON.stringify(all)}`);
+    }
+    expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(50);
+  });
+});

@@ -1,0 +1,168 @@
+import * as fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { isOrderedByElements } from "../../../checks/histories/linearizability/elements.ts";
+import {
+  type Call,
+  GUARANTEES,
+  type Operation,
+} from "../../../checks/histories/linearizability/history.ts";
+import { judge } from "../../../checks/histories/linearizability/judge.ts";
+import { orderSearch } from "../../../checks/histories/linearizability/question.ts";
+import { isOrderedByZones } from "../../../checks/histories/linearizability/zones.ts";
+import type { Json } from "../../../checks/results/trace.ts";
+import { sized } from "../../support/night.ts";
+import { isKept, isLinearizable, questionOf, STEPS } from "./orders.ts";
+import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
+import { isKeptByDefinition } from "./sessions.ts";
+import { simulated, withEqualValues } from "./simulated.ts";
+
+describe("a register whose values are written once", () => {
+  it("is judged by zones as by all orders", () => {
+    const verdicts = { true: 0, false: 0 };
+    fc.assert(
+      fc.property(historyOf("register", { most: 8, clients: 4, isDistinct: true }), (all) => {
+        const operations = onlyReadsAndWrites(all);
+        const isOrdered = isOrderedByZones(operations, 0);
+        verdicts[`${isOrdered!}`]++;
+        expect(isOrdered).toBe(isLinearizable(operations, 0, STEPS["register"]!));
+      }),
+      { numRuns: sized(4_000, 100_000) },
+    );
+    expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(200);
+  });
+});
+
+describe("a queue whose values are put in once", () => {
+  it("is judged by its elements as by all orders", () => {
+    const verdicts = { true: 0, false: 0 };
+    fc.assert(
+      fc.property(historyOf("queue", { most: 8, clients: 4, isDistinct: true }), (all) => {
+        const isOrdered = isOrderedByElements(all);
+        verdicts[`${isOrdered!}`]++;
+        expect(isOrdered).toBe(isLinearizable(all, [], STEPS["queue"]!));
+      }),
+      { numRuns: sized(4_000, 100_000) },
+    );
+    expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(200);
+  });
+});
+
+describe("a real queue of which two answers are exchanged", () => {
+  const question = questionOf("queue", "linearizable");
+  const exchanged = (seed: number, calls: number): readonly Operation[] => {
+    const all = simulated(seed, { object: "queue", clients: 4, calls });
+    const taken = all.filter(({ call }) => call.do === "dequeue");
+    const pair = [taken[seed % taken.length], taken[(seed + 2) % taken.length]];
+    return all.map((one) =>
+      pair.includes(one) ? { ...one, answer: pair[1 - pair.indexOf(one)]!.answer } : one,
+    );
+  };
+  const seeds = Array.from({ length: sized(600, 30_000) }, (_, seed) => 7_919 * seed);
+
+  it("is judged by its elements as by the search, with some answers lost", () => {
+    const verdicts = seeds.map((seed) => {
+      const all = exchanged(seed, 16).map((one, at) =>
+        (at + seed) % 7 === 0 ? { ...one, answer: undefined, end: null } : one,
+      );
+      const isOrdered = isOrderedByElements(all);
+      expect(isOrdered, `seed ${seed}`).toBe(orderSearch(all, question).goOn(1e8));
+      return isOrdered;
+    });
+    expect(new Set(verdicts)).toEqual(new Set([true, false]));
+  });
+
+  it("is judged by the search as by all orders, with values that repeat", () => {
+    const verdicts = seeds.map((seed) => {
+      const all = withEqualValues(exchanged(seed, 11), 3);
+      const isOrdered = orderSearch(all, question).goOn(1e8);
+      expect(isOrdered, `seed ${seed}`).toBe(isKept(all, question));
+      return isOrdered;
+    });
+    expect(new Set(verdicts)).toEqual(new Set([true, false]));
+  });
+});
+
+/** The calls of one client after another. */
+const told = (client: string, call: Call, answer: Json, line: number): Operation => ({
+  client,
+  key: null,
+  call,
+  answer,
+  start: 2 * line,
+  end: 2 * line + 1,
+  line,
+});
+
+describe("a guarantee for each client", () => {
+  it.each(GUARANTEES.slice(2))("is judged as its definition says: %s", async (guarantee) => {
+    const verdicts = { yes: 0, no: 0, unknown: 0 };
+    await fc.assert(
+      fc.asyncProperty(
+        historyOf("register", { most: 8, clients: 3, isDistinct: true }),
+        async (all) => {
+          const operations = inStore(onlyReadsAndWrites(all));
+          const { verdict } = await judge(operations, { object: "store", guarantee, initial: 0 });
+          verdicts[verdict]++;
+          expect(verdict).toBe(isKeptByDefinition(operations, guarantee) ? "yes" : "no");
+        },
+      ),
+      { numRuns: sized(3_000, 50_000) },
+    );
+    expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(100);
+  });
+
+  it.each(GUARANTEES.slice(2))(
+    "takes a client's writes to a key as ordered: %s",
+    async (guarantee) => {
+      const operations = [
+        told("a", { do: "write", value: 1 }, null, 1),
+        told("a", { do: "write", value: 2 }, null, 2),
+        // Who has to see only its own writes may read an older version than before.
+        told(guarantee === "read-your-writes" ? "a" : "b", { do: "read" }, 2, 3),
+        told(guarantee === "read-your-writes" ? "a" : "b", { do: "read" }, 1, 4),
+      ];
+      const { verdict } = await judge(operations, { object: "register", guarantee });
+      expect(verdict).toBe("no");
+    },
+  );
+
+  it("is judged in good time if a client writes often", async () => {
+    const operations = Array.from({ length: 40_000 }, (_, index): Operation => {
+      const value = index >> 1;
+      return index % 2 === 0
+        ? told("a", { do: "write", value }, null, index)
+        : told("a", { do: "read" }, value, index);
+    });
+    const asked = { object: "register", guarantee: "read-your-writes" } as const;
+    expect(await judge(operations, asked)).toMatchObject({ verdict: "yes" });
+  });
+
+  it("is unknown once the time is over", async () => {
+    // Each write comes after those to all other keys, so that there are millions of pairs.
+    const operations = Array.from({ length: 10_000 }, (_, value) => ({
+      ...told("a", { do: "put", value }, null, value),
+      key: `k${value}`,
+    }));
+    const asked = { object: "store", guarantee: "monotonic-writes", seconds: 0.1 } as const;
+    expect(await judge(operations, asked)).toMatchObject({
+      verdict: "unknown",
+      reason: "0.1 seconds were not enough",
+    });
+  });
+
+  const write = { key: null, answer: null, call: { do: "write", value: 1 } };
+
+  it("is unknown if nobody can tell which write was read", async () => {
+    const twice = [
+      { ...write, client: "a", start: 0, end: 1, line: 1 },
+      { ...write, client: "b", start: 2, end: 3, line: 2 },
+    ];
+    const asked = { object: "register", guarantee: "monotonic-reads" } as const;
+    expect(await judge(twice, asked)).toEqual({
+      verdict: "unknown",
+      conflict: null,
+      initial: null,
+      reason: expect.stringMatching(/^line 2: .*nobody can tell which write was read$/),
+    });
+  });
+});

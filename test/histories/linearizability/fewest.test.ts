@@ -1,0 +1,63 @@
+import * as fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { Subsets } from "../../../checks/histories/linearizability/conflicts/subsets.ts";
+import {
+  GUARANTEES,
+  OBJECTS,
+  type Operation,
+  type Question,
+} from "../../../checks/histories/linearizability/history.ts";
+import { judge } from "../../../checks/histories/linearizability/judge.ts";
+import { sized } from "../../support/night.ts";
+import { isKept, ORDERS, questionOf, subsetsOf } from "./orders.ts";
+import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
+
+type Operations = readonly Operation[];
+
+/** The subsets that show their sources, and of which no superset keeps the guarantee. */
+const conflictsOf = (all: Operations, question: Question): readonly Operations[] => {
+  const kept = subsetsOf(all).filter((some) => isKept(some, question));
+  const subsets = new Subsets(all, question);
+  return subsetsOf(all).filter(
+    (some) =>
+      some
+        .flatMap((one) => subsets.sourcesOf(one))
+        .every((group) => group.some((source) => some.includes(source))) &&
+      !kept.some((larger) => some.every((one) => larger.includes(one))),
+  );
+};
+
+const expectFewest = async (histories: fc.Arbitrary<Operations>, question: Question) => {
+  let [found, ofSeveral] = [0, 0];
+  await fc.assert(
+    fc.asyncProperty(histories, async (all) => {
+      const { conflict, isFewest } = await judge(all, question);
+      if (conflict === null) return;
+      found++;
+      if (conflict.length > 1) ofSeveral++;
+      const conflicts = conflictsOf(all, question);
+      expect(conflicts).toContainEqual(conflict);
+      expect({ size: conflict.length, isFewest }).toEqual({
+        size: Math.min(...conflicts.map(({ length }) => length)),
+        isFewest: true,
+      });
+    }),
+    { numRuns: sized(400, 20_000), seed: sized(1, Date.now()) },
+  );
+  expect(found).toBeGreaterThan(30);
+  expect(ofSeveral).toBeGreaterThan(0);
+};
+
+describe("the conflict of a history is the smallest of all, whatever their keys", () => {
+  describe.each(ORDERS)("%s", (guarantee) => {
+    it.each(OBJECTS)("%s", (object) =>
+      expectFewest(historyOf(object, { most: 6, clients: 3 }), questionOf(object, guarantee)),
+    );
+  });
+
+  it.each(GUARANTEES.slice(2))("%s", (guarantee) => {
+    const histories = historyOf("register", { most: 7, clients: 2, isDistinct: true });
+    const question = { object: "store", guarantee, initial: 0 } as const;
+    return expectFewest(histories.map(onlyReadsAndWrites).map(inStore), question);
+  });
+});

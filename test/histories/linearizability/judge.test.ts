@@ -1,0 +1,213 @@
+import * as fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { OBJECTS, type Operation } from "../../../checks/histories/linearizability/history.ts";
+import { judge } from "../../../checks/histories/linearizability/judge.ts";
+import { sized } from "../../support/night.ts";
+import { INITIAL, isLinearizable, isSequential, stepOfKeys, STEPS } from "./orders.ts";
+import { historyOf, onTwoKeys } from "./random.ts";
+
+describe("the search for an order", () => {
+  it.each(OBJECTS)("finds the same as all orders of random histories: %s", async (object) => {
+    const verdicts = { yes: 0, no: 0, unknown: 0 };
+    await fc.assert(
+      fc.asyncProperty(historyOf(object, { most: 7, clients: 3 }), async (operations) => {
+        const initial = { initial: object === "store" ? "" : 0 };
+        for (const [guarantee, expected] of [
+          ["linearizable", isLinearizable],
+          ["sequential", isSequential],
+        ] as const) {
+          const { verdict } = await judge(operations, { object, guarantee, ...initial });
+          verdicts[verdict]++;
+          expect(verdict, guarantee).toBe(
+            expected(operations, INITIAL[object], STEPS[object]!) ? "yes" : "no",
+          );
+        }
+      }),
+      { numRuns: sized(500, 50_000) },
+    );
+    // Otherwise the comparison says little.
+    expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(100);
+  });
+
+  it.each(OBJECTS.filter((object) => object !== "store"))(
+    "has a state for each key: %s",
+    async (object) => {
+      const verdicts = { yes: 0, no: 0, unknown: 0 };
+      const step = stepOfKeys(INITIAL[object], STEPS[object]!);
+      await fc.assert(
+        fc.asyncProperty(historyOf(object, { most: 7, clients: 3 }), async (all) => {
+          const operations = onTwoKeys(all);
+          for (const [guarantee, expected] of [
+            ["linearizable", isLinearizable],
+            ["sequential", isSequential],
+          ] as const) {
+            const { verdict } = await judge(operations, { object, guarantee, initial: 0 });
+            verdicts[verdict]++;
+            expect(verdict, guarantee).toBe(expected(operations, new Map(), step) ? "yes" : "no");
+          }
+        }),
+        { numRuns: sized(300, 50_000) },
+      );
+      expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(50);
+    },
+  );
+
+  it.each([[[]], [[{ ...called("read", 5, [2, 3]), key: "k", call: { do: "get" } }]]])(
+    "appends nothing to a number, whether it was read or not",
+    async (reads) => {
+      const operations = [
+        { ...called("write", null, [0, 1]), key: "k", call: { do: "put", value: 5 } },
+        ...reads,
+        { ...called("write", null, [4, 5]), key: "k", call: { do: "append", value: "x" } },
+      ];
+      expect(await judge(operations, { object: "store" })).toMatchObject({ verdict: "no" });
+    },
+  );
+
+  it("takes nothing out of a queue that was put into another", async () => {
+    const operations = [
+      { ...called("enqueue", 1, [0, 1]), key: "k1" },
+      { ...called("dequeue", 1, [2, 3]), key: "k2" },
+    ];
+    const asked = { object: "queue", guarantee: "sequential" } as const;
+    expect(await judge(operations, asked)).toMatchObject({ verdict: "no" });
+  });
+});
+
+/** Calls and answers at the given positions; without an end nobody knows the answer. */
+const called = (
+  name: string,
+  value: number | null,
+  [start, end]: readonly [start: number, end?: number],
+): Operation => {
+  const isAsked = name === "read" || name === "dequeue";
+  const known = isAsked ? value : null;
+  return {
+    client: `c${start}`,
+    key: null,
+    call: isAsked ? { do: name } : { do: name, value },
+    answer: end === undefined ? undefined : known,
+    start,
+    end: end ?? null,
+    line: start + 1,
+  };
+};
+
+/**
+ * Values that are put into a queue at the same time, and one that comes out too early. With a value
+ * that repeats and a dequeue without an answer, it takes the general search.
+ */
+const hard: readonly Operation[] = [
+  ...Array.from({ length: 14 }, (_, index) => called("enqueue", index % 13, [index, 100 + index])),
+  called("dequeue", null, [50]),
+  called("dequeue", 99, [200, 201]),
+  called("enqueue", 99, [210, 211]),
+];
+
+describe("a judgement", () => {
+  it("names only the operations that cannot be ordered", async () => {
+    const noise = Array.from({ length: 30 }, (_, index) =>
+      called(index % 2 === 0 ? "write" : "read", 1 + (index >> 1), [2 * index, 2 * index + 1]),
+    );
+    const stale = called("read", 3, [70, 71]);
+    const { verdict, conflict } = await judge([...noise, stale], { object: "register" });
+    expect(verdict).toBe("no");
+    expect(conflict).toHaveLength(3);
+    expect(conflict).toEqual(expect.arrayContaining([noise[4], stale]));
+  });
+
+  it("says which initial value it took, for the conflict alone", async () => {
+    const read = { ...called("read", null, [0, 1]), key: "k1", call: { do: "get" } };
+    const get = { ...read, answer: "y" };
+    const append = {
+      ...called("write", null, [2, 3]),
+      key: "k2",
+      call: { do: "append", value: "x" },
+    };
+    const { verdict, conflict, initial } = await judge([get, append], { object: "store" });
+    expect({ verdict, conflict, initial }).toEqual({ verdict: "no", conflict: [get], initial: "" });
+    expect(await judge([get], { object: "store", initial: initial! })).toMatchObject({ verdict });
+    const fromNull = await judge([read, append], { object: "store" });
+    expect(fromNull).toMatchObject({ verdict: "yes", initial: null });
+  });
+
+  it("is soon no where a value was read that nobody has written", async () => {
+    const open = Array.from({ length: 60 }, (_, index) => called("write", index, [index]));
+    const [known, invented] = [called("read", 7, [70, 71]), called("read", 77, [72, 73])];
+    const judged = await judge([...open, known, invented], { object: "register", seconds: 5 });
+    expect(judged).toMatchObject({ verdict: "no", conflict: [invented], isFewest: true });
+  });
+
+  it("is yes for a counter that is read as 0 and never added to", async () => {
+    const judged = await judge([called("read", 0, [0, 1])], { object: "counter" });
+    expect(judged).toMatchObject({ verdict: "yes" });
+  });
+
+  it("keeps the order of a client's calls that touch in time", async () => {
+    const operations = [
+      called("write", 1, [0, 1]),
+      { ...called("read", null, [1, 2]), client: "c0" },
+    ];
+    const judged = await judge(operations, { object: "register", guarantee: "sequential" });
+    expect(judged).toMatchObject({ verdict: "no", conflict: operations });
+  });
+
+  it("is soon sequential if it is linearizable", async () => {
+    // Each client reads what another has written, so that none can go ahead alone.
+    const operations = Array.from({ length: 2_000 }, (_, index) => ({
+      ...called(index % 2 === 0 ? "write" : "read", (index >> 1) % 9, [2 * index, 2 * index + 1]),
+      client: `c${(index * 7 + (index >> 3)) % 10}`,
+    }));
+    const asked = { object: "register", guarantee: "sequential", seconds: 2 } as const;
+    expect(await judge(operations, asked)).toMatchObject({ verdict: "yes" });
+  });
+
+  it("comes in spite of twenty writes without an answer", async () => {
+    const open = Array.from({ length: 20 }, (_, index) => called("write", index % 10, [index]));
+    const reads = [3, 5, 3].map((value, index) =>
+      called("read", value, [30 + 2 * index, 31 + 2 * index]),
+    );
+    const judged = (last: number) =>
+      judge([...open, ...reads, called("read", last, [40, 41])], { object: "register" });
+    expect(await judged(5)).toMatchObject({ verdict: "yes" });
+    expect(await judged(3)).toMatchObject({ verdict: "yes" });
+    expect(await judged(77)).toMatchObject({ verdict: "no" });
+  });
+
+  it.each([
+    [{ memory: 1 }, "1 MiB were not enough"],
+    [{ seconds: 0.01 }, "0.01 seconds were not enough"],
+    [{ signal: AbortSignal.abort() }, "interrupted"],
+  ])("is unknown within %j", async (limits, reason) => {
+    const judged = await judge(hard, { object: "queue", ...limits });
+    expect(judged).toEqual({ verdict: "unknown", conflict: null, reason });
+  });
+
+  it("lets nobody but its holder release a lock", async () => {
+    const judgedWith = (thief: string) => {
+      const calls = [
+        ["ann", "acquire"],
+        [thief, "release"],
+        ["bob", "acquire"],
+      ] as const;
+      const operations = calls.map(([client, name], at) => ({
+        ...called(name, null, [2 * at, 2 * at + 1]),
+        client,
+        call: { do: name },
+      }));
+      return judge(operations, { object: "lock" });
+    };
+    expect(await judgedWith("ann")).toMatchObject({ verdict: "yes" });
+    expect(await judgedWith("carl")).toMatchObject({
+      verdict: "no",
+      conflict: [{ client: "carl", call: { do: "release" } }],
+    });
+  });
+
+  it("refuses calls that the object does not have", async () => {
+    const asked = judge([called("write", 1, [0, 1])], { object: "queue" });
+    await expect(asked).rejects.toThrow(
+      'line 1: a queue has no "write": expected enqueue, dequeue',
+    );
+  });
+});

@@ -1,0 +1,144 @@
+/** Random small histories of an object: the right ones are about as frequent as the wrong ones. */
+import * as fc from "fast-check";
+import type {
+  Call,
+  ObjectKind,
+  Operation,
+} from "../../../checks/histories/linearizability/history.ts";
+import type { Json } from "../../../checks/results/trace.ts";
+
+interface Choice {
+  readonly client: number;
+  readonly call: number;
+  readonly value: number;
+  readonly answer: number;
+  readonly key: number;
+  readonly isLost: boolean;
+}
+
+/** @param isDistinct whether no value is written twice. */
+interface Shape {
+  readonly most: number;
+  readonly clients: number;
+  readonly isDistinct?: boolean;
+}
+
+type Told = readonly [call: Call, answer: Json];
+
+const VALUES = 3;
+
+/**
+ * @param before how often the client has called.
+ * @param value differs from that of all other calls if they have to be distinct. */
+const TOLD: Readonly<
+  Record<
+    ObjectKind,
+    (choice: Choice, value: number, written: readonly number[], before: number) => Told
+  >
+> = {
+  register: ({ call, answer }, value, written) => {
+    if (call < 2) return [{ do: "read" }, written[answer % written.length]!];
+    if (call < 4) return [{ do: "write", value }, null];
+    const from = written[answer % written.length]!;
+    return [{ do: "compare-and-set", from, to: value }, answer % 2 === 0];
+  },
+  store: ({ call, answer }, value, written) => {
+    const text = (number: number): string => (number === 0 ? "" : `${number};`);
+    if (call < 2) {
+      if (answer === 11) return [{ do: "get" }, value];
+      const more = answer > 5 ? text(written[(answer * 7) % written.length]!) : "";
+      return [{ do: "get" }, text(written[answer % written.length]!) + more];
+    }
+    if (call < 4) return [{ do: "append", value: text(value) }, null];
+    // Nothing can be appended to a number.
+    return [{ do: "put", value: answer > 7 ? value : text(value) }, null];
+  },
+  queue: ({ call, answer }, value, written) =>
+    call < 3
+      ? [{ do: "enqueue", value }, null]
+      : [{ do: "dequeue" }, written[answer % written.length]! || null],
+  lock: ({ call }, _, __, before) => [
+    { do: (before + Number(call === 0)) % 2 === 0 ? "acquire" : "release" },
+    null,
+  ],
+  counter: ({ call, value, answer }) =>
+    call < 3 ? [{ do: "add", amount: value - 1 }, null] : [{ do: "read" }, answer % 3],
+};
+
+/** Values begin with 1; 0 stands for what is there before the first write. */
+export const historyOf = (
+  object: ObjectKind,
+  { most, clients, isDistinct = false }: Shape,
+): fc.Arbitrary<readonly Operation[]> =>
+  fc
+    .array(
+      fc.record({
+        client: fc.nat(clients - 1),
+        call: fc.nat(4),
+        value: fc.nat(VALUES - 1),
+        answer: fc.nat(11),
+        key: fc.nat(1),
+        isLost: fc.nat(9).map((dice) => dice === 0),
+      }),
+      { minLength: 1, maxLength: 2 * most, size: "max" },
+    )
+    .map((choices) => played(object, choices, isDistinct));
+
+/** Lets clients turn to another key after every two calls, so that they release what they hold. */
+export const onTwoKeys = (operations: readonly Operation[]): readonly Operation[] =>
+  operations.map((operation, index) => {
+    const own = operations.slice(0, index).filter(({ client }) => client === operation.client);
+    return { ...operation, key: `k${(own.length >> 1) % 2}` };
+  });
+
+/** Each choice lets a client call, or tells it the answer if it waits for one. */
+const played = (
+  object: ObjectKind,
+  choices: readonly Choice[],
+  isDistinct: boolean,
+): readonly Operation[] => {
+  const written = isDistinct ? [0, ...choices.map((_, index) => index + 1)] : [0, 1, 2, 3];
+  const likely = written.slice(0, isDistinct ? 2 + choices.length / 3 : VALUES);
+  const operations: Operation[] = [];
+  const waiting = new Map<number, { readonly index: number; readonly answer: Json }>();
+  for (const [at, choice] of choices.entries()) {
+    const { client, value, key, isLost } = choice;
+    const asked = waiting.get(client);
+    if (asked === undefined) {
+      const before = operations.filter((operation) => operation.client === `c${client}`).length;
+      const own = isDistinct ? operations.length + 1 : value + 1;
+      const [call, answer] = TOLD[object](choice, own, likely, before);
+      waiting.set(client, { index: operations.length, answer });
+      operations.push({
+        client: `c${client}`,
+        key: object === "store" ? `k${key}` : null,
+        call,
+        answer: undefined,
+        start: at,
+        end: null,
+        line: operations.length + 1,
+      });
+      continue;
+    }
+    waiting.delete(client);
+    if (isLost) continue;
+    const { index, answer } = asked;
+    operations[index] = { ...operations[index]!, answer, end: at };
+  }
+  return operations;
+};
+
+export const onlyReadsAndWrites = (operations: readonly Operation[]): readonly Operation[] =>
+  operations.filter(({ call }) => call.do !== "compare-and-set");
+
+/** Two keys: each value belongs to one of them. */
+export const inStore = (operations: readonly Operation[]): readonly Operation[] =>
+  operations.map((operation) => {
+    const { call, answer, line } = operation;
+    const value = Number(call["value"] ?? answer ?? 0);
+    return {
+      ...operation,
+      key: `k${(value === 0 ? line : value) % 2}`,
+      call: call.do === "read" ? { do: "get" } : { ...call, do: "put" },
+    };
+  });

@@ -1,0 +1,122 @@
+/** Histories of clients that really share an object, so that they are linearizable. */
+import type {
+  Call,
+  ObjectKind,
+  Operation,
+} from "../../../checks/histories/linearizability/history.ts";
+import type { Json } from "../../../checks/results/trace.ts";
+
+/** Returns whole numbers below a limit, the same ones for each seed. */
+const diceOf = (seed: number) => {
+  let state = seed;
+  return (limit: number): number => {
+    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
+    return Math.floor((state / 2 ** 32) * limit);
+  };
+};
+
+/** A call that is under way: it takes effect at some moment before its end. */
+interface Underway {
+  readonly at: number;
+  isDone: boolean;
+  answer: Json;
+}
+
+const VALUES = 5;
+const KEYS = 10;
+
+interface Size {
+  readonly object: ObjectKind;
+  readonly clients: number;
+  /** Of all clients together. Those who hold a lock in the end still release it. */
+  readonly calls: number;
+}
+
+export const simulated = (seed: number, { object, clients, calls }: Size): readonly Operation[] => {
+  const dice = diceOf(seed);
+  const values = new Map<string | null, Json>();
+  const operations: Operation[] = [];
+  const underway = new Map<number, Underway>();
+  const holder = (): Json => (object === "lock" ? (values.get(null) ?? null) : null);
+  const isBusy = (): boolean => underway.size > 0 || holder() !== null;
+  for (let moment = 0; operations.length < calls || isBusy(); moment++) {
+    const client = dice(clients);
+    const own = underway.get(client);
+    if (own === undefined) {
+      if (operations.length >= calls && holder() !== client) continue;
+      const key = object === "store" ? `k${dice(KEYS)}` : null;
+      underway.set(client, { at: operations.length, isDone: false, answer: null });
+      operations.push({
+        client: `c${client}`,
+        key,
+        call: holder() === client ? { do: "release" } : callOf(dice, object, moment),
+        answer: undefined,
+        start: moment,
+        end: null,
+        line: moment + 1,
+      });
+    } else if (own.isDone) {
+      underway.delete(client);
+      operations[own.at] = { ...operations[own.at]!, answer: own.answer, end: moment };
+    } else {
+      const { key, call } = operations[own.at]!;
+      if (call.do === "acquire" && holder() !== null) continue;
+      const before = values.get(key) ?? (object === "counter" ? 0 : null);
+      const [answer, value] = call.do === "acquire" ? [null, client] : effectOf(call, before);
+      values.set(key, value);
+      own.answer = answer;
+      own.isDone = true;
+    }
+  }
+  return operations;
+};
+
+const callOf = (dice: (limit: number) => number, object: ObjectKind, moment: number): Call => {
+  const [kind, isStore] = [dice(4), object === "store"];
+  if (object === "lock") return { do: "acquire" };
+  if (object === "queue") return kind < 2 ? { do: "dequeue" } : { do: "enqueue", value: moment };
+  if (kind < 2) return { do: isStore ? "get" : "read" };
+  if (object === "counter") return { do: "add", amount: 1 + dice(VALUES) };
+  if (kind === 2) return { do: isStore ? "put" : "write", value: dice(VALUES) };
+  return { do: "compare-and-set", from: dice(VALUES), to: dice(VALUES) };
+};
+
+/** Returns the answer to a call, and the value after it. */
+const effectOf = (call: Call, value: Json): readonly [answer: Json, value: Json] => {
+  if (call.do === "get" || call.do === "read") return [value, value];
+  if (call.do === "add") return [null, Number(value) + Number(call["amount"])];
+  const queued = Array.isArray(value) ? value : [];
+  if (call.do === "enqueue") return [null, [...queued, call["value"]!]];
+  if (call.do === "dequeue") return [queued[0] ?? null, queued.slice(1)];
+  if (call.do !== "compare-and-set") return [null, call["value"] ?? null];
+  return call["from"] === value ? [true, call["to"]!] : [false, value];
+};
+
+/** The history of a queue with only so many different values. */
+export const withEqualValues = (all: readonly Operation[], values: number): readonly Operation[] =>
+  all.map(({ call, answer, ...rest }) => ({
+    ...rest,
+    call: call.do === "enqueue" ? { ...call, value: Number(call["value"]) % values } : call,
+    answer: answer === null ? null : Number(answer) % values,
+  }));
+
+/** Calls of different clients, each after the answer to the one before. */
+export const inTurn = (
+  calls: readonly (readonly [call: Call, answer?: Json])[],
+  { key, since }: { readonly key: string | null; readonly since: number },
+): readonly Operation[] =>
+  calls.map(([call, answer = null], at) => {
+    const start = since + 2 * at;
+    return { client: `c${at}`, key, call, answer, start, end: start + 1, line: start + 1 };
+  });
+
+/** A history in which all calls have answers, as the text of a file. */
+export const jsonLinesOf = (operations: readonly Operation[]): string =>
+  operations
+    .flatMap(({ client, key, call, answer, start, end }) => [
+      { at: start, event: { client, key, ...call } },
+      { at: end!, event: { client, answer } },
+    ])
+    .toSorted((one, other) => one.at - other.at)
+    .map(({ event }) => `${JSON.stringify(event)}\n`)
+    .join("");

@@ -1,0 +1,90 @@
+/** The shortcuts by which subsets of a history are judged, against all orders of all supersets. */
+import * as fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { withoutLongGaps } from "../../../checks/histories/linearizability/conflicts/gaps.ts";
+import { writesIn } from "../../../checks/histories/linearizability/conflicts/sources.ts";
+import { Subsets } from "../../../checks/histories/linearizability/conflicts/subsets.ts";
+import {
+  OBJECTS,
+  type ObjectKind,
+  type Operation,
+} from "../../../checks/histories/linearizability/history.ts";
+import { ANYTHING } from "../../../checks/histories/linearizability/anything.ts";
+import { orderSearch } from "../../../checks/histories/linearizability/question.ts";
+import { sized } from "../../support/night.ts";
+import { isKept, ORDERS, questionOf, subsetsOf } from "./orders.ts";
+import { historyOf } from "./random.ts";
+import { inTurn } from "./simulated.ts";
+
+type Operations = readonly Operation[];
+
+/** Tries a claim on histories of one key, each with a subset that has all unanswered calls. */
+const forSubsets = (object: ObjectKind, claim: (all: Operations, some: Operations) => void) =>
+  fc.assert(
+    fc.property(
+      historyOf(object, { most: 6, clients: 3 }),
+      fc.array(fc.boolean(), { minLength: 12, maxLength: 12 }),
+      (history, chosen) => {
+        const all = history.map((operation) => ({ ...operation, key: "k" }));
+        claim(
+          all,
+          all.filter(({ end }, index) => chosen[index] || end === null),
+        );
+      },
+    ),
+    { numRuns: sized(2_000, 50_000) },
+  );
+
+describe.each(OBJECTS)("a subset of the history of a %s", (object) => {
+  it.each(ORDERS)("is %s with its helpers if the history is", (guarantee) => {
+    const question = questionOf(object, guarantee);
+    let smaller = 0;
+    forSubsets(object, (all, some) => {
+      if (!isKept(all, question)) return;
+      const helped = new Subsets(all, question).withHelpers(some.filter(({ end }) => end !== null));
+      if (helped.length > 0 && helped.length < all.length) smaller++;
+      expect(isKept(helped, question)).toBe(true);
+    });
+    expect(smaller).toBeGreaterThan(100);
+  });
+
+  it.each(ORDERS)("is %s with optional operations just if a superset is", (guarantee) => {
+    const question = questionOf(object, guarantee);
+    forSubsets(object, (all, some) => {
+      const isOptional = (one: Operation) => !some.includes(one);
+      expect(orderSearch(all, question, isOptional).goOn(1e6)).toBe(
+        subsetsOf(all.filter(isOptional)).some((more) => isKept([...some, ...more], question)),
+      );
+    });
+  });
+
+  it("stays linearizable if anything may happen in its gaps", () => {
+    const question = questionOf(object, "linearizable");
+    let gaps = 0;
+    forSubsets(object, (all, some) => {
+      const isOptional = (one: Operation) => !some.includes(one);
+      if (!orderSearch(all, question, isOptional).goOn(1e6)) return;
+      const few = withoutLongGaps(some, all.filter(isOptional), 0);
+      if (few.some(({ call }) => call === ANYTHING)) gaps++;
+      expect(orderSearch([...some, ...few], question, isOptional).goOn(1e6)).toBe(true);
+    });
+    expect(gaps).toBeGreaterThan(20);
+  });
+});
+
+it("finds the appends of all texts that occur in a read, whatever was read before", () => {
+  const texts = fc.array(fc.stringMatching(/^[ab]{1,3}$/), { minLength: 1 });
+  fc.assert(
+    fc.property(texts, texts, (appended, parts) => {
+      const appends = inTurn(
+        appended.map((value) => [{ do: "append", value }]),
+        { key: "k", since: 0 },
+      );
+      const writesOf = writesIn(appends);
+      for (const read of [...parts.map((_, at) => parts.slice(0, at).join("")), ...parts])
+        expect(new Set(writesOf(read).flat())).toEqual(
+          new Set(appends.filter((_, at) => read.includes(appended[at]!))),
+        );
+    }),
+  );
+});

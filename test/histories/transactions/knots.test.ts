@@ -1,0 +1,69 @@
+/** Histories in which thousands of transactions are before each other: few cycles are short. */
+import { expect, it } from "vitest";
+import { transactions, type TransactionsReport } from "../../../checks/index.ts";
+import { sized } from "../../support/night.ts";
+
+type Step = readonly [does: "append" | "r", list: string, elements: number | readonly number[]];
+
+const upTo = (end: number): readonly number[] => Array.from({ length: end }, (_, at) => at);
+const committed = (value: readonly Step[], process = 0) => ({ type: "ok", process, value });
+
+const found = ({ anomalies }: TransactionsReport): readonly (readonly [string, number])[] =>
+  anomalies.map(({ name, transactions: { length } }) => [name, length]);
+
+it("one cycle of all transactions is found", () => {
+  const length = sized(2_000, 5_000);
+  const history = upTo(length).map((at) =>
+    committed([
+      ["append", `list ${at}`, 1],
+      ["r", `list ${(at + 1) % length}`, []],
+    ]),
+  );
+  expect(found(transactions(history))).toEqual([["G2", length]]);
+});
+
+it("transactions that take effect against the order of their calls exclude only real time", () => {
+  const length = sized(3_000, 20_000);
+  // Each has missed what the one before it appended, and only these two overlap.
+  const stepsOf = (at: number): readonly Step[] => [
+    ["append", `list ${at}`, 1],
+    ["r", `list ${at - 1}`, []],
+  ];
+  const history = upTo(length).flatMap((at) => [
+    { ...committed(stepsOf(at), at), type: "invoke" },
+    ...(at === 0 ? [] : [committed(stepsOf(at - 1), at - 1)]),
+  ]);
+  const report = transactions(history);
+  expect(report.excluded).toEqual(["strict-serializable"]);
+  expect(found(report)).toEqual([["real-time", 3]]);
+});
+
+/** After the test `unfindable-g-single` of jepsen-io/elle, which that checker gives up. */
+it("a long cycle with one read that missed something is found among many others", () => {
+  const [length, others] = [sized(200, 1_000), 30];
+  const ring = upTo(length).map((at) =>
+    committed([
+      ["append", "ring", at],
+      ...(at === 0 ? [["append", "first", 1] as const] : []),
+      ...(at === length - 1 ? [["r", "first", []] as const] : []),
+      ["append", `list ${at}`, 0],
+    ]),
+  );
+  const noise = upTo(length - 1)
+    .slice(1)
+    .flatMap((at) => [
+      ...upTo(others)
+        .slice(1)
+        .map((element) => committed([["append", `list ${at}`, element]])),
+      committed([
+        ["r", `list ${at}`, upTo(others)],
+        ["r", `end ${at}`, []],
+      ]),
+      committed([
+        ["append", `end ${at}`, 0],
+        ["r", "ring", []],
+      ]),
+    ]);
+  const history = [...ring, committed([["r", "ring", upTo(length)]]), ...noise];
+  expect(found(transactions(history))).toContainEqual(["G-single", length]);
+});

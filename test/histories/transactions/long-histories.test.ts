@@ -1,0 +1,43 @@
+import { describe, expect, it } from "vitest";
+import { transactions } from "../../../checks/index.ts";
+import { sized } from "../../support/night.ts";
+
+const CLIENTS = 10;
+const LONGEST = 50;
+
+/** Calls of clients that overlap; each transaction takes effect at its end. */
+const historyOf = (length: number, isStale: (at: number) => boolean): readonly unknown[] => {
+  const lists = new Map<number, number[]>();
+  const listAt = (at: number): number => Math.floor(at / LONGEST);
+  return Array.from({ length: length + CLIENTS }, (_, at) => {
+    const ended = at - CLIENTS;
+    const process = at % CLIENTS;
+    const [read, appended] = [listAt(ended + CLIENTS), listAt(ended)];
+    const seen = lists.get(appended) ?? [];
+    const value = [
+      ["r", appended, isStale(ended) ? seen.slice(0, -1) : seen],
+      ["append", appended, ended],
+      ["r", read, read === appended ? [...seen, ended] : (lists.get(read) ?? [])],
+    ];
+    if (ended >= 0) lists.set(appended, [...seen, ended]);
+    const outcome = ended < 0 ? [] : [{ type: "ok", process, value }];
+    const steps = [["append", listAt(at), at]];
+    return [...outcome, ...(at < length ? [{ type: "invoke", process, value: steps }] : [])];
+  }).flat();
+};
+
+describe("a long history", () => {
+  const length = sized(20_000, 200_000);
+
+  it("is possible at all levels if transactions take effect one after the other", () => {
+    const { committed, excluded } = transactions(historyOf(length, () => false));
+    expect([committed, excluded]).toEqual([length, []]);
+  });
+
+  it("shows one stale read by a cycle of two transactions", () => {
+    const stale = length / 2 + 7;
+    const { anomalies } = transactions(historyOf(length, (at) => at === stale));
+    const found = anomalies.map(({ name, transactions: { length: size } }) => [name, size]);
+    expect(found).toContainEqual(["G-single", 2]);
+  });
+});

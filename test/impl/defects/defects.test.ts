@@ -1,0 +1,66 @@
+import { describe, expect, it } from "vitest";
+import { temporaryFolder } from "../../cli/strategos.ts";
+import { argumentsFor, conform, conformSoon } from "./conform.ts";
+import { broken, copyOf, StaleDefect } from "./defect.ts";
+import { sized } from "../../support/night.ts";
+import { TABLES } from "./tables.ts";
+
+const folder = temporaryFolder();
+const [FIRST] = Object.keys(TABLES);
+
+describe.each(Object.entries(TABLES))("an implementation of %s", (model, table) => {
+  // By day every third one, since each is a search of its own.
+  const asked = table.filter(({ nightly }, at) =>
+    sized(nightly === undefined && at % 3 === 0, true),
+  );
+  const defects = asked.map((defect) => [defect.name, defect] as const);
+
+  it.each(defects)("is told from its model: %s", async (_, defect) => {
+    const args = argumentsFor(folder, model, defect);
+    const { status, verdict, shows } = await conformSoon(model, ...args);
+    expect(shows).toEqual(defect.shows);
+    expect([status, verdict]).toEqual([1, "differs"]);
+  });
+
+  const hidden = asked.flatMap((defect) =>
+    defect.hiddenIn === undefined ? [] : [[defect.name, defect.hiddenIn, defect] as const],
+  );
+
+  it.each(sized([], hidden))(
+    "conforms in spite of its defect: %s, in %s",
+    async (_, scenario, defect) => {
+      const args = argumentsFor(folder, model, defect, scenario);
+      const { status, verdict } = await conform(model, ...args);
+      expect([status, verdict]).toEqual([0, "conforms-within-bounds"]);
+    },
+  );
+
+  // By day of one alone: `test/impl/adapters.test.ts` compares all where they are.
+  it.runIf(sized(model === FIRST, true))(
+    "conforms when it is copied without a defect",
+    async () => {
+      const { scenario } = table[0]!;
+      const args = ["--impl", copyOf(folder, model), "--scenario", scenario];
+      const { status, verdict } = await conform(model, ...args);
+      expect([status, verdict]).toEqual([0, "conforms-within-bounds"]);
+    },
+  );
+});
+
+describe("a defect", () => {
+  const [first] = Object.values(TABLES).flat();
+  const defect = { ...first!, name: "doubt", find: "a", replace: "b" };
+
+  it("replaces the one place that it names", () => {
+    expect(broken("cat", defect)).toBe("cbt");
+  });
+
+  it.each([
+    ["dog", "not at all"],
+    ["banana", "3 times"],
+  ])("is refused where the core has moved on: %s", (text, count) => {
+    expect(() => broken(text, defect)).toThrow(
+      new StaleDefect(`defect doubt: its text occurs ${count}, instead of once`),
+    );
+  });
+});

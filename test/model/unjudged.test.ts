@@ -1,0 +1,47 @@
+/** Properties that cannot be judged in a model do not prevent the others from being judged. */
+import { describe, expect, it } from "vitest";
+import { check, replay } from "../../checks/index.ts";
+import {
+  always,
+  alwaysStep,
+  eventually,
+  type Model,
+  type Property,
+} from "../../models/language/protocol.ts";
+import { calls, heard } from "../semantics/round-toys.ts";
+import { statusOf } from "../support/toys.ts";
+
+const grows = alwaysStep(heard, () => true);
+const silent = always(heard, ({ listener }) => listener.every((notes) => notes.length === 0));
+const fine = always(heard, () => true);
+const call = (properties: Record<string, Property>, parts: Partial<Model> = {}): Model => ({
+  ...calls({ notes: [[1]], properties }),
+  ...parts,
+});
+
+describe("a property that cannot be judged in synchronous rounds", () => {
+  it("is listed as unjudged, and the others are judged", async () => {
+    const model = call({ fine, grows, last: silent });
+    const report = await check(model);
+    expect(statusOf(report)).toMatchObject({ fine: "unknown", grows: "not-judged" });
+    expect(report.property).toBe("last");
+    const trace = JSON.parse(JSON.stringify(report));
+    expect(replay(model, trace).outcome).toBe("violates");
+    expect(statusOf(await check(model, { properties: ["fine"] }))).toEqual({ fine: "holds" });
+  });
+
+  it("is refused if it is the only one, or if its violation is expected", async () => {
+    const refused = 'property "grows" of calls: alwaysStep cannot be judged yet in synchronous';
+    await expect(check(call({ grows }))).rejects.toThrow(refused);
+    await expect(check(call({ any: eventually(heard, () => true) }))).rejects.toThrow(
+      'property "any" of calls: eventually cannot be judged yet in synchronous rounds',
+    );
+    const both = call({ grows, fine });
+    await expect(check(both, { properties: ["grows"] })).rejects.toThrow(refused);
+    const bugs = { odd: { breaks: "grows", in: "only", length: 1 } };
+    await expect(check({ ...both, bugs }, { bug: "odd" })).rejects.toThrow(refused);
+    const expected = { verdict: "violated", property: "grows" } as const;
+    const scenarios = { only: { ...both.scenarios["only"]!, expect: expected } };
+    await expect(check({ ...both, scenarios })).rejects.toThrow(refused);
+  });
+});

@@ -1,0 +1,27 @@
+/** One kit for the whole catalogue, and for the models of other checkers that measure this one. */
+import { relative } from "node:path";
+import { fileNamed } from "../../../checks/base/host/places.ts";
+import { catalogue } from "../../../models/index.ts";
+import paxos from "../../reference/paxos.ts";
+import { root } from "../../cli/strategos.ts";
+import twoPhase from "../../reference/two-phase.ts";
+import { describeModel } from "./conformance.ts";
+
+for (const model of catalogue)
+  describeModel({
+    model,
+    file: relative(root, fileNamed(`${model.name}.ts`, `${root}models`)),
+  });
+
+describeModel({
+  model: twoPhase,
+  file: "test/reference/two-phase.ts",
+  scenarios: ["rms-3", "rms-5"],
+});
+
+describeModel({
+  model: paxos,
+  file: "test/reference/paxos.ts",
+  scenarios: ["clients-1", "clients-2"],
+  uncitable: ["server.Get", "client.PutOk", "client.GetOk"],
+});

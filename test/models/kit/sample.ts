@@ -1,0 +1,143 @@
+/** Random walks through a model: states that nodes reach, and what their rules are asked there. */
+import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
+import { Impossible, type World } from "../../../checks/semantics/interpreter/world.ts";
+import type { Action } from "../../../checks/semantics/actions.ts";
+import { combinations, initialOutcomes } from "../../../checks/model/initial.ts";
+import { instanceOf, type Instance, type Node } from "../../../checks/model/instance.ts";
+import { shapeOfFields } from "../../../checks/model/schema/read.ts";
+import type { Shape } from "../../../checks/model/schema/shape.ts";
+import type { Model } from "../../../models/language/protocol.ts";
+import type { Question } from "./question.ts";
+import { sized } from "../../support/night.ts";
+import { questionsInRounds } from "./sample-rounds.ts";
+
+const WALKS = sized(10, 25);
+const STEPS = 40;
+
+/** The same walks in every run. */
+const dice = (): Roll => {
+  let last = 1;
+  return (sides) => {
+    last = (Math.imul(last, 1_103_515_245) + 12_345) >>> 0;
+    return (last >>> 8) % sides;
+  };
+};
+
+/** What walks through a model have met. */
+export interface Sample {
+  readonly instance: Instance;
+  /** Each state of each node, once. */
+  readonly states: readonly Pick<Question, "node" | "state">[];
+  /** None where all steps are joint. */
+  readonly questions: readonly Question[];
+}
+
+export const sampleOf = (model: Model, scenario: string, bug?: string): Sample => {
+  const instance = instanceOf(model, { scenario, ...(bug !== undefined && { bug }) });
+  const roll = dice();
+  const states = new Map<string, Sample["states"][number]>();
+  const found = new Map<string, Question>();
+  const walk = instance.inRounds ? walkInRounds : walkFreely;
+  walk(instance, roll, {
+    meet: (node, state) => void states.set(keyOf(node, state), { node, state }),
+    ask: (key, question) => void found.set(key, question),
+  });
+  return { instance, states: [...states.values()], questions: [...found.values()] };
+};
+
+const keyOf = (node: Node, state: object): string =>
+  `${node.id} ${node.state.encode(state).join()}`;
+
+interface Visitor {
+  readonly meet: (node: Node, state: object) => void;
+  readonly ask: (key: string, question: Question) => void;
+}
+type Roll = (sides: number) => number;
+type Walk = (instance: Instance, roll: Roll, visitor: Visitor) => void;
+
+const walkInRounds: Walk = (instance, roll, { meet, ask }) => {
+  for (let walk = 0; walk < WALKS; walk++)
+    for (const [key, question] of questionsInRounds(instance, roll)) {
+      meet(question.node, question.state);
+      ask(key, question);
+    }
+};
+
+const walkFreely: Walk = (instance, roll, { meet, ask }) => {
+  const interpreter = new Interpreter(instance, false);
+  const starts = startsOf(interpreter);
+  for (let walk = 0; walk < WALKS; walk++) {
+    let world: World | null = starts[roll(starts.length)]!;
+    for (let step = 0; step < STEPS && world !== null; step++) {
+      for (const node of instance.nodes) meet(node, world.states[node.index]!);
+      for (const [key, question] of questionsIn(interpreter, world)) ask(key, question);
+      world = stepFrom(interpreter, world, roll);
+    }
+  }
+};
+
+/** Takes one of the actions that are possible, each as likely as the others; null if none is. */
+const stepFrom = (interpreter: Interpreter, world: World, roll: Roll): World | null => {
+  const untried = actionsIn(interpreter.instance, world);
+  while (untried.length > 0) {
+    const [action] = untried.splice(roll(untried.length), 1);
+    try {
+      return interpreter.take(world, action!).world;
+    } catch (error) {
+      if (!(error instanceof Impossible)) throw error;
+    }
+  }
+  return null;
+};
+
+/** All actions but faults, whether they are possible or not. */
+const actionsIn = ({ nodes, joint }: Instance, { inboxes }: World): Action[] => [
+  ...nodes.flatMap(({ index: node, inputs }) => [
+    ...[...new Set(inboxes[node])].flatMap((subject): readonly Action[] => [
+      { kind: "deliver", node, subject },
+      { kind: "discard", node, subject },
+    ]),
+    ...inputs.map(({ kind }, subject): Action => ({ kind, node, subject })),
+  ]),
+  ...joint.map(({ node }, subject): Action => ({ kind: "joint", node, subject })),
+];
+
+const startsOf = (interpreter: Interpreter): readonly World[] => {
+  const choices = initialOutcomes(interpreter.instance);
+  const all = [...combinations(choices.map(({ length }) => length))];
+  return all.map((chosen) =>
+    interpreter.start(choices.map((outcomes, at) => outcomes[chosen[at]!]!)),
+  );
+};
+
+function* questionsIn(
+  { instance, envelopes }: Interpreter,
+  world: World,
+): Generator<readonly [string, Question]> {
+  for (const node of instance.nodes) {
+    const state = world.states[node.index]!;
+    const key = keyOf(node, state);
+    const shapes = inputShapesOf(instance, node);
+    for (const [at, { rule, name, payload: event }] of node.inputs.entries())
+      yield [`${key} ${at}`, { node, state, rule, name, event, payload: shapes[at]! }];
+    for (const envelope of new Set(world.inboxes[node.index])) {
+      const { rule, name, shape } = node.receives[envelopes.tag(envelope)]!;
+      const from = instance.nodes[envelopes.sender(envelope)]!.id;
+      const event = { ...(envelopes.payload(envelope) as object), from };
+      yield [`${key} m${envelope}`, { node, state, rule, name, event, payload: shape }];
+    }
+  }
+}
+
+const SHAPES = new WeakMap<Node, readonly Shape[]>();
+
+/** The shapes of the fields of all inputs of a node. They take long to derive, and never change. */
+const inputShapesOf = ({ model, parameters }: Instance, node: Node): readonly Shape[] => {
+  const known = SHAPES.get(node);
+  if (known !== undefined) return known;
+  const { timers, requests } = model.vocabulary.roles[node.role]!;
+  const fields = { ...timers, ...requests };
+  const shapes = node.inputs.map(({ tag }) => shapeOfFields(fields[tag] ?? {}, parameters));
+  SHAPES.set(node, shapes);
+  return shapes;
+};

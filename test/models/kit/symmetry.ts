@@ -1,0 +1,111 @@
+/** Whether rules treat the nodes of a role alike: the question with two of them exchanged has the
+ * answer with the same two exchanged. */
+import { check } from "../../../checks/index.ts";
+import { initialOutcomes } from "../../../checks/model/initial.ts";
+import type { Instance, Node } from "../../../checks/model/instance.ts";
+import { renamerOf } from "../../../checks/model/schema/rename.ts";
+import { toJson } from "../../../checks/model/schema/to-json.ts";
+import type { Model, NodeId, Outcome } from "../../../models/language/protocol.ts";
+import type { Question } from "./question.ts";
+
+type Rename = (id: string) => string;
+
+/** Exchanges of neighbours: all permutations of the nodes of a role are made of these. */
+const exchanges = (instance: Instance, role: string): readonly Rename[] => {
+  const ids = instance.setting.nodes[role]!;
+  return ids.slice(1).map((second, at) => {
+    const first = ids[at]!;
+    const other = new Map<string, string>([
+      [first, second],
+      [second, first],
+    ]);
+    return (id) => other.get(id) ?? id;
+  });
+};
+
+/** An outcome as a text in which order counts only for messages to one receiver of a queue. */
+const textOf = (
+  { indexOf, nodes }: Instance,
+  outcome: Outcome<object> | null,
+  rename: Rename,
+  node: Node,
+): string => {
+  if (outcome === null) return "not enabled";
+  const byReceiver: Record<string, string[]> = {};
+  for (const { to, tag, payload } of outcome.sends)
+    for (const id of to) {
+      const receiver = nodes[indexOf.get(id)!]!;
+      const { shape } = receiver.receives[receiver.tagNumber.get(tag)!]!;
+      (byReceiver[rename(id)] ??= []).push(
+        JSON.stringify([tag, toJson(renamerOf(shape)(payload, rename))]),
+      );
+    }
+  const isQueued = nodes.some(({ receives }) => receives.some(({ network }) => network === "fifo"));
+  if (!isQueued) for (const sent of Object.values(byReceiver)) sent.sort();
+  const sends = Object.entries(byReceiver).toSorted(([a], [b]) => (a < b ? -1 : 1));
+  return JSON.stringify([toJson(renamerOf(node.shape)(outcome.state, rename)), sends]);
+};
+
+const same: Rename = (id) => id;
+
+/** Rules that tell two nodes of a role apart, each once. */
+export const partialRules = (
+  instance: Instance,
+  questions: readonly Question[],
+  role: string,
+): readonly string[] => {
+  const found = new Set<string>();
+  for (const rename of exchanges(instance, role)) {
+    for (const question of questions)
+      if (!isEquivariant(instance, question, rename)) found.add(question.name);
+    for (const name of partialStarts(instance, rename)) found.add(name);
+  }
+  return [...found];
+};
+
+/**
+ * Whether joint steps tell the nodes of an ordered role apart: a search that takes them to be alike
+ * notices it.
+ */
+export const usesOrderInSteps = async (model: Model, role: string): Promise<boolean> => {
+  const { roles } = model.vocabulary;
+  const { ordered: _, ...unordered } = roles[role]!;
+  const [scenario] = Object.values(model.scenarios);
+  const { fallbacks = [] } = await check(
+    {
+      ...model,
+      vocabulary: { ...model.vocabulary, roles: { ...roles, [role]: unordered } },
+      scenarios: { alike: { ...scenario!, symmetric: true } },
+      bugs: {},
+    },
+    { scenario: "alike" },
+  );
+  return fallbacks.some(({ reason }) => reason.startsWith("joint."));
+};
+
+const isEquivariant = (instance: Instance, question: Question, rename: Rename): boolean => {
+  const { node, state, event, payload, rule } = question;
+  const other = instance.nodes[instance.indexOf.get(rename(node.id))!]!;
+  const { from, ...fields } = event as { from?: string };
+  const renamedEvent = {
+    ...(renamerOf(payload)(fields, rename) as object),
+    ...(from !== undefined && { from: rename(from) as NodeId }),
+  };
+  const renamedState = renamerOf(node.shape)(state, rename) as object;
+  const expected = textOf(instance, rule(state, event, node.context), rename, node);
+  return (
+    textOf(instance, rule(renamedState, renamedEvent, other.context), same, other) === expected
+  );
+};
+
+const partialStarts = (instance: Instance, rename: Rename): readonly string[] => {
+  const starts = initialOutcomes(instance);
+  return instance.nodes
+    .filter((node) => {
+      const other = instance.nodes[instance.indexOf.get(rename(node.id))!]!;
+      const renamed = starts[node.index]!.map((start) => textOf(instance, start, rename, node));
+      const theirs = starts[other.index]!.map((start) => textOf(instance, start, same, other));
+      return renamed.toSorted().join() !== theirs.toSorted().join();
+    })
+    .map(({ role }) => `initial.${role}`);
+};

@@ -1,0 +1,54 @@
+import { Schema as S } from "@effect/schema";
+import * as fc from "fast-check";
+import { expect, it } from "vitest";
+import { NodeId, session } from "../../../models/language/protocol.ts";
+
+interface Act {
+  readonly client: number;
+  readonly does: "read" | "write";
+  readonly version: number;
+}
+
+/** The pairs of acts of one client that each guarantee orders, the earlier one first. */
+const guarantees = [
+  ["read-your-writes", "write", "read"],
+  ["monotonic-reads", "read", "read"],
+  ["monotonic-writes", "write", "write"],
+  ["writes-follow-reads", "read", "write"],
+] as const;
+
+const clients = ["client1", "client2"].map((name) => S.decodeSync(NodeId)(name));
+const acts = fc.array(
+  fc.record({
+    client: fc.integer({ min: 0, max: 1 }),
+    does: fc.constantFrom("read" as const, "write" as const),
+    version: fc.integer({ min: 0, max: 3 }),
+  }),
+  { maxLength: 6 },
+);
+
+it.each(guarantees)("%s: no %s is followed by an older %s", (guarantee, first, second) => {
+  const { initial, read, wrote } = session(guarantee, S.Int);
+  const isKept = (all: readonly Act[]): boolean =>
+    all.every((one, at) =>
+      all
+        .slice(at + 1)
+        .every(
+          (other) =>
+            other.client !== one.client ||
+            one.does !== first ||
+            other.does !== second ||
+            other.version >= one.version,
+        ),
+    );
+  fc.assert(
+    fc.property(acts, (all) => {
+      const end = all.reduce(
+        (history, { client, does, version }) =>
+          (does === "read" ? read : wrote)(history, clients[client]!, version),
+        initial,
+      );
+      expect(end.outdated === null).toBe(isKept(all));
+    }),
+  );
+});

@@ -1,0 +1,104 @@
+/** That every name which the built package offers loads the module that it stands for. */
+import { readdirSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { describe, expect, inject, it } from "vitest";
+import { modelFiles } from "../../checks/base/host/places.ts";
+import { catalogue } from "../../models/index.ts";
+import { counter } from "../cli/counter.ts";
+import { root, strategos, write } from "../cli/strategos.ts";
+import { Project } from "../docs/project.ts";
+import { runNode } from "../support/processes.ts";
+
+/** Tells modules apart by the names that they export, and by the name of their model. */
+const identify = (module: Record<string, { name?: string } | undefined>) => ({
+  exports: Object.keys(module).toSorted(),
+  model: module["default"]?.name ?? null,
+});
+
+const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+const targetsOf = (path: string): readonly string[] =>
+  typeof exports[path] === "string" ? [exports[path]] : Object.values(exports[path]);
+
+/** The source of every module that can be imported. */
+const sources: Readonly<Record<string, string>> = {
+  strategos: join(root, "checks/index.ts"),
+  "strategos/model": join(root, "models/language/protocol.ts"),
+  "strategos/adapter": join(root, "impl/adapter.ts"),
+  "strategos/vitest": join(root, "checks/vitest.ts"),
+  ...modelFiles(),
+};
+const schemas = readdirSync(join(root, "docs/schemas"));
+const documents: Readonly<Record<string, string>> = {
+  "strategos/package.json": "package.json",
+  ...Object.fromEntries(
+    schemas.map((name) => [`strategos/schemas/${name}`, `docs/schemas/${name}`]),
+  ),
+};
+
+const expected = Object.fromEntries(
+  await Promise.all(
+    Object.entries(sources).map(async ([name, file]) => [name, identify(await import(file))]),
+  ),
+);
+
+/** Lines of a module that imports all of them, and prints what they are on standard error. */
+const importingAll = [
+  ...Object.keys(sources).map((name, at) => `import * as module${at} from "${name}";`),
+  `const identify = ${identify.toString()};`,
+  "console.error(JSON.stringify({",
+  ...Object.keys(sources).map((name, at) => `  "${name}": identify(module${at}),`),
+  "}));",
+];
+
+describe("the built package", () => {
+  const { folder } = new Project();
+
+  it("has no entry of exports that these tests leave out", () => {
+    const names = Object.keys({ ...sources, ...documents });
+    const paths = names.map((name) => name.replace("strategos", ".").replace(/s\/.*/, "s/*"));
+    expect(new Set(paths)).toEqual(new Set(Object.keys(exports)));
+  });
+
+  it("offers every model of the catalogue under its name", () => {
+    const names = catalogue.map(({ name }) => name);
+    expect(names.map((name) => expected[`strategos/models/${name}`]?.model)).toEqual(names);
+  });
+
+  it("gives Node the right module for every import", async () => {
+    const { err } = await runNode([write(folder, "node.js", ...importingAll)]);
+    expect(JSON.parse(err)).toEqual(expected);
+  });
+
+  it("gives a model that the command line loads the right module for every import", async () => {
+    const { err } = await strategos([
+      "list",
+      write(folder, "model.ts", ...importingAll, ...counter()),
+    ]);
+    expect(JSON.parse(err)).toEqual(expected);
+  });
+
+  it.each(["kafka-isr", "zab"])("checks %s, and not its namesake in shared", async (name) => {
+    const { out } = await strategos(["check", name, "--max-states", "1", "--json"]);
+    expect(JSON.parse(out)).toMatchObject({ model: name, verdict: "budget-exceeded" });
+  });
+
+  it("has the types of every module", () => {
+    const names = Object.keys(modelFiles()).map((name) => basename(name));
+    const read = (path: string): string => readFileSync(join(inject("installed"), path), "utf8");
+    for (const path of Object.keys(exports).filter((one) => !one.endsWith("*")))
+      for (const target of targetsOf(path)) expect(read(target)).not.toBe("");
+    const withDefault = names.filter((name) =>
+      /\bdefault\b[^:\n]*;$/m.test(read(`dist/models/${name}.d.ts`)),
+    );
+    expect(withDefault).toEqual(expect.arrayContaining(catalogue.map(({ name }) => name)));
+  });
+
+  it("resolves every JSON document", async () => {
+    const script = `
+      const names = ${JSON.stringify(Object.keys(documents))};
+      console.log(JSON.stringify(names.map((name) => require(name))));`;
+    const { out } = await runNode([write(folder, "documents.cjs", script)]);
+    const files = Object.values(documents).map((file) => readFileSync(join(root, file), "utf8"));
+    expect(JSON.parse(out)).toEqual(files.map((text) => JSON.parse(text)));
+  });
+});

@@ -1,0 +1,92 @@
+/** Menus that grow with the knowledge of traitors; traitors are not treated as crashed nodes. */
+import { describe, expect, it } from "vitest";
+import type { Adversary } from "../../../checks/semantics/adversary/menus.ts";
+import { host } from "../../../checks/base/host/host.ts";
+import { ActionsWalk } from "../../../checks/analyses/conform/actions-walk.ts";
+import { noEvents } from "../../../checks/analyses/conform/examiner.ts";
+import { TurnQuestions } from "../../../checks/analyses/conform/turn-questions.ts";
+import { successors } from "../../../checks/engine/states/path.ts";
+import { distinctStarts } from "../../../checks/engine/states/starts.ts";
+import { tablesOf } from "../../../checks/engine/states/tables.ts";
+import { instanceOf } from "../../../checks/model/instance.ts";
+import { MenuEffects } from "../../../checks/engine/rounds/menu-effects.ts";
+import { Turns } from "../../../checks/engine/rounds/turns.ts";
+import { Search } from "../../../checks/engine/search/search.ts";
+import presumedAbort from "../../../models/commit/presumed-abort.ts";
+import { calls } from "../round-toys.ts";
+
+/** An adversary that may say the first notes only, and learns one more whenever it is told to. */
+const learning = () => {
+  const takes = (): boolean => true;
+  const instance = instanceOf(
+    calls({ notes: [[1]], listeners: 2, traitors: 1, most: 2, takes }),
+    {},
+  );
+  const tables = tablesOf(instance, false);
+  let known = 1;
+  const adversary: Adversary = {
+    menu: (reader, speaker) => {
+      const { offers } = tables.adversary.menu(reader, speaker);
+      return { key: known, offers: offers.slice(0, known) };
+    },
+    menuOf: (...asked) => tables.adversary.menuOf(...asked),
+    widths: new Map(),
+  };
+  const { columns } = distinctStarts(tables)[0]!;
+  const reader = instance.nodes.find(
+    (node) => tables.turns.of(node, columns[node.index]!).length > 0,
+  )!;
+  const cell = columns[reader.index]!;
+  // What the default adversary has led to is not what is asked about here.
+  const effects = new MenuEffects(instance, tables.steps);
+  return { tables: { ...tables, adversary, effects }, reader, cell, learn: () => known++ };
+};
+
+describe("a menu that has grown", () => {
+  it("has more outcomes than a shorter one with the same first entries", () => {
+    const { tables, reader, cell, learn } = learning();
+    const outcomes = (): number =>
+      new Turns({ ...tables, counting: false }).of(reader, cell).length;
+    expect(outcomes()).toBe(2);
+    learn();
+    expect(outcomes()).toBe(4);
+  });
+
+  it("adds only its new entries to the questions for an implementation", () => {
+    const { tables, reader, cell, learn } = learning();
+    const askedBy = (questions: TurnQuestions): number =>
+      [...questions.of(reader, cell, { initial: 0, at: 0, past: noEvents })].flatMap(
+        (inquiry) => inquiry.questions,
+      ).length;
+    const inParts = new TurnQuestions(tables, false);
+    const first = askedBy(inParts);
+    learn();
+    expect(first + askedBy(inParts)).toBe(askedBy(new TurnQuestions(tables, false)));
+  });
+});
+
+describe("a traitor outside rounds", () => {
+  const loyal = instanceOf(presumedAbort, { scenario: "everybody-restarts" });
+  const instance = { ...loyal, traitors: 1 };
+
+  it("does not restart, since it has not crashed", () => {
+    const tables = tablesOf(instance, false);
+    const kinds = distinctStarts(tables).flatMap(({ columns }) =>
+      [...successors(tables, columns)].map(({ action }) => action.kind),
+    );
+    expect(kinds).toContain("crash");
+    expect(kinds).not.toContain("restart");
+  });
+
+  it("is not part of conformance checks", async () => {
+    const limits = { maxStates: 100, maxDepth: 1, maxMemory: Infinity, timeout: Infinity };
+    const search = new Search(tablesOf(instance, false), [], limits, host);
+    await search.run({});
+    const walk = new ActionsWalk(search);
+    for (let row = 0; row < search.found.starts.length; row++)
+      for (const { node } of walk.visit(row))
+        expect(search.tables.cells[node.index]!.isUp(search.found.columns(row)[node.index]!)).toBe(
+          true,
+        );
+  });
+});

@@ -1,0 +1,106 @@
+import { describe, expect, it } from "vitest";
+import { breakersOf } from "../../../checks/semantics/explanation/breakers.ts";
+import type { Snapshot } from "../../../checks/model/properties/evaluate.ts";
+import { always, alwaysStep, sometimes, type Property } from "../../../models/language/protocol.ts";
+import { counted } from "../../support/toys.ts";
+import { claim, snapshot } from "./snapshots.ts";
+
+const breakers = (
+  property: Property,
+  now: Snapshot,
+  before?: Snapshot,
+): readonly (string | null)[] => {
+  const snapshots = before === undefined ? [now] : [before, now];
+  return breakersOf(claim(property), snapshots).nodes.map(({ node }) => node?.id ?? null);
+};
+
+const is = (wanted: number) => (count: number) => count === wanted;
+
+describe("the nodes that break a property", () => {
+  it("are the first ones of each kind that must not be together", () => {
+    const apart = always(counted, ({ counter }) => !(counter.some(is(1)) && counter.some(is(2))));
+    expect(breakers(apart, snapshot([0, 1, 2, 2]))).toEqual(["counter2", "counter3"]);
+  });
+
+  it("depend on nodes whose earlier states would have kept it", () => {
+    const none = always(counted, ({ counter }) => {
+      const [first, ...others] = counter;
+      return !(first === 2 && others.every(is(1)));
+    });
+    const snapshots = [snapshot([0, 1, 0]), snapshot([2, 1, 0]), snapshot([2, 1, 1])];
+    const { nodes, needed } = breakersOf(claim(none), snapshots);
+    expect(nodes.map(({ node }) => node?.id)).toEqual(["counter1"]);
+    expect(needed.map(({ node }) => node?.id)).toEqual(["counter1", "counter3"]);
+  });
+
+  it("are a single node if one exception is enough", () => {
+    const all = always(counted, ({ counter }) => counter.every(is(0)));
+    expect(breakers(all, snapshot([1, 0, 3]))).toEqual(["counter1"]);
+  });
+
+  it("are all nodes if it is broken by what none of them is", () => {
+    const any = always(counted, ({ counter }) => counter.some(is(1)));
+    expect(breakers(any, snapshot([0, 2]))).toEqual(["counter1", "counter2"]);
+  });
+
+  it("include those without which the predicate throws", () => {
+    const least = always(counted, ({ counter }) => counter.reduce((a, b) => Math.min(a, b)) > 0);
+    expect(breakers(least, snapshot([0, 0, 2]))).toEqual(["counter1"]);
+    const third = always(counted, ({ counter }) => counter[2]!.toFixed() !== "2");
+    expect(breakers(third, snapshot([0, 0, 2]))).toEqual(["counter1", "counter2", "counter3"]);
+  });
+
+  it("include those that the predicate picks by their place", () => {
+    const picking: readonly ((counter: readonly number[]) => number | undefined)[] = [
+      (counter) => counter[1],
+      (counter) => counter.at(1),
+      ([, second]) => second,
+    ];
+    for (const pick of picking) {
+      const done = always(counted, ({ counter }) => pick(counter) === 3);
+      expect(breakers(done, snapshot([0, 1, 2]))).toEqual(["counter1", "counter2"]);
+    }
+  });
+
+  it("are found for properties of steps too", () => {
+    const rises = alwaysStep(counted, (before, after) =>
+      before.counter.every((count, at) => count <= after.counter[at]!),
+    );
+    expect(breakers(rises, snapshot([4, 1, 5]), snapshot([4, 3, 4]))).toEqual(["counter2"]);
+  });
+
+  it("are one node if one meets a witness, and all if all have to", () => {
+    const one = sometimes(counted, ({ counter }) => counter.some(is(1)));
+    expect(breakers(one, snapshot([0, 1, 1]))).toEqual(["counter2"]);
+    const all = sometimes(counted, ({ counter }) => counter.every(is(1)));
+    expect(breakers(all, snapshot([1, 1, 1]))).toEqual(["counter1", "counter2", "counter3"]);
+  });
+
+  it("are never traitors", () => {
+    const all = always(counted, ({ counter }) => counter.every(is(0)));
+    const isLoyal = (node: number): boolean => node !== 0;
+    expect(breakers(all, { ...snapshot([1, 0, 3]), isLoyal })).toEqual(["counter3"]);
+  });
+
+  it("are none if the history alone breaks it", () => {
+    const observation = { ...counted, history: ({ total }: { total: number }) => total };
+    const low: Property = {
+      ...always(observation, ({ history }) => history < 3),
+    };
+    const now = { ...snapshot([1, 2]), history: { total: 3 } };
+    expect(breakersOf(claim(low), [now]).nodes.map(({ node, value }) => [node, value])).toEqual([
+      [null, 3],
+    ]);
+  });
+
+  it("are found with a few calls of the predicate for each", () => {
+    let asked = 0;
+    const counting = always(counted, ({ counter }) => {
+      asked++;
+      return counter.every(is(0));
+    });
+    breakers(counting, snapshot([1, 0, 3]));
+    // Each time twice, as predicates always are: without the node, and with what it was before.
+    expect(asked).toBe(2 * 3 * 3);
+  });
+});

@@ -1,0 +1,91 @@
+import { describe, expect, it } from "vitest";
+import { KINDS } from "../../../checks/model/kinds.ts";
+import { causesOf } from "../../../checks/semantics/explanation/causality.ts";
+import { circumstancesOf } from "../../../checks/semantics/explanation/circumstances.ts";
+import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
+import { endOf } from "../../../checks/semantics/traces/replay.ts";
+import type { Counterexample } from "../../../checks/index.ts";
+import { instanceOf, type Instance } from "../../../checks/model/instance.ts";
+import { observedValues } from "../../../checks/model/properties/evaluate.ts";
+import { toJson } from "../../../checks/model/schema/to-json.ts";
+import type { Why } from "../../../checks/results/report.ts";
+import type { Property } from "../../../models/language/protocol.ts";
+import { broken, found } from "./broken.ts";
+
+/** What a predicate is given where it sees these nodes alone. */
+const seenOf = (
+  instance: Instance,
+  { observation }: Property,
+  seen: Why["seen"],
+): Readonly<Record<string, unknown>> =>
+  Object.fromEntries(
+    Object.keys(observation).map((name) => [
+      name,
+      name === "history"
+        ? seen.find(({ node }) => node === null)!.value
+        : seen.flatMap(({ node, value }) =>
+            instance.nodes.find(({ id }) => id === node)?.role === name ? [value] : [],
+          ),
+    ]),
+  );
+
+/** What is seen of these nodes before the last step, for a claim about that step. */
+const seenBefore = (
+  instance: Instance,
+  { kind, observation }: Property,
+  counterexample: Counterexample,
+  { nodes }: Why,
+): readonly Why["seen"][] => {
+  if (kind !== "alwaysStep") return [];
+  const interpreter = new Interpreter(instance, instance.history !== null);
+  const { previous } = endOf(interpreter, counterexample);
+  const seen = observedValues(interpreter.snapshot(previous!), observation).map(
+    ({ node, value }) => ({
+      node: node?.id ?? null,
+      value: toJson(value),
+    }),
+  );
+  return [seen.filter(({ node }) => node === null || nodes.includes(node))];
+};
+
+describe("the catalogue explains", () => {
+  it.each(broken)(
+    "%s",
+    async (_, model, choice) => {
+      const { report, counterexample } = await found(model, choice);
+      const why = counterexample.why!;
+      const { steps } = counterexample;
+      const instance = instanceOf(model, choice);
+
+      expect(why.property).toBe(report.property);
+      // Models of a folder may share a predicate.
+      const file = `(?:${model.name}|shared/[a-z]+)`;
+      expect(why.source).toMatch(new RegExp(String.raw`^models/[a-z]+/${file}\.ts:\d+$`));
+
+      const { holds } = why.truths.find(({ property }) => property === why.property)!;
+      const property = model.properties[why.property]!;
+      // A witness that should be out of reach is violated where it is met.
+      const isMet = property.kind === "sometimes";
+      // Where a goal is not kept, or not reached, says less than that it never will be.
+      const isPromise = KINDS[property.kind].asked === "run";
+      expect(isPromise ? holds.at(-1) : holds).toEqual(
+        isPromise ? false : [...steps.map(() => !isMet), isMet],
+      );
+      expect(why.truths.map(({ property }) => property)).toEqual(
+        report.properties.map(({ name }) => name),
+      );
+
+      const { predecessors } = causesOf(counterexample, circumstancesOf(instance, steps));
+      const before = why.past.flatMap((step) => predecessors[step - 1]!);
+      expect(why.past).toContain(steps.length);
+      expect(why.past).toEqual(expect.arrayContaining(before));
+
+      const views = [...seenBefore(instance, property, counterexample, why), why.seen];
+      // The history alone may break it: then no node is to blame.
+      expect(why.seen).not.toEqual([]);
+      expect(why.seen.flatMap(({ node }) => node ?? [])).toEqual(why.nodes);
+      expect(property.holds(...views.map((seen) => seenOf(instance, property, seen)))).toBe(isMet);
+    },
+    60_000,
+  );
+});

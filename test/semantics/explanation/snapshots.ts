@@ -1,0 +1,25 @@
+/** Hand-made snapshots of counters, and claims about them. */
+import { instanceOf } from "../../../checks/model/instance.ts";
+import type { Claim } from "../../../checks/model/properties/claims.ts";
+import type { Snapshot } from "../../../checks/model/properties/evaluate.ts";
+import type { Property } from "../../../models/language/protocol.ts";
+import { counter } from "../../support/toys.ts";
+
+export const claim = (property: Property, name = "claimed"): Claim => ({
+  name,
+  property,
+  outOfReach: false,
+  decides: true,
+});
+
+/** A snapshot of counters. @param isFinal whether it is quiescent. */
+export const snapshot = (counts: readonly number[], isFinal = false): Snapshot => ({
+  instance: instanceOf(counter({ nodes: counts.length }), {}),
+  states: counts.map((count) => ({ count })),
+  history: undefined,
+  isUp: () => true,
+  isLoyal: () => true,
+  isInboxEmpty: () => true,
+  isQuiescent: () => isFinal,
+  isStuck: () => isFinal,
+});

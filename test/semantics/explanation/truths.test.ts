@@ -1,0 +1,57 @@
+import { describe, expect, it } from "vitest";
+import { truthsOf } from "../../../checks/semantics/explanation/truths.ts";
+import {
+  always,
+  alwaysStep,
+  atQuiescence,
+  noDeadlock,
+  sometimes,
+  type Property,
+} from "../../../models/language/protocol.ts";
+import { counted } from "../../support/toys.ts";
+import { claim, snapshot } from "./snapshots.ts";
+
+/** A counter on its way; nothing more can happen after the last step. */
+const counts = [0, 1, 3, 2];
+const snapshots = counts.map((count, at) => snapshot([count], at === counts.length - 1));
+
+const holding = (property: Property): readonly boolean[] =>
+  truthsOf([claim(property)], snapshots)[0]!.holds;
+
+describe("after each step", () => {
+  it("an invariant holds or does not", () => {
+    const low = always(counted, ({ counter }) => counter[0]! < 3);
+    expect(holding(low)).toEqual([true, true, false, true]);
+  });
+
+  it("a property of steps fails only after those that break it", () => {
+    const slow = alwaysStep(
+      counted,
+      (before, after) => after.counter[0]! <= before.counter[0]! + 1,
+    );
+    expect(holding(slow)).toEqual([true, true, false, true]);
+  });
+
+  it("a witness is met or not, whether or not it is expected out of reach", () => {
+    const high = sometimes(counted, ({ counter }) => counter[0]! >= 2);
+    expect(holding(high)).toEqual([false, false, true, true]);
+    const beyond = { ...claim(high), outOfReach: true };
+    expect(truthsOf([beyond], snapshots)).toEqual([
+      { property: "claimed", kind: "sometimes", holds: [false, false, true, true] },
+    ]);
+  });
+
+  it("a property of final states is evaluated in no other state", () => {
+    for (const kind of [atQuiescence, noDeadlock]) {
+      expect(holding(kind(counted, () => false))).toEqual([true, true, true, false]);
+      const asked: number[] = [];
+      holding(
+        kind(counted, ({ counter }) => {
+          asked.push(counter[0]!);
+          return true;
+        }),
+      );
+      expect(asked).toEqual([2, 2]);
+    }
+  });
+});

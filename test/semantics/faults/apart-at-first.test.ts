@@ -1,0 +1,96 @@
+/** Nodes that a scenario starts cut off from all others. */
+import { describe, expect, it } from "vitest";
+import { check, replay, simulate, type Trace } from "../../../checks/index.ts";
+import { always } from "../../../models/language/protocol.ts";
+import { club, seen } from "./club.ts";
+import { figures, mail, stepsOf } from "../../support/toys.ts";
+
+const apart = ["member2"];
+const three = { parameters: { members: 3 } };
+const parts = (side: string) => ({ partition: { times: 1, sides: [[side]] } });
+
+describe("nodes that are apart at the start", () => {
+  it("reach each other only, and the others reach each other", async () => {
+    expect(await figures(club({ apart }))).toEqual([1, 1, 1]);
+    // Two of three hear each other, in either order.
+    expect(await figures(club({ ...three, apart }))).toEqual([4, 5, 3]);
+    expect(await figures(club({ ...three, apart: ["member1", "member3"] }))).toEqual([4, 5, 3]);
+  });
+
+  it("stay apart, unless partitions have a budget", async () => {
+    const notes = [[1], [2]];
+    expect(await figures(mail(notes, { apart: ["sender2"] }))).toEqual([2, 2, 2]);
+    const none = { partition: 0, oneWay: 0 };
+    expect(await figures(mail(notes, { apart: ["sender2"], faults: none }))).toEqual([2, 2, 2]);
+    // The reader has 2 logs before the first heal; then 5, with a whole network, after it is cut
+    // again, and after it has healed again.
+    const faults = parts("sender2");
+    expect(await figures(mail(notes, { apart: ["sender2"], faults }))).toEqual([17, 24, 6]);
+  });
+
+  it("are silent to the other side for timers of silence, and not for perfect ones", async () => {
+    const limits = { Gone: 1 };
+    expect(await figures(club({ apart, limits, silence: ["Gone"] }))).toEqual([3, 3, 2]);
+    expect(await figures(club({ apart, limits, perfect: ["Gone"] }))).toEqual([1, 1, 1]);
+  });
+
+  it("may be any of several that are alike", async () => {
+    expect(await figures(club({ ...three, apart, symmetric: true }))).toEqual([3, 4, 3]);
+  });
+
+  it("are named in the trace, which violates again after a round trip through JSON", async () => {
+    const properties = { deaf: always(seen, ({ member }) => member[0]!.heard === 0) };
+    const heals = club({ apart, faults: parts("member2") }, { properties });
+    const report = await check(heals);
+    expect(stepsOf(report)).toEqual(["network heal", "member1 deliver Hello from member2"]);
+    expect(report.counterexample).toMatchObject({ apart, why: { past: [1, 2] } });
+    const trace = JSON.parse(JSON.stringify(report)) as Trace;
+    const { outcome, story } = replay(heals, trace);
+    expect(outcome).toBe("violates");
+    expect(story).toContain("apart from all others at first: member2\n");
+    expect(replay(club({ apart }, { properties }), trace)).toMatchObject({
+      outcome: "cannot-happen",
+      reason: "step 1 cannot happen: no link heals without a budget of partitions",
+    });
+    const walked = await simulate(heals, { runs: 20, seed: 1 });
+    expect(walked.counterexample).toMatchObject({ apart, length: 2 });
+  });
+
+  it("are still apart at the end of a trace without a heal", async () => {
+    const properties = { deaf: always(seen, ({ member }) => member[0]!.heard === 0) };
+    const club3 = club({ ...three, apart }, { properties });
+    const report = await check(club3);
+    expect(stepsOf(report)).toEqual(["member1 deliver Hello from member3"]);
+    expect(replay(club3, report as Trace).story).toContain("(links are cut)");
+  });
+});
+
+describe("a scenario is refused that sets apart", () => {
+  it("a node that does not exist", async () => {
+    await expect(check(club({ apart: ["membre2"] }))).rejects.toThrow(
+      'scenario only: apart: unknown node "membre2"; did you mean "member2"? (known: member1, ',
+    );
+  });
+
+  it("a node that other parameters have taken away", async () => {
+    const asked = check(club({ apart }), { parameters: { members: 1 } });
+    await expect(asked).rejects.toThrow(
+      /^scenario only: apart: unknown node "member2"; .*; members is 1, and not 2$/,
+    );
+  });
+
+  it.each([
+    [0, []],
+    [2, ["member1", "member2"]],
+  ])("%i of 2 nodes", async (count, side) => {
+    await expect(check(club({ apart: side }))).rejects.toThrow(
+      `scenario only: apart: a side of ${count} of 2 nodes parts nobody`,
+    );
+  });
+
+  it("what is no list of names", async () => {
+    await expect(check(club({ apart: "member2" as never }))).rejects.toThrow(
+      "club: scenario only: apart: expected a list of names, actual",
+    );
+  });
+});

@@ -1,0 +1,56 @@
+/** A club whose members greet each other, for what a scenario says of nodes at the start. */
+import { Schema as S } from "@effect/schema";
+import {
+  add,
+  become,
+  empty,
+  int,
+  NodeId,
+  vocabulary,
+  type Model,
+  type Scenario,
+} from "../../../models/language/protocol.ts";
+
+const { model, observe, rules, to } = vocabulary({
+  parameters: S.Struct({ members: int(1, 3) }),
+  roles: {
+    member: {
+      state: S.Struct({ heard: S.ReadonlySet(NodeId) }),
+      durable: [],
+      receives: { Hello: {} },
+      timers: { Gone: { peer: NodeId } },
+    },
+  },
+});
+/** How many each member has heard, and whether it is up. */
+export const seen = observe({ member: ({ heard }, { up }) => ({ heard: heard.size, up }) });
+
+export type Bounds = Pick<Scenario, "apart" | "down" | "faults" | "resetsLinks" | "symmetric"> & {
+  readonly parameters?: { readonly members: number };
+  readonly limits?: { readonly Gone: number };
+  readonly perfect?: readonly ["Gone"];
+  readonly silence?: readonly ["Gone"];
+};
+
+/** Members say hello when they start, and when they come up. */
+export const club = (
+  bounds: Bounds,
+  more: Partial<Pick<Model, "properties" | "initially">> = {},
+): Model =>
+  model({
+    name: "club",
+    source: "a door",
+    population: ({ members }) => ({ member: members }),
+    initial: { member: ({ peers }) => [become({ heard: empty }, to(peers, "Hello"))] },
+    rules: {
+      member: rules.member({
+        Hello: ({ heard }, { from }) => become({ heard: add(heard, from) }),
+        Gone: ({ heard }, { peer }, { self }) =>
+          peer !== self && !heard.has(self) ? become({ heard: add(heard, self) }) : null,
+        Restart: (node, _, { peers }) => become(node, to(peers, "Hello")),
+      }),
+    },
+    properties: {},
+    scenarios: { only: { parameters: { members: 2 }, limits: { Gone: 0 }, ...bounds } },
+    ...more,
+  });

@@ -1,0 +1,163 @@
+/** Joint steps as parts of a protocol: with a history, with bugs that replace them, with fields. */
+import { Schema as S } from "@effect/schema";
+import { describe, expect, it } from "vitest";
+import { check, replay, type Trace } from "../../checks/index.ts";
+import {
+  add,
+  always,
+  become,
+  empty,
+  int,
+  NodeId,
+  sometimes,
+  vocabulary,
+} from "../../models/language/protocol.ts";
+import { figures, statusOf } from "../support/toys.ts";
+
+const { model, observe, rules } = vocabulary({
+  parameters: S.Struct({}),
+  history: S.Struct({
+    steps: S.ReadonlySet(S.Struct({ of: NodeId, tag: S.String, to: int(0, 3) })),
+  }),
+  roles: { server: { state: S.Struct({ term: int(0, 3) }), requests: { Reset: {} } } },
+});
+const terms = observe({ server: ({ term }) => term });
+const steps = observe({ history: ({ steps: all }) => [...all] });
+
+/** A majority of three moves to a new term together. */
+const election = model({
+  name: "election",
+  source: "a market",
+  population: () => ({ server: 3 }),
+  initial: { server: () => [become({ term: 0 })] },
+  rules: { server: rules.server({ Reset: () => null }) },
+  joint: {
+    Elect: {
+      role: "server",
+      with: "server",
+      partners: 1,
+      rule: ({ term }, [voter]) =>
+        voter!.term <= term && term < 2
+          ? { node: become({ term: term + 1 }), partners: [become({ term: term + 1 })] }
+          : null,
+    },
+  },
+  history: {
+    initial: { steps: empty },
+    record: {
+      server: (history, _, { self, tag, before, after }) => ({
+        steps:
+          after.term > before.term + 1
+            ? history.steps
+            : add(history.steps, { of: self, tag, to: after.term }),
+      }),
+    },
+  },
+  properties: {
+    "two-are-told": always(
+      steps,
+      ({ history }) => history.length === 0 || new Set(history.map(({ of }) => of)).size > 1,
+    ),
+    "of-the-step": always(steps, ({ history }) => history.every(({ tag }) => tag === "Elect")),
+    together: always(
+      terms,
+      ({ server }) => server.filter((term) => term === Math.max(...server)).length > 1,
+    ),
+    "second-term": sometimes(steps, ({ history }) => history.some(({ to }) => to === 2)),
+  },
+  scenarios: { only: { parameters: {}, unused: ["Reset"] } },
+  bugs: {
+    alone: {
+      breaks: "together",
+      in: "only",
+      length: 1,
+      joint: {
+        Elect: {
+          rule: (_, [voter]) => ({ node: become({ term: 1 }), partners: [become(voter!)] }),
+        },
+      },
+    },
+    never: {
+      breaks: "second-term",
+      in: "only",
+      length: 0,
+      joint: { Elect: { when: ({ term }) => term === 0 } },
+    },
+  },
+});
+
+describe("a joint step", () => {
+  it("is recorded for each of its nodes", async () => {
+    const report = await check(election);
+    expect(report.verdict).toBe("holds-within-bounds");
+  });
+
+  it("is replaced by a bug, in its rule or its guard", async () => {
+    const alone = await check(election, { bug: "alone" });
+    expect(alone).toMatchObject({ verdict: "violated", property: "together" });
+    expect(alone.counterexample?.length).toBe(1);
+    const never = await check(election, { bug: "never" });
+    expect(statusOf(never)["second-term"]).toBe("not-met");
+  });
+
+  it("that a bug replaces has to exist", async () => {
+    const { alone } = election.bugs;
+    const bugs = { alone: { ...alone!, joint: { Elct: {} } } };
+    await expect(check({ ...election, bugs }, { bug: "alone" })).rejects.toThrow(
+      'bug alone: unknown joint step "Elct"; did you mean "Elect"?',
+    );
+  });
+});
+
+describe("a joint step with fields", () => {
+  const market = vocabulary({
+    parameters: S.Struct({}),
+    roles: {
+      trader: { state: S.Struct({ price: int(0, 2) }) },
+      board: { state: S.Struct({ shown: int(0, 2), by: S.NullOr(NodeId) }) },
+    },
+  });
+  const prices = market.observe({ trader: ({ price }) => price, board: ({ shown }) => shown });
+  /** Either trader names a price, which all others hear, whatever their role. */
+  const trade = market.model({
+    name: "trade",
+    source: "a market",
+    population: () => ({ trader: 2, board: 1 }),
+    initial: {
+      trader: () => [become({ price: 0 })],
+      board: () => [become({ shown: 0, by: null })],
+    },
+    rules: { trader: market.rules.trader({}), board: market.rules.board({}) },
+    joint: {
+      Name: {
+        role: "trader",
+        with: "*",
+        partners: "all",
+        fields: { price: int(1, 2) },
+        rule: (_, others, { price }, { self }) => ({
+          node: become({ price }),
+          partners: others.map((it) =>
+            become("shown" in it ? { shown: price, by: self } : { price }),
+          ),
+        }),
+      },
+    },
+    properties: {
+      fair: always(prices, ({ trader, board }) => new Set([...trader, ...board]).size === 1),
+      cheap: always(prices, ({ board }) => board[0] !== 2),
+    },
+    scenarios: { only: { parameters: {} } },
+  });
+
+  it("is one action for each value, with partners of any role", async () => {
+    // Nothing named yet; one of two prices named by one of two traders.
+    expect(await figures(trade, { properties: ["fair"] })).toEqual([1 + 4, 1 + 5 * 4, 2]);
+  });
+
+  it("is told with its values, and found again by them", async () => {
+    const report = await check(trade);
+    const { steps } = report.counterexample!;
+    expect(steps[0]!.message).toEqual({ tag: "Name", payload: { price: 2 } });
+    expect(replay(trade, report as Trace)).toMatchObject({ outcome: "violates", length: 1 });
+  });
+});

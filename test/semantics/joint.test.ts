@@ -1,0 +1,245 @@
+/** Steps of several nodes at once, bounds on what is on its way, and how nodes start together. */
+import { Schema as S } from "@effect/schema";
+import { describe, expect, it, vi } from "vitest";
+import { check } from "../../checks/index.ts";
+import {
+  always,
+  become,
+  int,
+  sometimes,
+  vocabulary,
+  within,
+  type Joint,
+  type Scenario,
+} from "../../models/language/protocol.ts";
+import { figures, logged, mail, statusOf, stepsOf } from "../support/toys.ts";
+
+const { model, observe, rules, to } = vocabulary({
+  parameters: S.Struct({}),
+  roles: {
+    gossip: { state: S.Struct({ news: int(0, 3) }), receives: { Hint: { news: int(0, 3) } } },
+  },
+});
+const news = observe({ gossip: ({ news }) => news });
+
+type Bounds = Pick<Scenario, "faults" | "limits">;
+
+/** Nodes with some news each; whoever knows less learns from another. */
+const gossip = (
+  known: readonly number[],
+  {
+    partners = 1,
+    hints = false,
+    ...bounds
+  }: Bounds & { partners?: number | "all"; hints?: boolean } = {},
+  properties = {},
+) => {
+  const Learn: Joint<"gossip", "gossip", { news: number }, { news: number }> = {
+    role: "gossip",
+    with: "gossip",
+    partners,
+    rule: (node, others, together) => {
+      const most = Math.max(...others.map((other) => other.news));
+      if (most <= node.news) return null;
+      const sends = hints ? [to(together.partners, "Hint", { news: most })] : [];
+      return { node: become({ news: most }, ...sends), partners: others.map((it) => become(it)) };
+    },
+  };
+  return model({
+    name: "gossip",
+    source: "a market",
+    population: () => ({ gossip: known.length }),
+    initial: {
+      gossip: ({ self, nodes }) => [become({ news: known[nodes.gossip.indexOf(self)]! })],
+    },
+    rules: { gossip: rules.gossip({ Hint: (node) => become(node) }) },
+    joint: { Learn },
+    properties,
+    scenarios: { only: { parameters: {}, ...(bounds as object) } },
+  });
+};
+
+describe("a joint step", () => {
+  it("changes its nodes atomically, and is one action per node and set of partners", async () => {
+    // Two of three know nothing: each may learn from the third, and then from the other as well.
+    expect(await figures(gossip([0, 0, 1]))).toEqual([4, 7, 3]);
+    // Both others at once: the sets of two, of which one is there for each node.
+    expect(await figures(gossip([0, 0, 1], { partners: 2 }))).toEqual([4, 5, 3]);
+  });
+
+  it("with all others of a role is one action per node", async () => {
+    expect(await figures(gossip([0, 0, 1], { partners: "all" }))).toEqual([4, 5, 3]);
+    // Of these there are 2^13 sets.
+    const crowd = gossip([0, ...Array.from({ length: 13 }, () => 1)], { partners: "all" });
+    expect(await figures(crowd)).toEqual([2, 2, 2]);
+    expect(await figures(gossip([0], { partners: "all" }))).toEqual([1, 1, 1]);
+    // None of them may be down.
+    const down = gossip([0, 1], { partners: "all", faults: { crash: 1 } });
+    expect(await figures(down)).toEqual([6, 6, 3]);
+  });
+
+  it("runs its rule only within its limit", async () => {
+    const spent = gossip([0, 1], { limits: { Learn: 0 } });
+    const { Learn } = spent.joint!;
+    const angry = { ...spent, joint: { Learn: { ...Learn!, rule: () => undefined as never } } };
+    expect(await figures(angry)).toEqual([1, 1, 1]);
+  });
+
+  it("asks its guard once for each state, and its rule only where that says yes", async () => {
+    const open = gossip([0, 1, 2]);
+    const { Learn } = open.joint!;
+    const asked: string[] = [];
+    const rule = vi.fn(Learn!.rule);
+    const when = (node: object, { self }: { readonly self: string }): boolean => {
+      asked.push(`${self} ${Reflect.get(node, "news")}`);
+      return Reflect.get(node, "news") === 0;
+    };
+    // The first learns from the second or the third, and then nobody is without news.
+    const report = await check({ ...open, joint: { Learn: { ...Learn!, when, rule } } });
+    expect(report).toMatchObject({ states: 3, generated: 3, depth: 2 });
+    const states = ["gossip1 0", "gossip1 1", "gossip1 2", "gossip2 1", "gossip3 2"];
+    expect([...new Set(asked)].toSorted()).toEqual(states);
+    // Twice each, since guards are pure.
+    expect(asked).toHaveLength(2 * states.length);
+    expect(rule.mock.calls.every(([node]) => Reflect.get(node, "news") === 0)).toBe(true);
+  });
+
+  it("reports a guard that gives no answer, and one that throws", async () => {
+    const open = gossip([0, 1]);
+    const asking = (when: unknown) =>
+      check({ ...open, joint: { Learn: { ...open.joint!["Learn"]!, when } as never } });
+    expect((await asking(() => 1)).problem).toMatchObject({
+      rule: "joint.Learn",
+      message: "expected true or false, actual 1",
+    });
+    const fails = asking(() => {
+      throw new Error("not today");
+    });
+    expect((await fails).problem?.message).toBe("it throws: not today");
+    await expect(asking("always")).rejects.toThrow(
+      'joint.Learn: when: expected a function, actual "always"',
+    );
+  });
+
+  it("may decline for any reason, and catch what it likes", async () => {
+    const open = gossip([0, 0, 1]);
+    const { Learn } = open.joint!;
+    const asking = (rule: Joint["rule"]) =>
+      figures({ ...open, joint: { Learn: { ...Learn!, rule } } });
+    const careful: Joint["rule"] = (...of) => {
+      try {
+        return Learn!.rule(...of);
+      } catch {
+        return null;
+      }
+    };
+    expect(await asking(careful)).toEqual([4, 7, 3]);
+    // Only from the third: each of the others does so once, in any order.
+    const choosy: Joint["rule"] = (node, others, together, context) =>
+      together.partners[0] === "gossip3" ? Learn!.rule(node, others, together, context) : null;
+    expect(await asking(choosy)).toEqual([4, 5, 3]);
+    expect(await asking(() => null)).toEqual([1, 1, 1]);
+  });
+
+  it("is reported with its partners and their states", async () => {
+    const properties = { ignorant: always(news, ({ gossip: [one] }) => one !== 1) };
+    const { counterexample } = await check(gossip([0, 0, 1], {}, properties));
+    expect(counterexample!.steps).toMatchObject([
+      {
+        action: "joint",
+        node: "gossip1",
+        message: { tag: "Learn", payload: {} },
+        rule: "joint.Learn",
+        state: { news: 1 },
+        partners: [{ node: "gossip3", state: { news: 1 } }],
+      },
+    ]);
+  });
+
+  it("can send, and needs all participants up and connected", async () => {
+    const all = sometimes(news, ({ gossip }) => gossip.every((it) => it === 1));
+    const learns = sometimes(news, ({ gossip: [one] }) => one === 1);
+    expect(await figures(gossip([0, 1], { hints: true }))).toEqual([3, 3, 3]);
+    // Either may be down before, and then nothing is learnt.
+    const crashing = gossip([0, 1], { faults: { crash: 1 } }, { all, learns });
+    expect(await figures(crashing)).toEqual([6, 6, 3]);
+    const faults = { oneWay: { times: 1, sides: [["gossip2"]] } };
+    expect(await figures(gossip([0, 1], { faults }))).toEqual([6, 7, 4]);
+  });
+
+  it("can be limited; an uncharged limit is reported as unused", async () => {
+    expect(await figures(gossip([0, 1, 2], { limits: { Learn: 1 } }))).toEqual([4, 4, 2]);
+    const idle = await check(gossip([1, 1], { limits: { Learn: 1 } }));
+    expect(idle.vacuity).toEqual(["the limit of Learn is never used"]);
+  });
+});
+
+describe("caps", () => {
+  it("exclude states with more messages in flight, or more copies of one", async () => {
+    const read = { "reads-one": sometimes(logged, ({ reader: [log] }) => log!.length === 1) };
+    const two = [[1, 2]];
+    const inFlight = (most: number) =>
+      check(mail(two, { caps: { inFlight: most }, properties: read }));
+    expect(await inFlight(2)).toMatchObject({ states: 5, cut: 0 });
+    expect(await inFlight(1)).toMatchObject({ states: 0, cut: 1, verdict: "vacuous" });
+    const faults = { duplicate: 3 };
+    const takes = (): boolean => false;
+    const copies = await check(mail([[1]], { takes, faults, caps: { copies: 2 } }));
+    expect(copies).toMatchObject({ states: 2, cut: 1, generated: 3 });
+  });
+
+  it.each([-1, 0.5])("of %d are refused", async (inFlight) => {
+    await expect(check(mail([[1]], { caps: { inFlight } }))).rejects.toThrow(
+      /^scenario only: caps\.inFlight: expected a whole number/,
+    );
+  });
+});
+
+describe("a constraint on initial states", () => {
+  const ring = vocabulary({
+    parameters: S.Struct({}),
+    roles: { seat: { state: S.Struct({ next: int(0, 2) }) } },
+  });
+  const seats = ring.observe({ seat: ({ next }) => next });
+  const inRing = (holds: (next: readonly number[]) => boolean) =>
+    ring.model({
+      name: "ring",
+      source: "a table",
+      population: () => ({ seat: 3 }),
+      initial: { seat: () => [0, 1, 2].map((next) => become({ next })) },
+      initially: within(seats, ({ seat }) => holds(seat)),
+      rules: { seat: ring.rules.seat({}) },
+      properties: {},
+      scenarios: { only: { parameters: {} } },
+    });
+  const isRing = (next: readonly number[]): boolean =>
+    new Set([0, next[0]!, next[next[0]!]!]).size === 3 && next[next[next[0]!]!] === 0;
+
+  it("applies to all nodes together: of 27 combinations, two are rings", async () => {
+    expect(await figures(inRing(() => true))).toEqual([27, 27, 1]);
+    expect(await figures(inRing(isRing))).toEqual([2, 2, 1]);
+  });
+
+  it("has to allow at least one combination", async () => {
+    expect(await check(inRing(() => false))).toMatchObject({
+      verdict: "invalid-model",
+      problem: { rule: "initially", message: "there is no way in which all nodes may start" },
+    });
+  });
+
+  it("determines the initial state of a trace: the first that is allowed", async () => {
+    const report = await check(
+      ring.model({
+        ...inRing(isRing),
+        properties: { never: always(seats, () => false) },
+      } as never),
+    );
+    expect(stepsOf(report)).toEqual([]);
+    expect(statusOf(report)).toEqual({ never: "violated at 1" });
+    expect(Object.values(report.counterexample!.initial)).toEqual([
+      { next: 1 },
+      { next: 2 },
+      { next: 0 },
+    ]);
+  });
+});

@@ -1,0 +1,35 @@
+/** Violations are replayed before they are reported, with actions and in rounds. */
+import { describe, expect, it } from "vitest";
+import { replayerOf } from "../../../checks/engine/states/path-replayer.ts";
+import { counterexampleOf } from "../../../checks/semantics/traces/replayer.ts";
+import { pathFrom } from "../../../checks/engine/states/path.ts";
+import { distinctStarts } from "../../../checks/engine/states/starts.ts";
+import { tablesOf } from "../../../checks/engine/states/tables.ts";
+import { instanceOf } from "../../../checks/model/instance.ts";
+import { claimsOf } from "../../../checks/model/properties/claims.ts";
+import oralMessages from "../../../models/traitors/oral-messages.ts";
+import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
+
+describe.each([
+  ["actions", twoPhaseCommit],
+  ["rounds", oralMessages],
+])("a path of %s", (_, model) => {
+  const instance = instanceOf(model, {});
+  const claims = claimsOf(instance, undefined, false);
+  const tables = tablesOf(instance, false);
+  const path = pathFrom(distinctStarts(tables)[0]!, 0, []);
+
+  it("can be reported even if it violates nothing", () => {
+    const { steps, initial } = replayerOf(tables, claims).traceOf(path);
+    expect(steps).toEqual([]);
+    expect(Object.keys(initial)).toEqual(instance.nodes.map(({ id }) => id));
+  });
+
+  it("is no counterexample if it does not violate the claim", () => {
+    const claim = claims.find(({ property }) => property.kind === "always")!;
+    const shown = { claim, claims, minimal: true };
+    expect(() => counterexampleOf(replayerOf(tables, claims), path, shown)).toThrow(
+      `the trace found for "${claim.name}" does not bear it out`,
+    );
+  });
+});
