@@ -23,6 +23,7 @@
  * commit is in the log, it will happen.
  */
 import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
 import {
   add,
   always,
@@ -108,10 +109,13 @@ const coordinator = rules.coordinator({
       ? become({ ...blank, phase: "forgotten" })
       : become({ ...node, acknowledged });
   }),
-  DecisionRequest: cite("R*, presumed abort", (node, { from }) => {
-    if (node.phase === "idle" || node.phase === "collecting") return null;
-    return become(node, to(from, node.phase === "committed" ? "Commit" : "Abort"));
-  }),
+  DecisionRequest: cite("R*, presumed abort", (node, { from }) =>
+    match(node.phase)
+      .with("idle", "collecting", () => null)
+      .with("committed", () => become(node, to(from, "Commit")))
+      .with("aborted", "forgotten", () => become(node, to(from, "Abort")))
+      .exhaustive(),
+  ),
   Restart: cite("7.4, recovery", (node, _, { nodes }) =>
     node.log === "commit"
       ? become({ ...node, phase: "committed" }, to(nodes.participant, "Commit"))
@@ -121,26 +125,34 @@ const coordinator = rules.coordinator({
 
 const participant = rules.participant({
   // The yes is logged before it is sent. A participant that has aborted votes no.
-  Prepare: cite("7.4, step 2", (node, { from }) => {
-    if (node.phase === "working") return become({ phase: "ready", log: "yes" }, to(from, "Yes"));
-    return node.phase === "aborted" ? become(node, to(from, "No")) : null;
-  }),
+  Prepare: cite("7.4, step 2", (node, { from }) =>
+    match(node.phase)
+      .with("working", () => become({ phase: "ready", log: "yes" }, to(from, "Yes")))
+      .with("aborted", () => become(node, to(from, "No")))
+      .with("ready", "committed", () => null)
+      .exhaustive(),
+  ),
   Commit: cite("7.4, step 4", (node, _, { nodes }) =>
     node.phase === "ready" || node.phase === "committed"
       ? become({ phase: "committed", log: "commit" }, to(nodes.coordinator, "Ack"))
       : null,
   ),
   // An abort is not acknowledged. A committed participant ignores a presumed abort.
-  Abort: cite("R*, presumed abort", (node) => {
-    if (node.phase === "working") return become({ ...node, phase: "aborted" });
-    return node.phase === "ready" ? become({ phase: "aborted", log: "abort" }) : null;
-  }),
+  Abort: cite("R*, presumed abort", (node) =>
+    match(node.phase)
+      .with("working", () => become({ ...node, phase: "aborted" }))
+      .with("ready", () => become({ phase: "aborted", log: "abort" }))
+      .with("committed", "aborted", () => null)
+      .exhaustive(),
+  ),
   // An uncertain peer cannot help; one that has not voted aborts, and will never vote yes.
-  DecisionRequest: cite("7.4, cooperative termination", (node, { from }) => {
-    if (node.phase === "ready") return null;
-    if (node.phase === "committed") return become(node, to(from, "Commit"));
-    return become({ ...node, phase: "aborted" }, to(from, "Abort"));
-  }),
+  DecisionRequest: cite("7.4, cooperative termination", (node, { from }) =>
+    match(node.phase)
+      .with("ready", () => null)
+      .with("committed", () => become(node, to(from, "Commit")))
+      .with("working", "aborted", () => become({ ...node, phase: "aborted" }, to(from, "Abort")))
+      .exhaustive(),
+  ),
   DecisionTimeout: cite("7.4, cooperative termination", (node, _, { nodes, peers }) =>
     node.phase === "ready"
       ? become(node, to([...nodes.coordinator, ...peers], "DecisionRequest"))
@@ -150,14 +162,15 @@ const participant = rules.participant({
     node.phase === "working" ? become({ ...node, phase: "aborted" }) : null,
   ),
   // Without a logged promise it aborts: its work is lost.
-  Restart: cite("7.4, recovery", ({ log }, _, { nodes, peers }) => {
-    if (log === "yes")
-      return become(
-        { phase: "ready", log },
-        to([...nodes.coordinator, ...peers], "DecisionRequest"),
-      );
-    return become({ phase: log === "commit" ? "committed" : "aborted", log });
-  }),
+  Restart: cite("7.4, recovery", ({ log }, _, { nodes, peers }) =>
+    match(log)
+      .with("yes", () =>
+        become({ phase: "ready", log }, to([...nodes.coordinator, ...peers], "DecisionRequest")),
+      )
+      .with("commit", () => become({ phase: "committed", log }))
+      .with("empty", "abort", () => become({ phase: "aborted", log }))
+      .exhaustive(),
+  ),
 });
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────

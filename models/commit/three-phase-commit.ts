@@ -18,6 +18,7 @@
  * receipt, the crash and both timeouts are one each; in 8, if a broadcast is one, crash included.
  */
 import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
 import {
   add,
   always,
@@ -129,8 +130,11 @@ const coordinator = rules.coordinator({
   // A missing vote counts as a no; a missing acknowledgement is not needed.
   ParticipantTimeout: cite("3PC, failures", (node, { peer }, context) => {
     if (!context.nodes.participant.includes(peer) || node.heard.has(peer)) return null;
-    if (node.phase === "waiting") return enter("aborted", context);
-    return node.phase === "prepared" ? hear(node, peer, context) : null;
+    return match(node.phase)
+      .with("waiting", () => enter("aborted", context))
+      .with("prepared", () => hear(node, peer, context))
+      .with("initial", "committed", "aborted", () => null)
+      .exhaustive();
   }),
 });
 
@@ -150,10 +154,12 @@ const decide = (node: Participant, phase: "committed" | "aborted", site: Site) =
 
 /** The backup's second phase: decides once all survivors are in its phase. */
 const conclude = (node: Participant, site: Site): Outcome<Participant> => {
-  if (isFinal(node.phase)) return decide(node, node.phase, site);
-  if (after(site.self, site).every((id) => node.heard.has(id)))
-    return decide(node, node.phase === "prepared" ? "committed" : "aborted", site);
-  return become(node);
+  const allMoved = after(site.self, site).every((id) => node.heard.has(id));
+  return match(node.phase)
+    .with("committed", "aborted", (phase) => decide(node, phase, site))
+    .with("prepared", () => (allMoved ? decide(node, "committed", site) : become(node)))
+    .with("initial", "waiting", () => (allMoved ? decide(node, "aborted", site) : become(node)))
+    .exhaustive();
 };
 
 /** The backup's first phase: it asks all successors to move to its own phase. */
@@ -183,11 +189,13 @@ const participant = rules.participant({
   ),
   // A leader moves its successors to its own phase, or announces the decision to them.
   Tell: cite("termination, phase 1", (node, { receiver }) => {
-    if (!node.untold.has(receiver) || node.phase === "initial") return null;
-    const told = { ...node, untold: without(node.untold, receiver) };
-    return isFinal(node.phase)
-      ? become(told, to(receiver, WORD[node.phase]))
-      : become(told, to(receiver, "Move", { phase: node.phase }));
+    if (!node.untold.has(receiver)) return null;
+    const next = { ...node, untold: without(node.untold, receiver) };
+    return match(node.phase)
+      .with("initial", () => null)
+      .with("waiting", "prepared", (phase) => become(next, to(receiver, "Move", { phase })))
+      .with("committed", "aborted", (phase) => become(next, to(receiver, WORD[phase])))
+      .exhaustive();
   }),
   // The backup adopts the decision of a participant. A former leader is not obeyed.
   Move: cite("termination, phase 1", (node, { from, phase }, context) => {

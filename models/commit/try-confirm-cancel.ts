@@ -27,6 +27,7 @@
  *           equal calls are one, and `one-branch` has 21 states with any number of copies.
  */
 import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
 import {
   add,
   always,
@@ -99,15 +100,22 @@ const manager = rules.manager({
       : null,
   ),
   Done: cite("4.1", (node, { from }, { nodes }) => {
-    if (node.phase !== "confirming" && node.phase !== "cancelling") return null;
     const done = add(node.done, from);
-    if (done.size < nodes.branch.length) return become({ ...node, done });
-    return become({ phase: node.phase === "confirming" ? "confirmed" : "cancelled", done: empty });
+    const finish = (phase: "confirmed" | "cancelled") =>
+      done.size < nodes.branch.length ? become({ ...node, done }) : become({ phase, done: empty });
+    return match(node.phase)
+      .with("confirming", () => finish("confirmed"))
+      .with("cancelling", () => finish("cancelled"))
+      .with("idle", "trying", "confirmed", "cancelled", () => null)
+      .exhaustive();
   }),
   Retry: cite("4.1", (node, _, { nodes }) => {
     const missing = nodes.branch.filter((id) => !node.done.has(id));
-    if (node.phase === "confirming") return become(node, to(missing, "Confirm"));
-    return node.phase === "cancelling" ? become(node, to(missing, "Cancel")) : null;
+    return match(node.phase)
+      .with("confirming", () => become(node, to(missing, "Confirm")))
+      .with("cancelling", () => become(node, to(missing, "Cancel")))
+      .with("idle", "trying", "confirmed", "cancelled", () => null)
+      .exhaustive();
   }),
 });
 
@@ -139,16 +147,22 @@ const branch = rules.branch({
   Try: cite("prepareFence", (node, { from }) =>
     node.fence === "none" ? reserve(node, from) : null,
   ),
-  Confirm: cite("commitFence", (node, { from }) => {
-    if (node.fence === "tried") return become(spend(node), to(from, "Done"));
-    return node.fence === "committed" ? become(node, to(from, "Done")) : null;
-  }),
+  Confirm: cite("commitFence", (node, { from }) =>
+    match(node.fence)
+      .with("tried", () => become(spend(node), to(from, "Done")))
+      .with("committed", () => become(node, to(from, "Done")))
+      .with("none", "rollbacked", "suspended", () => null)
+      .exhaustive(),
+  ),
   // There may be nothing to cancel yet. The row keeps out a try that comes later.
-  Cancel: cite("rollbackFence", (node, { from }) => {
-    if (node.fence === "committed") return null;
-    if (node.fence === "none") return become({ ...node, fence: "suspended" }, to(from, "Done"));
-    return become(node.fence === "tried" ? release(node) : node, to(from, "Done"));
-  }),
+  Cancel: cite("rollbackFence", (node, { from }) =>
+    match(node.fence)
+      .with("none", () => become({ ...node, fence: "suspended" }, to(from, "Done")))
+      .with("tried", () => become(release(node), to(from, "Done")))
+      .with("rollbacked", "suspended", () => become(node, to(from, "Done")))
+      .with("committed", () => null)
+      .exhaustive(),
+  ),
 });
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
@@ -273,9 +287,14 @@ export default model({
       rules: {
         branch: {
           Cancel: (node, { from }) =>
-            node.fence === "none"
-              ? become({ ...node, fence: "suspended" }, to(from, "Done"))
-              : become(node.fence === "suspended" ? node : release(node), to(from, "Done")),
+            match(node.fence)
+              .with("none", "suspended", () =>
+                become({ ...node, fence: "suspended" }, to(from, "Done")),
+              )
+              .with("tried", "committed", "rollbacked", () =>
+                become(release(node), to(from, "Done")),
+              )
+              .exhaustive(),
         },
       },
     },
