@@ -27,7 +27,6 @@ import {
   empty,
   int,
   isUpToDate,
-  lastTerm,
   list,
   NodeId,
   Peer,
@@ -37,6 +36,13 @@ import {
   within,
 } from "../language/protocol.ts";
 import { areComplete, History, isDistinct, recorded } from "./shared/promises.ts";
+import {
+  countVote,
+  grantVote,
+  isObsoleteVote,
+  startElection,
+  voteRequest,
+} from "./shared/leader-election.ts";
 import { committable } from "./shared/progress.ts";
 import { holds } from "./shared/expected.ts";
 
@@ -110,20 +116,15 @@ const idle = {
 const enter = (node: Server, term: number): Server =>
   term > node.term ? { ...node, ...idle, term, votedFor: null } : node;
 
-const ballot = ({ log }: Server, term: number) => ({
-  term,
-  lastIndex: log.length,
-  lastTerm: lastTerm(log),
+const initLeader = (node: Server, { self, peers }: Context): Server => ({
+  ...node,
+  leader: self,
+  heard: each(peers, 0),
 });
 
 /** Stands for election in the next term. */
-const stand = (node: Server, isHandOver: boolean, { self, peers }: Context) => {
-  const term = node.term + 1;
-  return become<Server>(
-    { ...node, ...idle, phase: "candidate", term, votedFor: self, votes: add(empty, self) },
-    to(peers, "RequestVote", { ...ballot(node, term), isHandOver }),
-  );
-};
+const stand = (node: Server, isHandOver: boolean, context: Context) =>
+  startElection<Server>({ ...node, ...idle }, context, initLeader, { isHandOver });
 
 /** Commits what a quorum has, up to the last entry of the leader's term. */
 const advanced = (node: Server, context: Context): Server => {
@@ -140,7 +141,7 @@ const server = rules.server({
     node.leader === null
       ? become(
           { ...node, phase: "pre-candidate", votes: add(empty, self) },
-          to(peers, "PreVote", ballot(node, node.term + 1)),
+          to(peers, "PreVote", voteRequest(node, node.term + 1)),
         )
       : null,
   ),
@@ -158,21 +159,12 @@ const server = rules.server({
       : become({ ...node, votes });
   }),
   /** A server that hears a leader elects no other, unless the leader wants it. */
-  RequestVote: cite("4.2.3 and 3.6.1", (node, { from, term, isHandOver, ...last }) => {
-    if (term < node.term || (node.leader !== null && !isHandOver)) return null;
-    const voter = enter(node, term);
-    const isFree = voter.votedFor === null || voter.votedFor === from;
-    if (isFree && isUpToDate(last, node.log))
-      return become({ ...voter, votedFor: from }, to(from, "Vote", { term }));
-    return voter === node ? null : become(voter);
+  RequestVote: cite("4.2.3 and 3.6.1", (node, { isHandOver, ...request }) => {
+    if (request.term < node.term || (node.leader !== null && !isHandOver)) return null;
+    const voter = enter(node, request.term);
+    return grantVote(voter, request) ?? (voter === node ? null : become(voter));
   }),
-  Vote: cite("3.4", (node, { from, term }, { self, peers, everyone, quorum }) => {
-    if (node.phase !== "candidate" || term !== node.term) return null;
-    const votes = add(node.votes, from);
-    return quorum(votes, everyone)
-      ? become({ ...node, phase: "leader", leader: self, votes: empty, heard: each(peers, 0) })
-      : become({ ...node, votes });
-  }),
+  Vote: cite("3.4", (node, vote, context) => countVote(node, vote, context, initLeader)),
   Command: cite("3.5", (node) =>
     node.phase === "leader" ? become({ ...node, log: [...node.log, node.term] }) : null,
   ),
@@ -278,8 +270,7 @@ export default model({
     server: {
       PreVoted: (node, { term }) => term <= node.term,
       RequestVote: (node, { term }) => term < node.term,
-      Vote: ({ phase, ...node }, { term }) =>
-        term < node.term || (term === node.term && phase !== "candidate"),
+      Vote: isObsoleteVote,
       Appended: (node, { term }) => term < node.term,
       Outdated: (node, { term }) => term <= node.term,
       TimeoutNow: (node, { term }) => term < node.term,

@@ -13,7 +13,6 @@
  */
 import { Schema as S } from "@effect/schema";
 import {
-  add,
   always,
   alwaysStep,
   appendAfter,
@@ -23,7 +22,6 @@ import {
   each,
   empty,
   int,
-  isUpToDate,
   lastTerm,
   list,
   NodeId,
@@ -33,6 +31,7 @@ import {
   termAt,
   vocabulary,
 } from "../language/protocol.ts";
+import { countVote, grantVote, isObsoleteVote, startElection } from "./shared/leader-election.ts";
 import { committable } from "./shared/progress.ts";
 import { applyAlike, areComplete, History, recorded } from "./shared/promises.ts";
 import { holds } from "./shared/expected.ts";
@@ -85,6 +84,11 @@ const { model, observe, rules, to } = vocabulary({
 
 const idle = { phase: "follower", votes: empty, match: new Map<NodeId, number>() } as const;
 
+const initLeader = (node: Server, { peers }: Context): Server => ({
+  ...node,
+  match: each(peers, 0),
+});
+
 /** Commits what the disks of a quorum have, up to the last entry of the leader's term. */
 const advanced = (node: Server, context: Context): Server => {
   const match = put(node.match, context.self, node.disk.length);
@@ -95,27 +99,11 @@ const server = rules.server({
   BeforeMessage: cite("3.3", (node, { term }) =>
     term > node.term ? become({ ...node, ...idle, term, votedFor: null }) : null,
   ),
-  ElectionTimeout: cite("3.4", (node, _, { self, peers }) => {
-    if (node.phase === "leader") return null;
-    const term = node.term + 1;
-    const last = { lastIndex: node.log.length, lastTerm: lastTerm(node.log) };
-    return become(
-      { ...node, phase: "candidate", term, votedFor: self, votes: add(empty, self) },
-      to(peers, "RequestVote", { term, ...last }),
-    );
-  }),
-  RequestVote: cite("3.4 and 3.6.1", (node, { from, term, ...last }) =>
-    term === node.term && (node.votedFor ?? from) === from && isUpToDate(last, node.log)
-      ? become({ ...node, votedFor: from }, to(from, "Vote", { term }))
-      : null,
+  ElectionTimeout: cite("3.4", (node, _, context) =>
+    node.phase === "leader" ? null : startElection(node, context, initLeader),
   ),
-  Vote: cite("3.4", (node, { from, term }, { peers, everyone, quorum }) => {
-    if (node.phase !== "candidate" || term !== node.term) return null;
-    const votes = add(node.votes, from);
-    return quorum(votes, everyone)
-      ? become({ ...node, phase: "leader", votes: empty, match: each(peers, 0) })
-      : become({ ...node, votes });
-  }),
+  RequestVote: cite("3.4 and 3.6.1", (node, request) => grantVote(node, request)),
+  Vote: cite("3.4", (node, vote, context) => countVote(node, vote, context, initLeader)),
   /** A leader may send an entry, and even commit it, before the entry is on its own disk. */
   Command: cite("10.2.1", (node) =>
     node.phase === "leader" ? become({ ...node, log: [...node.log, node.term] }) : null,
@@ -226,8 +214,7 @@ export default model({
       RequestVote: (node, { term }) => term < node.term,
       AppendEntries: (node, { term }) => term < node.term,
       InstallSnapshot: (node, { term }) => term < node.term,
-      Vote: ({ phase, ...node }, { term }) =>
-        term < node.term || (term === node.term && phase !== "candidate"),
+      Vote: isObsoleteVote,
       Appended: ({ phase, match, ...node }, { from, term, index }) =>
         term < node.term ||
         (term === node.term && phase !== "candidate" && index <= (match.get(from) ?? 9)),

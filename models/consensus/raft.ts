@@ -14,7 +14,6 @@
  */
 import { Schema as S } from "@effect/schema";
 import {
-  add,
   always,
   alwaysStep,
   appendAfter,
@@ -24,7 +23,6 @@ import {
   each,
   empty,
   int,
-  isUpToDate,
   lastTerm,
   list,
   logsMatch,
@@ -36,6 +34,7 @@ import {
   vocabulary,
 } from "../language/protocol.ts";
 import { applyAlike, areComplete, drop, History, isDistinct, recorded } from "./shared/promises.ts";
+import { countVote, grantVote, isObsoleteVote, startElection } from "./shared/leader-election.ts";
 import { committable } from "./shared/progress.ts";
 import { holds } from "./shared/expected.ts";
 
@@ -90,18 +89,11 @@ const { model, observe, rules, to } = vocabulary({
 
 const idle = { votes: empty, next: new Map<NodeId, number>(), match: new Map<NodeId, number>() };
 
-/** A candidate with these votes, which leads if they are a quorum. */
-const withVotes = (node: Server, votes: Server["votes"], context: Context): Server => {
-  const { everyone, peers, quorum } = context;
-  if (!quorum(votes, everyone)) return { ...node, phase: "candidate", votes };
-  return {
-    ...node,
-    phase: "leader",
-    votes: empty,
-    next: each(peers, node.log.length + 1),
-    match: each(peers, 0),
-  };
-};
+const initLeader = (node: Server, { peers }: Context): Server => ({
+  ...node,
+  next: each(peers, node.log.length + 1),
+  match: each(peers, 0),
+});
 
 /** Commits what a quorum has, up to the last entry of the leader's term. */
 const advanced = (node: Server, context: Context): Server => {
@@ -125,27 +117,11 @@ const server = rules.server({
   BeforeMessage: cite("5.1", (node, { term }) =>
     term > node.term ? become({ ...node, ...idle, term, votedFor: null, phase: "follower" }) : null,
   ),
-  ElectionTimeout: cite("5.2", (node, _, context) => {
-    if (node.phase === "leader") return null;
-    const { self, peers } = context;
-    const last = { lastIndex: node.log.length, lastTerm: lastTerm(node.log) };
-    const candidate: Server = { ...node, term: node.term + 1, votedFor: self };
-    return become(
-      withVotes(candidate, add(empty, self), context),
-      to(peers, "RequestVote", { term: candidate.term, ...last }),
-    );
-  }),
-  RequestVote: cite("5.2 and 5.4.1", (node, { from, term, ...last }) => {
-    const isFree = node.votedFor === null || node.votedFor === from;
-    return term === node.term && isFree && isUpToDate(last, node.log)
-      ? become({ ...node, votedFor: from }, to(from, "Vote", { term }))
-      : null;
-  }),
-  Vote: cite("5.2", (node, { from, term }, context) =>
-    node.phase === "candidate" && term === node.term
-      ? become(withVotes(node, add(node.votes, from), context))
-      : null,
+  ElectionTimeout: cite("5.2", (node, _, context) =>
+    node.phase === "leader" ? null : startElection(node, context, initLeader),
   ),
+  RequestVote: cite("5.2 and 5.4.1", (node, request) => grantVote(node, request)),
+  Vote: cite("5.2", (node, vote, context) => countVote(node, vote, context, initLeader)),
   Command: cite("5.3", (node) =>
     node.phase === "leader" ? become({ ...node, log: [...node.log, node.term] }) : null,
   ),
@@ -256,8 +232,7 @@ export default model({
       RequestVote: (node, { term }) => term < node.term,
       AppendEntries: (node, { term }) => term < node.term,
       Refused: (node, { term }) => term < node.term,
-      Vote: ({ phase, ...node }, { term }) =>
-        term < node.term || (term === node.term && phase !== "candidate"),
+      Vote: isObsoleteVote,
       Appended: ({ phase, match, ...node }, { from, term, index }) =>
         term < node.term ||
         (term === node.term && phase !== "candidate" && index <= (match.get(from) ?? 9)),
