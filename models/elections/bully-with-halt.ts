@@ -1,18 +1,18 @@
 /**
- * The bully election as its author wrote it. A winner first halts all lower nodes, and then leads
- * those that it has halted. So two nodes that work never follow different leaders, as they may in
- * the shorter form of textbooks.
+ * The bully election in Garcia-Molina's original form. The winner first halts all lower-priority
+ * nodes, then announces itself to the nodes that it has halted. Two working nodes therefore never
+ * follow different leaders, which can happen in the shorter textbook version.
  *
  * Source    Garcia-Molina, "Elections in a Distributed Computing System" (1982). Rules cite its
  *           procedures.
- * Network   none. A call of another node is one step of both, since the paper assumes that it is
- *           answered within a known time (8), and that no node ever pauses (9). So whoever does not
- *           answer is down.
- * Left out  The task that a new leader hands out, and with it the state between being told of the
+ * Network   none. A remote call is one atomic step of caller and callee, because the paper assumes
+ *           a bounded response time (assumption 8) and that nodes never pause (assumption 9). A
+ *           node that does not respond has therefore crashed.
+ * Left out  The task that a new leader distributes, and with it the state between learning the
  *           leader and being ready.
- * Claims    Textbooks leave out the halt, as `bully` does, and then a former leader that comes back
- *           leads beside the new one. Here it does not. The order of the halts matters, too: the
- *           paper begins with the greatest of the lower nodes, and two nodes may lead without that
+ * Claims    Textbooks omit the halt phase, as `bully` does, so a former leader that restarts can
+ *           lead alongside the new leader. Here it cannot. The order of the halts also matters: the
+ *           paper starts with the highest of the lower nodes, and other orders allow two leaders
  *           (`halts-in-any-order`).
  */
 import { Schema as S } from "@effect/schema";
@@ -35,15 +35,15 @@ import {
 const Nodes = list(NodeId, "nodes");
 
 const Node = S.Struct({
-  /** Null while it is halted, and does no work. */
+  /** The leader that this node follows. Null while the node is halted and does no work. */
   leader: S.NullOr(NodeId),
-  /** The node that has halted it last. */
+  /** The candidate that most recently halted this node. */
   halter: S.NullOr(NodeId),
-  /** The part of an election in which it calls others, if it holds one. */
+  /** The election phase, named after the nodes being called; `nobody` outside an election. */
   calls: S.Literal("nobody", "greater", "lower", "halted"),
-  /** The nodes that it has still to call in this part, in order. */
+  /** The nodes still to be called in the current election phase, in order. */
   next: Nodes,
-  /** The nodes that it has halted. */
+  /** The nodes that this candidate has halted in the current election. */
   halted: Nodes,
 });
 type Node = typeof Node.Type;
@@ -66,7 +66,7 @@ type Place = Pick<Context, "self" | "everyone">;
 
 const idle = { calls: "nobody", next: [], halted: [] } as const;
 
-/** Goes on to the next part of an election once all nodes of this one were called. */
+/** Advances to the next election phase once every node of the current phase has been called. */
 const goOn = (node: Node, place: Place): Node => {
   if (node.next.length > 0 || node.calls === "nobody") return node;
   if (node.calls === "halted") return { ...node, ...idle };
@@ -120,7 +120,9 @@ const halt =
 
 const isFirst = (id: NodeId, next: readonly NodeId[]): boolean => next[0] === id;
 
-/** A node that another one has halted since then does not follow. */
+/**
+ * Announces the new leader. A node that another candidate has halted since then ignores the call.
+ */
 const announce: Call = (node, others, { partners }, place) => {
   const [id, other] = [partners[0]!, others[0]!];
   if (node.next[0] !== id) return null;
@@ -172,7 +174,7 @@ export default model({
       when: ({ calls }) => calls === "halted",
       rule: cite("NewCoordinator", announce),
     },
-    /** A leader that finds a node halted holds another election. */
+    /** The leader's periodic check: finding a halted node starts a new election. */
     AreYouNormal: {
       ...call,
       when: ({ leader, calls }, { self }) => leader === self && calls === "nobody",
@@ -184,12 +186,15 @@ export default model({
     },
   },
   properties: {
-    /** Nodes that work follow the same leader, at any time: assertion 1 of the paper. */
+    /** All working nodes follow the same leader at all times (assertion 1 of the paper). */
     "one-leader": always(leaders, ({ node }) => {
       const followed = node.filter(({ up, leader }) => up && leader !== null);
       return new Set(followed.map(({ leader }) => leader)).size <= 1;
     }),
-    /** All follow the greatest node, again and again: assertion 2, for crashes that end. */
+    /**
+     * Infinitely often, all live nodes follow the highest live node (assertion 2 of the paper,
+     * given finitely many crashes).
+     */
     "agree-again-and-again": infinitelyOften(leaders, ({ node }) => {
       const greatest = node.findLast(({ up }) => up);
       return node.every(({ up, leader }) => !up || leader === greatest?.self);
@@ -217,12 +222,12 @@ export default model({
       faults: { crash: 1, restart: 1 },
       expect: holds(188, 610, 14),
     },
-    /** Takes away assumption 9: nodes that pause are taken for down, and the leader leads on. */
+    /** Drops assumption 9 (no pauses): a paused leader is suspected, and keeps leading. */
     "nodes-pause": {
       parameters: { nodes: 3 },
       expect: fails(3),
     },
-    /** Takes away assumption 8: each side of the cut has its own leader. */
+    /** Drops assumption 8 (bounded delay): each side of a partition has its own leader. */
     "network-is-cut": {
       parameters: { nodes: 3 },
       silence: ["Silence"],
@@ -231,7 +236,7 @@ export default model({
     },
   },
   bugs: {
-    /** The lower nodes are called, but go on working. */
+    /** The candidate sends Halt to the lower nodes, but they keep working. */
     "halts-nobody": {
       breaks: "one-leader",
       in: "one-returns",
@@ -245,7 +250,10 @@ export default model({
         },
       },
     },
-    /** A node that is halted last may have halted others again, and they follow it. */
+    /**
+     * Lower nodes are halted in any order. The last one may meanwhile have halted the others
+     * itself, and they follow it.
+     */
     "halts-in-any-order": {
       breaks: "one-leader",
       in: "one-returns",

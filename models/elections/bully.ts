@@ -1,26 +1,27 @@
 /**
- * The bully election: who misses the leader asks all greater nodes whether they are alive. If none
- * is, it leads, and tells everybody; if one answers, that one goes on with the election. Two nodes
- * lead at once where an answer is late, or the network is cut in two.
+ * The bully election: a node that suspects the leader sends Election to all higher nodes. If none
+ * replies, it becomes leader and announces that to all; otherwise the node that replied takes over
+ * the election. A late reply or a network partition can produce two leaders at the same time.
  *
  * Source    Tanenbaum & Van Steen, "Distributed Systems: Principles and Paradigms" (2nd ed., 2007),
- *           section 6.5.1, "The bully algorithm". It shortens Garcia-Molina, "Elections in a
- *           Distributed Computing System" (1982).
- * Network   delivers every message once, in any order. Timeouts are perfect: one expires only if
- *           its node is down, and nothing from it is on its way. That follows from what the paper
- *           assumes: a message arrives within a known time (8), and no node ever pauses (9).
- * Left out  Heartbeats: a leader that is down is missed at some time. As in the book, the halt of
- *           the paper, where a winner first stops all lower nodes; `bully-with-halt` has it.
- * Claims    Articles say that the greatest node leads, and no other. That takes assumptions 8 and
- *           9: two nodes lead if an answer is late (`late-answer`), or if the network is cut in two
- *           (`network-is-cut`). Even with both, a node may follow the wrong leader for ever if the
- *           former one comes back (`old-news`): what is missing there is the halt. One article
- *           takes an election message for a vote for its receiver. It is a question, and whoever
- *           asks it leads if nobody answers.
- * Figures   A search written for this protocol alone found 110 states of three nodes, of which one
- *           crashes, and 7,963 of four; here there are 34 and 4,784. The counts depend on what
- *           becomes of messages to a node that is down. Here they stay on their way. If it takes a
- *           step to lose each of them, and timeouts wait for that, three nodes have 109.
+ *           section 6.5.1, "The bully algorithm". It is a simplified version of Garcia-Molina,
+ *           "Elections in a Distributed Computing System" (1982).
+ * Network   delivers every message once, in any order. Timeouts are a perfect failure detector: a
+ *           timeout fires only if the peer is down and has no message in flight. This follows from
+ *           the paper's assumptions 8 (bounded message delay) and 9 (nodes never pause).
+ * Left out  Heartbeats: a crashed leader is eventually detected. The paper's halt phase, in which
+ *           the winner first stops all lower nodes; the book omits it too, and `bully-with-halt`
+ *           has it.
+ * Claims    Articles state that the highest node is the only leader. That requires assumptions 8
+ *           and 9: there are two leaders after a late reply (`late-answer`) or a partition
+ *           (`network-is-cut`). Even under both assumptions, a node may follow the wrong leader
+ *           forever if the former leader restarts (`old-news`), because the halt phase is missing.
+ *           One article treats an Election message as a vote for its receiver. It is a probe, and
+ *           its sender becomes leader if there is no reply.
+ * Figures   A checker written for this protocol alone found 110 states for three nodes with one
+ *           crash, and 7,963 for four; this model has 34 and 4,784. The counts depend on how
+ *           messages to a crashed node are treated. Here they stay in flight. If losing each of
+ *           them is a step that timeouts wait for, three nodes have 109 states.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -41,7 +42,7 @@ import {
 const Node = S.Struct({
   phase: S.Literal("normal", "asking", "waiting"),
   leader: S.NullOr(NodeId),
-  /** The greater nodes that may still answer, or the one that has and is to find a leader. */
+  /** The higher nodes that may still reply, or the node that replied and took over the election. */
   awaited: S.ReadonlySet(NodeId),
 });
 type Node = typeof Node.Type;
@@ -136,14 +137,14 @@ export default model({
   initial: { node: ({ everyone }) => [become(follow(everyone.at(-1)!))] },
   rules: { node },
   properties: {
-    /** Once all is quiet, the greatest node that is up leads, and everybody knows. */
+    /** At quiescence, all live nodes follow the highest live node. */
     "all-follow-the-greatest": atQuiescence(leaders, followTheGreatest),
-    /** There is always another time when all agree: no election goes on for ever. */
+    /** Infinitely often, all live nodes agree on the leader: no election runs forever. */
     "agree-again-and-again": infinitelyOften(leaders, followTheGreatest),
     "a-new-leader": sometimes(leaders, ({ node }) =>
       node.slice(0, -1).every(({ up, leader }) => up && leader === node.at(-2)?.self),
     ),
-    /** Two nodes lead at once. Where this is out of reach, there never is more than one leader. */
+    /** Two nodes lead at the same time. Where this is unreachable, there is at most one leader. */
     "two-lead": sometimes(
       leaders,
       ({ node }) => node.filter(({ self, up, leader }) => up && leader === self).length > 1,
@@ -171,7 +172,7 @@ export default model({
       outOfReach: ["two-lead"],
       expect: holds(125, 220, 14),
     },
-    /** The leader is missed although it is up. It answers in time, and is elected again. */
+    /** A live leader is falsely suspected. It replies in time and is re-elected. */
     "false-alarm": {
       parameters: { nodes: 3 },
       perfect,
@@ -179,14 +180,16 @@ export default model({
       outOfReach: ["two-lead", "a-new-leader"],
       expect: holds(159, 451, 11),
     },
-    /** A leader that comes back leads at once, before the other one hears of it. */
+    /** A restarted leader leads immediately, before its replacement learns of the restart. */
     "one-of-two-returns": {
       parameters: { nodes: 2 },
       perfect,
       faults: { crash: 1, restart: 1 },
       expect: holds(30, 51, 9),
     },
-    /** Takes away assumption 8 or 9: the leader is missed, and says too late that it is up. */
+    /**
+     * Drops assumption 8 or 9 (synchrony): the leader is suspected, and its reply arrives too late.
+     */
     "late-answer": {
       parameters: { nodes: 3 },
       perfect: ["LeaderTimeout", "VictoryTimeout"],
@@ -195,7 +198,7 @@ export default model({
       outOfReach: ["two-lead"],
       expect: fails("two-lead", 2),
     },
-    /** Takes away assumption 8: no message crosses the cut, and each side has its own leader. */
+    /** Drops assumption 8 (bounded delay): each side of a partition has its own leader. */
     "network-is-cut": {
       parameters: { nodes: 3 },
       silence: perfect,
@@ -205,8 +208,8 @@ export default model({
       expect: fails("two-lead", 3),
     },
     /**
-     * Takes away that whoever crashes stays down. The third node comes back and leads, but the
-     * first hears of the victory of the second last, and follows that one for ever.
+     * Drops the crash-stop assumption. Node 3 restarts and becomes leader, but node 1 receives the
+     * older Victory message of node 2 last, and follows node 2 forever.
      */
     "old-news": {
       parameters: { nodes: 3 },
@@ -215,7 +218,7 @@ export default model({
       faults: { crash: 1, restart: 1 },
       expect: fails("all-follow-the-greatest", 7),
     },
-    /** Takes away that crashes come to an end: the greatest node always wins, and crashes again. */
+    /** Allows infinitely many crashes: the highest node keeps winning and crashing again. */
     "greatest-is-unstable": {
       parameters: { nodes: 2 },
       network: "latest",
@@ -226,21 +229,21 @@ export default model({
     },
   },
   bugs: {
-    /** If the node that has answered crashes as well, nobody is elected. */
+    /** No timeout for Victory: if the node that replied also crashes, no leader is elected. */
     "waits-for-ever": {
       breaks: "all-follow-the-greatest",
       in: "two-of-three-crash",
       length: 5,
       rules: { node: { VictoryTimeout: () => null } },
     },
-    /** A node that answers has to hold an election, even if it leads already. */
+    /** A node replies Alive without starting an election, which even a current leader must do. */
     "only-answers": {
       breaks: "all-follow-the-greatest",
       in: "false-alarm",
       length: 3,
       rules: { node: { Election: (node, { from }) => become(node, to(from, "Alive")) } },
     },
-    /** No bully: a leader that comes back yields to a lesser one, and that one to it. */
+    /** A restarted leader accepts a lower node's Victory, so the two nodes follow each other. */
     "yields-to-a-lesser-winner": {
       breaks: "all-follow-the-greatest",
       in: "one-of-two-returns",

@@ -1,18 +1,18 @@
 /**
- * The election of Chang and Roberts on a ring in one direction: who meets a smaller id passes it on
- * and gives up, who meets a greater one swallows it, and whose own id comes back leads. So a ring
- * finds its node with the least id, even if only some nodes start and messages overtake each other.
- * It goes wrong as soon as two nodes share an id.
+ * The Chang-Roberts election on a unidirectional ring: a node forwards a smaller id and withdraws,
+ * discards a greater id, and becomes leader when its own id returns. The initiator with the
+ * smallest id wins, even if only some nodes initiate and messages are reordered. Ids must be
+ * unique.
  *
  * Source    Chang & Roberts, "An improved algorithm for decentralized extrema-finding in circular
- *           configurations of processes" (CACM 22, 1979), as Tel writes it down in "Introduction
- *           to Distributed Algorithms" (2nd ed., 2000), algorithm 7.3: the least id wins there, and
- *           the greatest in the paper. The one is the mirror of the other.
- * Network   delivers every message once, in any order. A node hears nothing until it has started.
- *           Nobody stops, nothing is lost.
- * Left out  The lap on which the leader tells its name: who has lost knows that, but not to whom.
- *           Ids are dealt out in the order of the ring, the worst for the least to win: each then
- *           travels until it is back at the first node, and all take n(n+1)/2 messages.
+ *           configurations of processes" (CACM 22, 1979), as presented in Tel, "Introduction to
+ *           Distributed Algorithms" (2nd ed., 2000), algorithm 7.3. The smallest id wins in the
+ *           book and the greatest in the paper; the two versions are mirror images.
+ * Network   delivers every message once, in any order. A node receives nothing before it has
+ *           started. No crashes and no message loss.
+ * Left out  The final lap that announces the leader: a node knows that it has lost, but not who
+ *           won. Ids increase along the ring, which is the worst case when the smallest wins: every
+ *           id travels as far as the first node, for a total of n(n+1)/2 messages.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -30,7 +30,7 @@ import {
 } from "../language/protocol.ts";
 
 const Node = S.Struct({
-  /** Whether it is a candidate. Any set of nodes may be, also the empty one. */
+  /** Whether this node is an initiator. Any subset of the nodes may initiate, even none. */
   initiates: S.Boolean,
   phase: S.Literal("asleep", "candidate", "lost", "leader"),
 });
@@ -55,7 +55,7 @@ type Rules = ReturnType<typeof rules.node>;
 const nextOf = ({ self, everyone }: Pick<Context, "self" | "everyone">): NodeId =>
   everyone[(everyone.indexOf(self) + 1) % everyone.length]!;
 
-/** Ids count from 1, in ring order. */
+/** Node ids start at 1 and increase in ring order. */
 const idOf = (self: NodeId, ring: Ring): number => ring.indexOf(self) + 1;
 
 const start = (rankOf: typeof idOf): Rules["Start"] =>
@@ -83,7 +83,7 @@ const node = rules.node({ Start: start(idOf), Id: meet(idOf, isLess) });
 
 const passesOwnId = meet(idOf, (id, own) => id <= own);
 
-/** Gives the second node the id of the first, the fourth that of the third, and so on. */
+/** Assigns duplicate ids: nodes 1 and 2 share one id, nodes 3 and 4 the next, and so on. */
 const sharedId = (self: NodeId, ring: Ring): number => Math.ceil(idOf(self, ring) / 2);
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
@@ -107,13 +107,13 @@ export default model({
       phases,
       ({ node }) => node.filter((phase) => phase === "leader").length <= 1,
     ),
-    /** All others know that they have lost once a node leads, though not which one. */
+    /** Once a node is leader, all other nodes know that they have lost, though not who won. */
     "others-have-lost": always(
       phases,
       ({ node }) =>
         !node.includes("leader") || node.every((phase) => phase === "leader" || phase === "lost"),
     ),
-    /** Nodes are observed in the order of their ids, so the first has the least id. */
+    /** Only the initiator with the smallest id becomes leader. Nodes are observed in id order. */
     "least-initiator-leads": always(ring, ({ node }) => {
       const least = node.findIndex(({ initiates }) => initiates);
       return node.every(({ phase }, at) => phase !== "leader" || at === least);
@@ -122,7 +122,7 @@ export default model({
       const least = node.find(({ initiates }) => initiates);
       return least?.phase !== "lost";
     }),
-    /** A node that leads or has lost never changes its phase again. */
+    /** The phases `leader` and `lost` are final: a node never leaves them. */
     settled: alwaysStep(phases, (before, after) =>
       before.node.every(
         (phase, at) => (phase !== "leader" && phase !== "lost") || phase === after.node[at],
@@ -133,7 +133,7 @@ export default model({
         ? node.some(({ phase }) => phase === "leader")
         : node.every(({ phase }) => phase === "lost"),
     ),
-    /** No id goes round for ever without a leader. */
+    /** If any node initiates, a leader is eventually elected: no id circulates forever. */
     "ends-with-a-leader": eventually(
       ring,
       ({ node }) =>
@@ -146,7 +146,7 @@ export default model({
     ),
     "elects-the-last": sometimes(phases, ({ node }) => node.at(-1) === "leader"),
   },
-  /** The counts with three, four and five nodes are those that TLC has for ChangRoberts.tla. */
+  /** The state counts for three, four and five nodes match those of TLC for ChangRoberts.tla. */
   scenarios: {
     "three-nodes": {
       parameters: { nodes: 3 },
@@ -160,7 +160,7 @@ export default model({
       parameters: { nodes: 5 },
       expect: { verdict: "holds-within-bounds", states: 5_455, generated: 15_113, depth: 21 },
     },
-    /** A duplicate of its own id tells the leader nothing new. */
+    /** Messages may be duplicated. A second copy of the leader's own id has no effect. */
     "messages-repeat": {
       parameters: { nodes: 3 },
       network: "set",
@@ -186,14 +186,14 @@ export default model({
       length: 6,
       rules: { node: { Id: passesOwnId } },
     },
-    /** That id then circulates for ever: the system never comes to rest, and nobody leads. */
+    /** A node forwards its own id, which then circulates forever, so no leader is elected. */
     "never-comes-to-rest": {
       breaks: "ends-with-a-leader",
       in: "three-nodes",
       length: 9,
       rules: { node: { Id: passesOwnId } },
     },
-    /** A node that has forwarded an id before it starts has lost, and must not be a candidate. */
+    /** A node forwards an id before it has started, and still becomes a candidate afterwards. */
     "starts-after-it-passed-an-id-on": {
       breaks: "least-initiator-leads",
       in: "three-nodes",

@@ -1,26 +1,28 @@
 /**
- * A standby server takes over as soon as it no longer hears the leader. Where only a cable is
- * broken, both servers then lead and write: the split brain. The scenarios compare what is done
- * against it.
+ * A standby server takes over as soon as it loses contact with the leader. If only a cable has
+ * failed, both servers then lead and write: split brain. The scenarios compare the usual
+ * countermeasures.
  *
- * Source    Clusters of two servers as Corosync and Pacemaker run them, with `quorum`, redundant
- *           links, a `qdevice` as arbiter, and fencing. Tokens are the sequencers of Burrows, "The
+ * Source    Two-server clusters as run by Corosync and Pacemaker, with `quorum`, redundant links, a
+ *           `qdevice` as arbiter, and fencing. Fencing tokens are the sequencers of Burrows, "The
  *           Chubby lock service for loosely-coupled distributed systems" (2006), section 2.4.
- * Network   Each server has a cable to each link. Two servers hear each other over any link to
- *           which both have a cable that is whole. What is broken stays so.
- * Left out  Messages: a server sees at once whom it hears. Crashes: to the others, a server that
- *           has stopped is like one whose cables are broken, and it does no harm.
- * Claims    An article says that a second link prevents the split brain. It takes one failure more:
- *           `both-links-fail`.
+ * Network   Each server has one cable to each link. Two servers are connected if both have a
+ *           working cable to the same link. A broken cable is never repaired.
+ * Left out  Messages: a server sees immediately which servers it can reach. Crashes: to the others,
+ *           a crashed server looks like one with broken cables, and it cannot write.
+ * Claims    An article states that a second link prevents split brain. It only takes one more
+ *           failure: see `both-links-fail`.
  */
 import { Schema as S } from "@effect/schema";
 import { always, become, cite, int, sometimes, vocabulary } from "../language/protocol.ts";
 
 const Server = S.Struct({
   leads: S.Boolean,
-  /** Grows with each leader. The storage knows the newest one. */
+  /**
+   * The fencing token, which increases with each new leader. The storage knows the highest token.
+   */
   token: int(0, 9),
-  /** The links to which its cable is whole. */
+  /** The network links to which this server has a working cable. */
   links: S.ReadonlySet(int(1, "links")),
 });
 type Server = typeof Server.Type;
@@ -28,11 +30,11 @@ type Server = typeof Server.Type;
 const Parameters = S.Struct({
   servers: int(2, 4),
   links: int(1, 2),
-  /** Voters that store nothing and never lead. Their own cables do not break. */
+  /** The number of arbiters: voters that store no data and never lead. Their cables never break. */
   arbiters: int(0, 1),
-  /** Whether a leader needs a majority of the voters, to begin with and for each write. */
+  /** Whether a leader needs a majority of the voters, both to take over and for each write. */
   quorum: S.Boolean,
-  /** Whether the storage refuses a token once it knows a newer one. */
+  /** Whether the storage rejects writes that carry an outdated fencing token. */
   fencing: S.Boolean,
 });
 type Parameters = typeof Parameters.Type;
@@ -58,7 +60,7 @@ const server = rules.server({
   ),
 });
 
-/** A server as rules and properties see it. */
+/** The view of a server that rules and properties share. */
 interface Seen extends Pick<Server, "leads" | "token"> {
   readonly links: Iterable<number>;
 }
@@ -69,7 +71,7 @@ const hears = (one: Seen, other: Seen): boolean => {
   return [...one.links].some((link) => links.has(link));
 };
 
-/** Whether a server hears enough voters to lead, itself included. */
+/** Whether a server reaches enough voters to lead, counting itself. */
 const hasVotes = (node: Seen, others: Servers, parameters: Parameters): boolean => {
   const { arbiters, quorum } = parameters;
   const heard = others.filter((other) => hears(node, other)).length;
@@ -80,7 +82,7 @@ const hasVotes = (node: Seen, others: Servers, parameters: Parameters): boolean 
 const hearsALeader = (node: Seen, others: Servers): boolean =>
   others.some((other) => other.leads && hears(node, other));
 
-/** The others whom a server can ask are asked, too. */
+/** Whether a server reaches a leader, directly or through a neighbour that it queries. */
 const heardOfALeader = (node: Seen, others: Servers): boolean =>
   hearsALeader(node, others) ||
   others.some((other) => hears(node, other) && hearsALeader(other, others));
@@ -89,7 +91,7 @@ const newestOf = (servers: Servers): number => Math.max(...servers.map(({ token 
 
 type Candidacy = [node: Server, others: readonly Server[], parameters: Parameters];
 
-/** A server that knows of no leader becomes one, if it has the votes. */
+/** Promotes a server to leader if it knows of no leader and has enough votes. */
 const takeOver = (knowsOne: typeof heardOfALeader, ...[node, others, parameters]: Candidacy) => {
   if (node.leads || knowsOne(node, others) || !hasVotes(node, others, parameters)) return null;
   return {
@@ -104,7 +106,7 @@ const all = observe({
   server: ({ links, ...node }, { parameters }) => ({ ...node, links: [...links], parameters }),
 });
 
-/** The servers whose writes succeed. */
+/** The leaders whose writes succeed, given the quorum and fencing settings. */
 const writersIn = (servers: readonly (Seen & { readonly parameters: Parameters })[]) =>
   servers.filter((node) => {
     const others = servers.filter((other) => other !== node);
@@ -138,61 +140,61 @@ export default model({
     },
   },
   properties: {
-    /** Two servers that write at once leave two versions of the data. */
+    /** At most one server can write. Two concurrent writers would make the data diverge. */
     "one-writes": always(all, ({ server }) => writersIn(server).length <= 1),
-    /** Another server than the first one writes. */
+    /** A standby server has taken over and can write. */
     "standby-writes": sometimes(all, ({ server }) =>
       writersIn(server).some((one) => one.token > 1),
     ),
-    /** The old leader does not know that it is replaced, and goes on. That alone does no harm. */
+    /** The old leader keeps leading, unaware that it was replaced. This alone is not unsafe. */
     "two-lead": sometimes(all, ({ server }) => server.filter(({ leads }) => leads).length > 1),
   },
   scenarios: {
-    /** No remedy: one broken cable, and both write. */
+    /** No protection against split brain: after one cable failure, both servers write. */
     "two-servers": {
       parameters: pair,
       limits: { CableBreaks: 1 },
       expect: { verdict: "violated", property: "one-writes", length: 2 },
     },
-    /** A second link bears one failure. Nobody takes over, and nobody needs to. */
+    /** A redundant link tolerates one cable failure, so no failover happens. */
     "second-link": {
       parameters: { ...pair, links: 2 },
       limits: { CableBreaks: 1 },
       outOfReach: ["two-lead", "standby-writes"],
       expect: holds(5),
     },
-    /** It does not bear two. */
+    /** A redundant link does not tolerate two cable failures: both servers write. */
     "both-links-fail": {
       parameters: { ...pair, links: 2 },
       limits: { CableBreaks: 2 },
       expect: { verdict: "violated", property: "one-writes", length: 3 },
     },
-    /** The storage refuses what the old leader still writes. */
+    /** With fencing tokens, the storage rejects the old leader's writes. */
     fencing: {
       parameters: { ...pair, fencing: true },
       limits: { CableBreaks: 2 },
       expect: holds(7),
     },
-    /** Half of two is no majority: nobody writes any more. */
+    /** One of two servers is not a majority, so neither can write after a cable failure. */
     "quorum-of-two": {
       parameters: { ...pair, quorum: true },
       limits: { CableBreaks: 2 },
       outOfReach: ["two-lead", "standby-writes"],
       expect: holds(4),
     },
-    /** The server that hears the arbiter leads. */
+    /** An arbiter breaks the tie: the server that still reaches it leads. */
     arbiter: {
       parameters: { ...pair, arbiters: 1, quorum: true },
       limits: { CableBreaks: 2 },
       expect: holds(6),
     },
-    /** With three servers, two are a majority. */
+    /** In a three-server cluster, the two connected servers form a majority. */
     "quorum-of-three": {
       parameters: { ...pair, servers: 3, quorum: true },
       limits: { CableBreaks: 3 },
       expect: holds(16),
     },
-    /** With two links, two servers may hear a third one, and not each other. */
+    /** Partial partition: with two links, two servers may both reach a third but not each other. */
     "links-that-cross": {
       parameters: { ...pair, servers: 3, links: 2, quorum: true },
       limits: { CableBreaks: 4 },
@@ -200,7 +202,10 @@ export default model({
     },
   },
   bugs: {
-    /** The third server gives both a majority. */
+    /**
+     * A standby takes over without asking its neighbours for a leader. The third server gives both
+     * leaders a majority.
+     */
     "asks-nobody": {
       breaks: "one-writes",
       in: "links-that-cross",

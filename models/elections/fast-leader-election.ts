@@ -1,21 +1,22 @@
 /**
- * Fast Leader Election of ZooKeeper: every server proposes itself, and takes up any better
- * proposal. Once a quorum proposes the same server, and nothing better comes for a while, it
- * leads. The newest log is the best, so that a new leader has all that was committed.
+ * ZooKeeper's Fast Leader Election: every server votes for itself and adopts any better vote. A
+ * server is elected once a quorum votes for it and no better vote arrives during a final wait. The
+ * newest log wins, so a new leader has every committed transaction.
  *
  * Source    ZooKeeper 3.5, classes `FastLeaderElection`, `QuorumPeer` and `QuorumHierarchical`.
- *           Rules cite methods of them.
- * Network   keeps the newest notification from one server to another, as `QuorumCnxManager` does
- *           with queues of capacity one. What is sent to a server that has not started waits.
- * Left out  Writes: logs stay as they are, so that all votes for a server are equal. Notifications
- *           of a server to itself: it counts its own vote at once. Changes of the configuration. A
- *           server that looks for a leader tells observers whom it proposes; in ZooKeeper, whom it
- *           followed last.
- * Claims    Articles say that there is never more than one leader. Two servers may believe that
- *           they lead, after nine steps, but only one has a quorum behind it. They say that the
- *           number of servers must be odd. Four and six elect a leader, too; but four bear the
- *           loss of one server, as three do, and six that of two, as five do. They say that votes
- *           are never split: that holds while a quorum runs.
+ *           Rules cite their methods.
+ * Network   keeps only the newest notification from one server to another, as `QuorumCnxManager`
+ *           does with queues of capacity one. Messages to a server that has not started stay
+ *           queued.
+ * Left out  Writes: logs never change, so all votes for the same server are equal. Notifications
+ *           from a server to itself: it counts its own vote immediately. Reconfiguration. A server
+ *           in state LOOKING sends observers its current proposal, whereas ZooKeeper sends the
+ *           leader that it last followed.
+ * Claims    Articles state that there is never more than one leader. After nine steps two servers
+ *           may both believe that they lead, but only one is supported by a quorum. Articles also
+ *           state that the number of servers must be odd. Four and six servers elect a leader too,
+ *           but four tolerate only one failure, like three, and six only two, like five. The claim
+ *           that votes are never split holds as long as a quorum is running.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -49,36 +50,40 @@ const Phase = S.Literal("looking", "following", "leading", "observing");
 
 const Node = S.Struct({
   phase: S.Literal("asleep", ...Phase.literals),
-  /** The round of elections that it is in: `logicalclock`. */
+  /** The server's current election round (`logicalclock` in ZooKeeper). */
   clock: Clock,
-  /** The server that it proposes, or follows. An observer proposes nobody at first. */
+  /** The leader that this server proposes or follows. Initially null for an observer. */
   vote: S.NullOr(Vote),
-  /** The votes of this round: `recvset`. */
+  /** The votes received in the current election round (`recvset` in ZooKeeper). */
   received: Votes,
-  /** The leaders of those who look no longer, in whatever round: `outofelection`. */
+  /**
+   * The leaders reported by servers that have left the election, in any round (`outofelection`).
+   */
   settled: Votes,
-  /** Whether a quorum votes as it does, and it waits for anything better. */
+  /**
+   * Whether a quorum agrees with this server's vote, and it is in the final wait for a better one.
+   */
   isDeciding: S.Boolean,
 });
 type Node = typeof Node.Type;
 
-/** Lists are in the order of the servers, and may be shorter. */
+/** List parameters have one entry per server, in server order; missing entries take the default. */
 const Parameters = S.Struct({
-  /** The servers that vote. */
+  /** The number of voting servers. */
   nodes: int(1, 6),
-  /** They find out who leads, and have no vote. */
+  /** The number of observers, which learn the leader but do not vote. */
   observers: int(0, 2),
-  /** Only so many servers start, the first ones. */
+  /** The number of servers that start, counted from the first. */
   running: int(1, "nodes"),
-  /** The epoch in which each log ends. Default: 0. */
+  /** The epoch of each server's last log entry. Default: 0. */
   epochs: list(int(0, 99), 6),
-  /** The last transaction of each log. Default: 0. */
+  /** The id (zxid) of each server's last transaction. Default: 0. */
   zxids: list(int(0, 999), 6),
-  /** The weight of the vote of each server. Default: 1. */
+  /** The voting weight of each server. Default: 1. */
   weights: list(int(0, 9), 6),
-  /** The group of each server. Default: 1. */
+  /** The group of each server, for hierarchical quorums. Default: 1. */
   groups: list(int(1, 6), 6),
-  /** Whether the best vote reaches everybody before a final wait ends. */
+  /** Whether the best vote is assumed to reach every server before any final wait ends. */
   timely: S.Boolean,
 });
 type Parameters = typeof Parameters.Type;
@@ -103,12 +108,12 @@ type Member = Context<"server" | "observer", Parameters>;
 
 type Heard = { readonly from: NodeId; readonly clock: number; readonly vote: Vote };
 
-/** Decisions about what a server hears. Bugs replace them. */
+/** The decisions that a server makes about received votes. Seeded bugs override them. */
 interface Habits {
   readonly isBetter: typeof isBetter;
-  /** Returns the votes of the last round that count in the next one. */
+  /** Selects the votes that carry over from one election round to the next. */
   readonly keep: (received: Votes) => Votes;
-  /** Whether the leader itself says that it leads, and not only those who follow it. */
+  /** Whether the leader itself, and not only its followers, reports that it is leading. */
   readonly leads: (leader: NodeId, settled: Votes) => boolean;
 }
 
@@ -129,7 +134,7 @@ const count = (node: Node, member: Member): Node => ({
   isDeciding: node.vote !== null && haveQuorum(node.received, node.vote.leader, member),
 });
 
-/** Counts its own vote, and tells all others: `sendNotifications`. */
+/** Counts the server's own vote and broadcasts it (`sendNotifications` in ZooKeeper). */
 const propose = (node: Node, member: Member): Outcome<Node> => {
   const { self, nodes } = member;
   const others = nodes.server.filter((id) => id !== self);
@@ -151,7 +156,7 @@ const leave = (clock: number, vote: Vote, { self, nodes }: Member): Outcome<Node
 
 type Hear = (node: Node, heard: Heard, member: Member, habits: Habits) => Outcome<Node>;
 
-/** Compares with what another server proposes, which may be in a later round. */
+/** Handles the vote of another LOOKING server, possibly of a later round; adopts it if better. */
 const compare: Hear = (node, { from, clock, vote }, member, habits) => {
   const isLater = clock > node.clock;
   const own = isLater ? ownVote(member) : node.vote;
@@ -161,7 +166,7 @@ const compare: Hear = (node, { from, clock, vote }, member, habits) => {
   return isLater || isTakenUp ? propose(next, member) : become(count(next, member));
 };
 
-/** Joins a leader that a quorum follows, and that says itself that it leads: `checkLeader`. */
+/** Joins an established leader if a quorum follows it and it confirms leading (`checkLeader`). */
 const join: Hear = (node, { from, clock, vote }, member, habits) => {
   const { leader } = vote;
   const isOfThisRound = clock === node.clock;
@@ -181,7 +186,7 @@ const serverWith = (habits: Habits): ReturnType<typeof rules.server> =>
       const isMissing = member.nodes.server.indexOf(member.self) >= member.parameters.running;
       return node.phase === "asleep" && !isMissing ? lookForLeader(node, member) : null;
     }),
-    /** A leader that loses its followers gives up in the same way: it follows itself. */
+    /** Starts a new election. A leader follows itself, so this also covers losing its followers. */
     LeaderLost: cite("QuorumPeer.run", (node, { leader }, member) =>
       node.phase !== "looking" && node.vote?.leader === leader ? lookForLeader(node, member) : null,
     ),
@@ -193,7 +198,9 @@ const serverWith = (habits: Habits): ReturnType<typeof rules.server> =>
       const isEarly = member.parameters.timely && !isBest(vote, member);
       return isEarly ? null : leave(clock, vote, member);
     }),
-    /** Answers observers, and servers that look for a leader while this one follows or is ahead. */
+    /**
+     * Replies to observers, and to LOOKING servers if this one has decided or is in a later round.
+     */
     Notification: cite("WorkerReceiver.run", (node, { phase, ...event }, member) => {
       if (node.phase === "asleep") return null;
       const isBehind = node.phase !== "looking" || event.clock < node.clock;
@@ -203,7 +210,7 @@ const serverWith = (habits: Habits): ReturnType<typeof rules.server> =>
       if (node.phase !== "looking" || !isVoter || event.vote === null)
         return become(node, ...answers);
       const heard = { ...event, vote: event.vote };
-      // In the final wait, whatever is not better is lost.
+      // During the final wait, votes that are not better than the current one are dropped.
       if (node.isDeciding && !habits.isBetter(heard.vote, node.vote, member))
         return become(node, ...answers);
       const open = { ...node, isDeciding: false };
@@ -226,13 +233,13 @@ const elected = observe({ server: leaderOf, observer: leaderOf, history: winners
 const holds = (states: number) => ({ verdict: "holds-within-bounds", states }) as const;
 const fails = (length: number) => ({ verdict: "violated", property: "elects", length }) as const;
 
-/** Everybody starts once, in any order, and nobody has to send again. */
+/** A scenario in which each server starts once, in any order, and never retransmits. */
 const starting = <P extends Partial<Parameters>, E>(parameters: P, expect: E) => {
   const limits = { NotificationTimeout: 0, LeaderLost: 0 };
   return { parameters, network: "latest", limits, expect } as const;
 };
 const loss = { limits: { LeaderLost: 1 } } as const;
-/** Two may follow the server that crashes, and notice that once each. */
+/** One server crashes. Up to two followers each detect the loss of their leader once. */
 const crash = { perfect: ["LeaderLost"], faults: { crash: 1 }, limits: { LeaderLost: 2 } } as const;
 
 type Hears = (typeof server)["Notification"];
@@ -257,7 +264,7 @@ export default model({
   name: "fast-leader-election",
   source: "ZooKeeper 3.5",
   population: ({ nodes, observers }) => ({ server: nodes, observer: observers }),
-  /** A leader is elected if and only if a quorum runs. */
+  /** A leader is elected if and only if a quorum of servers is running. */
   predicts: ({ nodes, running, weights, groups }) => {
     const all = Array.from({ length: nodes }, (_, at) => at);
     const isEnough = isQuorum(new Set(all.slice(0, running)), all, { weights, groups });
@@ -280,65 +287,68 @@ export default model({
     record: { server: (history, _, step) => recorded(history, step) },
   },
   properties: {
-    /** Two servers may believe that they lead, but never does each have a quorum behind it. */
+    /** At most one leader is followed by a quorum, even if two servers believe that they lead. */
     "one-leader-has-a-quorum": always(followed, ({ history }) => history.length <= 1),
-    /** A leader that is followed, or observed, has had the votes of a quorum in that round. */
+    /** A server follows or observes only a leader that won a quorum of votes in that round. */
     "wins-its-round": always(elected, ({ server, observer, history }) =>
       [...server, ...observer].every((leader) => leader === null || history.includes(leader)),
     ),
-    /** The log of a leader is as new as those of a quorum, so it has all that was committed. */
+    /** A leader's log is at least as new as those of a quorum, so it has all committed entries. */
     "is-up-to-date": always(settled, ({ server }) =>
       server.every((one) => !one?.leads || one.isUpToDate),
     ),
     "has-weight": always(settled, ({ server }) => server.every((one) => one?.hasWeight !== false)),
-    /** The best server leads if its vote reaches everybody in time. */
+    /** The best candidate is elected if its vote reaches every server in time. */
     "is-the-best-in-time": always(settled, ({ server }) => server.every((one) => !one?.isLate)),
-    /** In the end, nobody follows a server that is down. */
+    /** At quiescence, no live server follows a crashed server. */
     "leaves-the-dead": atQuiescence(settled, ({ server }) =>
       server.every((one) => !one?.up || server[one.leader]?.up !== false),
     ),
-    /** In the end, somebody has found a leader. If that one does not lead, it looks again. */
+    /**
+     * At quiescence, some server has chosen a leader. If that leader does not lead, the server
+     * starts a new election.
+     */
     elects: atQuiescence(settled, ({ server }) => server.some((one) => one !== null)),
-    /** Somebody has found a leader, and so have all observers. */
+    /** At least one voting server and all observers have chosen a leader. */
     "is-known": sometimes(
       elected,
       ({ server, observer }) => server.some(Boolean) && observer.every(Boolean),
     ),
-    /** Two servers may believe that they lead, unless a quorum needs all that run. */
+    /** Two servers both believe that they lead, unless a quorum needs every running server. */
     "two-believe-they-lead": sometimes(leading, ({ server }) => server.filter(Boolean).length > 1),
   },
   scenarios: {
     "three-servers": starting({ nodes: 3 }, holds(4_767)),
     "four-servers": { ...starting({ nodes: 4 }, holds(14_433_388)), nightly: true },
-    /** A server that has lost its leader, or its followers, begins the next round. */
+    /** A server that has lost its leader or its followers starts the next election round. */
     "lost-leader": { ...starting({ nodes: 3 }, holds(300_658)), ...loss },
     "server-crashes": { ...starting({ nodes: 3 }, holds(101_530)), ...crash },
-    /** A server that comes back has forgotten the round. */
+    /** A server restarts and has forgotten its election round. */
     "server-restarts": {
       ...starting({ nodes: 3 }, holds(58_948)),
       faults: { crash: 1, restart: 1 },
     },
     "two-of-three": starting({ nodes: 3, running: 2 }, holds(13)),
-    /** All that are left have to agree, and one of them looks twice. */
+    /** Three of four servers run, so all three must agree. One of them starts a second round. */
     "three-of-four": {
       ...starting({ nodes: 4, running: 3 }, holds(4_728)),
       limits: { NotificationTimeout: 0, LeaderLost: 1 },
     },
     "three-of-five": starting({ nodes: 5, running: 3 }, holds(671)),
     "four-of-six": { ...starting({ nodes: 6, running: 4 }, holds(1_921_225)), nightly: true },
-    /** Half of the servers are no majority, so nobody is elected. */
+    /** Only half of the servers run, which is not a majority, so no leader is elected. */
     "half-of-four": starting({ nodes: 4, running: 2 }, fails(4)),
     "half-of-six": starting({ nodes: 6, running: 3 }, fails(9)),
     "half-with-more-weight": starting({ nodes: 4, running: 2, weights: [2, 1, 1, 1] }, holds(13)),
-    /** The last server votes for itself, and nobody else does. */
+    /** The last server has weight 0: it votes for itself, but no other server votes for it. */
     "no-weight": starting({ nodes: 3, weights: [1, 1, 0] }, holds(453)),
-    /** The second server is a quorum by itself. */
+    /** The second server has enough weight to be a quorum by itself. */
     "one-outweighs-all": { ...starting({ nodes: 3, weights: [1, 3, 1] }, holds(78_338)), ...crash },
-    /** Two of three groups decide, so that two servers of five are a quorum. */
+    /** Hierarchical quorums: two of three groups suffice, so two of five servers are a quorum. */
     "three-groups": starting({ nodes: 5, running: 3, groups: [1, 2, 3, 3, 3] }, holds(1_578)),
-    /** The log of the last server has most transactions, and ends in an older epoch. */
+    /** The last server's log has the most transactions, but ends in an older epoch. */
     "logs-differ": starting({ nodes: 3, epochs: [2, 2, 1], zxids: [1, 0, 2] }, holds(4_767)),
-    /** The wait is long enough to hear of the best server. */
+    /** The final wait is long enough for the best candidate's vote to arrive. */
     "in-time": {
       ...starting({ nodes: 3, timely: true }, holds(4_006)),
       outOfReach: ["two-believe-they-lead"],
@@ -376,7 +386,7 @@ export default model({
       length: 11,
       rules: hearing({ keep: (received) => received }),
     },
-    /** Followers that have not missed the leader yet bring back others that have. */
+    /** Followers that have not yet detected the leader's crash make other servers rejoin it. */
     "does-not-ask-the-leader": {
       breaks: "leaves-the-dead",
       in: "one-outweighs-all",
@@ -389,7 +399,7 @@ export default model({
       length: 6,
       rules: { server: { Notification: ignoresWeights } },
     },
-    /** Only the quality suffers: a worse server leads, and nothing that was committed is lost. */
+    /** Without the final wait a worse candidate may win, but no committed transaction is lost. */
     "skips-the-final-wait": {
       breaks: "is-the-best-in-time",
       in: "in-time",

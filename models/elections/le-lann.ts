@@ -1,18 +1,20 @@
 /**
- * The election of Le Lann on a ring in one direction: everybody passes every id on, and when its
- * own comes back, whoever has seen no greater one leads. So the one with the greatest id becomes
- * the leader. Two scenarios show what that takes: if messages overtake each other, the wrong node
- * leads after six steps, and if one node never starts, nobody does.
+ * Le Lann's election on a unidirectional ring: every node forwards every id, and becomes leader if
+ * it has seen no greater id when its own returns. The node with the greatest id wins. Two scenarios
+ * show the assumptions: if messages are reordered, the wrong node leads after six steps, and if one
+ * node never starts, no leader is elected.
  *
- * Source    Le Lann, "Distributed Systems - Towards a Formal Approach" (IFIP Congress 1977), as the
- *           article on elections and split brain has it in its listing 1. It is often sold as the
- *           election of Chang and Roberts, who swallow an id that cannot win; in this listing
- *           all ids go all the way round, since who has lost could not leave its loop otherwise.
- * Network   delivers every message once, in order. The listing assumes that without saying so: the
- *           ids of all others have to come before one's own. It assumes that everybody starts, too:
- *           a node that does not lets no id pass.
- * Left out  A program that stops when its loop ends: what would come later is not read. What comes
- *           before a node starts waits in its mailbox. Nobody stops, and nothing is lost.
+ * Source    Le Lann, "Distributed Systems - Towards a Formal Approach" (IFIP Congress 1977), as
+ *           given in listing 1 of the article on elections and split brain. It is often presented
+ *           as the Chang-Roberts election, which discards ids that cannot win. In this listing
+ *           every id travels around the whole ring, because a loser could not leave its loop
+ *           otherwise.
+ * Network   delivers every message once, in FIFO order. The listing assumes this implicitly: all
+ *           other ids must arrive before a node's own. It also assumes that every node starts,
+ *           because a node that has not started forwards nothing.
+ * Left out  Program termination: messages that arrive after a node's loop has ended are not read.
+ *           Messages that arrive before it starts wait in its mailbox. No crashes and no message
+ *           loss.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -29,7 +31,7 @@ import {
 } from "../language/protocol.ts";
 
 const Node = S.Struct({
-  /** `beaten` has seen a greater id, and goes on until it sees its own. */
+  /** A `beaten` node has seen a greater id, and keeps forwarding until its own id returns. */
   phase: S.Literal("asleep", "candidate", "beaten", "lost", "leader"),
   mailbox: list(int(1, "nodes"), "nodes"),
 });
@@ -51,10 +53,10 @@ const { model, observe, rules, to } = vocabulary({
 type Ring = Pick<Context, "self" | "everyone">;
 type Rules = ReturnType<typeof rules.node>;
 
-/** Ids count from 1, in ring order. */
+/** Node ids start at 1 and increase in ring order. */
 const idOf = ({ self, everyone }: Ring): number => everyone.indexOf(self) + 1;
 
-/** Messages to the next node, in this order. */
+/** Sends the given ids, in order, to the next node on the ring. */
 const send = (ids: readonly number[], ring: Ring) => {
   const next = ring.everyone[idOf(ring) % ring.everyone.length]!;
   return ids.map((id) => to(next, "Id", { id }));
@@ -93,9 +95,9 @@ export default model({
   initial: { node: () => [become({ phase: "asleep", mailbox: [] })] },
   rules: { node },
   properties: {
-    /** Nodes are observed in the order of their ids, so the last has the greatest id. */
+    /** Only the node with the greatest id becomes leader. Nodes are observed in id order. */
     "greatest-leads": always(phases, ({ node }) => !node.slice(0, -1).includes("leader")),
-    /** A node that leads or has lost never changes its phase again. */
+    /** The phases `leader` and `lost` are final: a node never leaves them. */
     settled: alwaysStep(phases, (before, after) =>
       before.node.every(
         (phase, at) => (phase !== "leader" && phase !== "lost") || phase === after.node[at],
@@ -130,7 +132,10 @@ export default model({
     },
   },
   bugs: {
-    /** Another reading of the listing: a beaten node waits for its own id, which was swallowed. */
+    /**
+     * Another reading of the listing: smaller ids are discarded, so a beaten node waits forever for
+     * its own id.
+     */
     "passes-on-greater-ids-only": {
       breaks: "elects-one",
       in: "queues",

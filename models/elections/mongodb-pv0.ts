@@ -1,21 +1,24 @@
 /**
- * Elections of MongoDB before version 3.2, which calls them protocol version 0. A server that finds
- * no newer log than its own asks all others to vote for it; who has voted for a server votes for no
- * other one for 30 seconds. There are no terms.
+ * MongoDB's elections before version 3.2, known as protocol version 0. A server that sees no newer
+ * log than its own requests votes from all others, and a voter then votes for no other candidate
+ * for 30 seconds. There are no terms.
  *
- * Source    MongoDB 2, `consensus.cpp`, `manager.cpp` and `rs_sync.cpp`; sections are the names of
- *           their functions.
- * Network   delivers requests and votes once, in any order; a candidate waits for all of them, or
- *           for some. A server reads the log of another one in one step. All leases end at once:
- *           so none ends before an earlier one, as with clocks that run alike.
- * Left out  Priorities: a server also vetoes whoever has a lower one than another that could lead.
- *           Servers with several votes or none; changes of the configuration; the pause before a
- *           candidacy where logs are equal. Operations have no time: the longer log is the newer.
- * Claims    Articles promise one primary at a time, and that no write is lost that a majority has.
- *           Neither is true: see `old-primary` and `steps-down`. A vote binds for 30 seconds, but
- *           not if the voter restarts: see `voter-restarts`. An article lets candidates ask others
- *           only; each votes for itself first. It is true that nobody else is elected for the rest
- *           of the 30 seconds if a new primary dies: see `primary-dies`.
+ * Source    MongoDB 2, `consensus.cpp`, `manager.cpp` and `rs_sync.cpp`. Rules cite their
+ *           functions.
+ * Network   delivers requests and votes once, in any order; a candidate waits for all replies or
+ *           times out. A server reads another server's log in one atomic step. All vote leases
+ *           expire together, so no lease expires before an older one, as with clocks that run at
+ *           the same rate.
+ * Left out  Priorities: a real server also vetoes a candidate whose priority is lower than that of
+ *           another electable server. Servers with several votes or none; reconfiguration; the
+ *           pause before a candidacy when logs are equal. Timestamps of operations: the longer log
+ *           is the newer.
+ * Claims    Articles promise one primary at a time, and that a write on a majority is never lost.
+ *           Neither holds: see `old-primary` and `steps-down`. A vote is binding for 30 seconds,
+ *           but not if the voter restarts: see `voter-restarts`. One article has candidates ask
+ *           only the other servers; in fact each first votes for itself. It is true that if a new
+ *           primary crashes, no other server is elected for the rest of the 30 seconds: see
+ *           `primary-dies`.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -38,13 +41,13 @@ const Vote = S.Literal("yea", "no", "veto");
 
 const Server = S.Struct({
   phase: S.Literal("secondary", "candidate", "primary"),
-  /** The server that has written each operation. */
+  /** The oplog. Each operation is represented by the server that wrote it. */
   log: list(NodeId, 9),
-  /** The number of operations that it has acknowledged to clients, since a majority has them. */
+  /** The number of operations acknowledged to clients after replication to a majority. */
   acknowledged: int(0, 9),
-  /** The server for which it has voted in the last 30 seconds. */
+  /** The candidate that this server has voted for in the last 30 seconds. */
   lease: S.NullOr(NodeId),
-  /** The number of its last candidacy, and the votes in it. */
+  /** The sequence number of this server's latest candidacy; `votes` holds the replies to it. */
   candidacy: int(0, 9),
   votes: S.ReadonlyMap({ key: NodeId, value: Vote }),
 });
@@ -53,7 +56,7 @@ type Log = Server["log"];
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({ servers: int(2, 5) }),
-  /** The servers that were elected since leases ended last. */
+  /** History variable: the servers elected since the vote leases last expired. */
   history: S.Struct({ elected: S.ReadonlySet(NodeId) }),
   roles: {
     server: {
@@ -73,7 +76,9 @@ const { model, observe, rules, to } = vocabulary({
 
 type Place = Setting<"server"> & { readonly self: NodeId };
 
-/** Ends a candidacy. It fails if its own vote has expired, since others may have, too. */
+/**
+ * Tallies the votes. A candidate whose own vote has expired loses, as others may have expired too.
+ */
 const decide = (node: Server, { self, everyone, quorum }: Place) => {
   const yeas = everyone.filter((id) => id === self || node.votes.get(id) === "yea");
   const isVetoed = [...node.votes.values()].includes("veto");
@@ -86,7 +91,7 @@ const decide = (node: Server, { self, everyone, quorum }: Place) => {
   });
 };
 
-/** Whether a server is the primary, and has all that is in a log of this length. */
+/** Whether a server is primary and its log has at least `length` operations. */
 const isAhead = ({ phase, log }: Server, length: number): boolean =>
   phase === "primary" && log.length >= length;
 
@@ -106,11 +111,11 @@ const server = rules.server({
     const next = { ...node, votes: put(node.votes, from, vote) };
     return next.votes.size === place.peers.length ? decide(next, place) : become(next);
   }),
-  /** Some have not answered. */
+  /** The candidate stops waiting for the missing replies and tallies the votes. */
   Timeout: cite("_electSelf and electionFailed", (node, _, place) =>
     node.phase === "candidate" ? decide(node, place) : null,
   ),
-  /** It no longer hears of a majority. */
+  /** The primary steps down because it no longer reaches a majority. */
   StepDown: cite("shouldRelinquish", (node) =>
     node.phase === "primary" ? become({ ...node, phase: "secondary" }) : null,
   ),
@@ -151,7 +156,7 @@ export default model({
     },
   },
   joint: {
-    /** Asks those that it hears of for the ends of their logs, and then everybody for a vote. */
+    /** A candidate compares its log with those of the reachable servers, then requests votes. */
     Stand: {
       ...pair,
       when: (node, { self }) => node.phase === "secondary" && mayVote(node, self),
@@ -172,7 +177,7 @@ export default model({
         },
       ),
     },
-    /** A secondary takes the log of a primary, and drops what that does not have. */
+    /** A secondary copies a primary's log, rolling back operations that the primary lacks. */
     Sync: {
       ...pair,
       partners: 1,
@@ -198,7 +203,7 @@ export default model({
           : null,
       ),
     },
-    /** 30 seconds pass. */
+    /** 30 seconds pass, and all vote leases expire. */
     Tick: {
       ...pair,
       partners: "all",
@@ -220,11 +225,11 @@ export default model({
     },
   },
   properties: {
-    /** At most one server is elected while the votes for it last. */
+    /** At most one server is elected per 30-second vote lease. */
     "one-winner-a-lease": always(elected, ({ history }) => history <= 1),
-    /** At most one server is the primary. */
+    /** At most one live server is primary. */
     "one-primary": always(primaries, ({ server }) => server.filter(Boolean).length <= 1),
-    /** No server drops a write that it has acknowledged, since a majority had it. */
+    /** No server rolls back a write that it acknowledged after replication to a majority. */
     "keeps-acknowledged-writes": alwaysStep(writes, (before, after) =>
       before.server.every(({ log, acknowledged }, at) =>
         startsWith(after.server[at]!.log, log.slice(0, acknowledged)),
@@ -236,25 +241,28 @@ export default model({
     ),
   },
   scenarios: {
-    /** With an answer from everybody, all that is promised is true. */
+    /** If every server replies to every vote request, all documented guarantees hold. */
     "all-answer": {
       ...three,
       limits: { Stand: 2, Write: 1, Timeout: 0, StepDown: 0, Tick: 1 },
       expect: { verdict: "holds-within-bounds", states: 1_131 },
     },
-    /** The first primary does not answer, and does not know that there is another one. */
+    /** The old primary misses the vote request and stays primary alongside the new one. */
     "old-primary": {
       ...three,
       limits: { Stand: 2, Write: 0, Timeout: 1, StepDown: 0, Tick: 1 },
       expect: { verdict: "violated", property: "one-primary", length: 10 },
     },
-    /** The write comes after the candidate has compared logs, and voters do not compare theirs. */
+    /**
+     * A write arrives after the candidate has compared logs. Voters do not compare logs again, so
+     * the acknowledged write is lost.
+     */
     "steps-down": {
       ...three,
       limits: { Stand: 2, Write: 1, Timeout: 0, StepDown: 1, Tick: 1 },
       expect: { verdict: "violated", property: "keeps-acknowledged-writes", length: 16 },
     },
-    /** Its voters are bound for the rest of the 30 seconds. */
+    /** A new primary crashes. Its voters cannot vote again for the rest of the 30 seconds. */
     "primary-dies": {
       ...three,
       faults: { crash: 1 },
@@ -262,7 +270,7 @@ export default model({
       outOfReach: ["acknowledges"],
       expect: { verdict: "holds-within-bounds", states: 1_050 },
     },
-    /** The vote was only in memory. */
+    /** A voter restarts and votes again, because its vote was not persisted. */
     "voter-restarts": {
       ...three,
       faults: { crash: 1, restart: 1 },
@@ -271,7 +279,7 @@ export default model({
     },
   },
   bugs: {
-    /** A vote binds only who has given it to itself. */
+    /** A secondary ignores its vote lease: only a server's vote for itself is binding. */
     "votes-again": {
       breaks: "one-winner-a-lease",
       in: "all-answer",
@@ -285,7 +293,9 @@ export default model({
         },
       },
     },
-    /** The last answer comes after 30 seconds, when its voters have elected somebody else. */
+    /**
+     * A candidate counts votes after they have expired and the voters have elected another server.
+     */
     "counts-late-votes": {
       breaks: "one-winner-a-lease",
       in: "all-answer",

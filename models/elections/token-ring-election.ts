@@ -1,22 +1,22 @@
 /**
- * The ring election with a list of members: who misses the leader sends a list round the ring, to
- * which everybody alive adds itself. The greatest of the list leads, and a second lap tells so.
- * Several may begin at once, and nodes may crash on the way: in the end, all follow the greatest
- * one that is alive.
+ * The ring election with a member list: a node that suspects the leader sends a list around the
+ * ring, and every live node appends itself. The highest node in the list wins, and a second lap
+ * announces it. Several nodes may initiate concurrently and nodes may crash meanwhile; eventually
+ * all follow the highest live node.
  *
  * Source    Tanenbaum & Van Steen, "Distributed Systems: Principles and Paradigms" (2nd ed., 2007),
  *           section 6.5.1, "A ring algorithm".
- * Network   delivers every message once, in any order; nodes stop for ever. A silence is perfect:
- *           it is noticed only of a node that is down, and from which nothing is on its way.
- * Left out  How a sender finds out that its successor has crashed. The book has it skip such nodes,
- *           as if it knew; here it skips those whose silence it has noticed, and when it notices
- *           that of the node to which it has handed its last message, it hands that on again. The
- *           members of the new ring, which the second lap tells in the book.
- * Claims    The book, and the article on elections and split brain, let the initiator end a lap. If
- *           it crashes, its list goes round for ever, or is lost where others drop it; here,
- *           whoever finds itself in a list ends the lap. Only so is it true that of several lists
- *           none stays. Nor is it promised that the leader is alive: it may crash once it is in
- *           the list, and then it is missed again.
+ * Network   delivers every message once, in any order; crashed nodes never restart. The failure
+ *           detector is perfect: it reports only a node that is down and has no message in flight.
+ * Left out  How a sender learns that its successor has crashed. In the book it simply skips such
+ *           nodes. Here it skips the nodes that its failure detector has reported, and resends its
+ *           last message if the receiver is reported later. The membership of the new ring, which
+ *           the second lap announces in the book.
+ * Claims    In the book, and in the article on elections and split brain, only the initiator ends a
+ *           lap. If the initiator crashes, its list circulates forever, or is lost if other nodes
+ *           drop it. Here any node that finds itself in a list ends the lap; only then is it true
+ *           that all concurrent lists disappear. The elected leader need not be alive either: it
+ *           may crash after joining the list, which triggers another election.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -44,9 +44,9 @@ type Lap = S.Schema.Type<typeof Lap>;
 
 const Node = S.Struct({
   leader: S.NullOr(NodeId),
-  /** The nodes that its failure detector has reported. */
+  /** The nodes that this node's failure detector has reported as crashed. */
   silent: S.ReadonlySet(NodeId),
-  /** The lap that it forwarded last. */
+  /** The last ring message that this node forwarded, kept for resending. */
   last: S.NullOr(Lap),
 });
 type Node = S.Schema.Type<typeof Node>;
@@ -69,13 +69,13 @@ type Ring = Pick<Context, "self" | "everyone">;
 type Route = (silent: ReadonlySet<NodeId>, ring: Ring) => NodeId;
 type Choice = (members: Members, ring: Ring) => NodeId;
 
-/** The other nodes, in the order in which a lap visits them. */
+/** The other nodes in ring order, starting with this node's successor. */
 const onwards = ({ self, everyone }: Ring): readonly NodeId[] => {
   const place = everyone.indexOf(self);
   return [...everyone.slice(place + 1), ...everyone.slice(0, place)];
 };
 
-/** The last node alive is its own successor. */
+/** The next node on the ring that is not known to have crashed; the node itself if none is left. */
 const nextHeard: Route = (silent, ring) => onwards(ring).find((id) => !silent.has(id)) ?? ring.self;
 
 const greatest: Choice = (members, { everyone }) =>
@@ -95,7 +95,9 @@ const nodeWith = (next: Route, choice: Choice): ReturnType<typeof rules.node> =>
     const lap = { leader: null, path: [ring.self] };
     return handOn({ ...node, leader: null }, lap, next(node.silent, ring));
   };
-  /** An old lap may announce a leader that has crashed since: then a new election is needed. */
+  /**
+   * Adopts and forwards an announced leader, or starts a new election if it is known to be down.
+   */
   const tell = (node: Node, leader: NodeId, path: Members, ring: Ring): Outcome<Node> =>
     node.silent.has(leader)
       ? hold(node, ring)
@@ -122,7 +124,7 @@ const nodeWith = (next: Route, choice: Choice): ReturnType<typeof rules.node> =>
 
 const sound = nodeWith(nextHeard, greatest);
 
-/** Skips one crashed neighbour, and not the next one. */
+/** Faulty routing: skips one crashed successor, but not two in a row. */
 const nextButOne: Route = (silent, ring) => {
   const [first, second] = onwards(ring);
   return (silent.has(first!) ? second : first) ?? ring.self;
@@ -130,7 +132,7 @@ const nextButOne: Route = (silent, ring) => {
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
-/** Nodes as numbers, in ring order from 0. */
+/** Observes each node's leader as a zero-based position on the ring. */
 const leaders = observe({
   node: ({ leader }, { up, everyone }) => ({
     up,
@@ -151,13 +153,16 @@ export default model({
   },
   rules: { node: sound },
   properties: {
-    /** No leader is below the greatest live node. Stronger claims hold only at quiescence. */
+    /**
+     * No live node follows a node below the highest live one. Stronger properties hold only at
+     * quiescence.
+     */
     "nobody-follows-less-than-the-greatest": always(leaders, ({ node }) => {
       const greatestUp = node.findLastIndex(({ up }) => up);
       return node.every(({ up, leader }) => !up || leader === null || leader >= greatestUp);
     }),
     "nobody-follows-whom-it-has-missed": always(missed, ({ node }) => !node.includes(true)),
-    /** Holds once all laps have ended and all crashes are detected. */
+    /** Once all laps have ended and all crashes are detected, all follow the highest live node. */
     "all-follow-the-greatest": atQuiescence(leaders, ({ node }) => {
       const greatestUp = node.findLastIndex(({ up }) => up);
       return node.every(({ up, leader }) => !up || leader === greatestUp);
@@ -168,7 +173,7 @@ export default model({
     "two-new-leaders-in-turn": sometimes(leaders, ({ node }) =>
       node.slice(0, -2).every(({ up, leader }) => up && leader === node.length - 3),
     ),
-    /** A leader may crash after it was listed, so `all-follow-the-greatest` is no invariant. */
+    /** A node is elected after it has crashed, so `all-follow-the-greatest` is not an invariant. */
     "elects-one-that-has-crashed": sometimes(leaders, ({ node }) => {
       const elected = node.length - 2;
       return !node[elected]!.up && node.some(({ up, leader }) => up && leader === elected);
@@ -221,7 +226,9 @@ export default model({
         },
       },
     },
-    /** The list of an initiator that has crashed is discarded when it comes round again. */
+    /**
+     * If the initiator has crashed, its list is discarded on the second pass and elects no leader.
+     */
     "only-its-initiator-ends-a-lap": {
       breaks: "all-follow-the-greatest",
       in: "two-of-three-crash",

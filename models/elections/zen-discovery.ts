@@ -1,18 +1,19 @@
 /**
- * The election of Elasticsearch before version 7.0. A node without a master asks all whom it
- * reaches. If none of them knows a master, the one with the newest cluster state leads, and of
- * equal ones the smallest id, once `minimum_master_nodes` are for it.
+ * Zen Discovery, the master election of Elasticsearch before version 7.0. A node without a master
+ * pings all reachable nodes. If none of them knows a master, the node with the newest cluster state
+ * wins, with ties going to the smallest id, once `minimum_master_nodes` nodes have joined it.
  *
- * Source    Elasticsearch 6.3, classes `ZenDiscovery` and `ElectMasterService`. What was mended in
- *           which version: its documentation, "Elasticsearch Resiliency Status".
- * Network   loses links for ever, between any two nodes: both may still reach a third. A round of
- *           pings with its election is one step, and so is a publication.
- * Left out  Crashes, which look like a node without links. Links that come back: then one of two
- *           masters gives up, and what it has committed is lost.
- * Claims    An article calls this the Bully algorithm, in which the largest id wins. The smallest
- *           one does (`smallest-leads`). It also says that versions of the cluster state make up
- *           for late messages. They do not: two masters may commit different states of the same
- *           version (`commit-in-flight`), since there are no terms. The model `zen-terms` has them.
+ * Source    Elasticsearch 6.3, classes `ZenDiscovery` and `ElectMasterService`. For the version
+ *           that fixed each bug: "Elasticsearch Resiliency Status" in its documentation.
+ * Network   loses links permanently, between any two nodes; both may still reach a third. A ping
+ *           round with its election is one atomic step, and so is the publication of a cluster
+ *           state.
+ * Left out  Crashes, which look like a node without links. Healing of links: one of two masters
+ *           would then step down, and its committed changes would be lost.
+ * Claims    An article calls this the Bully algorithm, in which the largest id wins. In fact the
+ *           smallest wins (`smallest-leads`). It also states that cluster state versions compensate
+ *           for late messages. They do not: without terms, two masters may commit different states
+ *           with the same version (`commit-in-flight`). The model `zen-terms` adds terms.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -32,18 +33,18 @@ import {
 } from "../language/protocol.ts";
 
 const Node = S.Struct({
-  /** The nodes that it does not reach. */
+  /** The nodes that this node cannot reach. */
   cutOff: S.ReadonlySet(NodeId),
-  /** The node that it follows. A master follows itself. */
+  /** The master that this node follows. A master follows itself. */
   master: S.NullOr(NodeId),
-  /** Its committed cluster state: who has published each version. */
+  /** The committed cluster state, represented as the publisher of each version. */
   state: list(NodeId, 9),
 });
 type Node = typeof Node.Type;
 
 const Parameters = S.Struct({
   nodes: int(2, 5),
-  /** The setting `minimum_master_nodes`. Its default, -1, means 1. */
+  /** Elasticsearch's `minimum_master_nodes` setting. Its default, -1, acts as 1. */
   minimum: int(1, "nodes"),
 });
 
@@ -69,12 +70,12 @@ const node = rules.node({
 });
 
 type Site = Node & { readonly id: NodeId };
-/** All nodes, the smallest id first. */
+/** All nodes of the cluster, in ascending id order. */
 type Cluster = readonly Site[];
 type Given = readonly [node: Node, others: readonly Node[], together: Together, member: Member];
 type Step = (...given: Given) => JointOutcome<Node, Node> | null;
 
-/** Shows a step all nodes, and changes those that it returns. */
+/** Runs `by` on the whole cluster as one atomic step, and updates the nodes that it returns. */
 const change = (
   [node, others, { partners }, { self, everyone, parameters }]: Given,
   by: (self: Site, cluster: Cluster, minimum: number) => Cluster | null,
@@ -90,20 +91,20 @@ const change = (
   return { node: next(self), partners: partners.map(next) };
 };
 
-/** The master that a node follows, as long as it reaches it and that one leads. */
+/** The master that a node follows, provided that it is reachable and still a master. */
 const masterOf = ({ master, cutOff }: Site, cluster: Cluster): Site | undefined =>
   cluster.find((one) => one.id === master && one.master === master && !cutOff.has(one.id));
 
-/** Decisions in which old versions differ. */
+/** The election decisions in which older Elasticsearch versions differ. */
 interface Habits {
-  /** The candidate that is rated highest wins, and of equal ones the smallest id. */
+  /** Scores a master candidate. The highest score wins; ties go to the smallest id. */
   readonly rate: (candidate: Node) => number;
-  /** Whether a node leads only if enough others join it. */
+  /** Whether a node becomes master only after enough nodes have joined it. */
   readonly waitsForJoins: boolean;
 }
 const sound: Habits = { rate: ({ state }) => state.length, waitsForJoins: true };
 
-/** The node that another one wants to join after its pings, perhaps itself. */
+/** The master that a node chooses to join after a ping round, possibly itself. */
 const findMaster = ({ cutOff }: Site, cluster: Cluster, minimum: number, { rate }: Habits) => {
   const seen = cluster.filter(({ id }) => !cutOff.has(id));
   const active = new Set(seen.map((one) => masterOf(one, cluster)));
@@ -135,14 +136,14 @@ const join: Step = cite("joinElectedMaster", (...given) =>
 );
 
 interface Publication {
-  /** Whether it is committed only if enough nodes have received it. */
+  /** Whether a cluster state is committed only after enough nodes have received it. */
   readonly hasTwoPhases: boolean;
-  /** Whether COMMIT arrives before the next election. */
+  /** Whether the COMMIT message reaches the followers before the next election. */
   readonly arrives: boolean;
 }
 const complete: Publication = { hasTwoPhases: true, arrives: true };
 
-/** A master whose change is not received by enough nodes gives up. */
+/** Publishes a cluster state. The master steps down if too few nodes receive it. */
 const publish = ({ hasTwoPhases, arrives }: Publication): Step =>
   cite("publish", (...given) =>
     change(given, (self, cluster, minimum) => {
@@ -181,7 +182,9 @@ const descends = (state: Node["state"], from: Node["state"]): boolean =>
 const holds = (states: number) => ({ verdict: "holds-within-bounds", states }) as const;
 const ofAll = { role: "node", with: "node", partners: "all" } as const;
 
-/** A node loses some of its links, twice, and masters publish so many changes. */
+/**
+ * Scenario limits: two link failures, and the given numbers of full and interrupted publications.
+ */
 const changes = (whole: number, cutShort = 0) => ({
   limits: { Cut: 2, Publish: whole, PublishCutShort: cutShort },
 });
@@ -192,7 +195,7 @@ const splitBrain = (nodes: number, minimum: number, length: number) =>
     expect: { verdict: "violated", property: "one-master", length },
   }) as const;
 
-/** Chooses among the nodes that it knows, and asks nobody, as Elasticsearch did before 1.4. */
+/** Elects a master from the known nodes without pinging them, as Elasticsearch did before 1.4. */
 const electInSilence: Step = (...given) =>
   change(given, (self, cluster, minimum) => {
     const known = cluster.filter(({ id }) => !self.cutOff.has(id));
@@ -205,7 +208,7 @@ export default model({
   name: "zen-discovery",
   source: "Elasticsearch 6.3",
   population: ({ nodes }) => ({ node: nodes }),
-  /** Two groups of so many nodes have to have one in common. */
+  /** The election is safe only if any two sets of `minimum_master_nodes` nodes intersect. */
   predicts: ({ nodes, minimum }) => (2 * minimum > nodes ? "holds" : "violated"),
   initial: { node: () => [become({ cutOff: empty, master: null, state: [] })] },
   rules: { node },
@@ -218,24 +221,26 @@ export default model({
   },
   properties: {
     /**
-     * At most one master reaches as many nodes as the setting demands. Another one may lead until
-     * it notices that it does not.
+     * At most one master reaches `minimum_master_nodes` nodes. A second master may remain until it
+     * detects that it reaches too few.
      */
     "one-master": always(
       masters,
       ({ node }) => node.filter((one) => one.leads && one.reachesEnough).length <= 1,
     ),
-    /** One of two committed states descends from the other: no acknowledged change is lost. */
+    /**
+     * Of any two committed cluster states, one extends the other: no acknowledged change is lost.
+     */
     "one-history": always(states, ({ node }) =>
       node.every((one) => node.every((other) => descends(one, other) || descends(other, one))),
     ),
-    /** The smallest id leads, and nobody else, as long as all nodes reach each other. */
+    /** While the cluster is fully connected, only the node with the smallest id becomes master. */
     "smallest-leads": always(
       masters,
       ({ node }) => !node.every((one) => one.reachesAll) || !node.slice(1).some((one) => one.leads),
     ),
     elects: sometimes(masters, ({ node }) => node.some((one) => one.leads)),
-    /** A master that has lost the others leads until it notices. */
+    /** A master that has lost its quorum stays master until it detects the loss. */
     "leads-too-long": sometimes(masters, ({ node }) =>
       node.some((one) => one.leads && !one.reachesEnough),
     ),
@@ -244,15 +249,17 @@ export default model({
   scenarios: {
     "three-nodes": { parameters: { nodes: 3, minimum: 2 }, ...changes(2), expect: holds(226) },
     "four-nodes": { parameters: { nodes: 4, minimum: 3 }, ...changes(1), expect: holds(1_028) },
-    /** Nobody has changed the setting. */
+    /** `minimum_master_nodes` is left at its default, so a single node can elect itself. */
     "default-setting": splitBrain(3, 1, 3),
-    /** Half of the nodes are enough. `bounds` shows other values. */
+    /**
+     * `minimum_master_nodes` is only half of the cluster. The `bounds` command tries other values.
+     */
     "halves-of-four": splitBrain(4, 2, 4),
-    /** Three nodes have become five, and the setting is still that for three. */
+    /** The cluster has grown from three nodes to five, but `minimum_master_nodes` is still 2. */
     "grown-to-five": splitBrain(5, 2, 4),
     /**
-     * The fault that version 7.0 has mended. Those who have received a change forget it at the next
-     * election, since only what is committed counts there; and the old master has acknowledged it.
+     * The bug fixed in Elasticsearch 7.0. The old master acknowledges a change, but its COMMIT is
+     * still in flight. The next election considers only committed states, so the change is lost.
      */
     "commit-in-flight": {
       parameters: { nodes: 3, minimum: 2 },
@@ -262,8 +269,8 @@ export default model({
   },
   bugs: {
     /**
-     * Before 1.4, a node that lost its master did not ask whether others still had it. The third
-     * node reaches both, so that each of them counts two: elasticsearch #2488.
+     * Before 1.4, a node that lost its master did not ask whether other nodes still had one. A
+     * third node reaches both masters, so each counts two nodes (elasticsearch #2488).
      */
     "asks-nobody": {
       breaks: "one-master",
@@ -273,21 +280,23 @@ export default model({
         Elect: { ...ofAll, rule: (...given) => electInSilence(...given) ?? elect(sound)(...given) },
       },
     },
-    /** Before 2.0, a node led as soon as it saw enough others, though they chose somebody else. */
+    /**
+     * Before 2.0, a node became master on seeing enough nodes, even if they chose another master.
+     */
     "waits-for-nobody": {
       breaks: "one-master",
       in: "three-nodes",
       length: 3,
       joint: { Elect: { ...ofAll, rule: elect({ ...sound, waitsForJoins: false }) } },
     },
-    /** Before 5.0, a master that was alone committed and acknowledged until it noticed. */
+    /** Before 5.0, an isolated master committed and acknowledged changes until it detected that. */
     "commits-in-one-phase": {
       breaks: "one-history",
       in: "three-nodes",
       length: 5,
       joint: { Publish: { ...ofAll, rule: publish({ ...complete, hasTwoPhases: false }) } },
     },
-    /** Before 5.0, a node led that had missed what the others had committed. */
+    /** Before 5.0, a node that had missed committed changes could become master. */
     "ignores-versions": {
       breaks: "one-history",
       in: "three-nodes",

@@ -1,15 +1,16 @@
 /**
- * The election of Elasticsearch since version 7.0. A node joins one candidate in a term at most,
- * and a candidate leads once a majority has joined it of whom nobody has accepted a newer cluster
- * state. Terms and accepted states are on disk, so that no change is lost that was acknowledged.
+ * The master election of Elasticsearch since version 7.0. A node joins at most one candidate per
+ * term, and a candidate becomes master once it has joins from a majority, none of which has
+ * accepted a newer cluster state. Terms and accepted states are durable, so no acknowledged change
+ * is lost.
  *
- * Source    Elastic's formal models, `ZenWithTerms.tla` (2018). Rules are named as there.
- * Network   may deliver any message again and again, in any order, or never; nodes crash, and start
- *           again with what they have written.
- * Left out  Changes of the set of nodes that vote, and COMMIT, which only tells who votes.
- * Figures   Its authors stopped TLC at depth 18, with more than 300 GB of states, for two terms,
- *           two values and three versions. `published-bounds` searches these to the end: 201,427
- *           states, for a fixed set of voters that never restart.
+ * Source    Elastic's formal models, `ZenWithTerms.tla` (2018). Rules cite its actions.
+ * Network   may duplicate, reorder or lose any message; nodes crash and restart with their durable
+ *           state.
+ * Left out  Changes of the voting configuration, and COMMIT, which only affects that configuration.
+ * Figures   The authors of the specification stopped TLC at depth 18, with more than 300 GB of
+ *           states, for two terms, two values and three versions. `published-bounds` explores these
+ *           bounds completely: 201,427 states, for a fixed set of voters that never restart.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -30,21 +31,21 @@ import {
 const Term = int(0, "terms");
 const Version = int(0, 9);
 const Change = S.Struct({ term: Term, value: int(1, "values") });
-/** A cluster state is made of all changes that led to it. Their number is its version. */
+/** A cluster state, as the list of all changes that led to it. Its version is the list's length. */
 const State = list(Change, 9);
 type State = typeof State.Type;
 
 const Node = S.Struct({
-  /** A node that has restarted has `started`, and counts no joins of its term any more. */
+  /** After a restart the phase is `started`, in which a node ignores joins for its current term. */
   phase: S.Literal("started", "joined", "master"),
   term: Term,
-  /** The newest state that it has accepted from a master. */
+  /** The newest cluster state that this node has accepted from a master. */
   accepted: State,
-  /** The nodes that have joined it in its term. */
+  /** The nodes that have joined (voted for) this candidate in its current term. */
   joins: S.ReadonlySet(NodeId),
-  /** The last state that it has published as a master. */
+  /** The last cluster state that this node published as master. */
   published: State,
-  /** The nodes that have accepted that state. */
+  /** The nodes that have acknowledged the last published cluster state. */
   acks: S.ReadonlySet(NodeId),
 });
 
@@ -79,7 +80,7 @@ const isNewer = (one: Stamp, other: Stamp): boolean =>
 const idle = { joins: empty, published: [], acks: empty } as const;
 
 const node = rules.node({
-  /** A candidate asks for it, at any time. What a node tells itself needs no message. */
+  /** A candidate may request a join at any time. Joining oneself needs no message. */
   StartJoin: cite("HandleStartJoin", (node, { candidate, term }, { self }) => {
     if (term <= node.term) return null;
     const joined = { ...node, ...idle, phase: "joined", term } as const;
@@ -95,7 +96,7 @@ const node = rules.node({
       ? become({ ...node, ...idle, phase: "master", published: node.accepted })
       : become({ ...node, joins });
   }),
-  /** A master publishes one state after the other. */
+  /** A master publishes the next cluster state only after it has accepted its previous one. */
   Change: cite("ClientRequest", (node, { value }, { everyone }) => {
     if (node.phase !== "master" || node.published.length !== node.accepted.length) return null;
     const published = [...node.accepted, { term: node.term, value }];
@@ -110,7 +111,7 @@ const node = rules.node({
       ? become({ ...next, acks: add(node.acks, self) })
       : become(next, to(from, "Ack", stamp));
   }),
-  /** Acknowledges the change to its client once a majority has accepted it. */
+  /** Counts an acknowledgement. A change is committed once a majority has accepted it. */
   Ack: cite("HandlePublishResponse", (node, { from, term, version }) =>
     node.phase === "master" && term === node.term && version === node.published.length
       ? become({ ...node, acks: add(node.acks, from) })
@@ -171,7 +172,7 @@ export default model({
       const terms = node.flatMap((master) => (master === null ? [] : [master.term]));
       return new Set(terms).size === terms.length;
     }),
-    /** A later master goes on from whatever was committed. */
+    /** A master's cluster state extends every state committed in an earlier term. */
     "has-what-is-committed": always(masters, ({ node, history }) =>
       history.every((state) =>
         node.every(
@@ -180,13 +181,13 @@ export default model({
         ),
       ),
     ),
-    /** One of two committed states descends from the other. */
+    /** Of any two committed cluster states, one extends the other. */
     "one-history": always(masters, ({ history }) =>
       history.every((one) =>
         history.every((other) => descends(one, other) || descends(other, one)),
       ),
     ),
-    /** States of one term and version are the same. */
+    /** Accepted cluster states with the same term and version are equal. */
     "one-state-per-version": always(accepted, ({ node }) =>
       node.every((one) =>
         node.every((other) => {
@@ -200,7 +201,7 @@ export default model({
   },
   scenarios: {
     "two-terms": { ...three, parameters: { nodes: 3, terms: 2, values: 1 }, expect: holds(13_082) },
-    /** The bounds of the authors: two versions in the first term, and three in the second. */
+    /** The bounds that Elastic used with TLC: two versions in term 1, and three in term 2. */
     "published-bounds": {
       network: "set",
       symmetric: true,
@@ -211,7 +212,7 @@ export default model({
       ),
       expect: holds(201_427),
     },
-    /** A master that has restarted is still in its term, and has forgotten what it published. */
+    /** A restarted master keeps its term, but has forgotten which cluster state it published. */
     restarts: {
       ...three,
       parameters: { nodes: 3, terms: 1, values: 2 },
@@ -221,8 +222,8 @@ export default model({
   },
   bugs: {
     /**
-     * A candidate leads although some who join it have accepted a newer state. Before 7.0 nobody
-     * asked for that, as long as the state was not committed.
+     * A candidate counts joins from nodes that have accepted a newer cluster state. Versions before
+     * 7.0 did not check for newer states that were still uncommitted.
      */
     "counts-joins-of-newer-nodes": {
       breaks: "has-what-is-committed",
@@ -235,7 +236,7 @@ export default model({
         },
       },
     },
-    /** A master restarts, and late joins make it master of the same term again. */
+    /** A master restarts, and delayed joins make it master of the same term again. */
     "counts-joins-after-a-restart": {
       breaks: "one-state-per-version",
       in: "restarts",

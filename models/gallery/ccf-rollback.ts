@@ -1,12 +1,12 @@
 /**
- * Copies of a log in CCF: a leader sends a follower what comes after some entry, and begins earlier
- * if the follower refuses that. A refusal that is late makes it send old entries again. If the
- * follower then drops all that comes after them, it loses what is committed.
+ * Log replication in CCF: the leader sends a follower the entries after some index, and backs up if
+ * the follower replies with a NACK. A stale NACK makes the leader resend old entries. If the
+ * follower then truncates its log after them, it loses committed entries.
  *
  * Source    CCF #5991, "Rollback safety despite stale NACKs" (2024).
- * Network   delivers every message once, in any order. A refusal from the time when the log of the
- *           follower was empty is still on its way.
- * Left out  Elections, and all other followers: the two servers are a majority.
+ * Network   delivers every message once, in any order. A stale NACK, sent when the follower's log
+ *           was empty, is initially in flight.
+ * Left out  Elections, and all other followers: the two servers form a majority.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -25,7 +25,7 @@ import {
 const LAST = 2;
 const Index = int(0, LAST);
 const Term = int(0, 2);
-/** The terms of the entries. */
+/** A log, with each entry represented by its term. */
 const Log = list(Term, LAST);
 
 const { model, observe, rules, to } = vocabulary({
@@ -37,13 +37,13 @@ const { model, observe, rules, to } = vocabulary({
     },
     follower: {
       state: S.Struct({ log: Log }),
-      /** The entries that follow the first `after` ones, of which the last has this `term`. */
+      /** AppendEntries: `after` and `term` are Raft's prevLogIndex and prevLogTerm. */
       receives: { Append: { after: Index, term: Term, entries: Log } },
     },
   },
 });
 
-/** A leader sends one entry at a time. */
+/** The AppendEntries message for the single entry that follows index `after`. */
 const next = (log: readonly number[], after: number) => ({
   after,
   term: termAt(log, after),
@@ -72,7 +72,9 @@ const replaceEnd = (log: readonly number[], { after, entries }: Append): readonl
   ...entries,
 ];
 
-/** Refuses entries if the logs differ before them, and goes on with the log `next` otherwise. */
+/**
+ * Replies with a NACK if the logs differ before the new entries; otherwise adopts the log `next`.
+ */
 const answer = (
   log: readonly number[],
   { from, after, term, entries }: Append & { from: NodeId },
@@ -109,7 +111,7 @@ export default model({
   },
   rules: { leader, follower },
   properties: {
-    /** The follower never drops an entry that the leader has committed. */
+    /** The follower never truncates an entry that the leader has committed. */
     "keeps-what-is-committed": alwaysStep(
       logs,
       ({ leader: [committed] }, { follower: [log] }) =>

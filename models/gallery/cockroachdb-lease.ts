@@ -1,13 +1,13 @@
 /**
- * Reads of CockroachDB: clocks differ, so that a transaction also takes values from a little after
- * its start. Once it has seen the clock of a node, it takes no later ones there. That misses a
- * value if the node has got the lease of another one since, whose clock was ahead.
+ * Reads in CockroachDB: because of clock skew, a transaction also accepts values written shortly
+ * after its start. Once it has observed a node's clock, it ignores later values on that node. This
+ * causes a stale read if the node has since taken over the lease from a node whose clock was ahead.
  *
  * Source    cockroach #23749, "avoid stale read due to observed timestamp after lease change"
  *           (2018).
- * Network   none. A lease moves in one step, and so does a value with it.
- * Left out  Clocks that go on: a node has the earlier time, which is that of the transaction, or
- *           the later one, to which a new lease moves its clock.
+ * Network   none. A lease moves in one atomic step, together with the value.
+ * Left out  Advancing clocks. There are two timestamps: the transaction's, and a later one, to
+ *           which a new lease moves its holder's clock.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -25,19 +25,19 @@ import {
 const LATER = 2;
 const Time = int(1, LATER);
 
-/** `lease` is the start of the lease that lets a node answer, and `value` the time of a value. */
+/** `lease` is the start time of the node's lease, if any; `value` is the timestamp of the value. */
 const Node = S.Struct({ clock: Time, lease: S.NullOr(Time), value: S.NullOr(Time) });
 type Node = typeof Node.Type;
 const Transaction = S.Struct({
   phase: S.Literal("idle", "open", "found", "missed"),
-  /** The clock of the node where it began. */
+  /** The observed timestamp: the clock of the node on which the transaction began. */
   seen: S.NullOr(S.Struct({ node: NodeId, clock: Time })),
 });
 type Transaction = typeof Transaction.Type;
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({ nodes: int(1, 4) }),
-  /** Whether there is a value, and whether it was there before the transaction began. */
+  /** History variables: whether a value was written, and whether before the transaction began. */
   history: S.Struct({ isWritten: S.Boolean, isDue: S.Boolean }),
   roles: {
     node: { state: Node, requests: { Write: {} } },
@@ -51,7 +51,7 @@ const node = rules.node({
   ),
 });
 
-/** Reads at the node that has the lease, and takes no value that is later than `latest`. */
+/** Reads at the leaseholder, ignoring a value with a timestamp later than `latest`. */
 const readUpTo = (latest: number, { phase, seen }: Transaction, node: Node) =>
   phase === "open" && node.lease !== null
     ? {
@@ -63,7 +63,7 @@ const readUpTo = (latest: number, { phase, seen }: Transaction, node: Node) =>
       }
     : null;
 
-/** The clock that a transaction has seen at this node; if it has seen none, the latest one. */
+/** The transaction's observed timestamp for this node, or the maximum timestamp if it has none. */
 const clockAt = ({ seen }: Transaction, { partners }: Together): number =>
   seen !== null && partners.includes(seen.node) ? seen.clock : LATER;
 
@@ -131,7 +131,7 @@ export default model({
     },
   },
   properties: {
-    /** A transaction sees what was written before it began. */
+    /** No stale reads: a transaction sees every value written before it began. */
     "misses-nothing": always(reads, ({ transaction, history }) =>
       transaction.every((phase) => phase !== "missed" || !history),
     ),

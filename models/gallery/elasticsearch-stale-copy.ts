@@ -1,12 +1,12 @@
 /**
- * Copies of a shard of Elasticsearch: a write goes to the copies that are reachable, and when the
- * primary is lost, the master makes another copy the primary. It has to choose one that has taken
- * part in every write: Elasticsearch once took any copy, and lost writes that it had acknowledged.
+ * Shard replication in Elasticsearch: a write goes to the reachable copies, and when the primary
+ * fails, the master promotes another copy. That copy must be in sync, having received every write.
+ * Elasticsearch used to promote any copy, and lost acknowledged writes.
  *
  * Source    elasticsearch #14671, "Do not allow stale replicas to automatically be promoted to
  *           primary" (2015).
- * Network   none. A write is one step of the master and of all copies that take part in it.
- * Left out  How a copy that has missed a write catches up, and how the master is elected.
+ * Network   none. A write is one atomic step of the master and all participating copies.
+ * Left out  Recovery of a stale copy, and the election of the master.
  */
 import { Schema as S } from "@effect/schema";
 import { always, become, cite, int, NodeId, sometimes, vocabulary } from "../language/protocol.ts";
@@ -15,7 +15,7 @@ const Writes = int(0, 9);
 
 const Master = S.Struct({
   primary: S.NullOr(NodeId),
-  /** The copies that have every write. */
+  /** The in-sync set: the shard copies that have received every write. */
   inSync: S.ReadonlySet(NodeId),
   writes: Writes,
 });
@@ -67,7 +67,7 @@ export default model({
           : null,
       ),
     },
-    /** Copies that take no part in it are not in sync any more. */
+    /** Shard copies that miss a write leave the in-sync set. */
     Write: {
       role: "master",
       with: "copy",
@@ -83,7 +83,7 @@ export default model({
     },
   },
   properties: {
-    /** The primary has every write that was acknowledged. */
+    /** The primary has every acknowledged write. */
     "primary-has-all": always(shards, ({ master: [master], copy }) =>
       copy.every(({ self, writes }) => self !== master!.primary || writes === master!.writes),
     ),

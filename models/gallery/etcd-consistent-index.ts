@@ -1,20 +1,20 @@
 /**
- * The database of etcd: it stores the index of the last log entry that it contains, and after a
- * crash a member applies the entries behind that index again. In etcd 3.5 the index could reach the
- * disk before the entry did, and the entry was skipped.
+ * The consistent index of etcd: the database stores the index of the last applied log entry, and
+ * after a crash a member replays the entries that follow it. In etcd 3.5 the index could reach the
+ * disk before the entry did, so the entry was skipped.
  *
  * Source    etcd, "v3.5 data inconsistency postmortem" (2022), and etcd #13766.
- * Network   none. A member crashes, and starts again with its database.
- * Left out  Replication: the log is complete on every member, and outlives crashes.
+ * Network   none. A member crashes and restarts from its database.
+ * Left out  Replication: the log is complete on every member, and survives crashes.
  */
 import { Schema as S } from "@effect/schema";
 import { always, become, cite, int, sometimes, vocabulary } from "../language/protocol.ts";
 
 const Entries = int(0, "entries");
 const Database = S.Struct({
-  /** The last entry that the database says it contains. */
+  /** The consistent index: the last log entry that the database records as applied. */
   index: Entries,
-  /** The number of entries that it does contain. */
+  /** The number of log entries actually applied to the database. */
   applied: Entries,
 });
 
@@ -41,7 +41,7 @@ const member = rules.member({
       ? become({ isApplying: false, memory: { ...memory, applied: memory.applied + 1 }, disk })
       : null,
   ),
-  /** Happens from time to time. An entry that is being applied has locked the database. */
+  /** The periodic commit to disk. Blocked while applying an entry holds the database lock. */
   WriteToDisk: cite("root cause, step 2", (node) =>
     node.isApplying ? null : become({ ...node, disk: node.memory }),
   ),
@@ -64,7 +64,7 @@ export default model({
   },
   rules: { member },
   properties: {
-    /** No entry is skipped: the database contains all that it says it does. */
+    /** No log entry is skipped: the database contains every entry up to its consistent index. */
     "skips-nothing": always(databases, ({ member }) =>
       member.every(({ isIdle, index, applied }) => !isIdle || index === applied),
     ),

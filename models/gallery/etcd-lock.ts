@@ -1,11 +1,11 @@
 /**
- * Locks of etcd: who waits for a lock has a lease, and the lease may end before the lock is free.
- * etcd once told a client that it had the lock although its lease had ended, so that nothing would
- * ever have taken the lock away from it.
+ * Locks in etcd: a waiting client holds a lease, which may expire before the lock becomes free.
+ * etcd used to grant the lock to a client whose lease had already expired, so no lease expiry would
+ * ever have released that lock.
  *
  * Source    etcd #11456, "Locks return without checking whether the lease is still held" (2019).
  * Network   delivers every message once, in any order.
- * Left out  Clients that go on after their lease has ended: a lock alone cannot stop them.
+ * Left out  Clients that keep working after their lease has expired: a lock alone cannot stop them.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -72,7 +72,7 @@ const server = rules.server({
         })
       : null,
   ),
-  /** The lock is free, and one of those who wait for it is next. */
+  /** Grants the free lock to a waiting client whose lease is still valid. */
   Wake: cite("description", (node, { client }) =>
     node.holder === null && node.waiting.has(client) && node.leases.has(client)
       ? grant(node, client)
@@ -97,7 +97,7 @@ export default model({
   },
   rules: { client, server },
   properties: {
-    /** The holder of the lock has a lease, so that the lock is free again after it. */
+    /** The lock holder has a valid lease, whose expiry will release the lock. */
     "holder-has-a-lease": always(locks, ({ server }) =>
       server.every(({ holder, leases }) => holder === null || leases.includes(holder)),
     ),

@@ -1,12 +1,12 @@
 /**
- * Pre-votes of etcd: a server asks whether it would win before it begins a new term, and hears of
- * later terms from those that are in one. Those of etcd did not even answer: if a server had
- * stopped, nobody could win any more.
+ * Pre-vote in etcd: before starting a new term, a server asks whether it would win, and learns of
+ * higher terms from the replies. In etcd, servers in a higher term did not reply at all, so after
+ * one crash no server could win an election.
  *
  * Source    etcd #8243, "Node with smaller term can get stuck in election when PreVote is true"
  *           (2017).
- * Network   none. A majority takes part in an election, in one step. One server may stop for ever.
- * Left out  Logs, and terms after the third: which of two terms is later is all that counts.
+ * Network   none. An election is one atomic step of a majority. One server may crash permanently.
+ * Left out  Logs, and terms beyond the third: only the relative order of terms matters.
  */
 import { Schema as S } from "@effect/schema";
 import { alwaysPossible, become, cite, int, sometimes, vocabulary } from "../language/protocol.ts";
@@ -20,7 +20,7 @@ const { model, observe } = vocabulary({
   roles: { server: { state: Server } },
 });
 
-/** The winner and its voters enter a new term. Others hear of it later. */
+/** Moves the winner and its voters to a new term. The other servers learn of it later. */
 const enter = (node: Server, voters: readonly Server[]) => {
   const term = Math.min(LAST, 1 + Math.max(node.term, ...voters.map((voter) => voter.term)));
   return {
@@ -47,7 +47,7 @@ export default model({
     },
   },
   properties: {
-    /** A majority that is up can always elect a leader. */
+    /** A majority of live servers can always elect a leader. */
     "can-elect": alwaysPossible(leaders, ({ server }) => server.includes(true)),
     elects: sometimes(leaders, ({ server }) => server.includes(true)),
   },
@@ -60,7 +60,7 @@ export default model({
     },
   },
   bugs: {
-    /** A server drops pre-votes, and answers to its own, if they are of an older term. */
+    /** A server drops pre-vote requests and replies that carry an older term. */
     "ignores-older-terms": {
       breaks: "can-elect",
       in: "three-servers",

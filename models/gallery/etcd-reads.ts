@@ -1,13 +1,13 @@
 /**
- * Reads of etcd: a client writes and reads by way of a leader, and has to read what it wrote last.
- * That takes a leader that asks a majority whether it still leads, and that has committed something
- * itself. Two versions of etcd each lacked one of these, and a client could read an older value.
+ * Reads in etcd: a client writes and reads through the leader, and must read its latest write. The
+ * leader must confirm its leadership with a majority, and must have committed an entry in its own
+ * term. Two versions of etcd each lacked one of these conditions, which allowed stale reads.
  *
  * Source    etcd #741, "Consistent reads are not consistent" (2014), and etcd #7331, "ReadIndex may
  *           read stale value" (2017).
- * Network   none. A majority takes part in an election, in a write and in a read, each in one step.
- * Left out  Writes that no majority has, and what is written: a read returns how many entries the
- *           leader knows to be committed.
+ * Network   none. Each election, write and read is one atomic step of a majority.
+ * Left out  Writes that reach no majority, and the values written: a read returns the leader's
+ *           commit index.
  */
 import { Schema as S } from "@effect/schema";
 import { always, become, cite, int, sometimes, vocabulary } from "../language/protocol.ts";
@@ -16,10 +16,10 @@ const Entries = int(0, 9);
 const Client = S.Struct({ written: Entries, read: S.NullOr(Entries) });
 type Client = typeof Client.Type;
 const Server = S.Struct({
-  /** A new leader has not committed anything in its term yet. */
+  /** A `new-leader` has not yet committed an entry in its own term. */
   phase: S.Literal("follower", "new-leader", "leader"),
   term: int(0, 9),
-  /** The number of entries in its log, and of those that it knows to be committed. */
+  /** The length of the server's log; `committed` is its commit index. */
   log: Entries,
   committed: Entries,
 });
@@ -30,13 +30,13 @@ const { model, observe } = vocabulary({
   roles: { client: { state: Client }, server: { state: Server } },
 });
 
-/** The leader among servers, unless one of them knows of a later term. */
+/** The leader among the given servers, unless one of them has a higher term. */
 const leaderOf = (servers: readonly Server[]): Server | undefined =>
   servers.find(
     ({ phase, term }) => phase !== "follower" && servers.every((other) => other.term <= term),
   );
 
-/** A client reads what a leader knows to be committed. */
+/** A client read, which returns the leader's commit index. */
 const read = (client: Client, servers: readonly Server[], { committed }: Server) => ({
   node: become<Client>({ ...client, read: committed }),
   partners: servers.map((server) => become<Server>(server)),
@@ -54,7 +54,7 @@ export default model({
   },
   rules: { client: {}, server: {} },
   joint: {
-    /** The winner has every entry that its voters have. */
+    /** An election. The winner's log must be at least as long as each voter's. */
     Elect: {
       role: "server",
       with: "server",
@@ -68,7 +68,9 @@ export default model({
         };
       }),
     },
-    /** The leader commits an entry that a majority has. Others hear of that with the next one. */
+    /**
+     * The leader commits an entry on a majority. Followers learn of the commit with the next entry.
+     */
     Write: {
       role: "client",
       with: "server",
@@ -99,7 +101,7 @@ export default model({
     },
   },
   properties: {
-    /** A client reads what it has written, and nothing older. */
+    /** Read-your-writes: a client never reads a value older than its last write. */
     "reads-its-writes": always(clients, ({ client }) =>
       client.every(({ written, read }) => read === null || read >= written),
     ),

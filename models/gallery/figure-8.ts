@@ -1,14 +1,14 @@
 /**
- * Commits of Raft: a leader copies its log to a majority, and then the entries of its own term are
- * committed, and with them all before. An old entry that a majority has is not committed by that. A
- * leader that takes it for committed all the same can lose it: the next one may have a newer entry
- * in its place.
+ * Raft's commit rule: once a majority stores an entry of the leader's current term, that entry and
+ * all earlier ones are committed. An entry of an earlier term is not committed merely because a
+ * majority stores it. A leader that commits it anyway can lose it, because the next leader may have
+ * a newer entry at that index.
  *
  * Source    logcabin #44, "commitment of entries from prior terms" (2013), and Figure 8 of Ongaro &
  *           Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014).
- * Network   none. An election is one step of the winner and its voters, and a copy of the log one
- *           of the leader and all that get it.
- * Left out  Crashes: a server that takes no part in a step might as well be down.
+ * Network   none. An election is one atomic step of the winner and its voters, and log replication
+ *           is one atomic step of the leader and the receiving followers.
+ * Left out  Crashes: a server that takes no part in a step is equivalent to a crashed one.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -28,9 +28,9 @@ const Term = int(0, 9);
 const Server = S.Struct({
   phase: S.Literal("follower", "leader"),
   term: Term,
-  /** An entry is the number of its term. */
+  /** The log, with each entry represented by its term. */
   log: list(Term, 9),
-  /** The number of entries that it knows to be committed. */
+  /** The commit index: the number of entries that this server knows to be committed. */
   committed: int(0, 9),
 });
 
@@ -47,7 +47,7 @@ const server = rules.server({
   ),
 });
 
-/** Others take over the log of a leader. If it is committed by that, the leader knows so. */
+/** Replicates the leader's log to `others`, and advances its commit index if `isCommitted`. */
 const copy = (leader: Server, others: readonly Server[], isCommitted: boolean) => {
   const { term, log, committed } = leader;
   if (others.some((other) => other.term > term)) return null;
@@ -66,7 +66,9 @@ export default model({
   initial: { server: () => [become({ phase: "follower", term: 0, log: [], committed: 0 })] },
   rules: { server },
   joint: {
-    /** A server votes for one whose last entry is of a newer term, or whose log is as long. */
+    /**
+     * Raft's election restriction: the candidate's log must be at least as up to date as a voter's.
+     */
     Elect: {
       role: "server",
       with: "server",
@@ -94,7 +96,7 @@ export default model({
     },
   },
   properties: {
-    /** A leader has every entry that was committed before its term. */
+    /** Leader Completeness: a leader has every entry committed before its term. */
     "keeps-what-is-committed": always(servers, ({ server }) =>
       server
         .filter(({ phase }) => phase === "leader")

@@ -1,11 +1,11 @@
 /**
- * Locks of Hazelcast: every member that is seen notes who holds the lock, and a network that falls
- * apart leaves two clusters that both go on. Hazelcast gave away the lock on both sides; here only
- * a majority may do so.
+ * Locks in Hazelcast: every reachable member records the lock holder, and a network partition
+ * leaves two clusters that both keep running. Hazelcast granted the lock on both sides; here only a
+ * majority may grant it.
  *
- * Source    Jepsen, "Hazelcast 3.8.3" (2017). Majorities are how Hazelcast 3.12 mends it.
- * Network   none. All members that see each other take a lock in one step.
- * Left out  Unlocking, and how the two clusters merge.
+ * Source    Jepsen, "Hazelcast 3.8.3" (2017). Hazelcast 3.12 fixes this with majority quorums.
+ * Network   none. Acquiring a lock is one atomic step of all members that reach each other.
+ * Left out  Unlocking, and merging the two clusters.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -36,11 +36,11 @@ const member = rules.member({
   ),
 });
 
-/** Whether these partners are all members that a member has not lost. */
+/** Whether the step includes every member that this member still considers reachable. */
 const areAllSeen = ({ lost }: Member, { partners }: Together, { everyone }: Context): boolean =>
   partners.length + 1 + lost.size === everyone.length;
 
-/** Gives the lock to a member, if nobody that it sees knows of another holder. */
+/** Grants the lock to a member if no reachable member knows of a holder. */
 const lock = (node: Member, others: readonly Member[], self: NodeId) =>
   [node, ...others].every(({ holder }) => holder === null)
     ? {
@@ -70,7 +70,7 @@ export default model({
     },
   },
   properties: {
-    /** At most one member has the lock. */
+    /** Mutual exclusion: at most one member holds the lock. */
     exclusive: always(holders, ({ member }) => member.filter(({ hasLock }) => hasLock).length <= 1),
     locks: sometimes(holders, ({ member }) => member.some(({ hasLock }) => hasLock)),
   },

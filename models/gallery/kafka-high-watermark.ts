@@ -1,19 +1,19 @@
 /**
- * Replication of Kafka before leader epochs: a record is committed once the follower has fetched
- * it, and the follower learns that with its next fetch. A follower that restarts in between and
- * drops all that it does not know to be committed loses the record, if it leads next.
+ * Kafka replication before leader epochs: a record is committed once the follower has fetched it,
+ * but the follower learns this only with its next fetch. A follower that restarts in between
+ * truncates its log to its high watermark, and the record is lost if that follower becomes leader.
  *
  * Source    KIP-101, "Alter Replication Protocol to use Leader Epoch rather than High Watermark for
  *           Truncation" (2016), scenario 1.
- * Network   delivers the last request and the last answer once; a crash loses them.
- * Left out  The question for the end of an epoch, with which a follower finds out what to truncate:
- *           a leader that nobody has replaced holds all that its follower has.
+ * Network   delivers the latest request and the latest response once; a crash loses them.
+ * Left out  The request for an epoch's end offset, from which a follower learns where to truncate:
+ *           a leader that has not been replaced has every record that its follower has.
  */
 import { Schema as S } from "@effect/schema";
 import { always, become, cite, int, NodeId, sometimes, vocabulary } from "../language/protocol.ts";
 
 const Offset = int(0, "records");
-/** `end` counts the records in the log, and the high watermark those known to be committed. */
+/** `end` is the log end offset; `highWatermark` counts the records known to be committed. */
 const Log = { end: Offset, highWatermark: Offset };
 
 const { model, observe, rules, to } = vocabulary({
@@ -37,7 +37,7 @@ const leader = rules.leader({
   Produce: cite("scenario 1", ({ end, highWatermark }, _, { parameters }) =>
     end < parameters.records ? become({ end: end + 1, highWatermark }) : null,
   ),
-  /** A follower that asks for more has everything before that. */
+  /** A fetch at `offset` acknowledges all earlier records, which advances the high watermark. */
   Fetch: cite("scenario 1", ({ end }, { from, offset }) =>
     become({ end, highWatermark: offset }, to(from, "Records", { end, highWatermark: offset })),
   ),
@@ -69,7 +69,7 @@ export default model({
   },
   rules: { leader, follower },
   properties: {
-    /** A new leader has all records that were committed. */
+    /** A new leader has every committed record. */
     "keeps-what-is-committed": always(logs, ({ leader: [committed], follower }) =>
       follower.every(({ end, leads }) => !leads || end >= committed!),
     ),

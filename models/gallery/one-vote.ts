@@ -1,12 +1,12 @@
 /**
- * One term of a Raft election: a server votes once, whoever asks and whoever has won. So at most
- * one server gets a majority. Two products forgot a vote, each in its own way, and could elect two
- * leaders in one term.
+ * One term of a Raft election: each server votes at most once, even after it learns the winner, so
+ * at most one candidate gets a majority. Two products each lost track of a vote in a different way,
+ * and could elect two leaders in one term.
  *
  * Source    Zeebe #5356, "Raft elects two leaders at the same term" (2020), and NebulaGraph #3415
- *           (2021), which begins with a vote that was not noted.
+ *           (2021), which starts from a vote that was not recorded.
  * Network   delivers every message once, in any order.
- * Left out  Other terms, and logs: neither is needed for two leaders.
+ * Left out  Other terms, and logs: neither is needed to get two leaders.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -66,7 +66,7 @@ export default model({
   initial: { server: () => [become({ phase: "follower", votedFor: null, votes: empty })] },
   rules: { server },
   properties: {
-    /** A term has at most one leader. */
+    /** Election Safety: a term has at most one leader. */
     "one-leader": always(phases, ({ server }) => leadersOf(server) <= 1),
     elects: sometimes(phases, ({ server }) => leadersOf(server) === 1),
   },

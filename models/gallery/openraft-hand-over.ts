@@ -1,11 +1,12 @@
 /**
- * Reads of Openraft: a leader with a lease answers alone, since nobody else is elected before the
- * lease ends. Only the successor to whom the leader hands over does not wait for that. If the old
- * leader goes on answering meanwhile, a client does not find what it has written.
+ * Lease reads in Openraft: a leader with a lease serves reads locally, because no other server can
+ * be elected before the lease expires. The exception is the target of a leadership transfer, which
+ * does not wait. If the old leader keeps serving reads during the transfer, a client can miss its
+ * own write.
  *
  * Source    openraft #1749, "ensure_linearizable_read must respect transfer_to" (2026).
- * Network   none. A majority takes part in an election and in a write, each in one step.
- * Left out  The end of a lease, and with it all elections but that of a successor.
+ * Network   none. Each election and each write is one atomic step of a majority.
+ * Left out  Lease expiry, and with it all elections except those that follow a leadership transfer.
  */
 import { Schema as S } from "@effect/schema";
 import { always, become, cite, int, sometimes, vocabulary, within } from "../language/protocol.ts";
@@ -14,10 +15,10 @@ const Entries = int(0, 9);
 const Client = S.Struct({ written: Entries, read: S.NullOr(Entries) });
 type Client = typeof Client.Type;
 const Server = S.Struct({
-  /** A server that hands over is still a leader, until it hears of the next one. */
+  /** A server that is transferring leadership remains leader until it learns of the next one. */
   phase: S.Literal("leader", "handing-over", "successor", "follower"),
   term: int(1, 9),
-  /** The number of entries in its log. */
+  /** The number of entries in this server's log. */
   log: Entries,
 });
 
@@ -28,7 +29,7 @@ const { model, observe } = vocabulary({
   roles: { client: { state: Client }, server: { state: Server } },
 });
 
-/** A client reads what one server has in its log. */
+/** A local read: the client gets the log length of a single server. */
 const read = (client: Client, server: Server) => ({
   node: become<Client>({ ...client, read: server.log }),
   partners: [become<Server>(server)],
@@ -64,7 +65,7 @@ export default model({
           : null,
       ),
     },
-    /** The successor is elected at once. */
+    /** The target of a leadership transfer is elected without waiting for the lease to expire. */
     Elect: {
       role: "server",
       with: "server",
@@ -77,7 +78,7 @@ export default model({
         };
       }),
     },
-    /** The leader and a majority write one entry, and so commit it. */
+    /** The leader appends one entry on a majority, which commits it. */
     Write: {
       role: "client",
       with: "server",
@@ -105,7 +106,7 @@ export default model({
     },
   },
   properties: {
-    /** A client reads what it has written, and nothing older. */
+    /** Read-your-writes: a client never reads a value older than its last write. */
     "reads-its-writes": always(clients, ({ client }) =>
       client.every(({ written, read }) => read === null || read >= written),
     ),

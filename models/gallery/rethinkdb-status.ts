@@ -1,12 +1,12 @@
 /**
- * Replicas of a table of RethinkDB: a message makes a server a member of the Raft cluster of the
- * table, and another one takes it out, and with it its log. RethinkDB obeyed such a message
- * although it was older than the last one: a server was a member again, and what it had written was
- * gone.
+ * Table replicas in RethinkDB: an Active message adds a server to the table's Raft cluster, and an
+ * Inactive message removes it and erases its log. RethinkDB applied an Active message that was
+ * older than the last Inactive one, so the server rejoined under its old id without its log.
  *
  * Source    rethinkdb #5289, "Possible write loss during cluster reconfiguration" (2016).
- * Network   may deliver a message again and again, in any order.
- * Left out  The other members, and what they elect and commit with a member that has lost its log.
+ * Network   may duplicate and reorder messages.
+ * Left out  The other Raft members, and the elections and commits that involve a member without its
+ *           log.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -29,9 +29,11 @@ const { model, observe, rules, to } = vocabulary({
     table: { state: S.Struct({ time: Time }), requests: { Add: {}, Remove: {} } },
     replica: {
       state: S.Struct({
-        /** The time of the last message that it has followed. */
+        /** The timestamp of the last membership message that this replica applied. */
         time: Time,
-        /** Its id in the Raft cluster: the time at which it was added; 0: it is no member. */
+        /**
+         * The replica's Raft member id, which is the time at which it was added; 0 if not a member.
+         */
         member: Time,
         hasLog: S.Boolean,
       }),
@@ -87,7 +89,7 @@ export default model({
     },
   },
   properties: {
-    /** A member of a Raft cluster never comes back with its old id and without its log. */
+    /** A Raft member never rejoins under its old id after losing its log. */
     "keeps-its-log": always(members, ({ replica, history }) =>
       replica.every(({ member, hasLog }) => hasLog || !history.includes(member)),
     ),

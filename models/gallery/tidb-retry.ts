@@ -1,9 +1,9 @@
 /**
- * Optimistic transactions of TiDB: each reads a counter and writes back one more, and a conflict is
- * found at the commit. Then the transaction has to read again: TiDB repeated only the write, and
- * lost the update of the other one.
+ * Optimistic transactions in TiDB: each transaction increments a counter, and conflicts are
+ * detected at commit. A retry must read the counter again. TiDB retried only the write, which lost
+ * the concurrent transaction's update.
  *
- * Source    Jepsen, "TiDB 2.1.7" (2019), on transactions that are retried by themselves.
+ * Source    Jepsen, "TiDB 2.1.7" (2019), on the automatic retry of transactions.
  * Network   delivers every message once, in any order.
  * Left out  Locks, and more than one key.
  */
@@ -38,7 +38,7 @@ const client = rules.client({
 
 const store = rules.store({
   Read: cite("auto-retry", (record, { from }) => become(record, to(from, "Found", record))),
-  /** Commits if nobody else has since the transaction read. */
+  /** Commits only if no other transaction has committed since this one read the counter. */
   Commit: cite("auto-retry", (record, { from, version, value }) =>
     version === record.version
       ? become({ version: version + 1, value }, to(from, "Committed"))
@@ -60,7 +60,7 @@ export default model({
   },
   rules: { client, store },
   properties: {
-    /** No update is lost: the counter has every addition that was committed. */
+    /** No lost updates: the counter includes every committed increment. */
     "counts-all": always(sums, ({ client, store }) => committed(client) <= store[0]!),
     "both-commit": sometimes(sums, ({ client }) => committed(client) === client.length),
   },

@@ -1,13 +1,13 @@
 /**
- * The database of a ZooKeeper server: it is in memory, and may lack the end of the log on the disk.
- * Servers compare their databases when they elect a leader, and not their logs. One that keeps an
- * old database finds more in its log when it restarts, and then differs from the others.
+ * The in-memory database of a ZooKeeper server, which may lag behind the transaction log on disk.
+ * Leader election compares databases, not logs. A server that retains a stale database replays the
+ * extra log entries when it restarts, and then diverges from the others.
  *
  * Source    ZOOKEEPER-2845, "Data inconsistency issue due to retain database in leader election"
  *           (2017). Rules cite the steps of its test, `testFailedTxnAsPartOfQuorumLoss`.
- * Network   none. An election is one step, which also brings the voters to the database of their
- *           leader.
- * Left out  Commits: what a leader writes reaches others with the next election.
+ * Network   none. An election is one atomic step, which also synchronises the voters with the
+ *           leader's database.
+ * Left out  Commits: a leader's writes reach the other servers at the next election.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -23,7 +23,7 @@ import {
   vocabulary,
 } from "../language/protocol.ts";
 
-/** A transaction is the number of its epoch. */
+/** A list of transactions, each represented by its epoch. */
 const Transactions = list(int(1, 9), 9);
 const Server = S.Struct({
   epoch: int(0, 9),
@@ -49,14 +49,16 @@ const server = rules.server({
   Write: cite("step 5", (node) =>
     node.phase === "leading" ? become({ ...node, log: [...node.log, node.epoch] }) : null,
   ),
-  /** Its database first gets all that is in its log. */
+  /** Before entering an election, the server applies its whole log to its in-memory database. */
   LeaderLost: cite("step 6", (node) =>
     node.phase === "looking" ? null : become({ ...node, phase: "looking", database: node.log }),
   ),
   Restart: cite("step 7", (node) => become({ ...node, database: node.log })),
 });
 
-/** A follower tells what its database ends with, and gets what comes after that. */
+/**
+ * Synchronises a follower with its leader, from the last transaction in the follower's database.
+ */
 const follow = ({ epoch, database }: Server, follower: Server): Server => {
   const known = commonLength(database, follower.database);
   const isAhead = known < follower.database.length;
@@ -91,7 +93,7 @@ export default model({
     },
   },
   properties: {
-    /** Nobody has a transaction that the leader of its epoch does not have. */
+    /** No server's database has a transaction that the leader of its epoch lacks. */
     "same-transactions": always(servers, ({ server }) =>
       server.every(({ epoch, phase, database }) =>
         server.every(

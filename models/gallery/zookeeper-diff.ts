@@ -1,12 +1,12 @@
 /**
- * Synchronisation in ZooKeeper: a server that comes back to a leader gets the transactions that it
- * misses, and first has to drop those that the leader does not have. ZooKeeper once only added what
- * was missing, so that servers had different transactions for good.
+ * Follower synchronisation in ZooKeeper: a rejoining server must truncate the transactions that the
+ * leader lacks (TRUNC) before it receives the missing ones (DIFF). ZooKeeper used to send only the
+ * DIFF, so the servers' logs diverged permanently.
  *
  * Source    ZOOKEEPER-1154, "Data inconsistency when the node(s) with the highest zxid is not
  *           present at the time of leader election" (2011).
  * Network   none. An election, which also brings its voters up to date, and a synchronisation are
- *           one step each.
+ *           one atomic step each.
  * Left out  Commits: a transaction that only its leader has logged cannot be committed.
  */
 import { Schema as S } from "@effect/schema";
@@ -22,7 +22,7 @@ import {
   vocabulary,
 } from "../language/protocol.ts";
 
-/** `epoch` is the last one that it knows of, and a transaction is the number of its epoch. */
+/** `epoch` is the latest epoch known to the server. Each log entry is represented by its epoch. */
 const Server = S.Struct({ epoch: int(0, 9), leads: S.Boolean, log: list(int(1, 9), 9) });
 type Server = typeof Server.Type;
 
@@ -42,7 +42,7 @@ const server = rules.server({
   ),
 });
 
-/** After this step others follow a leader, with these logs. */
+/** Makes the other servers in this step followers of `leader`, with the given logs. */
 const follow = (leader: Server, logs: readonly Server["log"][]) => ({
   node: become<Server>(leader),
   partners: logs.map((log) => become<Server>({ epoch: leader.epoch, leads: false, log })),
@@ -82,7 +82,7 @@ export default model({
     },
   },
   properties: {
-    /** Servers of one epoch have the same transactions, as far as they have them. */
+    /** Of any two servers in the same epoch, one's log is a prefix of the other's. */
     "same-transactions": always(logs, ({ server }) =>
       server.every((one) =>
         server.every(

@@ -1,15 +1,15 @@
 /**
- * A new leader of ZooKeeper, and how others follow it: a follower gets the transactions of the
- * leader, writes them to its disk, notes the epoch there, and then acknowledges. ZooKeeper has had
- * two mistakes in this order, and each lost committed transactions when the power failed.
+ * The NEWLEADER handshake of ZooKeeper: a follower receives the leader's transactions, persists
+ * them, persists the new epoch, and only then acknowledges. ZooKeeper has had two bugs in this
+ * ordering, and each lost committed transactions on a power failure.
  *
  * Source    ZOOKEEPER-3911, "Data inconsistency caused by DIFF sync uncommitted log" (2020), and
- *           ZOOKEEPER-4646 (2022), which found it again; ZOOKEEPER-4643 (2022), "Committed txns may
- *           be improperly truncated if follower crashes right after updating currentEpoch but
+ *           ZOOKEEPER-4646 (2022), which rediscovered it; ZOOKEEPER-4643 (2022), "Committed txns
+ *           may be improperly truncated if follower crashes right after updating currentEpoch but
  *           before persisting txns to disk".
- * Network   none. An election is one step, in which the voters also get the transactions of their
- *           leader, but only in memory. A quorum acknowledges in one step, too.
- * Left out  Writes: at the start one server has a transaction that nobody else has.
+ * Network   none. An election is one atomic step, in which the voters also receive the leader's
+ *           transactions, in memory only. The acknowledgement by a quorum is also one step.
+ * Left out  Writes: initially, exactly one server has a transaction.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -27,10 +27,10 @@ import {
 const Epoch = int(0, 9);
 const Server = S.Struct({
   phase: S.Literal("looking", "following", "elected", "leading"),
-  /** The last epoch that it has agreed to, and the last one that it has entered. */
+  /** ZooKeeper's `acceptedEpoch`; `entered` is its `currentEpoch`. */
   accepted: Epoch,
   entered: Epoch,
-  /** Whether it has the transaction in memory, and on its disk. */
+  /** Whether the server has the transaction in memory; `onDisk` is whether it is persisted. */
   inMemory: S.Boolean,
   onDisk: S.Boolean,
 });
@@ -38,7 +38,7 @@ type Server = typeof Server.Type;
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({ servers: int(1, 5) }),
-  /** The epoch in which the transaction was committed. */
+  /** History variable: the epoch in which the transaction was committed. */
   history: S.Struct({ committedIn: S.NullOr(Epoch) }),
   roles: {
     server: {
@@ -50,7 +50,7 @@ const { model, observe, rules } = vocabulary({
   },
 });
 
-/** Whether all that a server has in memory is on its disk. */
+/** Whether the server's in-memory log is fully synced to disk. */
 const isWritten = ({ inMemory, onDisk }: Server): boolean => inMemory === onDisk;
 const enter = (node: Server) =>
   node.phase === "following" && node.entered < node.accepted
@@ -67,12 +67,12 @@ const server = rules.server({
 const areQuorum = ({ partners }: Together, { self, everyone, quorum }: Context): boolean =>
   quorum([self, ...partners], everyone);
 
-/** Whether the other server votes for this one. */
+/** Whether `one` has an epoch and log recent enough to get the vote of `other`. */
 const isUpToDate = (one: Server, other: Server): boolean =>
   one.entered > other.entered ||
   (one.entered === other.entered && Number(one.inMemory) >= Number(other.inMemory));
 
-/** An elected leader begins to lead, if these followers have entered its epoch. */
+/** Activates an elected leader if all the given followers have entered its epoch. */
 const lead = (leader: Server, followers: readonly Server[]) =>
   leader.phase === "elected" &&
   followers.every(({ phase, entered }) => phase === "following" && entered === leader.entered)
@@ -124,7 +124,7 @@ export default model({
         };
       }),
     },
-    /** A leader commits what it has, once a quorum has acknowledged. */
+    /** The leader commits its log once a quorum has acknowledged NEWLEADER. */
     Acknowledge: {
       role: "server",
       with: "server",
@@ -145,7 +145,7 @@ export default model({
     },
   },
   properties: {
-    /** The leaders of later epochs have what is committed. */
+    /** The leader of every later epoch has the committed transaction. */
     "keeps-what-is-committed": always(leaders, ({ server, history }) =>
       server.every(
         (leader) => leader === null || history === null || leader.epoch <= history || leader.hasIt,
@@ -163,7 +163,7 @@ export default model({
     },
   },
   bugs: {
-    /** It writes the epoch, acknowledges, and writes the transactions later. */
+    /** A follower persists the epoch and acknowledges before it persists the transactions. */
     "acknowledges-before-it-writes": {
       breaks: "keeps-what-is-committed",
       in: "three-epochs",
@@ -176,7 +176,7 @@ export default model({
         },
       },
     },
-    /** It writes the epoch, then the transactions, and acknowledges at last. */
+    /** A follower persists the epoch before the transactions, though it acknowledges after both. */
     "enters-before-it-writes": {
       breaks: "keeps-what-is-committed",
       in: "three-epochs",

@@ -1,16 +1,18 @@
 /**
- * The CAP theorem: while a network is cut in two, a register is consistent or available, not both.
- * Here two nodes have a copy each. One that cannot reach the other lets its client wait, or answers
- * alone, so that the copies may differ until the cut heals. To answer alone is known as BASE.
+ * The CAP theorem: during a network partition, a register is consistent or available, but not both.
+ * Here each of two nodes has a replica. A node that cannot reach the other either blocks its client
+ * or responds locally, so that the replicas may diverge until the partition heals. Responding
+ * locally is known as BASE.
  *
  * Source    Gilbert & Lynch, "Brewer's Conjecture and the Feasibility of Consistent, Available,
  *           Partition-Tolerant Web Services" (2002).
- * Network   none. Two nodes that reach each other answer a call in one step.
- * Left out  Sides of several nodes: by quorums, a side with a majority goes on, and only the other
- *           one has to wait.
- * Claims    "Choose two of three" is wrong: nobody can choose that a network is never cut. Without
- *           a cut both registers are consistent and available. That takes timeouts which are never
- *           wrong: a network that is slow looks the same as one that is cut (`slow-network`).
+ * Network   none. Two connected nodes serve a request in one atomic step.
+ * Left out  Partitions with several nodes on a side: with quorums, the majority side stays
+ *           available, and only the minority blocks.
+ * Claims    "Choose two of three" is misleading, because partitions cannot be ruled out by choice.
+ *           Without a partition both registers are consistent and available, provided that timeouts
+ *           are accurate: a slow network is indistinguishable from a partitioned one
+ *           (`slow-network`).
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -26,14 +28,14 @@ import { callOf, clients, nextOf, nothing, Version } from "./shared/versions.ts"
 
 const Node = S.Struct({
   copy: Version,
-  /** The call of its client that waits for an answer. */
+  /** The pending operation of this node's client. */
   call: S.Literal("none", "read", "write"),
 });
 type Node = typeof Node.Type;
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({
-    /** The property that holds in a cut, too. */
+    /** The guarantee that the register preserves during a partition. */
     keeps: S.Literal("consistency", "availability"),
   }),
   history: clients.history,
@@ -48,11 +50,11 @@ const { model, observe, rules } = vocabulary({
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
-/** Returns the newer copy; of two with one number, that of the node that asks the other one. */
+/** Returns the newer of two replicas' versions; the initiating node wins a tie. */
 const newer = (node: Node, other: Node): Version =>
   other.copy.number > node.copy.number ? other.copy : node.copy;
 
-/** The node after it has answered its client, given the newest version that it can know. */
+/** A node's state after it completes its client's operation, given the newest version it knows. */
 const answered = ({ call }: Node, newest: Version, self: NodeId): Node => ({
   copy: call === "write" ? nextOf(newest, self) : newest,
   call: "none",
@@ -124,37 +126,39 @@ export default model({
     },
   },
   properties: {
-    /** C: the register is linearizable, as if there were a single copy. */
+    /** Consistency (the C of CAP): the register is linearizable. */
     consistent: clients.property,
-    /** A: every call is answered. */
+    /** Availability (the A of CAP): every request eventually gets a response. */
     available: infinitelyOften(calls, ({ node }) => node.every((call) => call === "none")),
-    /** Once nobody writes any more, both copies become equal. */
+    /** Eventual consistency: once writes stop, both replicas converge. */
     converges: infinitelyOften(values, ({ node: [one, other] }) => one === other),
     writes: sometimes(values, ({ node }) => node.every((value) => value !== null)),
   },
   scenarios: {
-    /** All clients are answered, and one of them reads an old value. */
+    /**
+     * The AP register in a partition: every request completes, but a read returns a stale value.
+     */
     "cut-keeps-availability": {
       ...availability,
       ...cutForEver,
       expect: { verdict: "violated", property: "consistent", length: 5 },
     },
-    /** In the same cut, this register stays consistent, and a client waits until it ends. */
+    /** The CP register in a partition: it stays consistent, but blocks a client until the heal. */
     "cut-keeps-consistency": {
       ...consistency,
       ...cutForEver,
       expect: { verdict: "violated", property: "available", length: 2 },
     },
     "no-cut": { ...consistency, ...whole, expect: { verdict: "holds-within-bounds", states: 127 } },
-    /** Nothing tells the two registers apart as long as the network is whole. */
+    /** Without a partition, the AP register behaves exactly like the CP register. */
     "no-cut-either": {
       ...availability,
       ...whole,
       expect: { verdict: "holds-within-bounds", states: 127 },
     },
     /**
-     * Both sides go on writing, and become equal when the cut heals. One of two writes that did not
-     * know of each other is lost.
+     * Both sides of a partition accept writes, and converge when it heals. One of two concurrent
+     * writes is lost.
      */
     "cut-heals": {
       ...availability,
@@ -162,7 +166,7 @@ export default model({
       limits: { Read: 0, Write: 3 },
       expect: { verdict: "holds-within-bounds", states: 296 },
     },
-    /** No cut at all: a node gives up on one that would have answered. */
+    /** No partition, but a node times out on a slow peer and responds locally. */
     "slow-network": {
       ...availability,
       limits: { Read: 1, Write: 1 },
@@ -170,7 +174,7 @@ export default model({
     },
   },
   bugs: {
-    /** A node answers alone, although it reaches the other one. */
+    /** A node responds from its local replica even though its peer is reachable. */
     "asks-nobody": {
       breaks: "consistent",
       in: "no-cut",
@@ -186,7 +190,9 @@ export default model({
         },
       },
     },
-    /** Copies that differ after a cut stay so until somebody calls again. */
+    /**
+     * No anti-entropy: replicas that diverged in a partition differ until the next client request.
+     */
     "never-compares": {
       breaks: "converges",
       in: "cut-heals",

@@ -1,17 +1,16 @@
 /**
- * Deletion among copies that become equal by comparison: a deleted item leaves a death certificate,
- * or it would come back from a node that has not heard of it. Certificates expire. Where one node
- * keeps its own as a dormant one, it wakes when the old item turns up again.
+ * Deletion under anti-entropy: a deleted item leaves a death certificate (tombstone), because a
+ * node that missed the deletion would otherwise resurrect it. Certificates expire. One node may
+ * retain a dormant certificate, which is reactivated when the obsolete item reappears.
  *
  * Source    Demers et al., "Epidemic Algorithms for Replicated Database Maintenance" (1987).
- * Network   none. Two nodes compare their copies in one step. A node that is away for long is one
- *           with which nobody compares.
- * Left out  All items but one, and clocks that differ: there is one clock, which counts changes.
- *           The age of certificates: one expires when enough nodes have it, or at any later time.
- *           The paper lets a few nodes keep a dormant one, and here the node that has deleted the
- *           item does.
- * Claims    To keep each certificate for a fixed time, such as thirty days, is enough only if every
- *           node hears of it by then. The item comes back from a single one that does not.
+ * Network   none. Two nodes reconcile their copies in one atomic step. A long outage is modelled as
+ *           a node that takes part in no exchange.
+ * Left out  All items but one, and clock skew: a single global clock counts the updates. The age of
+ *           certificates: a certificate may expire at any time once enough nodes have it. The paper
+ *           has a few retention sites keep a dormant certificate; here only the deleting node does.
+ * Claims    Keeping each certificate for a fixed time, such as thirty days, is enough only if it
+ *           reaches every node within that time. A single node that misses it resurrects the item.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -31,23 +30,23 @@ const Copy = S.Struct({
   time: Time,
   /** The node that has written or deleted the item. */
   by: NodeId,
-  /** A dormant certificate is told to nobody until an older item wakes it. */
+  /** A dormant death certificate is not propagated until an obsolete item reactivates it. */
   kind: S.Literal("item", "certificate", "dormant"),
 });
 type Copy = typeof Copy.Type;
 const Node = S.Struct({ copy: S.NullOr(Copy) });
 type Node = typeof Node.Type;
 
-/** `item` is the time of the item, as somebody sees it who hears of each change at once. */
+/** The global clock. `item` is the timestamp of the latest write, or null after a deletion. */
 const Clock = S.Struct({ time: int(0, 9), item: S.NullOr(Time) });
 type Clock = typeof Clock.Type;
 
 const { model, observe } = vocabulary({
   parameters: S.Struct({
     nodes: int(2, 4),
-    /** The number of nodes that have heard of a deletion before its certificate expires. */
+    /** The number of nodes that a deletion must reach before its death certificate may expire. */
     informed: int(1, "nodes"),
-    /** Whether the node that deleted the item keeps the certificate, as a dormant one. */
+    /** Whether the node that deleted the item retains a dormant death certificate after expiry. */
     keeps: S.Boolean,
   }),
   roles: {
@@ -60,7 +59,7 @@ const { model, observe } = vocabulary({
 
 type Change = JointOutcome<Node, Clock>;
 
-/** The next change: the clock goes on, and the copy of the node has the new time. */
+/** A write or deletion: advances the global clock and timestamps the node's copy. */
 const change = (kind: "item" | "certificate", by: NodeId, clock: Clock): Change => {
   const time = clock.time + 1;
   return {
@@ -75,7 +74,10 @@ const timeOf = ({ copy }: Node): number => copy?.time ?? 0;
 
 const awake = (dormant: Copy): Copy => ({ ...dormant, kind: "certificate" });
 
-/** Both have the newer copy, unless it is a dormant certificate and there is nothing to delete. */
+/**
+ * Anti-entropy: both nodes take the newer copy. A dormant certificate spreads only if the other
+ * node has an older item or active certificate, which reactivates it.
+ */
 const compare = (node: Node, other: Node, wake = awake): JointOutcome<Node, Node> => {
   const [newer, older] = timeOf(node) > timeOf(other) ? [node, other] : [other, node];
   if (newer.copy?.kind !== "dormant") return { node: become(newer), partners: [become(newer)] };
@@ -85,7 +87,7 @@ const compare = (node: Node, other: Node, wake = awake): JointOutcome<Node, Node
   return { node: woken, partners: [woken] };
 };
 
-/** A certificate that expires is gone, or dormant. */
+/** Expires a node's death certificate: discards it, or makes it dormant if `isKept`. */
 const expired = (node: Node, isKept: boolean): Node => {
   if (node.copy === null || !hasCertificate(node)) return node;
   return { copy: isKept ? { ...node.copy, kind: "dormant" } : null };
@@ -134,7 +136,7 @@ export default model({
       partners: 1,
       rule: cite("1.3 and 2.2", (node, [other]) => compare(node, other!)),
     },
-    /** All certificates are equally old, wherever they are, and expire together. */
+    /** All copies of a death certificate have the same age, so they expire in one step. */
     Expire: {
       role: "clock",
       with: "node",
@@ -151,7 +153,7 @@ export default model({
     },
   },
   properties: {
-    /** Once nobody changes it any more, all nodes show the item as the last change has left it. */
+    /** Eventual consistency: once updates stop, every node reflects the last write or deletion. */
     "last-change-wins": infinitelyOften(items, ({ node, clock: [last] }) =>
       node.every((item) => item === last),
     ),
@@ -160,19 +162,21 @@ export default model({
     ),
   },
   scenarios: {
-    /** A certificate may go once every node has it. */
+    /** A death certificate expires only after every node has received it. */
     "all-have-heard": {
       parameters: { ...three, informed: 3, keeps: false },
       ...changes,
       expect: { verdict: "holds-within-bounds", states: 381 },
     },
-    /** The third node was away until the certificate had expired: the item comes back from it. */
+    /**
+     * The third node is unreachable until the certificate expires, and then resurrects the item.
+     */
     "one-was-away": {
       parameters: { ...three, informed: 2, keeps: false },
       ...changes,
       expect: { verdict: "violated", property: "last-change-wins", length: 7 },
     },
-    /** One node that keeps a dormant certificate is enough. */
+    /** One dormant death certificate is enough to prevent resurrection. */
     "one-remembers": {
       parameters: { ...three, informed: 1, keeps: true },
       ...changes,
@@ -180,7 +184,7 @@ export default model({
     },
   },
   bugs: {
-    /** An item that is deleted without a certificate comes back from any other node. */
+    /** An item deleted without a death certificate is resurrected by any node that still has it. */
     "leaves-no-certificate": {
       breaks: "last-change-wins",
       in: "all-have-heard",
@@ -196,7 +200,7 @@ export default model({
         },
       },
     },
-    /** Woken with the time of that moment, a certificate also deletes what was written since. */
+    /** A reactivated death certificate gets a fresh timestamp, so it also deletes later writes. */
     "wakes-with-a-new-time": {
       breaks: "last-change-wins",
       in: "one-remembers",

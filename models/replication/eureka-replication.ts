@@ -1,15 +1,15 @@
 /**
- * Replication between the servers of Eureka: one passes on what an instance says to all others,
- * once. Nobody passes it on again, and nobody repeats what is lost. The next renewal of the
- * instance mends that.
+ * Peer replication in Eureka: a server forwards each update of an instance to all other servers,
+ * once. Peers do not forward it again, and lost messages are not retransmitted. The instance's next
+ * lease renewal repairs any loss.
  *
  * Source    Netflix/eureka, PeerAwareInstanceRegistryImpl.java and AbstractInstanceRegistry.java.
  * Network   delivers a message at most once, in any order.
- * Left out  All instances but one. The time, and the end of leases: the model `eureka` has both.
- *           Renewals bring the whole state of the instance, which the original sends only where a
- *           server does not have it.
- * Claims    Articles speak of an incremental backup. Servers never compare what they have, and only
- *           renewals make them equal.
+ * Left out  All instances but one. Time and lease expiry, which the model `eureka` has. Every
+ *           renewal carries the full state of the instance, whereas Eureka sends it only if a
+ *           server lacks it.
+ * Claims    Articles describe this as incremental backup. Servers never compare their registries,
+ *           and converge only through renewals.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -22,13 +22,15 @@ import {
   vocabulary,
 } from "../language/protocol.ts";
 
-/** The number of the last change of an instance, its `lastDirtyTimestamp`; 0 for none. */
+/**
+ * The version of an instance's state (`lastDirtyTimestamp` in Eureka); 0 before the first update.
+ */
 const Change = int(0, 9);
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
     servers: int(2, 3),
-    /** Whether the instance renews its lease now and then. */
+    /** Whether the instance renews its lease periodically. */
     renews: S.Boolean,
   }),
   roles: {
@@ -81,15 +83,15 @@ export default model({
   initial: { server: () => [become({ change: 0 })], instance: () => [become({ change: 0 })] },
   rules: { server, instance },
   properties: {
-    /** No server goes back to an older state of the instance. */
+    /** No server reverts to an older version of the instance's state. */
     "never-goes-back": alwaysStep(known, (before, after) =>
       before.server.every((change, at) => change <= after.server[at]!),
     ),
-    /** Once the instance changes no more, all servers know its last state. */
+    /** Once the instance stops changing, all servers converge to its latest state. */
     converges: infinitelyOften(known, ({ server, instance: [last] }) =>
       server.every((change) => change === last),
     ),
-    /** Servers come to rest when they have told each other, unless the instance goes on. */
+    /** Replication traffic eventually stops, unless the instance keeps renewing its lease. */
     "comes-to-rest": infinitelyOften(
       traffic,
       ({ server, instance: [renews] }) => Boolean(renews) || server.every((isEmpty) => isEmpty),
@@ -102,7 +104,7 @@ export default model({
       ...updates,
       expect: { verdict: "holds-within-bounds", states: 13 },
     },
-    /** A server does not notice what it has missed, and nobody tells it again. */
+    /** Without lease renewals, a lost replication message is never detected or resent. */
     "lost-without-renewals": {
       parameters: { servers: 2, renews: false },
       ...updates,
@@ -118,7 +120,7 @@ export default model({
     },
   },
   bugs: {
-    /** Servers tell each other the same news for ever. */
+    /** Servers forward replicated updates again, so an update circulates forever. */
     "passes-on-again": {
       breaks: "comes-to-rest",
       in: "nothing-is-lost",
@@ -130,7 +132,7 @@ export default model({
         },
       },
     },
-    /** A message that is late brings back a state that the instance has left. */
+    /** Versions are not compared, so a delayed message restores an older state of the instance. */
     "ignores-the-time-of-changes": {
       breaks: "never-goes-back",
       in: "nothing-is-lost",

@@ -1,16 +1,18 @@
 /**
- * Eureka, a registry of services without a leader: each instance renews its lease at one server,
- * which tells the others. A server forgets instances whose leases end. If so many are silent that
- * the network looks broken, it preserves all of them, dead ones too.
+ * Eureka, a leaderless service registry: each instance renews its lease at one server, which
+ * replicates the renewal to the others. A server evicts instances whose leases expire. If so many
+ * renewals are missing that the network seems to have failed, it enters self-preservation and
+ * evicts nothing, not even dead instances.
  *
  * Source    Netflix/eureka, AbstractInstanceRegistry.java and Lease.java.
- * Network   none. In a tick each instance renews its lease, servers tell each other, and look for
- *           leases that have ended. Servers may be cut off from each other, and an instance from
- *           all of them.
- * Left out  Instances that say goodbye: they do so once, and it may be lost. Caches of clients. A
- *           server forgets a few instances at a time, and here all whose leases have ended.
- * Claims    Articles say that a silent instance is gone after one lease of 90 seconds. It stays for
- *           two, since a renewal adds the lease twice; or for ever, if too few others renew theirs.
+ * Network   none. In each tick, every instance renews its lease, and the servers replicate the
+ *           renewals and evict expired leases. Servers may be partitioned from each other, and an
+ *           instance from all servers.
+ * Left out  Explicit deregistration, which is sent once and may be lost. Client caches. Eviction in
+ *           batches: here a server evicts all expired leases in one step.
+ * Claims    Articles state that a silent instance is evicted after one lease of 90 seconds. It
+ *           stays for two leases, because a renewal adds the lease duration twice, or forever if
+ *           too few other instances renew.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -26,16 +28,16 @@ import {
 } from "../language/protocol.ts";
 
 const Server = S.Struct({
-  /** The ticks that are left of each lease. */
+  /** The remaining ticks of each registered instance's lease. */
   leases: S.ReadonlyMap({ key: NodeId, value: int(0, 9) }),
 });
 type Server = typeof Server.Type;
 
 const Instance = S.Struct({
   phase: S.Literal("running", "cut-off", "stopped"),
-  /** The server at which it renews its lease. */
+  /** The server at which this instance renews its lease. */
   home: NodeId,
-  /** The ticks that it has been in this phase, as far as they matter. */
+  /** The ticks spent in the current phase, capped to keep the state space finite. */
   since: int(0, 9),
 });
 type Instance = typeof Instance.Type;
@@ -47,11 +49,11 @@ const { model, observe, rules } = vocabulary({
   parameters: S.Struct({
     servers: int(1, 3),
     instances: int(1, 4),
-    /** The length of a lease, in ticks. */
+    /** The lease duration, in ticks. */
     lease: int(1, 3),
     /**
-     * Self-preservation: a server forgets nobody unless more than this part of its instances renew
-     * their leases. Eureka has 85; with 0 there is none.
+     * The self-preservation threshold: a server evicts only if more than this percentage of its
+     * instances renew their leases. Eureka uses 85; 0 disables self-preservation.
      */
     percent: int(0, 100),
   }),
@@ -64,12 +66,12 @@ const { model, observe, rules } = vocabulary({
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
-/** Enters another phase, in which the ticks are counted anew. */
+/** Moves an instance from phase `from` to `phase`, and resets its tick count. */
 const enter = (node: Instance, from: Instance["phase"], phase: Instance["phase"]) =>
   node.phase === from ? become<Instance>({ ...node, phase, since: 0 }) : null;
 
 const instance = rules.instance({
-  /** It does not say that it stops. */
+  /** The instance stops without deregistering. */
   Stop: cite("Lease", (node) => (node.since > 0 ? enter(node, "running", "stopped") : null)),
   LoseTouch: cite("Lease", (node) => (node.since > 0 ? enter(node, "running", "cut-off") : null)),
   Return: cite("renew", (node) => enter(node, "cut-off", "running")),
@@ -80,14 +82,14 @@ const network = rules.network({
   Heal: cite("isReplication", ({ isCut }) => (isCut ? become({ isCut: false }) : null)),
 });
 
-/** The end of a lease after a renewal: the time of the renewal has the lease in it already. */
+/** The lease duration after a renewal: Eureka adds the duration twice, on renewal and on expiry. */
 const afterRenewal = (lease: number): number => 2 * lease;
 
 type Limits = { readonly lease: number; readonly percent: number };
 
 /**
- * A server takes in whom it has heard of. Then it forgets the instances whose leases have ended,
- * unless so few have renewed theirs that the network may be to blame.
+ * One tick of a server: registers or renews the instances that sent a heartbeat, then evicts
+ * expired leases, unless so few were renewed that self-preservation applies.
  */
 const tick = ({ leases }: Server, heard: readonly NodeId[], limits: Limits): Server => {
   const { lease, percent } = limits;
@@ -100,18 +102,18 @@ const tick = ({ leases }: Server, heard: readonly NodeId[], limits: Limits): Ser
   return { leases: isAlarmed ? next : new Map([...next].filter(([, left]) => left > 0)) };
 };
 
-/** Ticks are counted as far as they matter: two leases after a stop, and otherwise one tick. */
+/** Ages an instance by one tick, capped at two leases if it has stopped and at 1 otherwise. */
 const older = (node: Instance, { lease }: Limits): Instance => {
   const longest = node.phase === "stopped" ? afterRenewal(lease) : 1;
   return { ...node, since: Math.min(node.since + 1, longest) };
 };
 
 type Node = Server | Instance | Network;
-/** All nodes but the network, with their ids. */
+/** All servers and instances, with their ids. */
 type Others = readonly { readonly id: NodeId; readonly state: Node }[];
 type Hears = (server: NodeId, others: Others, isCut: boolean) => readonly NodeId[];
 
-/** Instances that renew their lease at this server, or at one that can tell it. */
+/** The instances whose renewals reach this server, directly or replicated from a reachable peer. */
 const hears: Hears = (server, others, isCut) =>
   others.flatMap(({ id, state }) =>
     "home" in state && state.phase === "running" && (state.home === server || !isCut) ? [id] : [],
@@ -171,7 +173,7 @@ export default model({
     },
   },
   properties: {
-    /** An instance that runs is listed by its server, whoever else can be reached. */
+    /** A running instance stays registered at its home server, regardless of partitions. */
     "lists-the-living": always(registry, ({ server, instance }) =>
       instance.every(
         ({ self, home, isRunning, since }) =>
@@ -180,14 +182,14 @@ export default model({
           server.every((one) => one.self !== home || one.listed.includes(self)),
       ),
     ),
-    /** An instance that has stopped is listed for less than two leases. */
+    /** A stopped instance is evicted within two lease durations. */
     "forgets-the-dead": always(registry, ({ server, instance }) =>
       instance.every(
         ({ self, isStopped, since, longest }) =>
           !isStopped || since < longest || server.every(({ listed }) => !listed.includes(self)),
       ),
     ),
-    /** Once nothing changes any more, all servers list the same instances. */
+    /** Once changes stop, all servers list the same instances. */
     converges: infinitelyOften(registry, ({ server }) =>
       server.every(
         ({ listed }) =>
@@ -195,46 +197,46 @@ export default model({
           listed.every((id) => server[0]!.listed.includes(id)),
       ),
     ),
-    /** An instance that has stopped is still listed one tick before the end of the second lease. */
+    /** A stopped instance is still listed one tick before the second lease duration ends. */
     "stays-for-two-leases": sometimes(registry, ({ server, instance }) =>
       instance.some(
         ({ self, isStopped, since, longest }) =>
           isStopped && since === longest - 1 && server.some(({ listed }) => listed.includes(self)),
       ),
     ),
-    /** Clients read different things at different servers. */
+    /** Two servers list different numbers of instances, so clients see inconsistent registries. */
     "servers-differ": sometimes(
       registry,
       ({ server }) => new Set(server.map(({ listed }) => listed.length)).size > 1,
     ),
   },
   scenarios: {
-    /** Each server goes on with the instances that it hears of, and differs from the other. */
+    /** Partitioned servers each keep serving their own instances, and their registries diverge. */
     "servers-cut-off": {
       parameters: { ...small, percent: 0 },
       ...upTo({ Stop: 1, Cut: 1, LoseTouch: 0 }),
       expect: { verdict: "holds-within-bounds", states: 828 },
     },
-    /** An instance that cannot reach any server is forgotten, although it runs. */
+    /** A running instance that cannot reach any server is evicted. */
     "instance-cut-off": {
       parameters: { ...small, percent: 0 },
       ...upTo({ Stop: 0, Cut: 0, LoseTouch: 1 }),
       expect: { verdict: "violated", property: "lists-the-living", length: 4 },
     },
-    /** With self-preservation it stays listed. */
+    /** With self-preservation, a running instance stays listed while it is unreachable. */
     "self-preservation": {
       parameters: { ...small, percent: 85 },
       ...upTo({ Stop: 0, Cut: 1, LoseTouch: 1 }),
       outOfReach: ["stays-for-two-leases"],
       expect: { verdict: "holds-within-bounds", states: 1_568 },
     },
-    /** If one of two instances stops, self-preservation lists it for ever. */
+    /** One of two instances stops, which triggers self-preservation, so it stays listed forever. */
     "one-of-two-stops": {
       parameters: { ...small, percent: 85 },
       ...upTo({ Stop: 1, Cut: 0, LoseTouch: 0 }),
       expect: { verdict: "violated", property: "forgets-the-dead", length: 6 },
     },
-    /** Where enough others renew their leases, one that has stopped is forgotten. */
+    /** A stopped instance is evicted, because enough other instances renew their leases. */
     "one-of-three-stops": {
       parameters: { ...small, instances: 3, percent: 50 },
       ...upTo({ Stop: 1, Cut: 0, LoseTouch: 0 }),
@@ -243,7 +245,7 @@ export default model({
     },
   },
   bugs: {
-    /** A server that waits for the other one, as a consistent store would, lists nobody new. */
+    /** A server needs its peer, as a CP store would, so it registers nothing during a partition. */
     "needs-the-other-server": {
       breaks: "lists-the-living",
       in: "servers-cut-off",
@@ -259,7 +261,9 @@ export default model({
         },
       },
     },
-    /** Servers tell each other again what they have been told, and renew the leases of the dead. */
+    /**
+     * Servers forward replicated renewals again, which keeps the leases of dead instances alive.
+     */
     "passes-renewals-on": {
       breaks: "forgets-the-dead",
       in: "servers-cut-off",

@@ -1,15 +1,16 @@
 /**
- * Gossip as services use it to share small states, such as who is up. A node tells another one how
- * much it knows of each node, and gets what it lacks, a little at a time. A node that is silent for
- * long is suspected to have crashed.
+ * Gossip with digests, as services use it to share small state such as membership. A node sends a
+ * peer the highest version that it has from each node, and receives the missing updates, a few per
+ * message. A node whose heartbeats stop for long enough is suspected of having crashed.
  *
  * Source    van Renesse et al., "Efficient Reconciliation and Flow Control for Anti-Entropy
- *           Protocols" (2008), whose method is called Scuttlebutt; van Renesse et al., "A
- *           Gossip-Style Failure Detection Service" (1998), for the heartbeats.
- * Network   keeps the last message of each kind between two nodes, and loses those before it.
- * Left out  What is written: a version stands for it. Nodes that start again: they take a new name.
- * Claims    A digest of one number for each node is enough, however little fits into a message, as
- *           long as older changes are sent first.
+ *           Protocols" (2008), which introduces Scuttlebutt; van Renesse et al., "A Gossip-Style
+ *           Failure Detection Service" (1998), for the heartbeats.
+ * Network   keeps the latest message of each type between two nodes, and loses earlier ones.
+ * Left out  The values written: each is represented by its version. Restarts: a restarted node
+ *           takes a new name.
+ * Claims    A digest of one version number per node is sufficient, however small the messages are,
+ *           provided that older updates are sent first.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -27,21 +28,21 @@ import {
 } from "../language/protocol.ts";
 
 /**
- * Each node numbers its changes. It keeps a value and a heartbeat, and a change of either replaces
- * the one before.
+ * An update to one of a node's two keys, its value or its heartbeat. Each node numbers its own
+ * updates, and a new update supersedes the previous one for the same key.
  */
 const Change = S.Struct({ by: NodeId, of: S.Literal("value", "beat"), version: int(1, 9) });
 type Change = typeof Change.Type;
 const Changes = S.ReadonlySet(Change);
 type Changes = typeof Changes.Type;
 
-/** The last version that a node knows, for each node. */
+/** A Scuttlebutt digest: the highest version known from each node. */
 const Digest = S.ReadonlyMap({ key: NodeId, value: int(0, 9) });
 type Digest = typeof Digest.Type;
 
 const Node = S.Struct({
   known: Changes,
-  /** The number of its own heartbeats since it last had news, for each other node. */
+  /** For each peer, the number of local heartbeats since the last new update from that peer. */
   silence: S.ReadonlyMap({ key: NodeId, value: int(0, "patience") }),
 });
 type Node = typeof Node.Type;
@@ -49,9 +50,11 @@ type Node = typeof Node.Type;
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
     nodes: int(2, 4),
-    /** The number of changes of each node that fit into one message. */
+    /** The number of updates per originating node that fit into one message. */
     room: int(1, 2),
-    /** The silence, in heartbeats, after which a node is suspected. */
+    /**
+     * The failure detector's timeout: the number of heartbeats before a silent peer is suspected.
+     */
     patience: int(1, 5),
   }),
   roles: {
@@ -78,18 +81,18 @@ const digestOf = (known: Changes, ids: readonly NodeId[]): Digest =>
 
 const isSame = (one: Change, other: Change): boolean => one.by === other.by && one.of === other.of;
 
-/** Whether a change is known, or a later one of the same thing. */
+/** Whether `known` contains this update, or a later update to the same key. */
 const has = (known: Changes, change: Change): boolean =>
   [...known].some((one) => isSame(one, change) && one.version >= change.version);
 
-/** Adds what is new, in place of older changes of the same things. */
+/** Merges received updates, replacing older updates to the same keys. */
 const merge = (known: Changes, changes: Changes): Changes => {
   const news = [...changes].filter((change) => !has(known, change));
   const kept = [...known].filter((old) => !news.some((one) => isSame(one, old)));
   return new Set([...kept, ...news]);
 };
 
-/** A node changes something of its own, which gets its next version. */
+/** Records a local update to one key, with the node's next version number. */
 const change = (known: Changes, by: NodeId, of: Change["of"]): Changes =>
   merge(known, new Set([{ by, of, version: versionOf(known, by) + 1 }]));
 
@@ -97,7 +100,7 @@ type Order = (one: Change, other: Change) => number;
 
 const oldestFirst: Order = (one, other) => one.version - other.version;
 
-/** The changes that a node with this digest lacks, as many of each node as there is room for. */
+/** The deltas that a peer with this digest lacks, at most `room` per originating node. */
 const lacking = (known: Changes, digest: Digest, room: number, order = oldestFirst): Changes =>
   new Set(
     [...digest].flatMap(([id, version]) =>
@@ -108,7 +111,7 @@ const lacking = (known: Changes, digest: Digest, room: number, order = oldestFir
     ),
   );
 
-/** Takes in what it did not know. A node of which there is news is not silent. */
+/** Merges received updates, and resets the failure detector for each node with a new version. */
 const learn = ({ known, silence }: Node, changes: Changes): Node => {
   const next = merge(known, changes);
   const hasNews = (id: NodeId): boolean => versionOf(next, id) > versionOf(known, id);
@@ -124,7 +127,7 @@ type Place = {
   readonly parameters: { readonly room: number };
 };
 
-/** Sends what the other one lacks, and its own digest. It is silent if both know the same. */
+/** Replies to a digest with the missing deltas and the local digest, unless the digests match. */
 const answer = (node: Node, { from, digest: theirs }: Asked, place: Place, order?: Order) => {
   const digest = digestOf(node.known, place.nodes.node);
   const changes = lacking(node.known, theirs, place.parameters.room, order);
@@ -167,7 +170,7 @@ const suspects = observe({
 
 type Seen = { readonly self: NodeId; readonly up: boolean; readonly known: Changes };
 
-/** Whether the other node has every change of this one up to the last version that it knows. */
+/** Whether `other` has all of this node's updates up to the highest version that it has seen. */
 const tellsAll = ({ self, known }: Seen, other: Seen): boolean => {
   const last = versionOf(other.known, self);
   return [...known].every(
@@ -185,26 +188,26 @@ export default model({
   initial: { node: ({ peers }) => [become({ known: empty, silence: each(peers, 0) })] },
   rules: { node },
   properties: {
-    /** A node has every change of another one up to the last version that it knows of it. */
+    /** Digests have no gaps: a node has every update of a peer up to the highest version seen. */
     "no-gaps": always(known, ({ node }) =>
       node.every((one) => node.every((other) => tellsAll(one, other))),
     ),
-    /** Once nothing changes any more, all nodes that run know the same. */
+    /** Once updates stop, all live nodes converge to the same state. */
     converges: infinitelyOften(known, ({ node }) => {
       const running = node.filter(({ up }) => up);
       return running.every((one) => running.every((other) => knowsAll(one, other)));
     }),
-    /** A node that has crashed is found out by its silence. */
+    /** The failure detector suspects a node that has crashed. */
     "suspects-the-dead": sometimes(suspects, ({ node }) =>
       node.some(({ self, up }) => !up && node.some((other) => other.suspects.includes(self))),
     ),
-    /** Silence is no proof: a node that runs may be suspected, too. */
+    /** The failure detector is unreliable: it may suspect a live node. */
     "suspects-the-living": sometimes(suspects, ({ node }) =>
       node.some(({ self, up }) => up && node.some((other) => other.suspects.includes(self))),
     ),
   },
   scenarios: {
-    /** One change of a node fits into a message, and two have to be told. */
+    /** A message holds only one update per node, but two updates have to be propagated. */
     "little-room": {
       parameters: { nodes: 2, room: 1, patience: 1 },
       network: "latest",
@@ -214,7 +217,7 @@ export default model({
       outOfReach: ["suspects-the-dead"],
       expect: { verdict: "holds-within-bounds", states: 4_293 },
     },
-    /** A node may learn from one of the others what the third one has changed. */
+    /** With three nodes, an update can reach a node indirectly, through a third node. */
     "three-nodes": {
       parameters: { nodes: 3, room: 1, patience: 1 },
       network: "latest",
@@ -234,7 +237,10 @@ export default model({
     },
   },
   bugs: {
-    /** The digest then says more than the node knows, and nobody sends the older change again. */
+    /**
+     * Newer deltas are sent first, so the receiver's digest covers an older update that it lacks,
+     * and that update is never sent again.
+     */
     "sends-the-newest-first": {
       breaks: "no-gaps",
       in: "little-room",

@@ -1,15 +1,17 @@
 /**
- * Epidemic replication: each node writes to its own copy, and copies become equal by mail to all
- * others, or by comparing two at a time. A write waits for nobody, so that copies differ for a
- * while. A deletion has to leave a trace: without it, the old version comes back from another node.
+ * Epidemic replication: each node writes to its own replica, and replicas converge through direct
+ * mail to all other nodes or through pairwise anti-entropy. Writes do not wait for other nodes, so
+ * replicas diverge temporarily. A deletion must leave a tombstone, or another node would resurrect
+ * the old version.
  *
  * Source    Demers et al., "Epidemic Algorithms for Replicated Database Maintenance" (1987).
- * Network   delivers a mail at most once, in any order. Two nodes compare their copies in one step.
- * Left out  All keys but one, and what is written: a version stands for its value. A deletion is a
- *           version that is kept for ever; in the model `death-certificates` it expires.
- * Claims    An article calls this unfit for many nodes, or for nodes that come and go. A node need
- *           not know all others: whoever still runs ends up alike if each compares with anybody.
- *           Mail alone is not enough, since any of it may be lost.
+ * Network   delivers direct mail at most once, in any order. An anti-entropy exchange between two
+ *           nodes is one atomic step.
+ * Left out  All keys but one, and the values written: each is represented by its version.
+ *           Tombstones are kept forever; in the model `death-certificates` they expire.
+ * Claims    An article calls gossip unsuitable for many nodes or for changing membership. A node
+ *           need not know all others: the live nodes converge if each exchanges with arbitrary
+ *           peers. Direct mail alone is not enough, because any message may be lost.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -23,7 +25,7 @@ import {
   vocabulary,
 } from "../language/protocol.ts";
 
-/** The newest version that a node knows of. The id tells versions with one number apart. */
+/** A version of the replicated value. The writer's id breaks ties between equal numbers. */
 const Version = S.Struct({ number: int(1, 9), by: NodeId, isDeleted: S.Boolean });
 type Version = typeof Version.Type;
 const Copy = S.Struct({ version: S.NullOr(Version) });
@@ -32,9 +34,11 @@ type Copy = typeof Copy.Type;
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
     nodes: int(2, 4),
-    /** Whether a node sends each change to all others. */
+    /** Whether a node sends each update to all other nodes by direct mail. */
     mails: S.Boolean,
-    /** The copy that changes when a node compares its own with another one. */
+    /**
+     * The anti-entropy mode: an exchange updates the peer (push), the initiator (pull), or both.
+     */
     exchange: S.Literal("push", "pull", "both", "none"),
   }),
   roles: {
@@ -56,7 +60,7 @@ const isNewer: IsNewer = (one, other) => {
   return one.number === other.number ? one.by > other.by : one.number > other.number;
 };
 
-/** Returns the copy with the newer version. */
+/** Returns the replica with the newer version. */
 const newer = (one: Copy, other: Copy, isLater: IsNewer = isNewer): Copy =>
   isLater(other.version, one.version) ? other : one;
 
@@ -66,7 +70,7 @@ type Place = {
   readonly parameters: { readonly mails: boolean };
 };
 
-/** A change is a version after the one that the node knows; a deletion is one, too. */
+/** A local write or deletion: creates the next version, and sends it by direct mail if enabled. */
 const change = ({ version }: Copy, isDeleted: boolean, { self, peers, parameters }: Place) => {
   const next: Version = { number: 1 + (version?.number ?? 0), by: self, isDeleted };
   const mails = parameters.mails ? [to(peers, "Mail", { version: next })] : [];
@@ -95,7 +99,7 @@ const areAlike = ({ node }: { readonly node: readonly (Copy | null)[] }): boolea
   return copies.every(({ version }) => same(version, copies[0]!.version));
 };
 
-/** Anti-entropy: two nodes compare their copies. */
+/** An anti-entropy exchange: push, pull or push-pull of the newer version between two nodes. */
 const compare = (node: Copy, other: Copy, exchange: string, isLater: IsNewer = isNewer) => ({
   node: become<Copy>(exchange === "push" ? node : newer(node, other, isLater)),
   partners: [become<Copy>(exchange === "pull" ? other : newer(other, node, isLater))],
@@ -105,7 +109,7 @@ const successor = (id: NodeId, nodes: readonly NodeId[]): NodeId =>
   nodes[(nodes.indexOf(id) + 1) % nodes.length]!;
 
 const three = { nodes: 3, mails: false } as const;
-/** Nobody has to change anything, so that a counterexample has no changes beside the point. */
+/** Writes and deletions are exempt from fairness, so counterexamples have no irrelevant updates. */
 const changes = { limits: { Write: 2, Delete: 1 }, unfair: ["Write", "Delete"] } as const;
 
 export default model({
@@ -125,14 +129,14 @@ export default model({
     },
   },
   properties: {
-    /** No node goes back to an older version. */
+    /** No replica reverts to an older version. */
     "never-goes-back": alwaysStep(versions, (before, after) =>
       before.node.every((old, at) => !isNewer(old, after.node[at] ?? null)),
     ),
-    /** Once nobody writes any more, all copies become equal. */
+    /** Eventual consistency: once writes stop, all live replicas converge. */
     converges: infinitelyOften(running, areAlike),
     "deletes-everywhere": sometimes(versions, ({ node }) => node.every((one) => one?.isDeleted)),
-    /** Two nodes write without knowing of each other. One of them will lose what it wrote. */
+    /** Two nodes write concurrently, so one of the two writes will be lost. */
     "writes-collide": sometimes(versions, ({ node: [one, other] }) =>
       Boolean(one && other && one.number === other.number && one.by !== other.by),
     ),
@@ -148,7 +152,7 @@ export default model({
       ...changes,
       expect: { verdict: "holds-within-bounds", states: 496 },
     },
-    /** Nodes that still run become equal without the one that has crashed. */
+    /** One node crashes, and the live nodes still converge. */
     "one-crashes": {
       parameters: { ...three, exchange: "push" },
       faults: { crash: 1 },
@@ -157,7 +161,7 @@ export default model({
       outOfReach: ["deletes-everywhere"],
       expect: { verdict: "holds-within-bounds", states: 324 },
     },
-    /** Mail alone, and any of it may be lost. */
+    /** Direct mail without anti-entropy, over a lossy network. */
     "direct-mail": {
       parameters: { nodes: 3, mails: true, exchange: "none" },
       lossy: true,
@@ -175,14 +179,14 @@ export default model({
     },
   },
   bugs: {
-    /** The last to speak wins, whatever it knows. */
+    /** Received versions are not compared, so delayed mail overwrites a newer version. */
     "takes-any-version": {
       breaks: "never-goes-back",
       in: "mail-and-comparison",
       length: 3,
       rules: { node: { Mail: (_, { version }) => become({ version }) } },
     },
-    /** Each node tells one other, as in a ring. If that has crashed, nobody else hears of it. */
+    /** Each node pushes only to its ring successor, so one crash stops the propagation. */
     "tells-its-successor-only": {
       breaks: "converges",
       in: "one-crashes",
@@ -194,7 +198,7 @@ export default model({
         },
       },
     },
-    /** Two versions with one number stay beside each other for ever. */
+    /** Without a tie-break by writer id, concurrent versions with equal numbers never converge. */
     "compares-numbers-only": {
       breaks: "converges",
       in: "push-and-pull",

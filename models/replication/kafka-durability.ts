@@ -1,17 +1,18 @@
 /**
- * Kafka acknowledges records before they are on any disk. So several brokers need them, and one
- * that may have lost some must not lead before it has copied them again. The scenarios show which
- * settings of an operator lose records, and after how few failures.
+ * Kafka acknowledges records before they are flushed to any disk. Durability therefore relies on
+ * replication, and a broker that may have lost records must catch up before it can lead. The
+ * scenarios show which configurations lose records, and after how few failures.
  *
- * Source    KIP-966, "Eligible Leader Replicas" (2023). Rules cite it, or the setting that they
- *           obey.
- * Network   none. To copy a log, to acknowledge it and to elect a leader are one step each of the
- *           controller and the replicas that take part. The model `kafka-isr` has the messages.
- * Left out  Brokers that are stopped in good order, and so have lost nothing. Recovery from those
- *           replicas that were the last to be eligible, once none is left.
- * Claims    Articles let a leader wait until all replicas in sync have a record. Without
- *           `acks=all` it does not wait: `acks-one`. With it, all replicas in sync may be one:
- *           `one-in-sync`.
+ * Source    KIP-966, "Eligible Leader Replicas" (2023). Rules cite the KIP, or the setting that
+ *           they implement.
+ * Network   none. Replicating a log, acknowledging it and electing a leader are each one atomic
+ *           step of the controller and the participating replicas. The model `kafka-isr` has the
+ *           messages.
+ * Left out  Clean shutdowns, which lose nothing. Recovery from the last known eligible replicas
+ *           once no eligible replica is left.
+ * Claims    Articles state that a leader waits until all in-sync replicas (the ISR) have a record.
+ *           Without `acks=all` it does not wait: see `acks-one`. With `acks=all`, the ISR may be
+ *           the leader alone: see `one-in-sync`.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -29,16 +30,16 @@ import {
 } from "../language/protocol.ts";
 
 const Epoch = int(0, 9);
-/** The epochs of the records. */
+/** A partition log, with each record represented by its leader epoch. */
 const Log = list(Epoch, 9);
 const Replicas = S.ReadonlySet(NodeId);
 
 const Controller = S.Struct({
   leader: S.NullOr(NodeId),
   epoch: Epoch,
-  /** The replicas in sync. */
+  /** The set of in-sync replicas (ISR). */
   isr: Replicas,
-  /** Other replicas that may lead: nothing was acknowledged since they left. */
+  /** Eligible leader replicas (KIP-966): they left the ISR, but nothing was acknowledged since. */
   eligible: Replicas,
 });
 type Controller = typeof Controller.Type;
@@ -46,7 +47,7 @@ type Controller = typeof Controller.Type;
 const Replica = S.Struct({
   log: Log,
   onDisk: Log,
-  /** False from a start on until the controller knows of it. */
+  /** False from a broker's restart until it has registered with the controller again. */
   isRegistered: S.Boolean,
 });
 type Replica = typeof Replica.Type;
@@ -54,15 +55,15 @@ type Replica = typeof Replica.Type;
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({
     replicas: int(1, 4),
-    /** `min.insync.replicas` */
+    /** Kafka's `min.insync.replicas`: the smallest ISR that may acknowledge a record. */
     minInSync: int(1, 4),
-    /** `acks`: the replicas in sync that a producer waits for. */
+    /** The producer's `acks` setting: wait for all in-sync replicas, or only for the leader. */
     acks: S.Literal("all", "one"),
-    /** `unclean.leader.election.enable` */
+    /** Kafka's `unclean.leader.election.enable`: whether an out-of-sync replica may be elected. */
     unclean: S.Boolean,
-    /** `log.flush.interval.messages=1` */
+    /** Whether every record is flushed to disk on append (`log.flush.interval.messages=1`). */
     flushes: S.Boolean,
-    /** `eligible.leader.replicas.version=1`, which came with KIP-966 */
+    /** Whether KIP-966 is enabled (`eligible.leader.replicas.version=1`). */
     eligible: S.Boolean,
   }),
   history: S.Struct({ acknowledged: Log }),
@@ -84,7 +85,7 @@ const without = (replicas: Controller["isr"], one: NodeId): Controller["isr"] =>
 
 type Settings = { readonly minInSync: number; readonly eligible: boolean };
 
-/** Takes a replica out of those in sync. Before KIP-966, the last one stayed. */
+/** Removes a replica from the in-sync set. Before KIP-966, the last member was never removed. */
 const leave = (node: Controller, id: NodeId, { minInSync, eligible }: Settings): Controller => {
   const leader = node.leader === id ? null : node.leader;
   const isr = without(node.isr, id);
@@ -93,7 +94,7 @@ const leave = (node: Controller, id: NodeId, { minInSync, eligible }: Settings):
 };
 
 const controller = rules.controller({
-  /** The controller has not heard from a broker for a while. */
+  /** The controller fences a broker whose heartbeats have timed out. */
   Fence: cite("KIP-966", (node, { replica }, { parameters }) =>
     node.isr.has(replica) ? become(leave(node, replica, parameters)) : null,
   ),
@@ -126,7 +127,7 @@ const has = (log: Replica["log"], acknowledged: Replica["log"]): boolean =>
 
 const safe = { replicas: 2, minInSync: 2 } as const;
 const bounds = { symmetric: true, limits: { Write: 1, Elect: 2, Fence: 2 } } as const;
-/** Brokers that lose their power, and start again. */
+/** A fault budget of `count` broker power losses and as many restarts. */
 const losses = (count: number) => ({ powerLoss: count, restart: count });
 const holds = (states: number) => ({ verdict: "holds-within-bounds", states }) as const;
 const loses = (property: "survives" | "leader-completeness", length: number) =>
@@ -183,7 +184,7 @@ export default model({
           : null,
       ),
     },
-    /** A follower copies the log of the leader, and is in sync. */
+    /** A follower catches up with the leader's log and joins the in-sync set. */
     Copy: {
       role: "controller",
       with: "replica",
@@ -201,7 +202,7 @@ export default model({
         };
       }),
     },
-    /** All replicas in sync have the log of the leader. */
+    /** Acknowledges the leader's log once every in-sync replica has it. */
     Acknowledge: {
       role: "controller",
       with: "replica",
@@ -218,7 +219,9 @@ export default model({
           : null;
       }),
     },
-    /** A broker that has started again may have lost records. */
+    /**
+     * A restarted broker may have lost records, so the controller revokes its eligibility to lead.
+     */
     Register: {
       role: "controller",
       with: "replica",
@@ -243,11 +246,11 @@ export default model({
     },
   },
   properties: {
-    /** A leader has all that was ever acknowledged. */
+    /** A running leader has every acknowledged record. */
     "leader-completeness": always(logs, ({ controller: [leader], replica, history }) =>
       replica.every(({ id, works, log }) => id !== leader || !works || has(log, history)),
     ),
-    /** Some replica has all that was ever acknowledged, even if nobody leads. */
+    /** Durability: some replica has every acknowledged record, even if there is no leader. */
     survives: always(logs, ({ replica, history }) => replica.some(({ log }) => has(log, history))),
     "elects-again": sometimes(led, ({ controller: [epoch] }) => epoch! > 1),
     acknowledges: sometimes(logs, ({ history }) => history.length > 0),
@@ -260,36 +263,36 @@ export default model({
       faults: losses(1),
       expect: holds(4_324),
     },
-    /** All replicas that have to be in sync lose their power. */
+    /** As many brokers as `min.insync.replicas` lose power, and with it their unflushed records. */
     "two-losses": { ...bounds, parameters: safe, faults: losses(2), expect: loses("survives", 6) },
-    /** Each record is on a disk before anybody knows of it. */
+    /** Every record is flushed to disk before it is replicated or acknowledged. */
     "flushes-each-record": {
       ...bounds,
       parameters: { ...safe, flushes: true },
       faults: losses(2),
       expect: holds(1_995),
     },
-    /** A leader that is alone in sync acknowledges records that nobody else has. */
+    /** With `min.insync.replicas=1`, the leader acknowledges records that no other replica has. */
     "one-in-sync": {
       ...bounds,
       parameters: { ...safe, minInSync: 1 },
       faults: losses(1),
       expect: loses("survives", 5),
     },
-    /** Before KIP-966, the last replica in sync led again, whatever it had lost. */
+    /** Before KIP-966, the last in-sync replica was re-elected even if it had lost records. */
     "last-replica-standing": {
       ...bounds,
       parameters: { ...safe, eligible: false },
       faults: losses(1),
       expect: loses("leader-completeness", 9),
     },
-    /** The leader alone has a record when its producer is told that it is safe. */
+    /** With `acks=1`, a record is acknowledged while only the leader has it. */
     "acks-one": {
       ...bounds,
       parameters: { ...safe, acks: "one" },
       expect: loses("leader-completeness", 4),
     },
-    /** A replica leads that has left those in sync, since no other one is there. */
+    /** An out-of-sync replica is elected, because no in-sync replica is available. */
     "unclean-election": {
       ...bounds,
       parameters: { ...safe, minInSync: 1, unclean: true },
@@ -297,7 +300,7 @@ export default model({
     },
   },
   bugs: {
-    /** Replicas stay eligible although records are acknowledged again, which they do not have. */
+    /** A fenced replica stays eligible to lead, although it misses newly acknowledged records. */
     "keeps-all-eligible": {
       breaks: "leader-completeness",
       in: "three-replicas",
@@ -312,7 +315,9 @@ export default model({
         },
       },
     },
-    /** The controller does not hear that a replica may have lost records. */
+    /**
+     * A restarted broker does not re-register, so the controller trusts a log that lost records.
+     */
     "trusts-what-starts-again": {
       breaks: "leader-completeness",
       in: "one-loss",

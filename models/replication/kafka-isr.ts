@@ -1,24 +1,24 @@
 /**
- * Kafka copies one partition to several brokers. Its leader acknowledges a record once all replicas
- * in sync have it, and a controller makes one of these the next leader. A record is lost if a
- * follower drops the wrong end of its log: the bugs are what Kafka had to mend there.
+ * Kafka's replication of one partition across several brokers. The leader acknowledges a record
+ * once all in-sync replicas (the ISR) have it, and a controller elects the next leader from the
+ * ISR. Records are lost if a follower truncates its log at the wrong offset; the bugs show what
+ * Kafka had to fix there.
  *
- * Source    KIP-101, KIP-279 and KIP-320 for logs that differ, KIP-497 for changes of the replicas
- *           in sync; `Kip320.tla` in the repository `hachikuji/kafka-specification`. Rules cite
- *           the KIP, or the setting.
- * Network   delivers the last fetch of a follower, and the last answer to it. What the controller
- *           decides may arrive at any time, again and again, or never.
- * Left out  What records say: one is known by its offset and the epoch of its leader. How brokers
- *           elect the controller. Loss of power, elections of replicas that are not in sync, and
- *           producers that do not wait have a model of their own, `kafka-durability`.
- * Claims    Articles let ZooKeeper elect the leaders of partitions. It elects the controller, which
- *           then assigns leaders. They also say that a leader only has to wait for all replicas in
- *           sync. That is not enough: a replica that throws away the wrong records, or comes back
- *           into sync too early, loses what was acknowledged. All bugs here are of this kind.
- * Figures   A search written for this protocol alone found 752 states of two replicas, two records
- *           and two crashes. There, both replicas know of an election at once, and one that starts
- *           again truncates its log in the same step. Here both take messages, which may be late:
- *           `restarts` has 2,130 states with one crash.
+ * Source    KIP-101, KIP-279 and KIP-320 for log divergence, KIP-497 for ISR changes; `Kip320.tla`
+ *           in the repository `hachikuji/kafka-specification`. Rules cite the KIP, or the setting.
+ * Network   delivers a follower's latest fetch request, and the latest response to it. Messages
+ *           from the controller may be delayed, duplicated or lost.
+ * Left out  Record contents: a record is identified by its offset and leader epoch. The election of
+ *           the controller. Power loss, unclean leader election and producers that do not wait for
+ *           the ISR are in a separate model, `kafka-durability`.
+ * Claims    Articles state that ZooKeeper elects partition leaders. It elects the controller, which
+ *           then assigns the leaders. They also state that a leader only has to wait for the ISR.
+ *           That is not sufficient: a replica that truncates the wrong records, or rejoins the ISR
+ *           too early, loses acknowledged records. All bugs here are of this kind.
+ * Figures   A checker written for this protocol alone found 752 states for two replicas, two
+ *           records and two crashes. There, both replicas learn of an election immediately, and a
+ *           restarted replica truncates its log in the same step. Here both require messages, which
+ *           may be delayed: `restarts` has 2,130 states with one crash.
  */
 import {
   add,
@@ -132,13 +132,13 @@ export default model({
     },
   },
   properties: {
-    /** The leader that the controller has chosen has all that was ever acknowledged. */
+    /** The leader chosen by the controller has every acknowledged record. */
     "leader-completeness": always(promised, ({ controller: [leader], replica, history }) =>
       replica.every(
         ({ id, log }) => id !== leader || commonLength(history, log) === history.length,
       ),
     ),
-    /** All replicas in sync have what anybody has acknowledged who takes itself for the leader. */
+    /** Every in-sync replica has the records acknowledged by any leader, including a stale one. */
     "strong-isr": always(partition, ({ controller: [chosen], replica }) =>
       replica.every(
         ({ leads, log, highWatermark }) =>
@@ -149,7 +149,7 @@ export default model({
           ),
       ),
     ),
-    /** Two logs are the same up to the lower one of their high watermarks. */
+    /** Any two logs are equal up to the lower of their high watermarks. */
     "log-matching": always(partition, ({ replica }) =>
       replica.every((one) =>
         replica.every(
@@ -162,16 +162,16 @@ export default model({
       replica.every(({ log, highWatermark }) => highWatermark <= log.length),
     ),
     acknowledges: sometimes(promised, ({ history }) => history.length > 0),
-    /** Two replicas take themselves for the leader. */
+    /** Two replicas both believe that they are the leader. */
     "two-leaders": sometimes(
       partition,
       ({ replica }) => replica.filter(({ leads }) => leads).length > 1,
     ),
-    /** Two logs have different records at one offset, so that one of them has to be cut. */
+    /** Two logs have different records at the same offset, so one of them must be truncated. */
     diverges: sometimes(partition, ({ replica }) =>
       replica.some((one) => replica.some((other) => !logsAgree(one.log, other.log))),
     ),
-    /** A replica has left those in sync, and has come back. */
+    /** A replica has left the in-sync set and rejoined it. */
     "comes-back": sometimes(
       partition,
       ({ controller: [chosen], replica }) =>
@@ -179,14 +179,14 @@ export default model({
     ),
   },
   scenarios: {
-    /** Leaders change faster than replicas hear of it. */
+    /** The leader changes faster than the replicas learn of the changes. */
     elections: {
       ...two,
       limits: upTo(2, 2, 0),
       outOfReach: ["comes-back"],
       expect: { verdict: "holds-within-bounds", states: 2_050 },
     },
-    /** A leader goes on alone, until the other one has caught up. */
+    /** The in-sync set shrinks to the leader alone, and expands when the follower catches up. */
     shrinks: {
       ...two,
       limits: upTo(1, 2, 1),
@@ -199,7 +199,7 @@ export default model({
       outOfReach: ["comes-back"],
       expect: { verdict: "holds-within-bounds", states: 2_130 },
     },
-    /** A leader that is alone in sync accepts no records. */
+    /** With `min.insync.replicas=2`, a leader that is the only in-sync replica rejects records. */
     "two-in-sync": {
       ...two,
       parameters: { replicas: 2, minInSync: 2 },
@@ -221,21 +221,23 @@ export default model({
     },
   },
   bugs: {
-    /** KIP-101: a follower throws away what it does not know to be acknowledged, and then leads. */
+    /** KIP-101: a follower truncates its log to its high watermark, and is then elected leader. */
     "truncates-to-the-high-watermark": {
       breaks: "leader-completeness",
       in: "elections",
       length: 9,
       rules: { replica: { LeaderAndIsr: truncatesToWatermark } },
     },
-    /** KIP-279: a follower keeps records of an epoch of which its leader has none. */
+    /** KIP-279: a follower keeps records from an epoch of which its leader has no records. */
     "compares-offsets-only": {
       breaks: "log-matching",
       in: "elections",
       length: 10,
       rules: { replica: { Fetch: comparesOffsets } },
     },
-    /** KIP-320: a follower is counted before it has heard of an election, and truncates later. */
+    /**
+     * KIP-320: the leader counts a fetch from an older epoch, and that follower truncates later.
+     */
     "answers-any-epoch": {
       breaks: "strong-isr",
       in: "three-replicas-two-elections",
@@ -244,7 +246,7 @@ export default model({
       obsolete: { replica: { LeaderAndIsr: isOld } },
       rules: { replica: { Fetch: answersAnyEpoch } },
     },
-    /** Takes answers of any epoch, too: then two replicas are enough. */
+    /** Neither fetches nor responses are fenced by epoch, which loses records with two replicas. */
     "ignores-epochs": {
       breaks: "leader-completeness",
       in: "elections",
@@ -252,21 +254,21 @@ export default model({
       obsolete: { replica: { LeaderAndIsr: isOld } },
       rules: { replica: { Fetch: answersAnyEpoch, Fetched: takesAnyAnswer } },
     },
-    /** A replica comes back with all that its new leader knows to be acknowledged, and no more. */
+    /** A follower rejoins the in-sync set on reaching a new leader's stale high watermark. */
     "joins-at-the-high-watermark": {
       breaks: "strong-isr",
       in: "shrinks",
       length: 11,
       rules: { replica: { Fetch: joinsAtWatermark } },
     },
-    /** The controller has let a replica come back, and the leader does not know it yet. */
+    /** The leader does not wait for a replica that the controller has already added to the ISR. */
     "counts-old-members-only": {
       breaks: "strong-isr",
       in: "shrinks",
       length: 8,
       rules: { replica: { Produce: countsOldMembers } },
     },
-    /** The controller does not ask which decision a leader wants to change. */
+    /** The controller applies an AlterIsr request without checking that its version is current. */
     "ignores-versions": {
       breaks: "strong-isr",
       in: "shrinks",

@@ -1,16 +1,19 @@
 /**
- * Reads and writes by quorums: of N copies of a value, a write waits until W have it, and a read
- * asks R and returns the newest. If R + W > N, each read asks a copy that has the last write.
+ * A quorum-replicated register: with N replicas, a write waits for W acknowledgements, and a read
+ * queries R replicas and returns the newest value. If R + W > N, every read quorum includes a
+ * replica with the last completed write.
  *
  * Source    Attiya, Bar-Noy & Dolev, "Sharing Memory Robustly in Message-Passing Systems" (1995).
- *           Its only writer knows the last version; here are several, which ask for it first.
- * Network   may deliver any message again and again, in any order, or never. Nodes crash, and
- *           replicas start again with what they have written.
- * Left out  What is written: each coordinator writes its own id.
- * Claims    Articles say that R + W > N makes reads consistent. That is so for a read that begins
- *           after the write. Of two reads beside it, the first may return the new value, and the
- *           second the old one (`answers-at-once`). A read has to store what it has found before it
- *           answers (`repairs-first`); to do so later is no help (`repairs-later`).
+ *           The paper's single writer knows the latest version; this model has several writers,
+ *           which query it first.
+ * Network   may duplicate, reorder or lose any message. Nodes crash, and replicas restart with
+ *           their durable state.
+ * Left out  The values written: each coordinator writes its own id.
+ * Claims    Articles state that R + W > N makes reads consistent. That holds for a read that starts
+ *           after the write has completed. Of two reads concurrent with a write, the first may
+ *           return the new value and the second the old one (`answers-at-once`). A read must write
+ *           back its result before it returns (`repairs-first`); asynchronous read repair does not
+ *           help (`repairs-later`).
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -28,29 +31,31 @@ import { callOf, clients, newer, nextOf, nothing, Version } from "./shared/versi
 const Call = int(0, 9);
 
 const Coordinator = S.Struct({
-  /** It first asks for versions, and then stores one, unless it answers a read at once. */
+  /**
+   * An operation has a query phase and a store phase; a read without write-back skips the second.
+   */
   phase: S.Literal("idle", "asking", "storing"),
   does: S.Literal("read", "write"),
-  /** The number of its last call, which tells late answers to an earlier one. */
+  /** The sequence number of the current operation, used to discard replies to earlier ones. */
   call: Call,
-  /** Replicas that have answered in this phase. */
+  /** The replicas that have replied in the current phase. */
   answers: S.ReadonlySet(NodeId),
-  /** The newest version that it has found, then the one that it stores. */
+  /** The newest version seen in the query phase, then the version written in the store phase. */
   version: Version,
 });
 type Coordinator = typeof Coordinator.Type;
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
-    /** Each serves one client. */
+    /** The number of coordinators, each of which serves one client. */
     coordinators: int(1, 3),
     /** The number of replicas, N. */
     nodes: int(1, 5),
-    /** R, the answers for which a coordinator waits when it asks for versions. */
+    /** The read quorum R: the number of replies that the query phase waits for. */
     read: int(1, "nodes"),
-    /** W, the answers for which it waits when it stores one. */
+    /** The write quorum W: the number of acknowledgements that the store phase waits for. */
     write: int(1, "nodes"),
-    /** When a read stores what it has found: never, after its answer, or before it. */
+    /** Read repair: a read writes back its result never, after it returns, or before it returns. */
     repair: S.Literal("none", "after", "before"),
   }),
   history: clients.history,
@@ -153,7 +158,7 @@ export default model({
   name: "quorum-register",
   source: "Attiya, Bar-Noy & Dolev 1995",
   population: ({ coordinators, nodes }) => ({ coordinator: coordinators, replica: nodes }),
-  /** Then every R replicas share one with every W. */
+  /** The register is linearizable if every read quorum intersects every write quorum. */
   predicts: ({ nodes, read, write }) => (read + write > nodes ? "holds" : "violated"),
   grid: { nodes: "1..3", read: "1..3", write: "1..3" },
   defaults: { repair: () => "before" },
@@ -184,36 +189,38 @@ export default model({
     },
   },
   properties: {
-    /** All answers can be explained by one order of the calls, as if there were a single copy. */
+    /** The history of client reads and writes is linearizable. */
     linearizable: clients.property,
     reads: sometimes(results, ({ coordinator }) => coordinator.includes(true)),
   },
   scenarios: {
-    /** Two of three replicas share one with any other two. `bounds` shows all sizes. */
+    /** N = 3 and R = W = 2, so any two quorums intersect. The `bounds` command tries all sizes. */
     "two-of-three": {
       parameters: three,
       ...upTo(1, 1),
       expect: { verdict: "holds-within-bounds", states: 2_239 },
     },
-    /** R + W = N: the read asks the replica that does not have the write yet. */
+    /** R + W = N: a read may query only the replica that has not received the write. */
     "one-of-two": {
       parameters: { ...two, write: 1 },
       ...upTo(1, 1),
       expect: { verdict: "violated", property: "linearizable", length: 10 },
     },
-    /** A client reads the new value, and then the old one, while the write goes on. */
+    /** Without read repair, a client reads the new value and then the old one during a write. */
     "answers-at-once": {
       parameters: { ...two, repair: "none" },
       ...upTo(1, 2),
       expect: { verdict: "violated", property: "linearizable", length: 10 },
     },
-    /** The second read may be faster than the repair. */
+    /**
+     * With asynchronous read repair, a second read may overtake the repair and see the old value.
+     */
     "repairs-later": {
       parameters: { ...two, repair: "after" },
       ...upTo(1, 2),
       expect: { verdict: "violated", property: "linearizable", length: 10 },
     },
-    /** Once a read has answered, W replicas have what it returned. */
+    /** A read writes its result back to W replicas before it returns, as in ABD. */
     "repairs-first": {
       parameters: two,
       ...upTo(1, 2),
@@ -224,7 +231,7 @@ export default model({
       ...upTo(2, 1),
       expect: { verdict: "holds-within-bounds", states: 3_782 },
     },
-    /** A write that nobody finishes may take effect much later, or never. */
+    /** A write whose coordinator crashes may take effect much later, or never. */
     restarts: {
       parameters: two,
       ...upTo(1, 1),
@@ -233,14 +240,14 @@ export default model({
     },
   },
   bugs: {
-    /** One replica that says twice that it has the value passes for two. */
+    /** A duplicate acknowledgement from one replica counts twice towards the write quorum. */
     "counts-answers-twice": {
       breaks: "linearizable",
       in: "repairs-first",
       length: 12,
       rules: { coordinator: { Stored: countsTwice } },
     },
-    /** The answer to an earlier read was right when it was sent. */
+    /** A coordinator accepts a delayed reply to an earlier operation, which has a stale version. */
     "takes-late-answers": {
       breaks: "linearizable",
       in: "repairs-first",
@@ -248,14 +255,14 @@ export default model({
       rules: { coordinator: { Holds: takesLateAnswers } },
       obsolete: { coordinator: undefined },
     },
-    /** A writer that goes by what it knows may write an older version than there is. */
+    /** A writer skips the query phase, so its version may be older than the latest one. */
     "writes-without-asking": {
       breaks: "linearizable",
       in: "two-writers",
       length: 17,
       rules: { coordinator: { Write: writesAtOnce } },
     },
-    /** A value that is stored late replaces a newer one. */
+    /** A replica does not compare versions, so a delayed Store overwrites a newer value. */
     "takes-any-version": {
       breaks: "linearizable",
       in: "repairs-first",
@@ -266,7 +273,7 @@ export default model({
         },
       },
     },
-    /** A replica answers before the value is on its disk. */
+    /** A replica acknowledges a write without persisting it, and loses it in a restart. */
     "forgets-in-a-restart": {
       breaks: "linearizable",
       in: "restarts",

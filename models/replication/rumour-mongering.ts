@@ -1,15 +1,17 @@
 /**
- * Rumours: a node that has heard something new tells it to one node after the other. It stops when
- * too many have known it already. That costs little, but a rumour may die out before all have heard
- * it.
+ * Rumour mongering: a node with a new update sends it to one peer after another, and loses interest
+ * after too many contacts with peers that already have it. This is cheap, but a rumour may die out
+ * before it reaches every node.
  *
  * Source    Demers et al., "Epidemic Algorithms for Replicated Database Maintenance" (1987).
- * Network   none. A node tells another one in one step.
- * Left out  All rumours but one. Rounds: one node at a time tells another one.
- * Claims    An article lets a rumour go on until all nodes have it. Nobody knows when that is: it
- *           ends when interest is lost. So nodes have to compare their copies now and then, too.
- * Figures   The paper says that 20 % of many nodes miss a rumour with k = 1, and 6 % with k = 2. By
- *           the steps of this model it is 20.3 % and 6.0 % of 200 nodes, with a coin and feedback.
+ * Network   none. A contact between two nodes is one atomic step.
+ * Left out  All rumours but one. Rounds: contacts happen one at a time.
+ * Claims    An article has a rumour spread until all nodes have it. No node can detect that: a
+ *           rumour ends when its spreaders lose interest. Periodic anti-entropy is therefore needed
+ *           as well.
+ * Figures   The paper gives a residue (the fraction of nodes that miss a rumour) of 20 % for k = 1
+ *           and 6 % for k = 2. This model gives 20.3 % and 6.0 % for 200 nodes, with coin and
+ *           feedback.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -24,9 +26,9 @@ import {
 import { expected, type Rumour } from "./shared/rumours.ts";
 
 const Node = S.Struct({
-  /** It has not heard the rumour, spreads it, or knows it and has lost interest. */
+  /** SIR states: has not heard the rumour, is spreading it, or has it but has lost interest. */
   phase: S.Literal("susceptible", "infective", "removed"),
-  /** Contacts that count towards losing interest. */
+  /** The number of contacts so far that count towards losing interest in the rumour. */
   counted: int(0, "k"),
 });
 type Node = typeof Node.Type;
@@ -34,13 +36,15 @@ type Node = typeof Node.Type;
 const { model, observe } = vocabulary({
   parameters: S.Struct({
     nodes: int(2, 6),
-    /** The k of the paper: the greater it is, the longer a node goes on. */
+    /** The paper's k: the greater it is, the longer a node keeps spreading the rumour. */
     k: int(1, 4),
-    /** Interest ends after k contacts that count, or after each of them with a chance of 1 in k. */
+    /** A node stops spreading after k counted contacts, or with probability 1/k after each. */
     stops: S.Literal("coin", "counter"),
-    /** With feedback only contacts with nodes that knew the rumour count, and otherwise all. */
+    /**
+     * With `feedback`, only contacts with informed nodes count towards stopping; with `blind`, all.
+     */
     notices: S.Literal("feedback", "blind"),
-    /** Whether nodes also compare their copies, two at a time. */
+    /** Whether nodes also run pairwise anti-entropy as a backup for the rumour. */
     compares: S.Boolean,
   }),
   roles: { node: { state: Node } },
@@ -55,7 +59,7 @@ const removed: Node = { phase: "removed", counted: 0 };
 const isSusceptible = ({ phase }: Node): boolean => phase === "susceptible";
 const isInfective = ({ phase }: Node): boolean => phase === "infective";
 
-/** A contact counts: the coin has k sides, of which one ends the interest. */
+/** A node's state after a counted contact. Side 1 of the k-sided coin ends its interest. */
 const tired = ({ counted }: Node, side: number, { k, stops }: Rumour): Node => {
   const isOver = stops === "coin" ? side === 1 : counted + 1 === k;
   if (isOver) return removed;
@@ -100,18 +104,18 @@ export default model({
     },
   },
   properties: {
-    /** In the end all nodes know the rumour. */
+    /** Eventually every node has the rumour. */
     "everybody-hears": infinitelyOften(phases, ({ node }) => !node.includes("susceptible")),
-    /** In the end nobody spends any more messages on it. */
+    /** Eventually no node is spreading the rumour any more. */
     ends: infinitelyOften(phases, ({ node }) => !node.includes("infective")),
-    /** The rumour dies out, and some have not heard it. */
+    /** The rumour dies out before it has reached every node. */
     "dies-out": sometimes(
       phases,
       ({ node }) => node.includes("susceptible") && !node.includes("infective"),
     ),
     "reaches-all": sometimes(phases, ({ node }) => !node.includes("susceptible")),
   },
-  /** A rumour alone may always miss one of three nodes or more. */
+  /** With three or more nodes and no anti-entropy, a rumour can always miss a node. */
   predicts: ({ nodes, compares }) => {
     if (nodes < 3) return "n/a";
     return compares ? "holds" : "violated";
@@ -123,31 +127,31 @@ export default model({
       expected(rumour, (missed) => missed / rumour.nodes),
   },
   scenarios: {
-    /** Two nodes tell each other what both know, and lose interest before the others have heard. */
+    /** Two informed nodes contact each other and lose interest before reaching the other nodes. */
     "rumour-alone": {
       parameters: { nodes: 4, k: 1, stops: "coin", notices: "feedback", compares: false },
       expect: { verdict: "violated", property: "everybody-hears", length: 3 },
     },
-    /** More patience makes it less likely, and still possible. */
+    /** A greater k makes it less likely that the rumour misses a node, but not impossible. */
     "patient-rumour": {
       parameters: { nodes: 5, k: 2, stops: "counter", notices: "feedback", compares: false },
       expect: { verdict: "violated", property: "everybody-hears", length: 5 },
     },
-    /** Nodes that the rumour has missed hear of it when they compare their copies with others. */
+    /** Anti-entropy delivers the update to the nodes that the rumour has missed. */
     "rumour-and-comparison": {
       parameters: { nodes: 4, k: 2, stops: "coin", notices: "blind", compares: true },
       expect: { verdict: "holds-within-bounds", states: 76 },
     },
   },
   bugs: {
-    /** Nodes that compare only what is still told do not find what was missed. */
+    /** Anti-entropy covers only hot rumours, so it cannot repair a rumour that has died out. */
     "compares-hot-rumours-only": {
       breaks: "everybody-hears",
       in: "rumour-and-comparison",
       length: 2,
       joint: { Compare: { role: "node", with: "node", when: isInfective } },
     },
-    /** Nobody can stop by knowing that all have heard: the messages go on for ever. */
+    /** Nodes never lose interest. None can detect that all are informed, so messages never stop. */
     "never-loses-interest": {
       breaks: "ends",
       in: "rumour-and-comparison",

@@ -1,14 +1,15 @@
 /**
- * Sloppy quorums: where one of the N homes of a value is not reached, another node stands in for
- * it, and hands the value over later. So writes hardly ever fail, but a read may miss the last
- * one although R + W > N.
+ * Sloppy quorums with hinted handoff: if one of a key's N home nodes is unreachable, a fallback
+ * node stores the write and hands it off later. Writes therefore rarely fail, but a read may miss
+ * the last write even though R + W > N.
  *
  * Source    DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store" (2007).
- * Network   none. A call is one step of all nodes that it reaches, and any other may seem down.
- * Left out  All clients but one, and what is written: a version stands for its value. Reads at
- *           nodes that stand in, which need not have the last write either.
- * Claims    Articles say that a read returns the last write if R + W > N. With a single node that
- *           stands in it need not (`one-stands-in`), even if the client has written it itself.
+ * Network   none. A request is one atomic step of the nodes that it reaches; any other node may
+ *           appear to be down.
+ * Left out  All clients but one, and the values written: each is represented by its version. Reads
+ *           from fallback nodes, which need not have the last write either.
+ * Claims    Articles state that a read returns the last write if R + W > N. A single fallback node
+ *           breaks that (`one-stands-in`), even for a client that reads its own write.
  */
 import { Schema as S } from "@effect/schema";
 import { always, become, cite, int, NodeId, sometimes, vocabulary } from "../language/protocol.ts";
@@ -17,25 +18,27 @@ const Version = int(0, 9);
 
 const Node = S.Struct({
   version: Version,
-  /** The home for which it has the version; null for a home itself. */
+  /**
+   * The handoff hint: the home node for which this node stores the version; null on a home node.
+   */
   standsInFor: S.NullOr(NodeId),
 });
 type Node = typeof Node.Type;
 
 const { model, observe } = vocabulary({
   parameters: S.Struct({
-    /** The number of homes, N. */
+    /** N, the number of home nodes (the key's preferred replicas). */
     homes: int(1, 4),
-    /** Further nodes, which may stand in. */
+    /** The number of fallback nodes, which can store writes for unreachable home nodes. */
     others: int(0, 2),
-    /** R, the homes that a read has to reach. */
+    /** The read quorum R: the number of home nodes that a read must reach. */
     read: int(1, "homes"),
-    /** W, the nodes that a write has to reach, homes or not. */
+    /** The write quorum W: the number of nodes, home or fallback, that a write must reach. */
     write: int(1, "homes"),
   }),
   roles: {
     client: {
-      /** The last version that it has written, and the one that it has seen last. */
+      /** The client's last written version, and the version that it last read or wrote. */
       state: S.Struct({ written: Version, seen: Version }),
     },
     node: { state: Node, ordered: "the first ones are the homes" },
@@ -44,7 +47,9 @@ const { model, observe } = vocabulary({
 
 // ── Steps ───────────────────────────────────────────────────────────────────────────────────────
 
-/** The home for which each of the nodes stands in: the first ones that are not reached. */
+/**
+ * Assigns each fallback node in a write an unreached home node as its hint; home nodes get null.
+ */
 const hintsFor = (reached: readonly NodeId[], homes: readonly NodeId[]) => {
   const missing = homes.filter((home) => !reached.includes(home));
   const others = reached.filter((id) => !homes.includes(id));
@@ -117,12 +122,12 @@ export default model({
     },
   },
   properties: {
-    /** The client has never seen less than what it has written. */
+    /** Read-your-writes: the client never reads a version older than its last write. */
     "reads-the-last-write": always(
       copies,
       ({ client: [client] }) => client!.seen === client!.written,
     ),
-    /** Once nobody stands in any more, W homes have the last write. */
+    /** Once all hints have been handed off, W home nodes have the last write. */
     "comes-home": always(copies, ({ client: [client], node }) => {
       const upToDate = node.filter(({ version }) => version === client!.written);
       return node.some(({ standsIn }) => standsIn) || upToDate.length >= node[0]!.write;
@@ -130,20 +135,22 @@ export default model({
     "stands-in": sometimes(copies, ({ node }) => node.some(({ standsIn }) => standsIn)),
   },
   scenarios: {
-    /** The write reaches one home and the node that stands in, and the read the other homes. */
+    /**
+     * The write reaches one home node and a fallback node; the read reaches the other home nodes.
+     */
     "one-stands-in": {
       parameters: { ...two, others: 1 },
       limits: { Write: 1 },
       expect: { verdict: "violated", property: "reads-the-last-write", length: 2 },
     },
-    /** Without further nodes these are the quorums of the model `quorum-register`. */
+    /** Without fallback nodes, the quorums are strict, as in the model `quorum-register`. */
     "homes-only": {
       parameters: { ...two, others: 0 },
       limits: { Write: 2 },
       outOfReach: ["stands-in"],
       expect: { verdict: "holds-within-bounds", states: 10 },
     },
-    /** Two nodes may stand in, and in the end the homes have all that they were given. */
+    /** Two fallback nodes accept writes, and later hand them off to the home nodes. */
     "hands-over": {
       parameters: { ...two, others: 2 },
       limits: { Write: 2, Read: 0 },
@@ -151,7 +158,7 @@ export default model({
     },
   },
   bugs: {
-    /** The node that stands in forgets the value, and its home has never got it. */
+    /** A fallback node discards a hinted write without delivering it to the home node. */
     "forgets-too-early": {
       breaks: "comes-home",
       in: "hands-over",

@@ -1,13 +1,14 @@
 /**
- * HotStuff with two phases: a leader collects votes as certificates, and replicas lock on them. So
- * all loyal replicas decide the same, although one of four lies. Without the lock, a new leader
- * that does not know of the decision could bring about another one.
+ * Two-phase HotStuff: a leader aggregates votes into quorum certificates, and replicas lock on
+ * them. All loyal replicas decide the same value, even if one of four is Byzantine. Without the
+ * lock, a new leader that is unaware of a decision could get a different value decided.
  *
  * Source    Malkhi & Nayak, "HotStuff-2: Optimal Two-Phase Responsive BFT" (2023), section 4.
- * Network   delivers every message of a loyal replica once, in any order. Who sent it is known.
- *           Timers expire at any time.
- * Left out  Blocks and their chain: there is one decision. A leader does not wait for the reports
- *           of all loyal replicas, so that a lock which it does not know of may cost it its view.
+ * Network   delivers every message of a loyal replica once, in any order, over authenticated
+ *           channels. Timers may fire at any time.
+ * Left out  Blocks and their chain: there is a single decision. A leader does not wait for the
+ *           NewView messages of all loyal replicas, so a lock that it has not seen may make its
+ *           view fail.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -28,7 +29,7 @@ import { agree, allDecide, leaderOf, quorumOf, valueOf } from "./shared/views.ts
 const View = int(0, "views - 1");
 const Value = S.Literal("a", "b");
 const Vote = signed({ view: View, value: Value });
-/** The second vote, for a value that has a certificate of first ones. */
+/** The second-phase vote, for a value that has a quorum certificate of first-phase votes. */
 const Commit = signed({ view: View, value: Value });
 const Lock = S.NullOr(certificate(Vote, "quorum"));
 type Lock = typeof Lock.Type;
@@ -39,7 +40,7 @@ const Replica = S.Struct({
   phase: S.Literal("new", "voted", "committed"),
   locked: Lock,
   decided: S.NullOr(Value),
-  /** For the leader of the view: what replicas are locked on, and the votes for the proposal. */
+  /** Leader only: the locks that replicas have reported in NewView messages for this view. */
   reports: S.ReadonlySet(Report),
   hasProposed: S.Boolean,
   votes: S.ReadonlySet(Vote),
@@ -78,7 +79,7 @@ type Rules = ReturnType<typeof rules.replica>;
 
 const rank = (lock: Lock): number => lock?.view ?? -1;
 
-/** Whether a replica votes for a proposal with this certificate. */
+/** The voting rule: whether a replica accepts a proposal justified by this quorum certificate. */
 type Trusts = (node: Replica, justify: Lock) => boolean;
 
 const propose = (trusts: Trusts): Rules["Propose"] =>
@@ -183,7 +184,7 @@ const replica = rules.replica({
   ),
 });
 
-/** Whether a replica has come to this phase of a view, or is in a later view. */
+/** Whether a replica has reached the given phase of a view, or is in a later view. */
 const isPast = (node: Replica, view: number, phase: "voted" | "committed"): boolean =>
   view < node.view || (view === node.view && [phase, "committed"].includes(node.phase));
 
@@ -226,7 +227,7 @@ export default model({
   },
   rules: { replica },
   properties: {
-    /** No two loyal replicas decide differently. */
+    /** No two loyal replicas decide different values. */
     agreement: always(decided, agree),
     "all-decide": sometimes(decided, allDecide),
   },
@@ -238,7 +239,7 @@ export default model({
     },
   },
   bugs: {
-    /** Without the lock, a new leader may not know of what was decided. */
+    /** Replicas ignore their locks, so a new leader unaware of a decision can overturn it. */
     "votes-without-lock": {
       breaks: "agreement",
       in: "two-views",

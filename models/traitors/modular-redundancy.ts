@@ -1,13 +1,15 @@
 /**
- * Modular redundancy: modules do the same work, and two voters take the majority of their results.
- * So one faulty module of three does no harm. A sensor that tells each module something else is
- * harder to bear: beside it, a single lying module among five is too much.
+ * N-modular redundancy: identical modules compute the same result, and two voters each take the
+ * majority. This masks one faulty module of three. A Byzantine sensor that sends each module a
+ * different input is harder to tolerate: combined with it, even one Byzantine module of five makes
+ * the voters disagree.
  *
  * Source    Lamport, Shostak & Pease, "The Byzantine Generals Problem" (1982), section 6.
- * Network   synchronous rounds: a message arrives in the round after it was sent, who sent it is
- *           known, and its absence is noticed. A traitor says anything to anybody, or nothing.
- * Left out  The work itself: a module passes on what it has read, since all compute the same.
- *           Modules crash only while they tell the voters, to whom an earlier crash looks alike.
+ * Network   synchronous rounds: a message arrives in the next round, its sender is authenticated,
+ *           and a missing message is detected. A traitor may send anything to any node, or nothing.
+ * Left out  The computation: a module outputs its input, since all modules compute the same
+ *           function. Modules crash only while sending to the voters, which cannot distinguish that
+ *           from an earlier crash.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -26,18 +28,18 @@ type Value = typeof Value.Type;
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
-    /** All nodes: N modules, two voters, and the sensor if it is a node. */
+    /** The total number of nodes: N modules, two voters, and the sensor if there is one. */
     nodes: int(5, 10),
     /**
-     * Nodes that lie, of any role. A module whose output is frozen is one of them: it is not
-     * silent, but goes on telling an old value, which is wrong by now.
+     * The number of Byzantine nodes, of any role. A module with a stuck output counts as one: it is
+     * not silent, but keeps sending a stale value.
      */
     traitors: int(0, "nodes"),
-    /** Modules that may crash, so that a voter hears nothing from them. */
+    /** The number of modules that may crash before their result has reached every voter. */
     crashes: int(0, "nodes - 2"),
     /**
-     * 1: the sensor is a node, and may lie. 0: all modules know the same value from the start. It
-     * is high, which is harder to keep than low, since a tie counts as low.
+     * 1: the sensor is a node, and may be Byzantine. 0: all modules start with the input `high`,
+     * which is the harder case, because a tied vote yields `low`.
      */
     sensor: int(0, 1),
   }),
@@ -47,7 +49,7 @@ const { model, observe, rules, to } = vocabulary({
     module: {
       state: S.Struct({
         value: S.NullOr(Value),
-        /** The voters that hear its result: both, unless it crashes before it has told them. */
+        /** The voters that receive this module's result: both, unless it crashes while sending. */
         reaches: S.ReadonlySet(NodeId),
       }),
       receives: { Reading: { value: Value } },
@@ -87,7 +89,7 @@ const module = rules.module({
 
 type Rules = ReturnType<typeof rules.voter>;
 
-/** Accepts one result from each node that may vote. */
+/** A voter's receive rule: accepts one result from each sender that `mayVote` allows. */
 const hear = (mayVote: (from: NodeId, modules: readonly NodeId[]) => boolean): Rules["Result"] =>
   cite("6, majority voting", (node, { from, round, value }, { nodes }) =>
     round === 2 && mayVote(from, nodes.module) && !node.results.has(from)
@@ -100,10 +102,10 @@ type Vote = (results: readonly Value[], modules: number) => Value;
 const moreThanHalf = (results: readonly Value[], voters: number): Value =>
   2 * results.filter((value) => value === "high").length > voters ? "high" : "low";
 
-/** Silent modules do not count: the majority is one of those that are present. */
+/** The majority of the results received; silent modules are not counted. */
 const majority: Vote = (results) => moreThanHalf(results, results.length);
 
-/** Decides in round 2, when every result has arrived that will ever arrive. */
+/** A voter decides in round 2, by which time every result that was sent has arrived. */
 const decide = (vote: Vote): Rules["Round"] =>
   cite("6, majority voting", (node, { round }, { nodes }) => {
     if (round < 2) return become(node);
@@ -112,7 +114,7 @@ const decide = (vote: Vote): Rules["Round"] =>
   });
 
 const voter = rules.voter({
-  // A lying sensor could otherwise vote, too.
+  // Accept results from modules only, or a Byzantine sensor could cast a vote too.
   Result: hear((from, modules) => modules.includes(from)),
   Round: decide(majority),
 });
@@ -131,10 +133,10 @@ export default model({
   defaults: { crashes: () => 0, sensor: () => 0 },
   population: (sizes) => ({ sensor: sizes.sensor, module: modulesOf(sizes), voter: 2 }),
   traitors: "traitors",
-  /** More than half of the modules that are present have to be loyal: N >= 2K + 1 for K liars. */
+  /** A majority of the non-crashed modules must be loyal: N >= 2K + 1 for K traitors. */
   predicts: ({ nodes, traitors, crashes, sensor }) => {
     if (traitors > 0 && nodes <= traitors + 1) return "n/a";
-    // A lying sensor can divide the modules evenly; one more lie or crash then splits the voters.
+    // A Byzantine sensor can split the modules evenly; one more fault then splits the voters.
     const isSplit = sensor === 1 && traitors > 0 && traitors + crashes > 1;
     const present = modulesOf({ nodes, sensor }) - crashes;
     return !isSplit && present > 2 * traitors ? "holds" : "violated";
@@ -153,9 +155,9 @@ export default model({
   },
   rules: { sensor, module, voter },
   properties: {
-    /** Loyal voters have the same output. */
+    /** All loyal voters produce the same output. */
     agree: always(values, ({ voter }) => !decided(voter) || new Set(voter).size <= 1),
-    /** Where all loyal modules have the same value, it is the output of each loyal voter. */
+    /** Fault masking: if all loyal modules have the same value, every loyal voter outputs it. */
     masks: always(values, ({ module, voter }) => {
       const [value, ...others] = new Set(module);
       const isCommon = value !== undefined && value !== null && others.length === 0;
@@ -164,7 +166,7 @@ export default model({
     "all-high": sometimes(values, ({ voter }) => voter.every((output) => output === "high")),
   },
   scenarios: {
-    /** Triple modular redundancy: the other two modules outvote the one that lies. */
+    /** Triple modular redundancy: two loyal modules outvote the Byzantine one. */
     "one-of-three-lies": {
       parameters: { nodes: 5, traitors: 1 },
       expect: { verdict: "holds-within-bounds", states: 211, generated: 211, depth: 17 },
@@ -177,22 +179,24 @@ export default model({
       parameters: { nodes: 7, traitors: 2 },
       expect: { verdict: "holds-within-bounds", states: 5_441, generated: 5_441, depth: 21 },
     },
-    /** Silence does less harm than lies: one module that is left is enough. */
+    /** Crashes are easier to tolerate than Byzantine faults: one surviving module is enough. */
     "two-of-three-crash": {
       parameters: { nodes: 5, traitors: 0, crashes: 2 },
       expect: { verdict: "holds-within-bounds", states: 336, generated: 336, depth: 21 },
     },
-    /** The sensor tells each module what it likes, but each module tells both voters the same. */
+    /** A Byzantine sensor equivocates, but each module sends both voters the same result. */
     "sensor-lies": {
       parameters: { nodes: 6, traitors: 1, sensor: 1 },
       expect: { verdict: "holds-within-bounds", states: 879, generated: 879, depth: 21 },
     },
-    /** Five modules bear two liars among them, but not one beside a lying sensor. */
+    /** Five modules tolerate two Byzantine modules, but not one plus a Byzantine sensor. */
     "sensor-and-module-lie": {
       parameters: { nodes: 8, traitors: 2, sensor: 1 },
       expect: { verdict: "violated", property: "agree", length: 12 },
     },
-    /** A crash is enough as well, if only one voter has heard the module before. */
+    /**
+     * With a Byzantine sensor, a module that crashes after reaching one voter splits the voters.
+     */
     "sensor-lies-and-module-crashes": {
       parameters: { nodes: 7, traitors: 1, sensor: 1, crashes: 1 },
       expect: { verdict: "violated", property: "agree", length: 9 },

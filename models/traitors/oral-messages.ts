@@ -1,13 +1,14 @@
 /**
- * OM(m): loyal lieutenants obey one order, and a loyal commander's own, though some generals lie.
- * Each passes on what it has heard, and obeys the majority in the end. Three generals cannot bear a
- * single traitor; four can, but no longer if they exchange messages for one round too many.
+ * The oral messages algorithm OM(m) for Byzantine agreement: all loyal lieutenants obey the same
+ * order, which is the commander's if the commander is loyal. Each lieutenant relays the orders that
+ * it receives, and finally obeys the majority. Three generals cannot tolerate one traitor; four
+ * can, unless they run one round too many.
  *
  * Source    Lamport, Shostak & Pease, "The Byzantine Generals Problem" (1982), section 3.
- * Network   synchronous rounds: a message arrives in the round after it was sent, who sent it is
- *           known, and its absence is noticed. A traitor says anything to anybody, or nothing.
- * Left out  Nothing. The recursion of the paper is unrolled: OM(m - k) among the generals who are
- *           not in a path of k relays is the exchange of the messages that extend this path.
+ * Network   synchronous rounds: a message arrives in the next round, its sender is authenticated,
+ *           and a missing message is detected. A traitor may send anything to any node, or nothing.
+ * Left out  Nothing. The paper's recursion is unrolled: OM(m - k) among the generals outside a path
+ *           of k relays is the exchange of the messages that extend that path.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -25,7 +26,7 @@ import {
 } from "../language/protocol.ts";
 import { agree, allDecide, obey, Order } from "./shared/generals.ts";
 
-/** The lieutenants that relayed the order, each once; empty if the commander sent it. */
+/** A relay path: the distinct lieutenants that relayed an order; empty if it came directly. */
 const Path = list(NodeId, "m").pipe(
   S.filter((path) => new Set(path).size === path.length || "Expected nobody twice"),
 );
@@ -35,10 +36,10 @@ type Reports = ReadonlySet<typeof Report.Type>;
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
-    /** The commander and its lieutenants. */
+    /** The number of generals: the commander and its lieutenants. */
     nodes: int(3, 10),
     traitors: int(0, "nodes"),
-    /** The number of times that lieutenants pass an order on, as in OM(m). */
+    /** The m of OM(m): the number of rounds in which lieutenants relay orders. */
     m: int(0, 10),
   }),
   synchronous: true,
@@ -61,7 +62,7 @@ const commander = rules.commander({
   ),
 });
 
-/** The order that arrived along a path, if any did. */
+/** The order received along a relay path, if any. */
 const told = (heard: Reports, path: Path): Order | undefined => {
   for (const report of heard) if (isSame(report.path, path)) return report.order;
   return undefined;
@@ -70,7 +71,7 @@ const told = (heard: Reports, path: Path): Order | undefined => {
 const isSame = (a: Path, b: Path): boolean =>
   a.length === b.length && a.every((id, at) => id === b[at]);
 
-/** Every path of this many lieutenants. */
+/** All relay paths that consist of `relays` distinct lieutenants. */
 const pathsOf = (lieutenants: Path, relays: number): readonly Path[] =>
   relays === 0
     ? [[]]
@@ -81,7 +82,7 @@ const pathsOf = (lieutenants: Path, relays: number): readonly Path[] =>
 
 type Vote = (own: Order, said: readonly Order[]) => Order;
 
-/** The default order is to retreat, also in a tie. */
+/** The majority of the orders; a tie yields the default order, retreat. */
 const majority: Vote = (own, said) => {
   const votes = [own, ...said];
   return 2 * votes.filter((order) => order === "attack").length > votes.length
@@ -89,7 +90,7 @@ const majority: Vote = (own, said) => {
     : "retreat";
 };
 
-/** The value of a path: the majority of its own report and the values that others relay. */
+/** The recursive majority of OM(m): over the order received along `path` and its relayed values. */
 const obtain = (heard: Reports, path: Path, peers: Path, relays: number, vote: Vote): Order => {
   const others = relays === 0 ? [] : peers.filter((id) => !path.includes(id));
   const said = others.map((id) => obtain(heard, [...path, id], peers, relays - 1, vote));
@@ -99,7 +100,7 @@ const obtain = (heard: Reports, path: Path, peers: Path, relays: number, vote: V
 type Rules = ReturnType<typeof rules.lieutenant>;
 type Fits = (path: Path, from: NodeId, commander: NodeId | undefined) => boolean;
 
-/** Accepts the first report of each path, in its round, if the path is valid for its sender. */
+/** Accepts the first report for each relay path, if its round and sender match that path. */
 const hear = (fits: Fits): Rules["Report"] =>
   cite("3, OM(m), step 2", (node, { from, round, path, order }, { self, nodes }) => {
     const onTime = round === path.length + 1;
@@ -109,7 +110,9 @@ const hear = (fits: Fits): Rules["Report"] =>
     return become({ ...node, heard: add(node.heard, { path, order }) });
   });
 
-/** Replaces missing reports by a retreat, relays those of this round, and decides in the last. */
+/**
+ * A lieutenant's round: defaults missing reports to retreat, then relays them or finally decides.
+ */
 const passOn = (relaysOf: (m: number) => number, vote: Vote): Rules["Round"] =>
   cite("3, OM(m), steps 2 and 3", (node, { round }, { self, peers, parameters }) => {
     const relays = relaysOf(parameters.m);
@@ -192,7 +195,7 @@ export default model({
       lieutenant: ({ heard }) => [...heard].map(({ path, order }) => wording(path, order)),
     }),
     vote: {
-      /** The order that it was told itself, and those that the others seem to have been told. */
+      /** A lieutenant's majority inputs: the commander's order, and the value obtained per peer. */
       counts: observe({
         lieutenant: ({ heard }, { nodes, peers, parameters: { m } }) => {
           const others = m === 0 ? [] : peers;
@@ -214,7 +217,7 @@ export default model({
       parameters: { nodes: 4, traitors: 1 },
       expect: { verdict: "holds-within-bounds", states: 222, generated: 222, depth: 13 },
     },
-    /** More rounds than traitors do harm: OM(2) runs OM(1) among three generals, which fails. */
+    /** Too many rounds break agreement: OM(2) runs OM(1) among three generals, which fails. */
     "four-generals-one-round-too-many": {
       parameters: { nodes: 4, traitors: 1, m: 2 },
       expect: { verdict: "violated", property: "ic1", length: 10 },

@@ -1,16 +1,16 @@
 /**
- * PBFT: replicas execute the same requests in the same order, although some of them lie. A primary
- * proposes an order, and the others execute what a quorum has voted for twice. If the primary
- * fails, the next one has to prove with signatures what was voted for, or two replicas could
- * execute different requests.
+ * PBFT: replicas execute the same requests in the same order, even if some are Byzantine. A primary
+ * assigns sequence numbers (slots), and replicas execute a request after two voting phases, prepare
+ * and commit. After a view change, the new primary must prove with signed certificates which
+ * requests were prepared, or two replicas could execute different requests.
  *
  * Source    Castro & Liskov, "Practical Byzantine Fault Tolerance" (1999), section 4.
- * Network   delivers every message of a loyal replica once, in any order. Who sent it is known.
- *           Timers expire at any time.
- * Left out  How clients send requests, and how a replica that is behind fetches the state: it has
- *           it with the proof. Nor is anything sent again: replicas show each other the proof of a
- *           checkpoint instead. A primary sends its pre-prepare as a prepare, too, so that one kind
- *           of certificate has all signatures. View changes are sent to the next primary only.
+ * Network   delivers every message of a loyal replica once, in any order, over authenticated
+ *           channels. Timers may fire at any time.
+ * Left out  Client request messages. State transfer: a lagging replica takes the state from the
+ *           checkpoint proof. Retransmission: replicas broadcast checkpoint proofs instead. A
+ *           primary also sends a prepare with its pre-prepare, so that one type of certificate
+ *           holds all signatures. View-change messages go to the next primary only.
  */
 import {
   add,
@@ -56,10 +56,10 @@ import { quorumOf } from "./shared/views.ts";
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
-/** A client may be a traitor, too, and has no vote. */
+/** Whether a vote is signed by a replica. A Byzantine client can sign too, but has no vote. */
 const mayVote = ({ by }: Vote, { nodes }: Place): boolean => nodes.replica.includes(by);
 
-/** Takes a checkpoint for stable as soon as enough replicas have signed it. */
+/** Marks a checkpoint as stable once a quorum of replicas has signed it. */
 const settleIfSigned = (
   node: Replica,
   stable: NonNullable<Replica["stable"]>,
@@ -72,7 +72,7 @@ const settleIfSigned = (
   return isEnough ? settle(node, stable, place, restore) : become(node);
 };
 
-/** Executes what is committed, as far as no slot is missing. */
+/** Executes committed requests in slot order, up to the first gap, and takes checkpoints. */
 const execute = (node: Replica, place: Place, ...sends: Send[]): Outcome<Replica> => {
   const { self, peers, nodes, parameters } = place;
   const slot = node.executed.length + 1;
@@ -82,7 +82,7 @@ const execute = (node: Replica, place: Place, ...sends: Send[]): Outcome<Replica
     return become(node, ...sends);
   const state = [...node.executed, request];
   const done = { ...node, executed: state, commits: without(node.commits, slot) };
-  // Nobody waits for the null request.
+  // The null request has no client, so it gets no reply.
   const told = request === "null" ? [] : [to(nodes.client, "Reply", { slot, request })];
   if (slot % parameters.interval > 0) return execute(done, place, ...sends, ...told);
   const vote = { slot, state, by: self };
@@ -92,13 +92,15 @@ const execute = (node: Replica, place: Place, ...sends: Send[]): Outcome<Replica
   return execute(next.state, place, ...sends, ...told, shown, ...next.sends);
 };
 
-/** Whether a vote can never count for a replica: it has another order, or needs none. */
+/**
+ * Whether a vote is obsolete: of an old view, below the stable checkpoint, or for another request.
+ */
 const isUseless = (node: Replica, { view, slot, request }: Order): boolean =>
   view < node.view ||
   isStable(node, slot) ||
   (view === node.view && (node.accepted.get(slot) ?? request) !== request);
 
-/** Sends a commit as soon as enough replicas have prepared what it has accepted itself. */
+/** Broadcasts a commit once enough replicas have prepared the request accepted for this slot. */
 const commitIfPrepared = (node: Replica, slot: number, place: Place, ...sends: Send[]) => {
   const { view, accepted, prepares } = node;
   const request = accepted.get(slot);
@@ -196,7 +198,9 @@ const windows = observe({
   replica: (node, context) =>
     [...node.accepted.keys()].every((slot) => isInWindow(node, slot, context)),
 });
-/** Null for a replica that is down. */
+/**
+ * Observes whether each replica has executed all slots and leads the last view; null if crashed.
+ */
 const progress = observe({
   replica: ({ executed }, { parameters, up, ...context }) =>
     up
@@ -220,14 +224,14 @@ const makesProgress: typeof haveAll = (seen) =>
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
 
 const earliest: Choose = (one, other) => (one.view < other.view ? one : other);
-/** Takes all that it has missed for null requests. */
+/** Faulty state transfer: fills every slot that the replica has missed with the null request. */
 const skip: Restore = ({ executed }, { slot }) =>
   Array.from({ length: slot }, (_, at) => executed[at] ?? "null");
 
-/** A bug with which two replicas execute different requests in two views. */
+/** Common fields of the bugs that violate agreement across a view change. */
 const disagreeing = { breaks: "agreement", in: "two-views" } as const;
 
-/** Two slots, of which the second is open once all have the state after the first. */
+/** Two slots with a window of one: slot 2 opens once the checkpoint after slot 1 is stable. */
 const oneByOne = { slots: 2, window: 1, interval: 1 };
 
 export default model({
@@ -273,19 +277,24 @@ export default model({
   },
   rules: { replica, client },
   properties: {
-    /** No two loyal replicas execute different requests in one slot. */
+    /** No two loyal replicas execute different requests in the same slot. */
     agreement: always(executed, ({ replica }) =>
       replica.every((one) => replica.every((other) => areAlike(one, other))),
     ),
-    /** A loyal replica has executed what a client is told. */
+    /** Every result that a client accepts was executed by a loyal replica. */
     answers: always(answers, ({ replica, client }) =>
       client.flat().every(([slot, told]) => replica.some((done) => done[slot - 1] === told)),
     ),
-    /** No replica uses more slots than it has room for. */
+    /** No replica accepts a slot outside the window between its low and high watermarks. */
     window: always(windows, ({ replica }) => replica.every(Boolean)),
-    /** In the end all replicas have executed all slots, if the last primary is loyal and up. */
+    /**
+     * At quiescence all live replicas have executed all slots, if the last view's primary is loyal
+     * and up.
+     */
     progress: atQuiescence(progress, makesProgress),
-    /** The view changes end in a view with a loyal primary, and then nothing is left undone. */
+    /**
+     * Eventually all live replicas execute all slots, if the last view's primary is loyal and up.
+     */
     "gets-there": eventually(progress, makesProgress),
     "all-execute": sometimes(progress, haveAll),
   },
@@ -300,24 +309,26 @@ export default model({
       countsVotes: true,
       expect: { verdict: "holds-within-bounds", states: 382 },
     },
-    /** Three loyal replicas, to which each vote is delivered by itself. */
+    /** Three loyal replicas, with each vote delivered as a separate step (no vote counting). */
     "single-votes": {
       parameters: { nodes: 3, traitors: 0, views: 2, slots: 1, requests: 1 },
       expect: { verdict: "holds-within-bounds", states: 6_463 },
     },
-    /** Two loyal replicas and a traitor, each of whose lies is delivered by itself. */
+    /**
+     * Two loyal replicas and a traitor, with each Byzantine message delivered as a separate step.
+     */
     "single-lies": {
       parameters: { nodes: 3, traitors: 1, views: 1, slots: 1, requests: 1 },
       expect: { verdict: "violated", property: "progress", length: 4 },
     },
-    /** Nobody lies, and the first primary is silent from the start. */
+    /** No traitors, but the first primary is down from the start. */
     "silent-primary": {
       parameters: { nodes: 4, traitors: 0, views: 2, slots: 1 },
       countsVotes: true,
       down: ["replica1"],
       expect: { verdict: "holds-within-bounds", states: 62 },
     },
-    /** Two loyal replicas cannot do anything without the third one. */
+    /** With one traitor among three replicas, the two loyal ones are not a quorum. */
     "three-replicas": {
       parameters: { nodes: 3, traitors: 1, views: 2, slots: 1 },
       countsVotes: true,

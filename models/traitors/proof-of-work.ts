@@ -1,21 +1,22 @@
 /**
- * Proof of work: miners agree on a chain of blocks, although nobody knows who takes part. A block
- * costs work, each names the one before it by its hash, and the longest chain counts. A payment is
- * taken to be final once it has some confirmations: its own block, and those on top of it.
+ * Proof of work: miners agree on a chain of blocks without knowing who participates. Each block
+ * costs work and references its predecessor by hash, and the longest chain wins. A payment is
+ * considered final after enough confirmations, counting its own block and the blocks on top of it.
  *
  * Source    Nakamoto, "Bitcoin: A Peer-to-Peer Electronic Cash System" (2008), sections 4, 5, 11.
- * Network   delivers each block once to everybody, as late as it likes, and in any order.
- * Left out  Payments: the first block of the honest miners stands for the one with the payment.
- *           Difficulty: a search tries every order in which miners may find blocks, however
- *           unlikely. The attacker begins below the payment, and never leaves its own fork.
- * Claims    "A block that all have verified is final" is wrong: with one confirmation it has been
- *           verified by all, and two late blocks undo it (`one-confirmation`). No number of
- *           confirmations is enough for sure. They make an attack unlikely, and only as long as
- *           the attacker has less than half of the work: with 51 per cent it always wins at last.
- * Figures   The chance to catch up after so many confirmations: to draw level, not to be ahead.
- *           Rosenfeld, "Analysis of Hashrate-Based Double Spending" (2012), has it exactly;
- *           Nakamoto's section 11 approximates it: for a tenth of the work and six confirmations
- *           it finds less than half of that.
+ * Network   delivers each block once to every miner, with unbounded delay and in any order.
+ * Left out  Payments: the first honest block represents the one with the payment. Difficulty: the
+ *           search tries every order in which miners can find blocks, however unlikely. The
+ *           attacker forks before the payment, and never abandons its fork.
+ * Claims    "A block that all have verified is final" is false: a block with one confirmation has
+ *           been verified by all, and two late blocks revert it (`one-confirmation`). No number of
+ *           confirmations gives certainty. Confirmations make an attack unlikely, and only while
+ *           the attacker has less than half of the hash power: with 51 per cent it always wins
+ *           eventually.
+ * Figures   The probability that the attacker catches up (ties, rather than leads) after a given
+ *           number of confirmations. Rosenfeld, "Analysis of Hashrate-Based Double Spending"
+ *           (2012), gives the exact value. Nakamoto's section 11 approximates it, and gets less
+ *           than half of that value for a tenth of the hash power and six confirmations.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -31,21 +32,21 @@ import {
   vocabulary,
 } from "../language/protocol.ts";
 
-/** The finder of each block, the first one first: a hash stands for all that came before, too. */
+/** A chain, as the miner of each block, oldest first. Like a hash, it identifies all ancestors. */
 const Chain = list(NodeId, 20);
 type Chain = typeof Chain.Type;
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
-    /** Blocks, with its own, that a payment needs to be taken as final. */
+    /** The confirmations that make a payment final, counting the payment's own block. */
     confirmations: int(1, 6),
-    /** Blocks that the attacker can find in time; 0: there is no attacker. */
+    /** The number of blocks that the attacker can mine; 0 means that there is no attacker. */
     blocks: int(0, 7),
-    /** Honest miners. One stands for all that hear of each other's blocks at once. */
+    /** The number of honest miners. Each represents a group that shares its blocks instantly. */
     miners: int(1, 3),
-    /** Whether a miner switches to a chain that is as long as its own. */
+    /** Whether a miner switches to a competing chain of equal length. */
     tie: S.Literal("stays", "switches"),
-    /** The attacker's part of all work, in per cent. The figures need it, and no search does. */
+    /** The attacker's share of the hash power, in per cent. Used for the probabilities only. */
     share: int(0, 100),
   }),
   roles: {
@@ -71,7 +72,7 @@ const miner = rules.miner({
       to(peers, "Block", { chain: longer }),
     );
   }),
-  // A block whose predecessor is unknown waits for it.
+  // An orphan block stays in flight until its parent has arrived.
   Block: cite("5, steps 5 and 6", (node, { chain }, { parameters: { tie } }) => {
     const previous = chain.slice(0, -1);
     if (![...node.blocks].some((block) => areSame(block, previous))) return null;
@@ -99,12 +100,12 @@ const chains = observe({
   }),
 });
 
-// ── Figures ─────────────────────────────────────────────────────────────────────────────────────
+// ── Attack probabilities ────────────────────────────────────────────────────────────────────────
 
 const sum = (count: number, term: (index: number) => number): number =>
   Array.from({ length: count }, (_, index) => term(index)).reduce((all, one) => all + one, 0);
 
-/** The number of ways to choose `count` out of so many. */
+/** The binomial coefficient: the number of ways to choose `count` of `from` items. */
 const choose = (from: number, count: number): number =>
   count === 0 ? 1 : (choose(from - 1, count - 1) * from) / count;
 
@@ -114,8 +115,9 @@ interface Race {
 }
 
 /**
- * Rosenfeld's formula. It is twice the chance to find as many blocks as there are confirmations
- * before the others do: whoever is behind then draws level as often as one who is ahead.
+ * The probability that the attacker catches up, by Rosenfeld's formula. It is twice the probability
+ * that the attacker mines `confirmations` blocks before the honest miners do, because catching up
+ * from behind is exactly as likely as being ahead.
  */
 const catchesUp = ({ confirmations, share }: Race): number => {
   const [q, p] = [share / 100, 1 - share / 100];
@@ -125,7 +127,9 @@ const catchesUp = ({ confirmations, share }: Race): number => {
   );
 };
 
-/** Nakamoto takes the attacker's blocks to be Poisson-distributed around their mean. */
+/**
+ * Nakamoto's catch-up probability, which treats the attacker's block count as Poisson-distributed.
+ */
 const approximated = ({ confirmations, share }: Race): number => {
   const [q, p] = [share / 100, 1 - share / 100];
   if (q >= p) return 1;
@@ -160,17 +164,17 @@ export default model({
   },
   rules: { miner, attacker },
   properties: {
-    /** A block with enough confirmations stays in the chain of a miner. */
+    /** Finality: a block with enough confirmations is never removed from a miner's chain. */
     final: alwaysStep(chains, (before, after) =>
       before.miner.every(({ confirmed }, at) =>
         areSame(confirmed, after.miner[at]!.chain.slice(0, confirmed.length)),
       ),
     ),
-    /** The chain of a miner never gets shorter. */
+    /** A miner's chain never gets shorter. */
     grows: alwaysStep(chains, (before, after) =>
       before.miner.every(({ chain }, at) => chain.length <= after.miner[at]!.chain.length),
     ),
-    /** Once all blocks have arrived, nobody has a longer chain than another. */
+    /** Once all blocks have been delivered, all miners' chains have the same length. */
     "equally-long": atQuiescence(
       chains,
       ({ miner }) => new Set(miner.map(({ chain }) => chain.length)).size <= 1,
@@ -180,37 +184,41 @@ export default model({
     ),
   },
   scenarios: {
-    /** One block more than there are confirmations is enough, whatever its share of the work. */
+    /**
+     * An attacker that mines one block more than the confirmations wins, whatever its hash power.
+     */
     "four-blocks-against-three": {
       parameters: { confirmations: 3 },
       limits: { Find: 6 },
       expect: { verdict: "violated", property: "final", length: 11 },
     },
-    /** The attacker finds as many blocks as the payment has confirmations: one too few. */
+    /** The attacker mines as many blocks as the payment has confirmations, which is one too few. */
     "three-blocks-against-three": {
       parameters: { confirmations: 3, blocks: 3 },
       limits: { Find: 6 },
       expect: { verdict: "holds-within-bounds", states: 159, generated: 276, depth: 13 },
     },
-    /** Where miners give way to a chain that is as long as theirs, to draw level is enough. */
+    /** If miners switch to a chain of equal length, the attacker only needs a tie. */
     "ties-go-to-the-attacker": {
       parameters: { confirmations: 3, blocks: 3, tie: "switches" },
       limits: { Find: 6 },
       expect: { verdict: "violated", property: "final", length: 9 },
     },
-    /** All miners have verified the block, as the one miner here stands for all of them. */
+    /**
+     * A block that every miner has verified is still reverted. The one miner represents them all.
+     */
     "one-confirmation": {
       parameters: { confirmations: 1 },
       limits: { Find: 6 },
       expect: { verdict: "violated", property: "final", length: 5 },
     },
-    /** Nobody attacks: blocks that come late do the same. */
+    /** Without any attacker, delayed blocks of an honest miner also revert a confirmed block. */
     "two-honest-miners": {
       parameters: { confirmations: 2, blocks: 0, miners: 2 },
       limits: { Find: 5 },
       expect: { verdict: "violated", property: "final", length: 8 },
     },
-    /** Both forks together have one block less than it takes. */
+    /** Two honest forks with four blocks in total: one too few to revert a confirmed block. */
     "two-honest-miners-and-four-blocks": {
       parameters: { confirmations: 2, blocks: 0, miners: 2 },
       limits: { Find: 4 },
@@ -228,7 +236,7 @@ export default model({
         },
       },
     },
-    /** A block that comes before its predecessor is lost, and all that follow it. */
+    /** A block that arrives before its parent is dropped, so its descendants are never accepted. */
     "loses-early-blocks": {
       breaks: "equally-long",
       in: "two-honest-miners-and-four-blocks",

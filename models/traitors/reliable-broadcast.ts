@@ -1,12 +1,12 @@
 /**
- * Reliable broadcast: all loyal nodes deliver the same value, or none does, whoever has sent it.
- * Nodes repeat what they hear, and deliver what enough others have repeated, so that a traitor
- * cannot tell each something else. Four nodes bear one traitor; among three, its silence is enough
- * to stop the others.
+ * Bracha's reliable broadcast: either all loyal nodes deliver the same value or none delivers, even
+ * if the sender is Byzantine. Nodes echo the value that they receive, and deliver only a value that
+ * enough nodes support, which defeats equivocation. Four nodes tolerate one traitor; among three, a
+ * silent traitor blocks the others.
  *
  * Source    Bracha, "Asynchronous Byzantine Agreement Protocols" (1987), section 3.
- * Network   delivers every message of a loyal node once, in any order. Who sent it is known.
- * Left out  Nothing. A node forgets votes that it no longer needs.
+ * Network   delivers every message of a loyal node once, in any order, over authenticated channels.
+ * Left out  Nothing. A node discards votes that it no longer needs.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -28,12 +28,12 @@ const Value = S.Literal("a", "b");
 type Value = typeof Value.Type;
 const Votes = S.ReadonlySet(S.Struct({ by: NodeId, value: Value }));
 type Votes = typeof Votes.Type;
-/** The value of each step that the node has taken; null: not yet. */
+/** A node's state: the values that it has echoed, sent Ready for and delivered; null until then. */
 const Node = S.Struct({
   echoed: S.NullOr(Value),
   ready: S.NullOr(Value),
   delivered: S.NullOr(Value),
-  /** The first echo of each node, and the first time that it was ready; its own included. */
+  /** The first Echo from each node, including this one; `readies` does the same for Ready. */
   echoes: Votes,
   readies: Votes,
 });
@@ -43,11 +43,11 @@ const votes = { Echo: { value: Value }, Ready: { value: Value } };
 const Parameters = S.Struct({
   nodes: int(2, 7),
   traitors: int(0, "nodes"),
-  /** Echoes that make a node ready. */
+  /** The number of Echo messages after which a node sends Ready. */
   echo: int(1, "nodes"),
-  /** Nodes that are ready, and make another one ready. */
+  /** The number of Ready messages after which a node sends Ready itself (amplification). */
   join: int(1, "nodes"),
-  /** Nodes that are ready, for one to deliver. */
+  /** The number of Ready messages after which a node delivers. */
   deliver: int(1, "nodes"),
 });
 
@@ -74,7 +74,7 @@ const countOf = (votes: Votes, value: Value): number =>
   [...votes].filter((vote) => vote.value === value).length;
 const hasVoted = (votes: Votes, node: NodeId): boolean => [...votes].some(({ by }) => by === node);
 
-/** Steps 2 and 3: a node with enough votes for a value is ready, and then delivers it. */
+/** Bracha's steps 2 and 3: sends Ready for a value, and delivers it, as the thresholds are met. */
 const count = (node: Node, value: Value, place: Place, ...sends: readonly Send[]) => {
   const { echo, join, deliver } = place.parameters;
   const isReady = countOf(node.echoes, value) >= echo || countOf(node.readies, value) >= join;
@@ -137,9 +137,9 @@ interface Seen {
   readonly relay: readonly (Value | null)[];
 }
 
-/** The different values of loyal nodes; null is one of them where a node has delivered nothing. */
+/** The distinct values delivered by loyal nodes, including null if some node has not delivered. */
 const valuesIn = ({ source, relay }: Seen) => new Set([...source, ...relay]);
-/** Whether the source is loyal, and some relay has delivered a value that is none of these. */
+/** Whether the source is loyal and some relay's delivered value is not among `allowed`. */
 const strays = ({ source, relay }: Seen, ...allowed: readonly (Value | null)[]): boolean =>
   source.length > 0 && relay.some((value) => !allowed.includes(value));
 
@@ -148,7 +148,7 @@ const strays = ({ source, relay }: Seen, ...allowed: readonly (Value | null)[]):
 type Rules = typeof relay;
 type Threshold = "join" | "deliver" | "echo";
 
-/** The rules with other thresholds. */
+/** The Echo and Ready rules with the named thresholds modified by `votesOf`. */
 const requiring = (votesOf: (usual: number) => number, ...names: readonly Threshold[]) => {
   const changed = <C extends Place>(context: C): C => {
     const others = names.map((name) => [name, votesOf(context.parameters[name])]);
@@ -185,13 +185,13 @@ export default model({
   properties: {
     /** No two loyal nodes deliver different values. */
     consistency: always(delivered, (seen) => !(valuesIn(seen).has("a") && valuesIn(seen).has("b"))),
-    /** Nobody delivers what a loyal source has not sent. */
+    /** If the source is loyal, no loyal node delivers a value that the source did not send. */
     integrity: always(delivered, (seen) => !strays(seen, "a", null)),
-    /** In the end everybody has delivered what a loyal source has sent. */
+    /** At quiescence, every loyal node has delivered the value of a loyal source. */
     validity: atQuiescence(delivered, (seen) => !strays(seen, "a")),
-    /** In the end everybody has delivered, or nobody. */
+    /** At quiescence, either all loyal nodes have delivered or none has. */
     totality: atQuiescence(delivered, (seen) => valuesIn(seen).size === 1),
-    /** Once a loyal node has delivered, all others do. */
+    /** If one loyal node delivers, all loyal nodes eventually deliver. */
     "all-follow": leadsTo(
       delivered,
       (seen) => [...valuesIn(seen)].some((value) => value !== null),
@@ -203,7 +203,7 @@ export default model({
     ),
   },
   scenarios: {
-    /** Votes are counted where they are needed; `four-nodes` delivers them one by one. */
+    /** Uses the vote-counting reduction; `four-nodes` delivers each vote as a separate step. */
     "counted-votes": {
       parameters: { nodes: 4, traitors: 1 },
       symmetric: true,
@@ -215,7 +215,7 @@ export default model({
       symmetric: true,
       expect: { verdict: "holds-within-bounds", states: 297_913 },
     },
-    /** One silent traitor is enough to keep the other two from delivering. */
+    /** Among three nodes, one silent traitor prevents the other two from delivering. */
     "three-nodes": {
       parameters: { nodes: 3, traitors: 1 },
       symmetric: true,
@@ -241,7 +241,7 @@ export default model({
       length: 5,
       rules: requiring((votes) => votes - 1, "echo"),
     },
-    /** Neither threshold alone lets four nodes deliver different values. */
+    /** Lowers the echo and deliver thresholds. Neither alone breaks consistency with four nodes. */
     "echoes-and-delivers-too-early": {
       breaks: "consistency",
       in: "counted-votes",

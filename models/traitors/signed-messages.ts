@@ -1,16 +1,16 @@
 /**
- * SM(m): with signatures, loyal lieutenants obey one order however many generals lie. Nobody can
- * change a signed order when passing it on, so that a commander who gives two is found out. That
- * takes enough rounds: in the last one, traitors can show an order to somebody who can tell nobody
- * any more.
+ * The signed messages algorithm SM(m): with signatures, all loyal lieutenants obey the same order,
+ * for any number of traitors. A relayed order cannot be forged, so a commander that issues two
+ * orders is exposed. This requires enough rounds: in the last round, traitors can reveal an order
+ * to a lieutenant that has no time left to relay it.
  *
  * Source    Lamport, Shostak & Pease, "The Byzantine Generals Problem" (1982), section 4.
- * Network   synchronous rounds: a message arrives in the round after it was sent, who sent it is
- *           known, and its absence is noticed. A traitor says anything to anybody, or nothing, but
- *           cannot sign for a loyal general.
- * Left out  The order of signatures. In the paper each covers those before it; here each covers the
- *           order alone, which leaves traitors more to put together. The algorithm bears that. Nor
- *           does anybody sign twice, since signers are a set.
+ * Network   synchronous rounds: a message arrives in the next round, its sender is authenticated,
+ *           and a missing message is detected. A traitor may send anything to any node, or nothing,
+ *           but cannot forge a loyal general's signature.
+ * Left out  The nesting of signatures. In the paper each signature covers the previous ones; here
+ *           it covers only the order, which lets traitors assemble more messages. The algorithm
+ *           tolerates that. Signers form a set, so no general signs twice.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -32,10 +32,10 @@ const SignedOrder = signed({ order: Order });
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
-    /** The commander and its lieutenants. A seventh would make a check take minutes. */
+    /** The number of generals, including the commander. With seven, a check would take minutes. */
     nodes: int(3, 6),
     traitors: int(0, "nodes"),
-    /** The number of times that lieutenants pass an order on, as in SM(m). */
+    /** The m of SM(m): the number of rounds in which lieutenants relay orders. */
     m: int(0, 10),
   }),
   synchronous: true,
@@ -63,7 +63,7 @@ type Message = Parameters<Rules["Order"]>[1];
 type Context = Parameters<Rules["Order"]>[2];
 type Accepts = (message: Message, context: Context, known: number) => boolean;
 
-/** Notes an order that is new, and passes it on with one more signature. */
+/** Records an order not seen before, and relays it with this lieutenant's signature added. */
 const hear = (accepts: Accepts): Rules["Order"] =>
   cite("4, SM(m), step 2", (node, message, context) => {
     const { self, peers, parameters } = context;
@@ -77,10 +77,13 @@ const hear = (accepts: Accepts): Rules["Order"] =>
   });
 
 const isFromCommander: Accepts = ({ signed }, { nodes }) => signed.by.has(nodes.commander[0]!);
-/** An order that comes late needs more signatures, so that all have the time to pass it on. */
+/** An order received in round r needs r signatures, so that there is time left to relay it. */
 const isOnTime: Accepts = ({ signed, round }) => signed.by.size === round;
 
-/** All loyal lieutenants have the same orders by now. If there are several, the commander lied. */
+/**
+ * The paper's choice(V): the single order received, or retreat if there are none or several. All
+ * loyal lieutenants have the same set; several orders prove that the commander is a traitor.
+ */
 const choice = (orders: ReadonlySet<Order>): Order => {
   const [order = "retreat", another] = orders;
   return another === undefined ? order : "retreat";
@@ -121,7 +124,7 @@ export default model({
     ic1: always(orders, agree),
     /** IC2: if the commander is loyal, every loyal lieutenant obeys the order it sends. */
     ic2: always(orders, obey),
-    /** The exchange ends, and every loyal lieutenant has decided by then. */
+    /** The algorithm terminates with every loyal lieutenant having decided. */
     "all-decide": atQuiescence(orders, ({ lieutenant }) => !lieutenant.includes(null)),
     "all-attack": sometimes(orders, allDecide("attack")),
     "all-retreat": sometimes(orders, allDecide("retreat")),
@@ -142,8 +145,8 @@ export default model({
   },
   scenarios: {
     /**
-     * It is often said that two thirds have to be loyal with signatures, too. That holds for oral
-     * messages only: here two loyal generals are enough.
+     * The often-quoted requirement of two thirds loyal generals applies to oral messages only: with
+     * signatures, two loyal generals tolerate one traitor.
      */
     "three-generals-one-traitor": {
       parameters: { nodes: 3, traitors: 1 },
@@ -153,7 +156,7 @@ export default model({
       parameters: { nodes: 4, traitors: 2 },
       expect: { verdict: "holds-within-bounds", states: 954, generated: 1_122, depth: 11 },
     },
-    /** In the last round two traitors show one lieutenant an order that it can tell nobody. */
+    /** In the last round, two traitors reveal an order to one lieutenant, too late to relay it. */
     "fewer-rounds-than-traitors": {
       parameters: { nodes: 4, traitors: 2, m: 1 },
       expect: { verdict: "violated", property: "ic1", length: 6 },

@@ -1,41 +1,44 @@
 /**
- * Ten generals besiege a city: at least six must attack together, or those who attack are lost. All
- * tell their opinions and follow the majority, but a traitor may tell each of them something else.
- * One lie divides them in a show of hands; with signed messages they bear four traitors.
+ * Ten generals besiege a city: at least six must attack together, or the attackers are defeated.
+ * Each general broadcasts its opinion and follows the majority, but a traitor may send different
+ * opinions to different generals. In a simple show of hands one lie breaks agreement; with signed
+ * messages the generals tolerate four traitors.
  *
- * Source    Lamport, Shostak & Pease, "The Byzantine Generals Problem" (1982), section 1: all tell
- *           their opinions, and each loyal general follows the majority.
- * Network   synchronous rounds: a message arrives in the round after it was sent, who sent it is
- *           known, and its absence is noticed. A traitor says anything to anybody, or nothing, and
- *           never marches.
- * Left out  The relays of the agreement protocol that spreads each opinion in `oral` and `signed`.
- *           What it guarantees is taken for granted: all loyal generals count the same, whatever a
- *           traitor says. Runs in which they do not are ruled out as long as the protocol bears so
+ * Source    Lamport, Shostak & Pease, "The Byzantine Generals Problem" (1982), section 1: all
+ *           generals communicate their opinions, and each loyal general follows the majority.
+ * Network   synchronous rounds: a message arrives in the next round, its sender is authenticated,
+ *           and a missing message is detected. A traitor may send anything to any node, or nothing,
+ *           and never marches.
+ * Left out  The relay rounds of the agreement protocol that distributes each opinion in `oral` and
+ *           `signed`. Its guarantee is assumed: all loyal generals get the same count, whatever the
+ *           traitors send. Runs with different counts are excluded if the protocol tolerates that
  *           many traitors: with oral messages fewer than a third of the generals, as `npx strategos
- *           bounds oral-messages --nodes 10 --traitors 0..4 --param m=3` computes; with signed ones
- *           any number, as `signed-messages` shows for up to six generals. With more traitors, each
- *           is believed whatever it tells to whom, as in a show of hands. One lie then stands for
- *           all that the relays take: 11 for four traitors.
+ *           bounds oral-messages --nodes 10 --traitors 0..4 --param m=3` computes; with signed
+ *           messages any number, as `signed-messages` shows for up to six generals. With more
+ *           traitors, every message of a traitor is accepted, as in a show of hands. One lie then
+ *           represents all the lies that the relay rounds would require: 11 for four traitors.
  */
 import { Schema as S } from "@effect/schema";
 import { always, become, cite, int, sometimes, vocabulary, within } from "../language/protocol.ts";
 
 const Parameters = S.Struct({
   /**
-   * In a show of hands each general tells each other its opinion once. Otherwise an agreement
-   * protocol spreads the opinions, with oral or with signed messages.
+   * The way opinions are distributed: sent directly to every general (show of hands), or through a
+   * Byzantine agreement protocol with oral or signed messages.
    */
   exchange: S.Literal("show-of-hands", "oral", "signed"),
-  /** With five of ten, the loyal generals are too few to win. */
+  /** The number of traitors. With five of ten, too few loyal generals remain to win. */
   traitors: int(0, 5),
   nodes: int(3, 10),
   /**
-   * Generals who may be for either; half of the others are for an attack, and half against it. Any
-   * of them may be traitors. So all opinions of loyal generals are tried if at most `2 * traitors`
-   * are decided.
+   * The number of generals whose initial opinion is nondeterministic. Half of the rest favour an
+   * attack, and half a retreat. Any general may be a traitor, so all combinations of loyal opinions
+   * are covered if at most `2 * traitors` opinions are fixed.
    */
   undecided: int(1, 10),
-  /** Whether the exchange bears so many traitors: then all loyal generals count the same. */
+  /**
+   * Whether the exchange tolerates this many traitors, so all loyal generals get the same count.
+   */
   alike: S.Boolean,
 });
 type Parameters = typeof Parameters.Type;
@@ -43,13 +46,15 @@ type Parameters = typeof Parameters.Type;
 const GENERALS = 10;
 type Given = Pick<Parameters, "exchange"> & Partial<Parameters>;
 
-/** The most traitors with whom all loyal generals count the same. */
+/**
+ * The maximum number of traitors for which the exchange gives all loyal generals the same count.
+ */
 const borne = ({ exchange, nodes = GENERALS }: Given): number =>
   ({ "show-of-hands": 0, oral: Math.ceil(nodes / 3) - 1, signed: nodes })[exchange];
 
 const General = S.Struct({
   opinion: S.Literal("attack", "retreat"),
-  /** The generals for an attack that it has heard of, itself included, until they are enough. */
+  /** The votes for an attack that this general has counted, with its own, capped at a majority. */
   attackers: int(0, "nodes"),
   decision: S.NullOr(S.Literal("march", "stay")),
 });
@@ -69,15 +74,15 @@ const { model, observe, rules, to } = vocabulary({
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
-/** The armies that have to attack together: more than half of them, six of ten. */
+/** The number of armies that must attack together: a strict majority, such as six of ten. */
 const enough = ({ nodes }: Parameters): number => Math.floor(nodes / 2) + 1;
 
 type Rules = ReturnType<typeof rules.general>;
 
-/** Tells its opinion in the first round, and decides in the second. */
+/** A general broadcasts its opinion in round 0, and decides in round 1. */
 const decide = (isForIt: (node: General, parameters: Parameters) => boolean): Rules["Round"] =>
   cite("1", (node, { round }, { peers, parameters }) => {
-    // Whoever says nothing counts as being against an attack.
+    // A general that sends no message counts as a vote against the attack.
     const says = node.opinion === "attack" ? [to(peers, "Attack")] : [];
     if (round === 0) return become(node, ...says);
     if (round > 1) return null;
@@ -114,10 +119,10 @@ interface Seen {
 
 const haveSameCount = ({ general }: Seen): boolean =>
   new Set(general.flatMap(({ counted }) => counted ?? [])).size <= 1;
-/** After the first difference, what else happens shows nothing new. */
+/** State constraint: stop exploring once two loyal generals have different counts. */
 const untilTheyDiffer = within(decisions, haveSameCount);
 
-/** Whether the agreement protocol does not let this happen. */
+/** Whether the assumed agreement protocol excludes this state, because the counts differ. */
 const isRuledOut = (seen: Seen): boolean => seen.general[0]!.alike && !haveSameCount(seen);
 
 const countOf = ({ general }: Seen, decision: "march" | "stay" | null): number =>
@@ -151,13 +156,15 @@ export default model({
   },
   rules: { general },
   properties: {
-    /** Nobody marches without enough others. */
+    /** No loyal general marches unless a majority of all generals does. */
     "no-defeat": always(decisions, (seen) => {
       const marching = countOf(seen, "march");
       const most = marching + countOf(seen, null);
       return isRuledOut(seen) || marching === 0 || most >= seen.general[0]!.enough;
     }),
-    /** All loyal generals decide alike. More is not possible: traitors do as they like. */
+    /**
+     * All loyal generals make the same decision. The decisions of traitors cannot be constrained.
+     */
     agreement: always(
       decisions,
       (seen) => isRuledOut(seen) || countOf(seen, "march") === 0 || countOf(seen, "stay") === 0,
@@ -167,8 +174,8 @@ export default model({
   },
   scenarios: {
     /**
-     * It is often said that a majority that everybody counts outvotes one traitor. One lie divides
-     * the generals. With `--property no-defeat` one of them marches alone.
+     * A simple majority vote is often said to outvote one traitor, but one lie breaks agreement.
+     * With `--property no-defeat`, one general marches alone.
      */
     "show-of-hands": {
       parameters: { exchange: "show-of-hands", traitors: 1 },
@@ -180,7 +187,7 @@ export default model({
       within: untilTheyDiffer,
       expect: { verdict: "holds-within-bounds", states: 51_562 },
     },
-    /** All six who are loyal would have to march. */
+    /** With four traitors, an attack succeeds only if all six loyal generals march. */
     "four-traitors-and-oral-messages": {
       parameters: { exchange: "oral", traitors: 4 },
       within: untilTheyDiffer,
@@ -191,7 +198,9 @@ export default model({
       within: untilTheyDiffer,
       expect: { verdict: "holds-within-bounds", states: 28_924 },
     },
-    /** Nobody has to lie: six are for an attack, and the sixth is a traitor who stays. */
+    /**
+     * No lie is needed: six generals vote to attack, but the sixth is a traitor and stays behind.
+     */
     "five-traitors": {
       parameters: { exchange: "signed", traitors: 5 },
       within: untilTheyDiffer,

@@ -1,13 +1,15 @@
 /**
- * Tendermint: validators vote in rounds, and stay locked on the last value that had enough votes.
- * So all loyal validators decide the same, although some of them lie. The lock is what counts: one
- * that gives it up for votes older than the lock lets two values be decided.
+ * Tendermint: validators vote in rounds, and stay locked on the last value for which they saw a
+ * quorum of prevotes (a polka). All loyal validators decide the same value, even if some validators
+ * are Byzantine. The lock is essential: unlocking for a polka older than the lock allows two
+ * different decisions.
  *
  * Source    Buchman, Kwon & Milosevic, "The latest gossip on BFT consensus" (2018), algorithm 1.
- * Network   delivers every message of a loyal validator once, in any order. Who sent it is known.
- *           Timers expire at any time.
- * Left out  Votes for nil, which only let a round end earlier, and all heights but one. A proposal
- *           of an earlier round comes with the votes for it, so that nobody has to wait for them.
+ * Network   delivers every message of a loyal validator once, in any order, over authenticated
+ *           channels. Timers may fire at any time.
+ * Left out  Nil votes, which only let a round end earlier, and all heights but one. A re-proposal
+ *           from an earlier round carries its polka, so validators need not wait for those
+ *           prevotes.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -35,7 +37,7 @@ const Precommit = signed(vote);
 const Validator = S.Struct({
   round: Round,
   step: S.Literal("propose", "prevote", "precommit"),
-  /** The prevotes on which it has precommitted, and the latest that it knows. */
+  /** The polka (prevote quorum) behind the last precommit; `valid` is the latest polka seen. */
   locked: Polka,
   valid: Polka,
   decided: S.NullOr(Value),
@@ -77,7 +79,7 @@ const roundOf = (polka: Polka): number => polka?.round ?? -1;
 const countOf = (votes: ReadonlySet<Ballot>, { round, value }: Ballot): number =>
   [...votes].filter((one) => one.round === round && one.value === value).length;
 
-/** Whether a validator votes for a value that comes with these prevotes. */
+/** The locking rule: whether a validator prevotes for a value proposed with this polka. */
 type Trusts = (node: Validator, value: string, valid: Polka) => boolean;
 const trusts: Trusts = ({ locked }, value, valid) =>
   locked === null || locked.value === value || roundOf(valid) >= locked.round;
@@ -96,7 +98,7 @@ const proposal = (trusts: Trusts): Rules["Proposal"] =>
     );
   });
 
-/** Takes a precommit, and decides as soon as there are enough. */
+/** Records a precommit, and decides once a quorum has precommitted the same round and value. */
 const count = (node: Validator, vote: typeof Precommit.Type, quorum: number): Validator => {
   if (node.decided !== null) return node;
   const precommits = add(node.precommits, vote);
@@ -110,7 +112,7 @@ const replica = rules.replica({
     const { round, step, valid } = node;
     if (step !== "propose" || self !== leaderOf(round, nodes.replica)) return null;
     const value = valid?.value ?? valueOf(round);
-    // It follows its own proposal, since nobody can be locked on later prevotes than it knows.
+    // The proposer prevotes its own proposal: its lock cannot be newer than its valid round.
     const vote = { round, value, by: self };
     return become(
       { ...node, step: "prevote", prevotes: add(node.prevotes, vote) },
@@ -198,9 +200,9 @@ export default model({
   },
   rules: { replica },
   properties: {
-    /** No two loyal validators decide differently. */
+    /** No two loyal validators decide different values. */
     agreement: always(decided, agree),
-    /** Nobody has enough precommits without deciding. */
+    /** A validator decides as soon as it has a quorum of precommits. */
     "decides-at-once": always(unused, ({ replica }) => !replica.includes(true)),
     "all-decide": sometimes(decided, allDecide),
   },
@@ -210,7 +212,7 @@ export default model({
       countsVotes: true,
       expect: { verdict: "holds-within-bounds", states: 355_057 },
     },
-    /** Three loyal validators, to which each vote is delivered by itself. */
+    /** Three loyal validators, with each vote delivered as a separate step (no vote counting). */
     "single-votes": {
       parameters: { nodes: 3, traitors: 0, rounds: 2 },
       expect: { verdict: "holds-within-bounds", states: 141_019 },
@@ -229,7 +231,7 @@ export default model({
       length: 14,
       rules: { replica: { Proposal: proposal(() => true) } },
     },
-    /** Any earlier prevotes unlock, and not only those after the lock. */
+    /** A validator unlocks for any polka, even one that is older than its lock. */
     "unlocks-for-old-votes": {
       breaks: "agreement",
       in: "three-rounds",

@@ -1,11 +1,13 @@
-/** What the election of Chang and Roberts costs and promises, and how each of its bugs shows. */
+/**
+ * Tests the Chang-Roberts election: state counts, message complexity, and the trace of each bug.
+ */
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import changRoberts from "../../models/elections/chang-roberts.ts";
 import { stepsOf } from "../support/toys.ts";
 
-describe("the election of Chang and Roberts", () => {
-  // For three, four and five nodes, TLC has the same of ChangRoberts.tla in tlaplus/Examples.
+describe("the Chang-Roberts election", () => {
+  // The counts for 3, 4 and 5 nodes match TLC's for ChangRoberts.tla in tlaplus/Examples.
   it.each([
     [1, 5, 5],
     [2, 25, 31],
@@ -15,7 +17,7 @@ describe("the election of Chang and Roberts", () => {
     [6, 40_261, 138_221],
     [7, 333_161, 1_385_875],
   ])(
-    "elects the least of %i nodes that stand, whoever stands",
+    "elects the smallest initiator among %i nodes, for every set of initiators",
     async (nodes, states, generated) => {
       const report = await check(changRoberts, { parameters: { nodes } });
       expect(report).toMatchObject({ verdict: "holds-within-bounds", states, generated });
@@ -23,7 +25,7 @@ describe("the election of Chang and Roberts", () => {
   );
 
   it.each([1, 2, 3, 4, 5, 6])(
-    "needs n(n+1)/2 messages at the most, and may need them: %i nodes",
+    "takes exactly n(n+1)/2 messages in the worst case: %i nodes",
     async (nodes) => {
       const { depth } = await check(changRoberts, { parameters: { nodes } });
       const starts = nodes;
@@ -31,13 +33,13 @@ describe("the election of Chang and Roberts", () => {
     },
   );
 
-  it("needs no queues, and is not misled by what arrives once more", async () => {
+  it("tolerates reordered and duplicated messages", async () => {
     const report = await check(changRoberts, { scenario: "messages-repeat" });
     expect(report.verdict).toBe("holds-within-bounds");
   });
 });
 
-describe("the election of Chang and Roberts breaks", () => {
+describe("the Chang-Roberts election fails", () => {
   const traceOf = async (bug: string) => stepsOf(await check(changRoberts, { bug }));
   const allStart = [
     "node3 request Start",
@@ -48,7 +50,7 @@ describe("the election of Chang and Roberts breaks", () => {
     "node3 deliver Id 3 from node2",
   ];
 
-  it("if two nodes have one id: each takes the other's for its own", async () => {
+  it("if two nodes share an id: each mistakes the other's id for its own", async () => {
     expect(await traceOf("ids-are-shared")).toEqual([
       "node1 request Start",
       "node2 request Start",
@@ -59,17 +61,17 @@ describe("the election of Chang and Roberts breaks", () => {
     ]);
   });
 
-  it("if a node passes on what is greater: then the greatest leads", async () => {
+  it("if nodes forward greater ids, which elects the greatest node", async () => {
     expect(await traceOf("greatest-goes-on")).toEqual(allStart);
   });
 
-  it("if a node passes its own id on, since nobody is left to lead", async () => {
+  it("if a node forwards its own id, which leaves no candidate", async () => {
     const report = await check(changRoberts, { bug: "passes-its-own-id-on" });
     expect(stepsOf(report)).toEqual(allStart);
     expect(report.counterexample?.steps.at(-1)?.state).toEqual({ initiates: true, phase: "lost" });
   });
 
-  it("if a node may still stand when it has passed an id on", async () => {
+  it("if a node may become a candidate after it has forwarded an id", async () => {
     expect(await traceOf("starts-after-it-passed-an-id-on")).toEqual([
       "node3 request Start",
       "node1 deliver Id 3 from node3",

@@ -1,4 +1,4 @@
-/** Elections as articles tell them, vote by vote, and how many servers an election needs. */
+/** Replays published examples of ZooKeeper elections vote by vote, and checks the quorum sizes. */
 import { describe, expect, it } from "vitest";
 import { bounds, check, type Trace } from "../../checks/index.ts";
 import { replayTrace } from "../../checks/semantics/traces/replay.ts";
@@ -8,7 +8,7 @@ import { sized } from "../support/night.ts";
 
 type Step = Trace["counterexample"]["steps"][number];
 
-/** A vote as articles write it: the id of the proposed server, and its last transaction. */
+/** A vote in the articles' notation: the id of the proposed server, and its last zxid. */
 type Vote = readonly [leader: number, zxid: number];
 
 interface Logs {
@@ -34,7 +34,7 @@ const misses = (id: number, leader: number): Step => ({
   message: { tag: "LeaderLost", payload: { leader: server(leader) } },
 });
 
-/** The steps of three servers, with the last vote and phase that each server has in the end. */
+/** Replays steps on three servers; returns the acting server's phase and vote after each step. */
 const told = ({ epoch, zxids }: Logs, steps: readonly Step[]) => {
   const asleep = { phase: "asleep", clock: 0, vote: null, received: [], settled: [] };
   const initial = [1, 2, 3].map((id) => [server(id), { ...asleep, isDeciding: false }]);
@@ -51,7 +51,7 @@ const told = ({ epoch, zxids }: Logs, steps: readonly Step[]) => {
   });
 };
 
-/** A notification of a server that looks for a leader. */
+/** Builds the step that delivers a notification from a server in state LOOKING. */
 const hearing =
   ({ epoch }: Logs, clock: number) =>
   (id: number, from: number, [leader, zxid]: Vote): Step => ({
@@ -68,7 +68,7 @@ describe("three servers without transactions", () => {
   const logs = { epoch: 0, zxids: [0, 0, 0] };
   const hears = hearing(logs, 1);
 
-  it("elect the second as soon as two run: the first takes up (2, 0)", () => {
+  it("elect server 2 as soon as two are running: server 1 adopts the vote (2, 0)", () => {
     const votes = told(logs, [
       starts(1),
       starts(2),
@@ -90,8 +90,8 @@ describe("three servers without transactions", () => {
   });
 });
 
-describe("a leader that is lost", () => {
-  /** All elect this server in the first round, and then it crashes. */
+describe("a crashed leader", () => {
+  /** The steps in which all servers elect `leader` in round 1, and the leader then crashes. */
   const electing = (logs: Logs, leader: number, others: readonly [number, number]): Step[] => {
     const hears = hearing(logs, 1);
     const vote: Vote = [leader, logs.zxids[leader - 1]!];
@@ -123,44 +123,47 @@ describe("a leader that is lost", () => {
     article: string;
     logs: Logs;
     leader: number;
-  })[])("is followed by who has the most: $article", ({ logs, leader, next, last }) => {
-    const [winner, loser] = [next[0], last[0]];
-    const hears = hearing(logs, 2);
-    const before = electing(logs, leader, [winner, loser]);
-    const votes = told(logs, [
-      ...before,
-      misses(winner, leader),
-      misses(loser, leader),
-      hears(winner, loser, last),
-      hears(loser, winner, next),
-      hears(winner, loser, next),
-      decides(winner),
-      decides(loser),
-    ]);
-    expect(votes.slice(before.length)).toEqual([
-      [server(winner), "looking", ...next],
-      [server(loser), "looking", ...last],
-      [server(winner), "looking", ...next],
-      [server(loser), "looking", ...next],
-      [server(winner), "looking", ...next],
-      [server(winner), "leading", ...next],
-      [server(loser), "following", ...next],
-    ]);
-  });
+  })[])(
+    "is succeeded by the server with the highest zxid: $article",
+    ({ logs, leader, next, last }) => {
+      const [winner, loser] = [next[0], last[0]];
+      const hears = hearing(logs, 2);
+      const before = electing(logs, leader, [winner, loser]);
+      const votes = told(logs, [
+        ...before,
+        misses(winner, leader),
+        misses(loser, leader),
+        hears(winner, loser, last),
+        hears(loser, winner, next),
+        hears(winner, loser, next),
+        decides(winner),
+        decides(loser),
+      ]);
+      expect(votes.slice(before.length)).toEqual([
+        [server(winner), "looking", ...next],
+        [server(loser), "looking", ...last],
+        [server(winner), "looking", ...next],
+        [server(loser), "looking", ...next],
+        [server(winner), "looking", ...next],
+        [server(winner), "leading", ...next],
+        [server(loser), "following", ...next],
+      ]);
+    },
+  );
 });
 
 describe("an election", () => {
-  it("lets two servers believe that they lead after nine steps, and not before", async () => {
+  it("needs exactly nine steps before two servers believe that they lead", async () => {
     const report = await check(fastLeaderElection, {
       properties: ["two-believe-they-lead", "elects"],
     });
-    // The initial state is on the first level.
+    // Nine steps are BFS level 10, because the initial state is level 1.
     expect(statusOf(report)).toEqual({ elects: "holds", "two-believe-they-lead": "met at 10" });
-    // Without the votes of the past, which other properties ask about.
+    // Fewer states than pinned: the history of votes is only tracked for other properties.
     expect(report.states).toBe(3_732);
   });
 
-  it("needs more than half of the servers, be their number odd or even", async () => {
+  it("needs a strict majority of the servers, whether their number is odd or even", async () => {
     const { cells } = await bounds(fastLeaderElection, {
       nodes: "3..6",
       axes: { running: `2..${sized(3, 4)}` },
@@ -188,12 +191,12 @@ describe("an election", () => {
     );
   });
 
-  it("has a leader with all that was committed, whichever logs are ahead", async () => {
+  it("elects a leader with all committed transactions, whichever logs are ahead", async () => {
     const lengths = [0, 1, 2];
     const logs = lengths.flatMap((one) =>
       lengths.flatMap((two) => lengths.map((three) => [one, two, three])),
     );
-    // A log that nobody has is like the one below it.
+    // Only the relative order of the logs matters, so skip zxid combinations with gaps.
     const different = logs.filter((zxids) => new Set(zxids).size === Math.max(...zxids) + 1);
     expect(different).toHaveLength(13);
     for (const zxids of different) {

@@ -1,4 +1,4 @@
-/** Copies may be merged in any order, and again and again: else they would not become equal. */
+/** Merging gossip versions must be commutative, associative and idempotent, or replicas diverge. */
 import * as fc from "fast-check";
 import { describe, it } from "vitest";
 import { instanceOf } from "../../checks/model/instance.ts";
@@ -12,7 +12,7 @@ interface Version {
 
 const { nodes } = instanceOf(model, { scenario: "mail-and-comparison" });
 
-/** A number and an id name one version. */
+/** Arbitrary versions. The number and the writer's id identify a version uniquely. */
 const versions = fc
   .record({
     number: fc.integer({ min: 1, max: 3 }),
@@ -20,7 +20,7 @@ const versions = fc
   })
   .map((version): Version => ({ ...version, isDeleted: version.number === 2 }));
 
-/** The version of a node with the first one that gets the other one by mail. */
+/** The version that a node holding `version` has after it receives `other` by direct mail. */
 const merge = (version: Version, other: Version): Version => {
   const [self, peer] = nodes;
   const mail = { from: peer!.id, version: other };
@@ -31,8 +31,8 @@ const merge = (version: Version, other: Version): Version => {
 const areEqual = (one: Version, other: Version): boolean =>
   one.number === other.number && one.by === other.by;
 
-describe("versions of a copy", () => {
-  it("come to the same in any order", () => {
+describe("merging gossip versions", () => {
+  it("is commutative and associative", () => {
     fc.assert(
       fc.property(
         versions,
@@ -45,7 +45,7 @@ describe("versions of a copy", () => {
     );
   });
 
-  it("do not change if they are heard again", () => {
+  it("is idempotent", () => {
     fc.assert(
       fc.property(versions, versions, (a, b) => areEqual(merge(merge(a, b), b), merge(a, b))),
     );

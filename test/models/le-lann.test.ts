@@ -1,10 +1,10 @@
-/** What the election of Le Lann takes for granted, and how each of its bugs shows. */
+/** Tests Le Lann's ring election: its assumptions, and the trace of each bug. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import leLann from "../../models/elections/le-lann.ts";
 import { stepsOf } from "../support/toys.ts";
 
-describe("the election of Le Lann", () => {
+describe("Le Lann's election", () => {
   it.each([
     [2, 12, 17],
     [3, 50, 97],
@@ -21,7 +21,7 @@ describe("the election of Le Lann", () => {
     },
   );
 
-  it("elects a wrong node if messages overtake: its own id is back too early", async () => {
+  it("elects the wrong node if messages are reordered: its id returns too early", async () => {
     const report = await check(leLann, { scenario: "any-order" });
     expect(report).toMatchObject({ verdict: "violated", property: "greatest-leads" });
     expect(stepsOf(report)).toEqual([
@@ -34,7 +34,7 @@ describe("the election of Le Lann", () => {
     ]);
   });
 
-  it("elects nobody if one never starts, since no id gets past it", async () => {
+  it("elects no leader if one node never starts, since that node forwards no id", async () => {
     const report = await check(leLann, { scenario: "one-never-starts" });
     expect(report).toMatchObject({ verdict: "violated", property: "elects-one" });
     expect(stepsOf(report)).toEqual([
@@ -47,10 +47,10 @@ describe("the election of Le Lann", () => {
   });
 });
 
-describe("the election of Le Lann breaks", () => {
+describe("Le Lann's election fails", () => {
   const traceOf = async (bug: string) => stepsOf(await check(leLann, { bug }));
 
-  it("if an id that cannot win is swallowed, since its node never leaves its loop", async () => {
+  it("if an id that cannot win is discarded, since its node never leaves its loop", async () => {
     const report = await check(leLann, { bug: "passes-on-greater-ids-only" });
     expect(stepsOf(report)).toEqual([
       "node3 request Start",
@@ -65,7 +65,7 @@ describe("the election of Le Lann breaks", () => {
     expect(report.counterexample?.steps.at(-1)?.state).toMatchObject({ phase: "leader" });
   });
 
-  it("if a node lets others go before its own id, as if they had overtaken it", async () => {
+  it("if a node forwards queued ids before its own, which reorders them", async () => {
     expect(await traceOf("sends-its-own-id-last")).toEqual([
       "node1 request Start",
       "node2 deliver Id 1 from node1",
@@ -76,11 +76,11 @@ describe("the election of Le Lann breaks", () => {
     ]);
   });
 
-  it("if a node loses what came before it started", async () => {
+  it("if a node drops the ids that arrived before it started", async () => {
     expect(await traceOf("loses-what-came-before-it-started")).toHaveLength(8);
   });
 
-  it("if a node passes on what came before it started, and does not look at it", async () => {
+  it("if ids that arrived before a node started are forwarded but not compared", async () => {
     const trace = await traceOf("compares-only-what-comes-later");
     expect(trace).toHaveLength(9);
     expect(trace?.slice(4, 6)).toEqual(["node1 deliver Id 2 from node3", "node1 request Start"]);

@@ -1,4 +1,4 @@
-/** The bounds of modular redundancy, with and without crashes and a sensor that may lie. */
+/** Tests the fault tolerance of modular redundancy, with crashes and a Byzantine sensor. */
 import { expect, it } from "vitest";
 import { bounds } from "../../checks/index.ts";
 import model from "../../models/traitors/modular-redundancy.ts";
@@ -6,7 +6,9 @@ import { sized } from "../support/night.ts";
 
 const SIGNS: Readonly<Record<string, string>> = { "holds-within-bounds": "+", violated: "-" };
 
-/** Returns a line for each number of nodes from 5 on, with a sign for 0, 1 and 2 traitors. */
+/**
+ * Returns one row per node count from 5, with + (holds) or - (violated) for 0, 1 and 2 traitors.
+ */
 const grid = async (sensor: number, crashes: number): Promise<readonly string[]> => {
   const nodes = sized("5..6", "5..9");
   const parameters = { sensor, crashes };
@@ -16,12 +18,12 @@ const grid = async (sensor: number, crashes: number): Promise<readonly string[]>
   return signs.match(/.../g)!.slice(0, 3);
 };
 
-it("bears K liars among 2K + 1 modules, and needs one more for each that may crash", async () => {
+it("tolerates K traitors among 2K + 1 modules, with one more module per crash", async () => {
   expect(await grid(0, 0)).toEqual(["++-", "++-", "+++"].slice(0, sized(2, 3)));
   expect(await grid(0, 1)).toEqual(["+--", "++-", "++-"].slice(0, sized(2, 3)));
 });
 
-it("bears a sensor that lies, but neither a lie nor a crash of a module beside it", async () => {
+it("tolerates a Byzantine sensor, but not together with a faulty module", async () => {
   expect(await grid(1, 0)).toEqual(["+--", "++-", "++-"].slice(0, sized(2, 3)));
   expect(await grid(1, 1)).toEqual(["+--", "+--", "+--"].slice(0, sized(2, 3)));
 });

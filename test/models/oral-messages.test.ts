@@ -1,4 +1,4 @@
-/** The bound of Lamport, Shostak & Pease, and its smallest failure, as they are found and told. */
+/** Tests OM(m) against the bound of Lamport, Shostak & Pease, and its smallest counterexample. */
 import { describe, expect, it } from "vitest";
 import { check, type CheckReport } from "../../checks/index.ts";
 import { strategiesOf as strategiesOfRun } from "../../checks/semantics/rounds/good-faith.ts";
@@ -25,7 +25,7 @@ const strategies = (size: Size): number =>
   planOf(instanceOf(model, { parameters: parameters(size) }), "search").adversary?.strategies ?? 1;
 
 describe("three generals, one of them a traitor", () => {
-  it("fail by one lie: a lieutenant says that it was told to retreat", async () => {
+  it("fail after one lie: a lieutenant falsely relays the order to retreat", async () => {
     const { counterexample } = await check(model, { parameters: { nodes: 3, traitors: 1 } });
     expect(counterexample).toMatchObject({ traitors: ["lieutenant2"], lies: 1, length: 2 });
     const reads = counterexample!.steps.flatMap(({ node, reads }) =>
@@ -44,7 +44,7 @@ describe("three generals, one of them a traitor", () => {
     expect(counterexample!.steps.at(-1)!.state).toMatchObject({ decision: "retreat" });
   });
 
-  it("obey a loyal commander who orders a retreat, and agree when the commander lies", async () => {
+  it("still satisfy IC1: the loyal lieutenants never disagree", async () => {
     const report = await check(model, {
       parameters: { nodes: 3, traitors: 1 },
       properties: ["ic1"],
@@ -53,12 +53,12 @@ describe("three generals, one of them a traitor", () => {
   });
 });
 
-describe("the method", () => {
+describe("the checking method", () => {
   it.each(
     sizes([3, 4, 5, 6, 7])
       .filter((size) => strategies(size) <= sized(1_000, 70_000))
       .map((size): [string, Size] => [size.join(), size]),
-  )("finds by search and by composition the same of %s", async (_, size) => {
+  )("gives the same result by search and by composition for size %s", async (_, size) => {
     const options = { parameters: parameters(size) };
     const searched = await check(model, { ...options, method: "search" });
     const composed = await check(model, { ...options, method: "composition" });
@@ -67,7 +67,7 @@ describe("the method", () => {
   });
 
   it.each(Object.entries(model.bugs).filter(([, { recursion }]) => recursion !== undefined))(
-    "finds by search and by composition the same of the bug %s",
+    "gives the same result by search and by composition for bug %s",
     async (bug) => {
       for (const size of sizes([3, 4, 5]).filter((it) => strategies(it) <= sized(500, 2_000))) {
         const options = { bug, parameters: parameters(size) };
@@ -83,14 +83,14 @@ describe("the method", () => {
     [[6, 1, 2], "search"],
     [[5, 2, 3], "composition"],
     [[6, 2, 2], "composition"],
-  ] as const)("for %s is %s, by the number of strategies", (size, method) => {
+  ] as const)("for size %s is %s, chosen by the number of adversary strategies", (size, method) => {
     expect(planOf(instanceOf(model, { parameters: parameters(size) }), undefined).method).toBe(
       method,
     );
   });
 
   it.each(sizes([3, 4, 5, 6]).map((size): [string, Size] => [size.join(), size]))(
-    "covers as many strategies in %s by its recursion as loyal generals have to say",
+    "counts the same adversary strategies for size %s by recursion as by loyal messages",
     (_, size) => {
       const instance = instanceOf(model, { parameters: parameters(size) });
       const counted = size[1] === 0 ? 1 : planOf(instance, "composition").adversary!.strategies;
@@ -98,7 +98,7 @@ describe("the method", () => {
     },
   );
 
-  it("is not composition where a bug replaces rules alone", async () => {
+  it("cannot be composition if a bug replaces rules but not the recursion", async () => {
     const bug = "believes-any-relayer";
     const options = { bug, parameters: { nodes: 7, traitors: 2 } };
     await expect(check(model, { ...options, method: "composition" })).rejects.toThrow(
@@ -109,7 +109,7 @@ describe("the method", () => {
   });
 });
 
-describe("the bugs", () => {
+describe("the seeded bugs of OM(m)", () => {
   const verdict = async (bug: string, nodes: number, traitors: number): Promise<unknown> => {
     const { property, counterexample } = await check(model, {
       bug,
@@ -118,7 +118,7 @@ describe("the bugs", () => {
     return [property, counterexample?.lies ?? 0];
   };
 
-  it("of the tie is hidden where the number of votes is odd", async () => {
+  it("the tie-break bug is masked when the number of votes is odd", async () => {
     const bug = "keeps-own-order-on-a-tie";
     expect(await verdict(bug, 4, 1)).toEqual([null, 0]);
     expect(await verdict(bug, 5, 1)).toEqual(["ic1", 2]);
@@ -126,20 +126,20 @@ describe("the bugs", () => {
     expect(await verdict(bug, 7, 1)).toEqual(["ic1", 3]);
   });
 
-  it("of the missing round breaks each of the smallest sizes that hold", async () => {
+  it("the missing round violates IC1 at each minimal size n = 3t + 1", async () => {
     const bug = "one-round-too-few";
     expect(await verdict(bug, 4, 1)).toEqual(["ic1", 1]);
     expect(await verdict(bug, 7, 2)).toEqual(["ic1", 3]);
     expect(await verdict(bug, 10, 3)).toEqual(["ic1", 8]);
   });
 
-  it("of the sender that is not checked lets one general speak for others", async () => {
+  it("the missing sender check lets one general impersonate others", async () => {
     expect(await verdict("believes-any-relayer", 4, 1)).toEqual(["ic2", 2]);
   });
 });
 
-describe("what the theory says", () => {
-  it("is what is found, also with more or fewer rounds than traitors", async () => {
+describe("the theoretical bound of OM(m)", () => {
+  it("matches the verdicts, also with more or fewer rounds than traitors", async () => {
     const words = { holds: "holds-within-bounds", violated: "violated" } as const;
     for (const size of sizes(sized([3, 4, 5, 6, 7, 8], [3, 4, 5, 6, 7, 8, 9, 10]))) {
       const given = parameters(size);

@@ -1,4 +1,4 @@
-/** Runs of Paxos as two articles tell them, step by step, and what it takes to choose a value. */
+/** Replays the Paxos examples of two articles step by step, and checks that ballots are unique. */
 import { describe, expect, it } from "vitest";
 import { check, replay, type Trace } from "../../checks/index.ts";
 import { replayTrace } from "../../checks/semantics/traces/replay.ts";
@@ -17,7 +17,7 @@ const hears = (
   payload: object,
 ): Step => ({ action: "deliver", node: to, from, message: { tag, payload: { ...payload } } });
 
-/** Acceptors answer a ballot, and the proposer hears a majority of them. */
+/** Phase 1 of a ballot: the given acceptors promise, and the proposer receives two promises. */
 const prepares = (
   proposer: number,
   ballot: number,
@@ -54,19 +54,19 @@ const trace = (ballots: number, steps: readonly Step[]): Trace => ({
   },
 });
 
-/** Whether the last step alone is what cannot happen. */
+/** Whether a replay accepts every step of the trace but the last, which is not enabled. */
 const isRefused = (ballots: number, steps: readonly Step[]): boolean => {
   const { outcome, reason } = replay(paxos, trace(ballots, steps));
   return outcome === "cannot-happen" && reason!.startsWith(`step ${steps.length} cannot happen`);
 };
 
-/** The last state of each acceptor. */
+/** The final state of each acceptor after replaying the trace. */
 const acceptedIn = (run: Trace): readonly unknown[] => {
   const { steps } = replayTrace(paxos, run).show();
   return [1, 2, 3].map((at) => steps.findLast(({ node }) => node === `acceptor${at}`)?.state);
 };
 
-describe("three users who decide what 1 + 1 is", () => {
+describe("three proposers with competing values", () => {
   const prepared = [
     proposes(1),
     ...prepares(1, 1, { 2: null, 3: null }),
@@ -76,7 +76,7 @@ describe("three users who decide what 1 + 1 is", () => {
     ...prepares(3, 3, { 1: null, 2: null }),
   ];
 
-  it("choose the answer of the third, which alone finds a majority", () => {
+  it("choose the third proposer's value, the only one that a majority accepts", () => {
     const run = trace(3, [...prepared, accept(2, 3, 2, 2), accept(3, 1, 3, 3), accept(3, 2, 3, 3)]);
     expect(replay(paxos, run).outcome).toBe("holds");
     expect(acceptedIn(run)).toEqual([
@@ -90,14 +90,17 @@ describe("three users who decide what 1 + 1 is", () => {
     [1, 2],
     [1, 3],
     [2, 1],
-  ])("refuse the answer of user %i: user %i has promised more", (proposer, acceptor) => {
-    const late = accept(proposer, acceptor, proposer, proposer);
-    expect(isRefused(3, [...prepared, late])).toBe(true);
-  });
+  ])(
+    "reject the value of proposer %i: acceptor %i has promised a higher ballot",
+    (proposer, acceptor) => {
+      const late = accept(proposer, acceptor, proposer, proposer);
+      expect(isRefused(3, [...prepared, late])).toBe(true);
+    },
+  );
 });
 
-describe("proposals 1 and 5, and then 9", () => {
-  // Ballots 5 and 9 are the second one of the second proposer, and the third one of the third.
+describe("ballots 1 and 5, followed by ballot 9", () => {
+  // Ballot 5 is the second ballot of proposer 2, and ballot 9 is the third of proposer 3.
   const five = { ballot: 5, value: 2 };
   const chosen = [
     proposes(1),
@@ -109,7 +112,7 @@ describe("proposals 1 and 5, and then 9", () => {
     accept(2, 2, 5, 2),
   ];
 
-  it("choose the value of 5, and 9 has to carry it on", () => {
+  it("choose the value of ballot 5, which ballot 9 must propose again", () => {
     const again = prepares(3, 9, { 1: five, 2: five, 3: null });
     const run = trace(9, [
       ...chosen,
@@ -125,13 +128,13 @@ describe("proposals 1 and 5, and then 9", () => {
     );
   });
 
-  it("leave nothing to 1, which comes too late", () => {
+  it("reject the late accept request of ballot 1", () => {
     expect(isRefused(9, [...chosen, accept(1, 3, 1, 1)])).toBe(true);
   });
 });
 
-describe("a ballot", () => {
-  it("is never used again, whoever restarts", async () => {
+describe("a Paxos ballot number", () => {
+  it("is never reused, whichever node restarts", async () => {
     const report = await check(paxos, {
       scenario: "restarts",
       parameters: { ballots: 4 },

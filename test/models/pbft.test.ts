@@ -1,4 +1,4 @@
-/** PBFT: what each traitor can do, and what quorums are worth. */
+/** Tests PBFT: state counts for each choice of traitor, and the effect of the quorum size. */
 import { describe, expect, it } from "vitest";
 import { host } from "../../checks/base/host/host.ts";
 import { bounds } from "../../checks/index.ts";
@@ -7,7 +7,7 @@ import { JudgedSearch } from "../../checks/engine/search/judged-search.ts";
 import { limitsOf } from "../../checks/engine/search/limits.ts";
 import pbft from "../../models/traitors/pbft.ts";
 
-/** The number of states of one view, by the traitor; -1: nobody lies. */
+/** The number of states in one view, keyed by the traitor's index; -1 means no traitor. */
 const statesBy = async (traitors: number): Promise<Readonly<Record<number, number>>> => {
   const instance = instanceOf(pbft, { scenario: "one-view", parameters: { traitors } });
   const search = new JudgedSearch(instance, [], limitsOf({}, host), host);
@@ -23,7 +23,7 @@ const statesBy = async (traitors: number): Promise<Readonly<Record<number, numbe
 };
 
 describe("PBFT", () => {
-  it("has as many states in one view as its guards allow, whoever lies", async () => {
+  it("has the expected number of states in one view, for each choice of traitor", async () => {
     expect(await statesBy(0)).toEqual({ "-1": 217 });
     expect(await statesBy(1)).toEqual({ 0: 145, 1: 79, 2: 79, 3: 79 });
   });

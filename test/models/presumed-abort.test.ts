@@ -1,4 +1,4 @@
-/** What two-phase commit promises when nodes come back, and how each of its bugs shows. */
+/** Tests presumed-abort two-phase commit under crash recovery, and the trace of each bug. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import presumedAbort from "../../models/commit/presumed-abort.ts";
@@ -12,7 +12,7 @@ const twoSayYes = [
   "coordinator deliver Yes from participant1",
 ];
 
-describe("presumed abort keeps AC1 to AC5", () => {
+describe("presumed abort satisfies the atomic commitment conditions AC1 to AC5", () => {
   it.each([
     ["nobody-crashes", 8_334, 86_930, 26],
     ["everybody-restarts", 23_857, 159_499, 19],
@@ -22,7 +22,7 @@ describe("presumed abort keeps AC1 to AC5", () => {
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states, generated, depth });
   });
 
-  it("even if the coordinator stops between its commits for ever, though not AC5", async () => {
+  it("except AC5 (termination), even if the coordinator stays down mid-commit", async () => {
     const judged = ["atomicity", "decision-stands", "validity-commit", "validity-abort"];
     const report = await check(presumedAbort, {
       scenario: "coordinator-stays-down",
@@ -42,7 +42,7 @@ describe("presumed abort blocks", () => {
   });
 });
 
-describe("presumed abort breaks", () => {
+describe("presumed abort fails", () => {
   it("if an uncertain participant aborts, since the last vote may still arrive", async () => {
     expect(await traceOf("aborts-when-uncertain")).toEqual([
       "coordinator request Begin",
@@ -61,7 +61,7 @@ describe("presumed abort breaks", () => {
     ]);
   });
 
-  it("if a participant forgets its promise: it presumes an abort of its own", async () => {
+  it("if a participant loses its logged yes vote, and presumes abort after a restart", async () => {
     const trace = await traceOf("participant-loses-its-log");
     expect(trace).toHaveLength(6);
     expect(trace!.filter((step) => step.includes("restart"))).toEqual([
@@ -70,7 +70,7 @@ describe("presumed abort breaks", () => {
   });
 
   it.each(["coordinator-loses-its-log", "tells-before-it-logs"])(
-    "with %s: one commits, and another is told to abort after the restart",
+    "with %s: one participant commits, and another receives Abort after the restart",
     async (bug) => {
       const trace = await traceOf(bug);
       expect(trace).toHaveLength(10);
@@ -83,7 +83,7 @@ describe("presumed abort breaks", () => {
     },
   );
 
-  it("if the coordinator forgets before all have acknowledged", async () => {
+  it("if the coordinator forgets the transaction before all participants acknowledge", async () => {
     const trace = await traceOf("forgets-at-the-first-ack");
     expect(trace).toHaveLength(10);
     expect(trace!.slice(-3)).toEqual([
@@ -93,11 +93,11 @@ describe("presumed abort breaks", () => {
     ]);
   });
 
-  it("if a presumption undoes a commit", async () => {
+  it("if a presumed abort overrides a commit", async () => {
     expect(await traceOf("obeys-every-abort")).toHaveLength(12);
   });
 
-  it("if a peer that knows the decision is not asked", async () => {
+  it("if a participant does not query a peer that knows the decision", async () => {
     const trace = await traceOf("asks-the-coordinator-only");
     expect(trace).toHaveLength(4);
     expect(trace!.at(-1)).toBe("participant2 request GiveUp");

@@ -1,4 +1,4 @@
-/** How many blocks undo a payment, and how likely it is that an attacker finds them. */
+/** Tests how many blocks revert a payment, and the probability that an attacker mines them. */
 import { describe, expect, it } from "vitest";
 import { bounds, check } from "../../checks/index.ts";
 import model from "../../models/traitors/proof-of-work.ts";
@@ -8,7 +8,7 @@ const [exact, approximated] = Object.values(model.figures!);
 
 describe("a payment with k confirmations", () => {
   it.each(sized([1, 2], [1, 2, 3]))(
-    "is dropped after 2k + 1 blocks and 3k + 2 events, k = %i",
+    "is reverted after 2k + 1 blocks and 3k + 2 events, k = %i",
     async (confirmations) => {
       const parameters = { confirmations, blocks: 0, miners: 2 };
       const scenarios = { fork: { parameters, limits: { Find: 2 * confirmations + 1 } } };
@@ -22,7 +22,7 @@ describe("a payment with k confirmations", () => {
     },
   );
 
-  it("is lost to an attacker who finds k + 1 blocks, or k where ties go to it", async () => {
+  it("is reverted by an attacker who mines k + 1 blocks, or k if it wins ties", async () => {
     const most = sized(3, 6);
     for (const [tie, more] of [
       ["stays", 1],
@@ -41,19 +41,19 @@ describe("a payment with k confirmations", () => {
   });
 });
 
-/** So many blocks of the others are as good as no end, for an attacker with a third of the work. */
+/** A race this many honest blocks long is effectively infinite, up to a hash power of one third. */
 const END = 200;
 
 /**
- * The chance that the attacker draws level once there are enough confirmations, block by block from
- * the end of the race to its start.
+ * The probability that the attacker catches up after enough confirmations, computed by dynamic
+ * programming backwards from the end of the race.
  */
 const raced = (confirmations: number, share: number): number => {
   const q = share / 100;
   let chances: readonly number[] = [];
   for (let others = END; others >= 0; others--) {
     const needed = Math.max(others, confirmations);
-    // By the number of blocks that the attacker has.
+    // Catch-up probabilities, indexed by the number of blocks that the attacker has mined.
     const now = Array.from({ length: needed + 1 }, () => 1);
     for (let own = needed - 1; own >= 0; own--)
       now[own] = q * now[own + 1]! + (1 - q) * (chances[own] ?? 0);
@@ -62,28 +62,34 @@ const raced = (confirmations: number, share: number): number => {
   return chances[0]!;
 };
 
-describe("the chance to draw level", () => {
-  it.each([1, 2, 3, 4, 5, 6])("is that of the race, after %i confirmations", (confirmations) => {
-    for (const share of [0, 1, 10, 33])
-      expect(exact!({ confirmations, share })).toBeCloseTo(raced(confirmations, share), 9);
-  });
+describe("the attacker's catch-up probability", () => {
+  it.each([1, 2, 3, 4, 5, 6])(
+    "matches a block-by-block computation, after %i confirmations",
+    (confirmations) => {
+      for (const share of [0, 1, 10, 33])
+        expect(exact!({ confirmations, share })).toBeCloseTo(raced(confirmations, share), 9);
+    },
+  );
 
   it.each([
     [1, 0.2, 0.2045873],
     [2, 0.056, 0.0509779],
     [4, 0.005456, 0.0034552],
     [6, 0.0005914, 0.0002428],
-  ])("is known for a tenth of the work and %i confirmations", (confirmations, chance, nearly) => {
-    const race = { confirmations, share: 10 };
-    expect(exact!(race)).toBeCloseTo(chance, 7);
-    expect(approximated!(race)).toBeCloseTo(nearly, 7);
-  });
+  ])(
+    "matches published values for 10 per cent hash power and %i confirmations",
+    (confirmations, chance, nearly) => {
+      const race = { confirmations, share: 10 };
+      expect(exact!(race)).toBeCloseTo(chance, 7);
+      expect(approximated!(race)).toBeCloseTo(nearly, 7);
+    },
+  );
 
-  it("is approximated as in Nakamoto's own table, for three tenths of the work", () => {
+  it("is approximated as in Nakamoto's table, for 30 per cent hash power", () => {
     expect(approximated!({ confirmations: 5, share: 30 })).toBeCloseTo(0.1773523, 7);
   });
 
-  it("is certainty from half of the work on", () => {
+  it("is 1 for an attacker with at least half of the hash power", () => {
     for (const share of [50, 51, 100])
       expect([
         exact!({ confirmations: 6, share }),

@@ -1,4 +1,4 @@
-/** Whatever `raft-atomic` does in one step, `raft` can do message by message. */
+/** Simulation test: `raft` can reproduce every atomic step of `raft-atomic` message by message. */
 import { describe, expect, it } from "vitest";
 import { Interpreter } from "../../checks/semantics/interpreter/interpreter.ts";
 import type { World } from "../../checks/semantics/interpreter/world.ts";
@@ -10,7 +10,7 @@ import raft from "../../models/consensus/raft.ts";
 import type { Model, Scenario } from "../../models/language/protocol.ts";
 import { sized } from "../support/night.ts";
 
-/** What both models say of a server. */
+/** The part of a server's state that both Raft models share. */
 interface Server {
   readonly phase: string;
   readonly term: number;
@@ -26,7 +26,7 @@ const serversOf = ({ states }: World): readonly Server[] =>
     commit,
   }));
 
-/** A run of `raft` in which messages arrive only where a step of `raft-atomic` needs them. */
+/** A run of `raft` that delivers only the messages needed to simulate a step of `raft-atomic`. */
 class Imitation {
   world: World;
   readonly #raft: Interpreter;
@@ -50,7 +50,9 @@ class Imitation {
     for (const vote of votes) if (this.#server(node).phase !== "leader") this.#hear(vote);
   }
 
-  /** Returns the follower's answer, which the leader has yet to hear. */
+  /**
+   * Replicates the leader's log to a follower; returns the follower's undelivered success reply.
+   */
   copy(leader: number, follower: number): number {
     const peer = this.#raft.instance.nodes[follower]!.id;
     const [request] = this.#fire(leader, "Replicate", peer);
@@ -123,8 +125,8 @@ const keyOf = ({ instance: { nodes } }: Interpreter, { states, inboxes, left }: 
 };
 
 /**
- * Takes every step of every run of `raft-atomic`, and the same in `raft`. Returns their number.
- * @throws Impossible if a rule of `raft` does not allow it.
+ * Simulates every reachable step of `raft-atomic` in `raft`, and returns the number of steps.
+ * @throws Impossible if the rules of `raft` do not allow a step.
  */
 const stepsImitated = (servers: number, bug?: string): number => {
   const parameters = { servers };
@@ -153,13 +155,13 @@ describe("raft", () => {
     [3, 11_817],
   ];
   it.each(sizes.slice(0, sized(1, 2)))(
-    "with %i servers can do each of the %i steps of raft-atomic",
+    "with %i servers simulates each of the %i steps of raft-atomic",
     (servers, steps) => {
       expect(stepsImitated(servers)).toBe(steps);
     },
   );
 
-  it("cannot elect whom raft-atomic elects if it ignores logs", () => {
+  it("cannot simulate the elections of raft-atomic when its voters ignore logs", () => {
     expect(() => stepsImitated(3, "ignores-logs-at-votes")).toThrow("to deeply equal");
   });
 });

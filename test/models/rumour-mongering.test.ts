@@ -1,4 +1,4 @@
-/** The chances of a rumour, compared with the runs of its model and with those of the paper. */
+/** Compares the computed probabilities of rumour mongering with the model's runs and the paper. */
 import { describe, expect, it } from "vitest";
 import { Interpreter } from "../../checks/semantics/interpreter/interpreter.ts";
 import type { World } from "../../checks/semantics/interpreter/world.ts";
@@ -11,7 +11,7 @@ import { sized } from "../support/night.ts";
 const phasesIn = ({ states }: World): readonly string[] =>
   (states as readonly { readonly phase: string }[]).map(({ phase }) => phase);
 
-/** The chance that some node is missed, if all steps that change something are equally likely. */
+/** The probability that a rumour misses a node, if all state-changing steps are equally likely. */
 const chanceInRuns = (rumour: Rumour): number => {
   const runs = { parameters: { ...rumour, compares: false } };
   const instance = instanceOf({ ...model, scenarios: { runs } }, { scenario: "runs" });
@@ -44,20 +44,23 @@ const choices = (["coin", "counter"] as const).flatMap((stops) =>
 );
 
 describe("a rumour", () => {
-  it.each(choices)("misses somebody as often as in the runs of its model: %o", (choice) => {
-    const figure = model.figures!["chance that the rumour alone misses some node"]!;
-    for (const nodes of [2, 3, 4])
-      for (const k of sized([1, 2], [1, 2, 3])) {
-        const rumour = { ...choice, nodes, k };
-        expect(figure(rumour), JSON.stringify(rumour)).toBeCloseTo(chanceInRuns(rumour), 12);
-      }
-  });
+  it.each(choices)(
+    "misses a node with the same probability as in the model's runs: %o",
+    (choice) => {
+      const figure = model.figures!["chance that the rumour alone misses some node"]!;
+      for (const nodes of [2, 3, 4])
+        for (const k of sized([1, 2], [1, 2, 3])) {
+          const rumour = { ...choice, nodes, k };
+          expect(figure(rumour), JSON.stringify(rumour)).toBeCloseTo(chanceInRuns(rumour), 12);
+        }
+    },
+  );
 
   it.each([
     [1, 0.2],
     [2, 0.06],
     [3, 0.02],
-  ])("with k = %i misses the share of many nodes that the paper gives: %f", (k, share) => {
+  ])("with k = %i leaves the residue that the paper gives for many nodes: %f", (k, share) => {
     const rumour = { nodes: 200, k, stops: "coin", notices: "feedback" } as const;
     expect(expected(rumour, (missed) => missed / rumour.nodes)).toBeCloseTo(share, 2);
   });

@@ -1,4 +1,4 @@
-/** SM(m) against the rule of the paper: as many rounds of relays as traitors are enough. */
+/** Tests SM(m) against the paper's bound: m rounds of relays tolerate m traitors. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import model from "../../models/traitors/signed-messages.ts";
@@ -10,11 +10,11 @@ const sizes = [3, 4, 5]
   .flatMap(([nodes, traitors]) => [0, 1, 2, 3].map((m) => [nodes, traitors, m] as const))
   .filter(([nodes, traitors]) => nodes - traitors > 1);
 
-describe("generals who sign", () => {
-  it.each(sizes)("%i of them with %i traitors, m = %i", async (nodes, traitors, m) => {
+describe("SM(m) holds exactly if m is at least the number of traitors", () => {
+  it.each(sizes)("%i generals, %i traitors, m = %i", async (nodes, traitors, m) => {
     const { verdict, counterexample } = await check(model, { parameters: { nodes, traitors, m } });
     expect(verdict).toBe(m >= traitors ? "holds-within-bounds" : "violated");
-    // One lie is enough, in the last round. Two orders of a commander are one, too.
+    // One lie in the last round suffices. A commander's two conflicting orders count as one lie.
     expect(counterexample?.lies ?? 1).toBe(1);
   });
 });

@@ -1,7 +1,7 @@
 /**
- * What the model takes for granted of oral messages, against the relays of OM(m): each general
- * spreads its own opinion as the commander of all others, and then follows the majority. That is
- * what lieutenants do whose commander has told each of them something else.
+ * Validates the model's abstraction of oral messages against the full relays of OM(m). Each general
+ * distributes its opinion as the commander of the others, and then follows the majority. This is
+ * equivalent to lieutenants whose commander has sent each of them a different order.
  */
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
@@ -19,7 +19,7 @@ const sizes = [3, 4, 5, 6, 7, 8, 9, 10]
   .flatMap((nodes) => [0, 1, 2, 3, 4].map((traitors): Size => [nodes, traitors]))
   .filter(([nodes, traitors]) => nodes - traitors > 1);
 
-/** For every way in which OM(m) can end, how many loyal generals march. */
+/** The number of loyal generals that march, for each possible outcome of OM(m). */
 const marchingWithRelays = ([nodes, traitors]: Size): readonly number[] => {
   const part = { commander: "traitor", loyal: nodes - traitors, traitors, order: 0 } as const;
   const relays = traitors + 1;
@@ -27,7 +27,7 @@ const marchingWithRelays = ([nodes, traitors]: Size): readonly number[] => {
   return [...ends.values()].map(({ outcome }) => outcome.filter((order) => order === 0).length);
 };
 
-/** Whether each property is violated, with every opinion that loyal generals may have. */
+/** Whether each property is violated, over all combinations of the loyal generals' opinions. */
 const violatedIn = async ([nodes, traitors]: Size): Promise<readonly (readonly unknown[])[]> => {
   const undecided = Math.max(1, nodes - 2 * traitors);
   const parameters = { exchange: "oral", nodes, traitors, undecided };
@@ -38,8 +38,8 @@ const violatedIn = async ([nodes, traitors]: Size): Promise<readonly (readonly u
   return Promise.all(asked);
 };
 
-describe("ten generals", () => {
-  it.each(sizes)("of %i with %i traitors end as with the relays of OM(m)", async (...size) => {
+describe("the ten-generals model", () => {
+  it.each(sizes)("agrees with full OM(m) for %i generals and %i traitors", async (...size) => {
     const [nodes, traitors] = size;
     const marching = marchingWithRelays(size);
     expect(await violatedIn(size)).toEqual([
@@ -48,7 +48,7 @@ describe("ten generals", () => {
     ]);
   });
 
-  it("bear no liar in a show of hands, three with oral messages, four with signed", async () => {
+  it("tolerates no traitor in a show of hands, three if oral, and four if signed", async () => {
     const { axes, cells } = await boundsAsked(model, explored);
     expect(axes).toEqual(["exchange", "traitors"]);
     const lies = (exchange: string) =>
@@ -59,7 +59,7 @@ describe("ten generals", () => {
     expect(cells.map(({ verdict }) => verdict)).toEqual(cells.map(({ expected }) => expected));
   });
 
-  it("may lose an army that marches alone, by one lie in a show of hands", async () => {
+  it("lets one army march alone after a single lie in a show of hands", async () => {
     const { counterexample } = await check(model, { properties: ["no-defeat"] });
     expect(counterexample).toMatchObject({ lies: 1, length: 21 });
     const decisions = counterexample!.steps.slice(-5).map(({ state }) => state);

@@ -1,4 +1,4 @@
-/** What the third phase achieves, on what assumptions, and how each of its bugs shows. */
+/** Tests three-phase commit: its guarantees, their assumptions, and the trace of each bug. */
 import { describe, expect, it } from "vitest";
 import { check, type CheckOptions } from "../../checks/index.ts";
 import threePhaseCommit from "../../models/commit/three-phase-commit.ts";
@@ -7,7 +7,7 @@ import { stepsOf } from "../support/toys.ts";
 
 const traceOf = async (bug: string) => stepsOf(await check(threePhaseCommit, { bug }));
 
-/** The first scenario of the model, with some of its bounds changed. */
+/** Checks the model's first scenario with some of its bounds overridden. */
 const checkWith = (changes: Partial<Scenario>, options: CheckOptions = {}) => {
   const [first] = Object.values(threePhaseCommit.scenarios);
   const { expect: _, ...bounds } = first!;
@@ -17,7 +17,7 @@ const checkWith = (changes: Partial<Scenario>, options: CheckOptions = {}) => {
 
 type Table = Readonly<Record<string, Rule<object, object, Context>>>;
 
-/** A rule that tells everybody at once whom it would tell one after the other. */
+/** Wraps a rule so that it broadcasts atomically, instead of sending to one receiver per step. */
 const telling =
   (rule: Table[string], tell: Table[string]): Table[string] =>
   (state, event, context) => {
@@ -33,7 +33,7 @@ const telling =
 
 const pick = <T extends object>(table: T, name: keyof T & string) => ({ [name]: table[name] });
 
-/** Both have been asked and have voted yes. */
+/** The trace prefix in which both participants receive CanCommit and vote yes. */
 const twoSayYes = [
   "coordinator request Begin",
   "coordinator request Tell participant1",
@@ -44,7 +44,7 @@ const twoSayYes = [
   "coordinator deliver Yes from participant2",
 ];
 
-describe("three-phase commit agrees, and blocks no live node", () => {
+describe("three-phase commit preserves atomicity, and blocks no live node", () => {
   it.each([
     ["coordinator-crashes", 1_056, 1_967, 23],
     ["two-of-three-crash", 4_729, 9_272, 25],
@@ -55,14 +55,14 @@ describe("three-phase commit agrees, and blocks no live node", () => {
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states, generated, depth });
   });
 
-  it("whichever nodes crash, and however many", async () => {
+  it("whichever nodes crash, even all of them", async () => {
     const report = await checkWith({ faults: { crash: 3 } });
     expect(report.verdict).toBe("holds-within-bounds");
   });
 });
 
 describe("three-phase commit with bare timeouts loses atomicity", () => {
-  it("in 12 actions, when the coordinator stops between two PreCommits", async () => {
+  it("in 12 actions, when the coordinator crashes between two PreCommits", async () => {
     expect(await traceOf("bare-timeouts")).toEqual([
       ...twoSayYes,
       "coordinator request Tell participant1",
@@ -87,12 +87,12 @@ describe("three-phase commit with bare timeouts loses atomicity", () => {
       return check({ ...threePhaseCommit, scenarios, bugs: { bug } }, { bug: "bug" });
     };
 
-    it("not by a crash between two steps: no participant is told, or all are", async () => {
+    it("not by a crash between steps: all participants get the message, or none", async () => {
       const report = await splitBy({ crash: { coordinator: 1 } });
       expect(report.verdict).toBe("holds-within-bounds");
     });
 
-    it("by a crash in the middle of that step", async () => {
+    it("by a crash in the middle of a broadcast", async () => {
       const report = await splitBy({ crashMidStep: { coordinator: 1 } });
       const steps = report.counterexample!.steps;
       expect(steps.map(({ node, action, unsent }) => [node, action, unsent?.length])).toEqual([
@@ -112,7 +112,7 @@ describe("three-phase commit with bare timeouts loses atomicity", () => {
     });
   });
 
-  it("in 11 actions, when nobody stops and two timers err", async () => {
+  it("in 11 actions, with no crash and two premature timeouts", async () => {
     const trace = await traceOf("bare-timeouts-too-early");
     expect(trace).toHaveLength(11);
     expect(trace!.some((step) => step.includes("crash"))).toBe(false);
@@ -129,7 +129,7 @@ describe("three-phase commit with bare timeouts loses atomicity", () => {
 });
 
 describe("three-phase commit needs a perfect failure detector", () => {
-  it("to agree: with false suspicions, each side decides alone", async () => {
+  it("for atomicity: with false suspicions, each side decides alone", async () => {
     const report = await check(threePhaseCommit, { scenario: "both-sides-suspect" });
     expect(report).toMatchObject({ verdict: "violated", property: "atomicity" });
     expect(stepsOf(report)).toHaveLength(13);
@@ -140,7 +140,7 @@ describe("three-phase commit needs a perfect failure detector", () => {
     expect(decided).toEqual(["participant1 aborted", "coordinator committed"]);
   });
 
-  it("to terminate: one participant that follows a backup too early blocks all", async () => {
+  it("for termination: a participant that follows a backup too early blocks all", async () => {
     const report = await check(threePhaseCommit, { scenario: "participants-suspect" });
     expect(report).toMatchObject({ verdict: "violated", property: "nobody-blocked" });
     expect(stepsOf(report)).toHaveLength(13);
@@ -150,12 +150,12 @@ describe("three-phase commit needs a perfect failure detector", () => {
     ["1", { suspect: 1 }, null],
     ["2, in 15 actions", { suspect: 2 }, 15],
     ["1, with a crash, in 16 actions", { suspect: 1, crash: { coordinator: 1 } }, 16],
-  ])("and is split or not by false suspicions: %s", async (_, faults, length) => {
+  ])("as enough false suspicions violate atomicity: %s", async (_, faults, length) => {
     const report = await checkWith({ faults }, { properties: ["atomicity"] });
     expect(report.counterexample?.steps.length ?? null).toBe(length);
   });
 
-  it("and a timeout is none: the sides of a partition decide differently", async () => {
+  it("which timeouts are not: the sides of a partition decide differently", async () => {
     const report = await check(threePhaseCommit, { scenario: "network-falls-apart" });
     expect(stepsOf(report)).toEqual([
       ...twoSayYes,
@@ -170,13 +170,13 @@ describe("three-phase commit needs a perfect failure detector", () => {
     expect(report.counterexample?.steps[9]?.side).toEqual(["coordinator", "participant1"]);
   });
 
-  it("and asynchronous timers are none: 11 actions", async () => {
+  it("which asynchronous timers are not: atomicity is violated in 11 actions", async () => {
     const report = await checkWith({ perfect: [], faults: {} }, { properties: ["atomicity"] });
     expect(report.counterexample?.steps).toHaveLength(11);
   });
 });
 
-describe("three-phase commit breaks", () => {
+describe("three-phase commit fails", () => {
   it("if the coordinator commits on the votes, as in two-phase commit", async () => {
     expect(await traceOf("commits-on-votes")).toEqual([
       ...twoSayYes,
@@ -188,7 +188,7 @@ describe("three-phase commit breaks", () => {
     ]);
   });
 
-  it("if a backup decides before it has moved the others", async () => {
+  it("if a backup coordinator decides before moving the others to its own state", async () => {
     const trace = await traceOf("moves-nobody");
     expect(trace).toHaveLength(14);
     expect(trace!.filter((step) => step.endsWith("crash"))).toEqual([
@@ -206,7 +206,7 @@ describe("three-phase commit breaks", () => {
     ]);
   });
 
-  it("if nobody takes over: it blocks as two-phase commit does", async () => {
+  it("if no backup coordinator takes over: it blocks like two-phase commit", async () => {
     expect(await traceOf("nobody-takes-over")).toHaveLength(5);
   });
 });

@@ -1,4 +1,4 @@
-/** What the ring election promises when nodes crash in its course, and how each bug shows. */
+/** Tests the ring election with crashes during the election, and the trace of each bug. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import tokenRingElection from "../../models/elections/token-ring-election.ts";
@@ -15,7 +15,7 @@ describe("the ring election", () => {
     [4, 4_137, 10_102],
     [5, 456_988, 1_557_234],
   ])(
-    "ends with all of %i nodes following the greatest that is left, whichever crashes",
+    "ends with all of %i nodes following the highest live node, whichever node crashes",
     async (nodes, states, generated) => {
       const { "one-crashes": some } = tokenRingElection.scenarios;
       const scenarios = { one: { ...some!, parameters: { nodes } } };
@@ -33,10 +33,10 @@ describe("the ring election", () => {
   });
 });
 
-describe("the ring election breaks", () => {
+describe("the ring election fails", () => {
   const traceOf = async (bug: string) => stepsOf(await check(tokenRingElection, { bug }));
 
-  it("if the first member of a list leads, which is not the greatest", async () => {
+  it("if the first member of the list is elected instead of the highest", async () => {
     expect(await traceOf("initiator-leads")).toEqual([
       "node4 crash",
       "node1 timer Silence node4",
@@ -85,7 +85,7 @@ describe("the ring election breaks", () => {
     expect(report.counterexample?.steps.at(-1)?.state).toMatchObject({ leader: null });
   });
 
-  it("if an old lap is believed, since the leader that it announces may have crashed", async () => {
+  it("if a stale announcement is accepted, since its leader may have crashed", async () => {
     const trace = await traceOf("believes-an-old-lap");
     expect(trace?.slice(-4)).toEqual([
       "node3 crash",

@@ -1,4 +1,4 @@
-/** What two-phase commit promises, what it does not, and how each of its bugs shows. */
+/** Tests two-phase commit: its safety, its blocking, and the trace of each bug. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
@@ -12,20 +12,17 @@ describe("two-phase commit is safe", () => {
     [2, 391, 750, 12],
     [3, 6_623, 18_260, 17],
     [4, 115_999, 423_296, 22],
-  ])(
-    "with %i participants of whom none crashes",
-    async (participants, states, generated, depth) => {
-      const report = await check(twoPhaseCommit, { parameters: { participants } });
-      expect(report).toMatchObject({ verdict: "holds-within-bounds", states, generated, depth });
-    },
-  );
+  ])("with %i participants and no crashes", async (participants, states, generated, depth) => {
+    const report = await check(twoPhaseCommit, { parameters: { participants } });
+    expect(report).toMatchObject({ verdict: "holds-within-bounds", states, generated, depth });
+  });
 
-  it("though the coordinator crashes at any moment, apart from blocking", async () => {
+  it("even if the coordinator crashes at any moment, although it may block", async () => {
     const report = await check(twoPhaseCommit, {
       scenario: "coordinator-crashes",
       properties: safety,
     });
-    // Each of the 391 states of two participants with the coordinator up, and with it down.
+    // Each of the 391 crash-free states occurs twice: with the coordinator up, and down.
     expect(report).toMatchObject({
       verdict: "holds-within-bounds",
       states: 2 * 391,
@@ -34,12 +31,12 @@ describe("two-phase commit is safe", () => {
     });
   });
 
-  it("though every participant may crash, and then blocks no live node", async () => {
+  it("even if every participant may crash, which blocks no live node", async () => {
     const report = await check(twoPhaseCommit, { scenario: "participants-crash" });
     expect(report.verdict).toBe("holds-within-bounds");
   });
 
-  it("though all of its nodes may crash", async () => {
+  it("even if all nodes may crash", async () => {
     const { "coordinator-crashes": some } = twoPhaseCommit.scenarios;
     const scenarios = { all: { ...some!, faults: { crash: 3 } } };
     const all = { ...twoPhaseCommit, scenarios, bugs: {} };
@@ -49,7 +46,7 @@ describe("two-phase commit is safe", () => {
 });
 
 describe("two-phase commit blocks", () => {
-  it("if the coordinator crashes after it has asked, and a participant has voted yes", async () => {
+  it("if the coordinator crashes after Prepare, and a participant has voted yes", async () => {
     const report = await check(twoPhaseCommit, { scenario: "coordinator-crashes" });
     expect(report).toMatchObject({ verdict: "violated", property: "nobody-blocked" });
     expect(stepsOf(report)).toEqual([
@@ -61,7 +58,7 @@ describe("two-phase commit blocks", () => {
     ]);
   });
 
-  it("also with a single participant", async () => {
+  it("even with a single participant", async () => {
     const report = await check(twoPhaseCommit, {
       scenario: "coordinator-crashes",
       parameters: { participants: 1 },
@@ -76,7 +73,7 @@ describe("two-phase commit blocks", () => {
   });
 });
 
-describe("two-phase commit breaks", () => {
+describe("two-phase commit fails", () => {
   const traceOf = async (bug: string) => stepsOf(await check(twoPhaseCommit, { bug }));
   const oneSaysYes = [
     "coordinator request Begin",
@@ -85,14 +82,14 @@ describe("two-phase commit breaks", () => {
     "coordinator deliver Yes from participant1",
   ];
 
-  it("if the first yes decides, since another participant may have aborted", async () => {
+  it("if it commits on the first yes, since another participant may have aborted", async () => {
     expect(await traceOf("decides-on-first-vote")).toEqual([
       ...oneSaysYes,
       "participant2 timer CoordinatorTimeout",
     ]);
   });
 
-  it("if a majority decides, since the last has not voted", async () => {
+  it("if it commits on a majority, since the last participant has not voted", async () => {
     expect(await traceOf("decides-by-majority")).toEqual([
       "coordinator request Begin",
       "participant1 deliver Prepare from coordinator",
@@ -104,7 +101,7 @@ describe("two-phase commit breaks", () => {
     ]);
   });
 
-  it("if a participant aborts after its yes, which may complete the votes", async () => {
+  it("if a participant aborts after voting yes, since the coordinator may commit", async () => {
     expect(await traceOf("times-out-after-yes")).toEqual([
       "coordinator request Begin",
       "participant1 deliver Prepare from coordinator",
@@ -117,7 +114,7 @@ describe("two-phase commit breaks", () => {
     ]);
   });
 
-  it("if the coordinator waits for every vote, since one may never come", async () => {
+  it("if the coordinator waits for every vote, since a vote may never arrive", async () => {
     expect(await traceOf("waits-for-every-vote")).toEqual([
       ...oneSaysYes,
       "participant2 timer CoordinatorTimeout",

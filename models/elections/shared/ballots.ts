@@ -1,31 +1,33 @@
-/** The votes of ZooKeeper's elections: which of two is better, and which servers are a quorum. */
+/** Votes in ZooKeeper's Fast Leader Election: their ordering, and weighted hierarchical quorums. */
 import { Schema as S } from "@effect/schema";
 import { int, NodeId, type Setting } from "../../language/protocol.ts";
 
-/** The server that is proposed, and the end of its log. */
+/** A vote: the proposed leader, with the epoch and zxid of its last log entry. */
 export const Vote = S.Struct({ leader: NodeId, epoch: int(0, 99), zxid: int(0, 999) });
 export type Vote = typeof Vote.Type;
 
-/** The server for which each server votes. */
+/** Maps each voter to the leader that it votes for. */
 export const Votes = S.ReadonlyMap({ key: NodeId, value: NodeId });
 export type Votes = typeof Votes.Type;
 
-/** Weights and groups, in the order of the servers. Who is not listed has weight 1, in group 1. */
+/**
+ * Voting weights and groups, in server order. An unlisted server has weight 1 and is in group 1.
+ */
 interface Shares {
   readonly weights: readonly number[];
   readonly groups: readonly number[];
 }
-/** The ends of the logs. Who is not listed has 0. */
+/** The last epoch and zxid of each server's log; 0 for an unlisted server. */
 interface Logs {
   readonly epochs: readonly number[];
   readonly zxids: readonly number[];
 }
 interface Timing {
-  /** Only the first servers run. */
+  /** The number of running servers, counted from the first. */
   readonly running: number;
   readonly timely: boolean;
 }
-/** The servers that vote, and what is known of them. */
+/** The ZooKeeper ensemble: the voting servers with their weights, groups and logs. */
 export type Ensemble = Setting<"server", Shares & Logs & Timing>;
 
 const voteFor = (leader: NodeId, at: number, { epochs, zxids }: Logs): Vote => ({
@@ -34,7 +36,7 @@ const voteFor = (leader: NodeId, at: number, { epochs, zxids }: Logs): Vote => (
   zxid: zxids[at] ?? 0,
 });
 
-/** The vote of a server for itself. Observers have none. */
+/** A server's initial vote for itself; null for an observer. */
 export const ownVote = ({
   self,
   nodes,
@@ -47,7 +49,7 @@ export const ownVote = ({
 const isNewer = (one: Vote, other: Vote): boolean =>
   one.epoch > other.epoch || (one.epoch === other.epoch && one.zxid > other.zxid);
 
-/** The newer log is better; of equal ones, the greater id: `totalOrderPredicate`. */
+/** Orders votes by newest log, then by greatest server id (`totalOrderPredicate` in ZooKeeper). */
 export const isBetter = (
   vote: Vote,
   than: Vote | null,
@@ -59,27 +61,27 @@ export const isBetter = (
   return !isNewer(than, vote) && rank > nodes.server.indexOf(than.leader);
 };
 
-/** Whether no server is better than the one that this vote proposes. */
+/** Whether the vote proposes the best candidate in the whole ensemble. */
 export const isBest = (vote: Vote, ensemble: Ensemble): boolean => {
   const { nodes, parameters } = ensemble;
   return !nodes.server.some((id, at) => isBetter(voteFor(id, at, parameters), vote, ensemble));
 };
 
-/** Whether the log of the proposed server is as new as those of a quorum. */
+/** Whether the proposed leader's log is at least as new as the logs of a quorum. */
 export const isUpToDate = (vote: Vote, { nodes, quorum, parameters }: Ensemble): boolean => {
   const notNewer = nodes.server.filter((id, at) => !isNewer(voteFor(id, at, parameters), vote));
   return quorum(notNewer, nodes.server);
 };
 
-/** Whether a quorum votes for this leader: `termPredicate`. */
+/** Whether a quorum votes for this leader (`termPredicate` in ZooKeeper). */
 export const haveQuorum = (votes: Votes, leader: NodeId, { nodes, quorum }: Ensemble): boolean => {
   const voters = nodes.server.filter((id) => votes.get(id) === leader);
   return quorum(voters, nodes.server);
 };
 
 /**
- * Whether more than half of the groups have more than half of their weight in these members. Groups
- * without weight do not count. With one group and equal weights that is a majority.
+ * Hierarchical quorum: the members hold more than half of the weight in more than half of the
+ * groups. Groups of weight 0 do not count. With one group and equal weights, this is a majority.
  */
 export const isQuorum = <Id>(
   members: ReadonlySet<Id>,

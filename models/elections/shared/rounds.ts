@@ -1,15 +1,15 @@
-/** The history of elections: who has voted for whom, and who follows whom. */
+/** History variables for Fast Leader Election: the votes cast, and each server's leader. */
 import { Schema as S } from "@effect/schema";
 import { add, int, NodeId, put, type Standing } from "../../language/protocol.ts";
 import { type Ensemble, isBest, isUpToDate, type Vote } from "./ballots.ts";
 
-/** The number of a round of elections. */
+/** An election round number (`logicalclock` in ZooKeeper). */
 export const Clock = int(0, 9);
 
 export const History = S.Struct({
-  /** All votes that were ever given. */
+  /** Every vote cast so far, with its election round and voter. */
   votes: S.ReadonlySet(S.Struct({ clock: Clock, by: NodeId, leader: NodeId })),
-  /** The leader of each server that looks no longer. A leader follows itself. */
+  /** The leader of each server that has left the election. A leader follows itself. */
   behind: S.ReadonlyMap({ key: NodeId, value: NodeId }),
 });
 type History = typeof History.Type;
@@ -24,7 +24,7 @@ interface Step {
   readonly after: Node;
 }
 
-/** The history after a step of a server. */
+/** Updates the history variables after a server's step. */
 export const recorded = ({ votes, behind }: History, { self, after }: Step): History => {
   const others = new Map([...behind].filter(([id]) => id !== self));
   if (after.vote === null) return { votes, behind: others };
@@ -41,7 +41,7 @@ export const backed = ({ behind }: History, { nodes, quorum }: Ensemble): readon
     return followers.includes(leader) && quorum(followers, nodes.server);
   });
 
-/** The servers for which a quorum has voted in one round, each with that round. */
+/** The candidates that won a quorum of votes in a single round, each labelled with that round. */
 export const winners = ({ votes }: History, { nodes, quorum }: Ensemble): readonly string[] =>
   [...votes]
     .filter(({ clock, leader }) => {
@@ -53,28 +53,28 @@ export const winners = ({ votes }: History, { nodes, quorum }: Ensemble): readon
 
 const isSettled = ({ phase }: Node): boolean => phase !== "asleep" && phase !== "looking";
 
-/** The leader of a node that looks no longer, with its round; null for others. */
+/** The leader and round on which a node has decided; null if it has not finished an election. */
 export const leaderOf = (node: Node): string | null =>
   isSettled(node) ? `${node.vote?.leader} in ${node.clock}` : null;
 
-/** Where a server stands that looks no longer; null for others. */
+/** Describes the leader on which a server has decided; null if it has not finished an election. */
 export const placeOf = (node: Node, { up, ...ensemble }: Ensemble & Standing) => {
   if (!isSettled(node) || node.vote === null) return null;
   const { nodes, parameters } = ensemble;
   const leader = nodes.server.indexOf(node.vote.leader);
   return {
     up,
-    /** The rank of its leader, from 0. */
+    /** The zero-based index of the chosen leader among the servers. */
     leader,
     leads: node.phase === "leading",
     hasWeight: parameters.weights[leader] !== 0,
     isUpToDate: isUpToDate(node.vote, ensemble),
-    /** Whether a better server could have led, since its vote arrives in time. */
+    /** Whether a better candidate lost, although its vote is assumed to arrive in time. */
     isLate: parameters.timely && !isBest(node.vote, ensemble),
   };
 };
 
-/** Whether a server leads, or those that run are no quorum without it. */
+/** Whether a server is leading, or the other running servers cannot form a quorum without it. */
 export const leadsOrIsNeeded = (
   { phase }: Node,
   { self, nodes, quorum, parameters }: Ensemble & { readonly self: NodeId },

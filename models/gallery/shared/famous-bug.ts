@@ -1,31 +1,33 @@
-/** A famous bug that models of the catalogue reproduce, with the report on it. */
+/** A gallery entry: a well-known bug that a bundled model reproduces, with its original report. */
 
 export interface FamousBug {
   readonly name: string;
-  /** The year of the report. */
+  /** The year in which the bug was reported. */
   readonly year: number;
-  /** The paper or the product in which it was found. */
+  /** The paper or product in which the bug was found. */
   readonly where: string;
-  /** The mistake and its consequence, in one sentence. */
+  /** The bug and its consequence, in one sentence. */
   readonly sentence: string;
   readonly report: { readonly title: string; readonly url: string };
   readonly model: string;
-  /** The bug of the model, or two scenarios where the protocol itself has the flaw. */
+  /**
+   * The model's seeded bug that reproduces it, or two scenarios if the protocol itself is flawed.
+   */
   readonly shown:
     | { readonly bug: string }
     | {
-        /** The scenario in which the flaw shows. */
+        /** The scenario that exhibits the flaw. */
         readonly fails: string;
-        /** A similar scenario in which it does not. */
+        /** A similar scenario that does not exhibit the flaw. */
         readonly holds: string;
-        /** The model of that scenario, if it is another one. */
+        /** The model that has the `holds` scenario, if it differs from `model`. */
         readonly of?: string;
-        /** Why it does not show there, in one sentence. */
+        /** Explains why the flaw does not occur in the `holds` scenario. */
         readonly because: string;
       };
 }
 
-/** An issue or a pull request, by its path on GitHub. */
+/** Builds the title and URL of a GitHub issue or pull request from its path. */
 export const issue = (path: string, title: string): FamousBug["report"] => {
   const [, repository, , number] = path.split("/");
   return { title: `${repository} #${number}, ${title}`, url: `https://github.com/${path}` };

@@ -1,4 +1,4 @@
-/** Bugs of products. */
+/** Gallery entries for bugs found in production systems. */
 import { issue, ticket, type FamousBug } from "./famous-bug.ts";
 
 export const ofProducts: readonly FamousBug[] = [
@@ -7,8 +7,8 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2011,
     where: "ZooKeeper",
     sentence:
-      "A server comes back with a transaction that nobody else has, gets what it misses from " +
-      "the new leader, and keeps its own transaction beside it.",
+      "A server rejoins with a transaction that no other server has, receives the missing " +
+      "transactions from the new leader, and keeps its own instead of truncating it.",
     report: ticket("ZOOKEEPER-1154", "Data inconsistency when the highest zxid is not present"),
     model: "zookeeper-diff",
     shown: { bug: "sends-the-difference-only" },
@@ -18,8 +18,8 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2014,
     where: "etcd",
     sentence:
-      "A leader that has been replaced, and does not know it, answers reads alone: a client " +
-      "finds an older value than it has written.",
+      "A deposed leader, unaware that it was replaced, serves reads locally: a client " +
+      "reads a value older than its last write.",
     report: issue("etcd-io/etcd/issues/741", "Consistent reads are not consistent"),
     model: "etcd-reads",
     shown: { bug: "reads-from-one-server" },
@@ -29,8 +29,8 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2015,
     where: "Elasticsearch",
     sentence:
-      "The copy of a shard that has missed writes becomes the primary, since the one that has " +
-      "them is down: acknowledged writes are lost.",
+      "A stale shard copy is promoted to primary because the only in-sync copy " +
+      "is down: acknowledged writes are lost.",
     report: issue(
       "elastic/elasticsearch/issues/14671",
       "Do not allow stale replicas to automatically be promoted to primary",
@@ -43,8 +43,8 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2016,
     where: "Kafka",
     sentence:
-      "The leader fails, and its only follower restarts: it drops a record that it does not know " +
-      "to be committed, and becomes the leader without it.",
+      "The leader fails and its only follower restarts, truncates a committed record above its " +
+      "high watermark, and becomes leader without it.",
     report: {
       title: "KIP-101, Leader Epoch rather than High Watermark for Truncation",
       url: "https://cwiki.apache.org/confluence/display/KAFKA/KIP-101+-+Alter+Replication+Protocol+to+use+Leader+Epoch+rather+than+High+Watermark+for+Truncation",
@@ -57,8 +57,8 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2016,
     where: "RethinkDB 2.2",
     sentence:
-      "A late message makes a server a member of a Raft cluster again, under the id that it " +
-      "had, but its log is gone.",
+      "A delayed message adds a server back to a Raft cluster under its old " +
+      "member id, although its log has been erased.",
     report: issue(
       "rethinkdb/rethinkdb/issues/5289",
       "Possible write loss during cluster reconfiguration",
@@ -71,8 +71,8 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2017,
     where: "etcd",
     sentence:
-      "A new leader answers reads by what it knows to be committed, and that is less than its " +
-      "predecessor has committed.",
+      "A new leader serves reads at its own commit index, which is still behind that of its " +
+      "predecessor.",
     report: issue("etcd-io/etcd/issues/7331", "ReadIndex may read stale value"),
     model: "etcd-reads",
     shown: { bug: "reads-from-a-new-leader" },
@@ -82,7 +82,7 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2017,
     where: "Hazelcast 3.8",
     sentence:
-      "The network falls apart, each side takes the other for dead, and both give away the " +
+      "In a network partition, each side considers the other dead, and both grant the same " +
       "lock.",
     report: {
       title: "Jepsen, Hazelcast 3.8.3",
@@ -96,8 +96,8 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2017,
     where: "ZooKeeper",
     sentence:
-      "A leader logs a transaction that nobody else gets, follows another leader with its old " +
-      "database, and finds the transaction in its log when it restarts.",
+      "A leader logs a transaction that reaches no follower, rejoins with its stale in-memory " +
+      "database, and replays that transaction from its log after a restart.",
     report: ticket(
       "ZOOKEEPER-2845",
       "Data inconsistency issue due to retain database in leader election",
@@ -110,8 +110,8 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2017,
     where: "etcd",
     sentence:
-      "A server asks whether it would win before it begins a new term, the others ignore that, " +
-      "since they are in a later one, and nobody is ever elected again.",
+      "Servers ignore pre-vote requests from a server with a lower term, so after one crash " +
+      "no leader is ever elected again.",
     report: issue(
       "etcd-io/etcd/issues/8243",
       "Node with smaller term can get stuck in election when PreVote is true",
@@ -124,8 +124,8 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2018,
     where: "CockroachDB",
     sentence:
-      "A transaction has seen the clock of a node and looks for no later values there, but the " +
-      "node has got the lease of another one since, whose clock was ahead.",
+      "A transaction ignores values later than the timestamp it observed on a node, but that " +
+      "node has since taken over the lease from a node whose clock was ahead.",
     report: issue(
       "cockroachdb/cockroach/issues/23749",
       "avoid stale read due to observed timestamp after lease change",
@@ -137,7 +137,7 @@ export const ofProducts: readonly FamousBug[] = [
     name: "etcd-lock",
     year: 2019,
     where: "etcd",
-    sentence: "A client waits for a lock, its lease ends, and it is told that it has the lock.",
+    sentence: "A client's lease expires while it waits for a lock, yet it is granted the lock.",
     report: issue(
       "etcd-io/etcd/issues/11456",
       "Locks return without checking whether the lease is still held",
@@ -150,8 +150,8 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2019,
     where: "TiDB 2.1",
     sentence:
-      "A transaction that meets a conflict is tried again with the values that it had computed " +
-      "from an old read, and the other update is lost.",
+      "A conflicting transaction is retried automatically with the values that it computed " +
+      "from a stale read, so the concurrent update is lost.",
     report: {
       title: "Jepsen, TiDB 2.1.7",
       url: "https://jepsen.io/analyses/tidb-2.1.7",
@@ -164,7 +164,7 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2020,
     where: "Zeebe",
     sentence:
-      "A server forgets its vote when it hears who has won, and votes once more in the same " +
+      "A server clears its vote when it learns of the leader, and votes again in the same " +
       "term.",
     report: issue("camunda/camunda/issues/5356", "Raft elects two leaders at the same term"),
     model: "one-vote",
@@ -175,8 +175,8 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2020,
     where: "ZooKeeper",
     sentence:
-      "A follower acknowledges a new leader before it has written the transactions that it got " +
-      "from it, and loses its power: committed transactions are lost.",
+      "A follower acknowledges a new leader before it has persisted the transactions received " +
+      "from it, and then loses power: committed transactions are lost.",
     report: ticket("ZOOKEEPER-3911", "Data inconsistency caused by DIFF sync uncommitted log"),
     model: "zookeeper-new-leader",
     shown: { bug: "acknowledges-before-it-writes" },
@@ -186,7 +186,7 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2021,
     where: "NebulaGraph",
     sentence:
-      "A candidate does not note that it has voted for itself, and votes for another one in " +
+      "A candidate does not record its vote for itself, and votes for another candidate in " +
       "the same term.",
     report: issue(
       "vesoft-inc/nebula/pull/3415",
@@ -214,8 +214,8 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2022,
     where: "ZooKeeper",
     sentence:
-      "A follower writes the new epoch to its disk before the transactions, and loses its power: " +
-      "it wins the next election without them, since its epoch is the newest.",
+      "A follower persists the new epoch before the transactions, and then loses power: " +
+      "it wins the next election without them, because its epoch is the highest.",
     report: {
       title:
         "ZOOKEEPER-4643, Committed txns may be improperly truncated if follower crashes right " +
@@ -230,8 +230,8 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2024,
     where: "CCF",
     sentence:
-      "A refusal that arrives late makes the leader send old entries again, and the follower " +
-      "drops all that comes after them, even what is committed.",
+      "A stale NACK makes the leader resend old entries, and the follower " +
+      "truncates everything after them, including committed entries.",
     report: issue("microsoft/CCF/pull/5991", "Rollback safety despite stale NACKs"),
     model: "ccf-rollback",
     shown: { bug: "drops-the-end-of-its-log" },
@@ -241,8 +241,8 @@ export const ofProducts: readonly FamousBug[] = [
     year: 2026,
     where: "Openraft",
     sentence:
-      "A leader hands over and goes on answering reads alone, while its successor commits " +
-      "already: a client does not find what it has written.",
+      "A leader keeps serving local reads during a leadership transfer while its successor " +
+      "is already committing: a client misses its own write.",
     report: issue(
       "databendlabs/openraft/pull/1749",
       "ensure_linearizable_read must respect transfer_to",

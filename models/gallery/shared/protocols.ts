@@ -1,4 +1,4 @@
-/** Flaws of protocols as papers describe them, or as people read them. */
+/** Gallery entries for flaws in published protocols, or in common readings of them. */
 import { issue, type FamousBug } from "./famous-bug.ts";
 
 export const ofProtocols: readonly FamousBug[] = [
@@ -7,8 +7,8 @@ export const ofProtocols: readonly FamousBug[] = [
     year: 1981,
     where: "two-phase commit",
     sentence:
-      "The coordinator stops before it tells its decision, and the participants that have voted " +
-      "yes can only wait for it.",
+      "The coordinator crashes before announcing its decision, and the participants that voted " +
+      "yes block until it recovers.",
     report: {
       title: "Skeen, Nonblocking Commit Protocols",
       url: "https://doi.org/10.1145/582318.582339",
@@ -19,8 +19,8 @@ export const ofProtocols: readonly FamousBug[] = [
       holds: "coordinator-crashes",
       of: "three-phase-commit",
       because:
-        "Two-phase commit itself has this flaw. In three-phase commit nobody waits for a " +
-        "coordinator that has crashed: the participants find out together what to decide.",
+        "Two-phase commit itself has this flaw. Three-phase commit does not block on a " +
+        "crashed coordinator: the participants decide by a termination protocol.",
     },
   },
   {
@@ -28,7 +28,7 @@ export const ofProtocols: readonly FamousBug[] = [
     year: 1983,
     where: "three-phase commit",
     sentence:
-      "Timeouts take a partition for a crash: the side that knows of all votes commits, and " +
+      "Timeouts mistake a partition for a crash: the side that knows of all votes commits, and " +
       "the other side aborts.",
     report: {
       title: "Skeen & Stonebraker, A Formal Model of Crash Recovery in a Distributed System",
@@ -39,9 +39,9 @@ export const ofProtocols: readonly FamousBug[] = [
       fails: "network-falls-apart",
       holds: "network-is-cut",
       because:
-        "Three-phase commit itself has this flaw: a timer that expires when a peer is silent " +
-        "(of silence) cannot tell a partition from a crash. It holds where timers expire after " +
-        "a crash only (perfect): then both sides wait until the network is whole again.",
+        "Three-phase commit itself has this flaw: a timeout that fires when a peer is silent " +
+        "cannot distinguish a partition from a crash. With a perfect failure detector, whose " +
+        "timeouts fire only after a crash, both sides wait until the partition heals.",
     },
   },
   {
@@ -49,7 +49,7 @@ export const ofProtocols: readonly FamousBug[] = [
     year: 2001,
     where: "Paxos",
     sentence:
-      "Two proposers overtake each other with ever greater numbers, and nothing is ever chosen.",
+      "Two proposers keep preempting each other with higher numbers, and no value is ever chosen.",
     report: {
       title: "Lamport, Paxos Made Simple, section 2.4",
       url: "https://lamport.azurewebsites.net/pubs/paxos-simple.pdf",
@@ -59,8 +59,8 @@ export const ofProtocols: readonly FamousBug[] = [
       fails: "two-proposers",
       holds: "a-distinguished-proposer",
       because:
-        "Paxos itself has this flaw, as every protocol without clocks has. It ends where the " +
-        "others leave it to one proposer.",
+        "Paxos itself has this flaw, as does every protocol without clocks. The livelock ends " +
+        "once only a distinguished proposer issues proposals.",
     },
   },
   {
@@ -68,8 +68,8 @@ export const ofProtocols: readonly FamousBug[] = [
     year: 2001,
     where: "Paxos",
     sentence:
-      "An acceptor does not write down its promise, restarts, and accepts an old proposal " +
-      "beside a new one.",
+      "An acceptor does not persist its promise, restarts, and accepts an old proposal " +
+      "that it had promised to reject.",
     report: {
       title: "Lamport, Paxos Made Simple, section 2.2",
       url: "https://lamport.azurewebsites.net/pubs/paxos-simple.pdf",
@@ -82,8 +82,8 @@ export const ofProtocols: readonly FamousBug[] = [
     year: 2013,
     where: "LogCabin, and Figure 8 of the Raft paper",
     sentence:
-      "A leader takes an entry of an older term for committed since a majority has it, and then " +
-      "a server wins that does not have it: the last entry in its log is of a newer term.",
+      "A leader commits an entry of an earlier term because a majority stores it, and then " +
+      "a server without that entry is elected, because its last entry has a higher term.",
     report: issue("logcabin/logcabin/issues/44", "commitment of entries from prior terms"),
     model: "figure-8",
     shown: { bug: "commits-old-entries" },
@@ -93,8 +93,8 @@ export const ofProtocols: readonly FamousBug[] = [
     year: 2015,
     where: "readings of Paxos Made Simple",
     sentence:
-      "An acceptor compares a proposal with its last promise only, and not with what it has " +
-      "accepted without one: an older proposal replaces a chosen one.",
+      "An acceptor compares a proposal only with its last promise, not with a proposal that it " +
+      "accepted without promising: an older proposal replaces a chosen one.",
     report: {
       title: "Stack Overflow 29880949, Contradiction in Lamport's Paxos made simple paper",
       url: "https://stackoverflow.com/questions/29880949",
@@ -107,8 +107,8 @@ export const ofProtocols: readonly FamousBug[] = [
     year: 2015,
     where: "the dissertation on Raft",
     sentence:
-      "A new leader changes the members before it has committed anything, while another change " +
-      "waits in an older log: their majorities do not meet, and a committed entry is lost.",
+      "A new leader reconfigures before it has committed an entry, while another log has a " +
+      "pending change: the two majorities are disjoint, and a committed entry is lost.",
     report: {
       title: "raft-dev, bug in single-server membership changes",
       url: "https://groups.google.com/g/raft-dev/c/t4xj6dJTP6E",
@@ -119,10 +119,10 @@ export const ofProtocols: readonly FamousBug[] = [
   {
     name: "raft-broken-link",
     year: 2020,
-    where: "Raft, as etcd had it in an outage of Cloudflare",
+    where: "Raft, as run by etcd in a Cloudflare outage",
     sentence:
-      "One link is broken: a server that cannot hear the leader deposes it, and is deposed in " +
-      "turn, for ever.",
+      "One link is broken: a server that cannot reach the leader deposes it, and is deposed in " +
+      "turn, forever.",
     report: {
       title: "Howard & Abraham, Raft does not Guarantee Liveness in the face of Network Faults",
       url: "https://decentralizedthoughts.github.io/2020-12-12-raft-liveness-full-omission/",
@@ -132,7 +132,7 @@ export const ofProtocols: readonly FamousBug[] = [
       fails: "one-link-is-broken",
       holds: "pre-votes",
       because:
-        "Raft itself has this flaw. With pre-votes, a server that still hears the leader does " +
+        "Raft itself has this flaw. With PreVote, a server that still hears from the leader does " +
         "not help to depose it.",
     },
   },

@@ -1,6 +1,4 @@
-/**
- * The replicas of a partition of Kafka, and the controller that assigns their leader.
- */
+/** The replicas of a Kafka partition, and the controller that elects their leader. */
 import { Schema as S } from "@effect/schema";
 import {
   add,
@@ -20,34 +18,34 @@ import {
   vocabulary,
 } from "../../language/protocol.ts";
 
-/** Each leader has an epoch of its own. 0 is that of an empty log. */
+/** A leader epoch, which increases with every election. An empty log has epoch 0. */
 const Epoch = int(0, 9);
-/** The first record has offset 0, so that the end of a log is the number of its records. */
+/** A log offset. The first record has offset 0, so the log end offset equals the log's length. */
 const Offset = int(0, 9);
-/** The epochs of the records. */
+/** A partition log, with each record represented by its leader epoch. */
 const Log = list(int(1, 9), 9);
 const Replicas = S.ReadonlySet(NodeId);
-/** Counts the decisions of the controller. */
+/** The version of the partition state, which the controller increments on every change. */
 const Version = int(0, 9);
 
-/** A decision of the controller, which it tells all replicas. */
+/** The partition state, which the controller sends to all replicas in LeaderAndIsr. */
 const Partition = { leader: NodeId, epoch: Epoch, isr: Replicas, version: Version };
 const Controller = S.Struct(Partition);
 type Controller = typeof Controller.Type;
 
 const Replica = S.Struct({
-  /** The replica that it follows, or itself; null where it does not know, or has led before. */
+  /** The known leader, possibly this replica; null if unknown, as after a leader's own restart. */
   leader: S.NullOr(NodeId),
   epoch: Epoch,
   log: Log,
-  /** The end of what is known to be on all replicas in sync. */
+  /** The offset below which records are known to be on all in-sync replicas. */
   highWatermark: Offset,
-  /** A leader also knows the end of the log of each follower, as of its last fetch. */
+  /** Leader only: the log end offset of each follower, as of its last fetch. */
   ends: S.ReadonlyMap({ key: NodeId, value: Offset }),
-  /** The last decision of the controller that a leader knows; 0 for others. */
+  /** Leader only: the latest partition state version received from the controller; otherwise 0. */
   version: Version,
   isr: Replicas,
-  /** The replicas in sync that a leader has asked the controller for; empty if it has not. */
+  /** The in-sync set proposed in the leader's pending AlterIsr request; empty if there is none. */
   proposed: Replicas,
 });
 export type Replica = typeof Replica.Type;
@@ -72,7 +70,9 @@ const { model, observe, rules, to } = vocabulary({
           offset: Offset,
           records: Log,
           highWatermark: Offset,
-          /** Where the log of the leader has its last record of an epoch that both may know. */
+          /**
+           * Set if the logs diverge: the last epoch that both may share, and its end on the leader.
+           */
           diverging: S.NullOr(S.Struct({ epoch: Epoch, end: Offset })),
         },
       },
@@ -84,12 +84,12 @@ const { model, observe, rules, to } = vocabulary({
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
-/** Tells all replicas what the controller has decided. */
+/** Broadcasts the controller's new partition state to all replicas. */
 export const announce = (partition: Controller, replicas: readonly NodeId[]): Outcome<Controller> =>
   become(partition, to(replicas, "LeaderAndIsr", partition));
 
 export const controller = rules.controller({
-  /** A leader that has started again may be elected anew. */
+  /** Elects any in-sync replica in a new epoch, possibly the previous leader after its restart. */
   Elect: cite("KIP-101", ({ epoch, version, isr }, { replica: leader }, { nodes }) => {
     if (!isr.has(leader)) return null;
     const next = { leader, epoch: epoch + 1, isr, version: version + 1 };
@@ -106,18 +106,21 @@ type Place = Pick<Context, "self"> & { readonly parameters: { readonly minInSync
 
 const idle = { version: 0, isr: empty, proposed: empty, ends: new Map<NodeId, number>() };
 
-/** The end of the records of this epoch and all before it. */
+/** The end offset of a leader epoch: the offset after the last record of that epoch or earlier. */
 export const endOf = (log: Replica["log"], epoch: number): number =>
   log.findLastIndex((one) => one <= epoch) + 1;
 
-/** Where a log that ends like this has other records than that of its leader; null if nowhere. */
+/** The epoch and end offset at which a follower's log diverges from the leader's; null if none. */
 const divergence = (log: Replica["log"], offset: number, lastEpoch: number) => {
   const end = endOf(log, lastEpoch);
   const epoch = termAt(log, end);
   return epoch < lastEpoch || end < offset ? { epoch, end } : null;
 };
 
-/** Counts a replica that may be in sync by now, or still, until the controller has decided. */
+/**
+ * Advances the high watermark. While an AlterIsr request is pending, it waits for the members of
+ * both the current and the proposed in-sync set.
+ */
 const advanced = (node: Replica, { self, parameters }: Place): Replica => {
   if (node.isr.size < parameters.minInSync) return node;
   const ends = [...node.isr, ...node.proposed].map((id) =>
@@ -129,7 +132,7 @@ const advanced = (node: Replica, { self, parameters }: Place): Replica => {
 const nextFetch = (leader: NodeId, { epoch, log }: Replica): Send =>
   to(leader, "Fetch", { epoch, offset: log.length, lastEpoch: lastTerm(log) });
 
-/** Asks the controller for other replicas in sync. */
+/** Sends an AlterIsr request to the controller, proposing a new in-sync set. */
 export const propose = (
   node: Replica,
   isr: Replica["isr"],
@@ -140,7 +143,10 @@ export const propose = (
   return become({ ...node, proposed: isr }, ...sends, ask);
 };
 
-/** A new leader may not know how much was acknowledged. It was in the log when its epoch began. */
+/**
+ * Whether a follower may rejoin the in-sync set. A new leader's high watermark may be stale, so the
+ * follower must also have reached the start of the leader's epoch.
+ */
 const isInSync = ({ log, epoch, highWatermark }: Replica, end: number): boolean =>
   end >= highWatermark && end >= endOf(log, epoch - 1);
 
@@ -163,7 +169,7 @@ export const replica = rules.replica({
       ? become(advanced({ ...node, log: [...node.log, node.epoch] }, context))
       : null,
   ),
-  /** The offset tells what the follower has, one fetch after it was sent. */
+  /** The fetch offset acknowledges the records that the follower received in its previous fetch. */
   Fetch: cite("KIP-320", (node, { from, epoch, offset, lastEpoch }, context) => {
     if (node.leader !== context.self || epoch !== node.epoch) return null;
     const diverging = divergence(node.log, offset, lastEpoch);
@@ -201,7 +207,7 @@ export const replica = rules.replica({
 
 export const start: Replica = { ...idle, leader: null, epoch: 0, log: [], highWatermark: 0 };
 
-/** Whether a decision of the controller is none that this replica has yet to learn. */
+/** Whether a LeaderAndIsr message is obsolete: it has nothing new for this replica. */
 export const isOld = (
   node: Replica,
   { epoch, version }: Pick<Controller, "epoch" | "version">,

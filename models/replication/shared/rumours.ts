@@ -1,9 +1,10 @@
 /**
- * Computes the end of a rumour without a search. Each contact between an infective node and another
- * one is equally likely, and nodes are alike, so that only their numbers matter.
+ * Computes the outcome of rumour mongering exactly, as a Markov chain. Every contact between an
+ * infective node and another node is equally likely, and nodes are symmetric, so a state is just
+ * the number of nodes in each phase.
  */
 
-/** The choices that the paper leaves: when a node loses interest in a rumour. */
+/** The paper's variants of rumour mongering, which differ in when a node loses interest. */
 export interface Rumour {
   readonly nodes: number;
   readonly k: number;
@@ -13,11 +14,13 @@ export interface Rumour {
 
 interface Crowd {
   readonly susceptible: number;
-  /** The numbers of infective nodes, by the contacts that they have counted. */
+  /** The number of infective nodes, indexed by the value of their contact counter. */
   readonly infective: readonly number[];
 }
 
-/** One of them has counted one more contact; after the last one it is infective no more. */
+/**
+ * Increments one infective node's contact counter; at the limit, the node stops being infective.
+ */
 const tire = (infective: readonly number[], counted: number): readonly number[] =>
   infective.map((count, at) => count - Number(at === counted) + Number(at === counted + 1));
 
@@ -28,7 +31,7 @@ const tell = ({ susceptible }: Crowd, [first, ...others]: readonly number[]): Cr
 
 const total = (numbers: readonly number[]): number => numbers.reduce((sum, one) => sum + one, 0);
 
-/** The states that may be next, each with its weight. Contacts that change nothing are left out. */
+/** The successor states of the Markov chain with their weights, without self-loops. */
 const nextOf = (crowd: Crowd, { nodes, k, stops, notices }: Rumour) => {
   const { susceptible, infective } = crowd;
   const tires = stops === "coin" ? 1 / k : 1;
@@ -45,8 +48,8 @@ const nextOf = (crowd: Crowd, { nodes, k, stops, notices }: Rumour) => {
 };
 
 /**
- * Returns the expected value of what a rumour comes to that starts at one node.
- * @param valueOf gives the value of an end, from the number of nodes that have not heard it.
+ * Returns the expected value of `valueOf` at the end of a rumour that starts at a single node.
+ * @param valueOf maps the number of nodes that missed the rumour to the quantity to average.
  */
 export const expected = (rumour: Rumour, valueOf: (missed: number) => number): number => {
   const known = new Map<string, number>();

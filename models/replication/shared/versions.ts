@@ -1,21 +1,21 @@
-/** Versions of one value that several nodes write, and what their clients see. */
+/** Versions of a multi-writer register, and the linearizability check of its client history. */
 import { Schema as S } from "@effect/schema";
 import { int, linearizable, NodeId, register, registerOf } from "../../language/protocol.ts";
 
-/** A node writes its own id, so that a version is also the value. */
+/** A register version. Each node writes its own id, so the version also serves as the value. */
 export const Version = S.Struct({ number: int(0, 9), by: S.NullOr(NodeId) });
 export type Version = typeof Version.Type;
 
-/** The version before the first write. */
+/** The register's initial version, before the first write. */
 export const nothing: Version = { number: 0, by: null };
 
-/** Returns the newer version; of two with one number, that of the higher id. */
+/** Returns the newer of two versions; the higher writer id breaks a tie. */
 export const newer = (one: Version, other: Version): Version => {
   if (one.number !== other.number) return one.number > other.number ? one : other;
   return (one.by ?? "") > (other.by ?? "") ? one : other;
 };
 
-/** Returns what a node writes once it knows this version. */
+/** Returns the version with which node `by` overwrites the given version. */
 export const nextOf = ({ number }: Version, by: NodeId): Version => ({ number: number + 1, by });
 
 export const clients = linearizable(register<NodeId | null>(null), registerOf(S.NullOr(NodeId)));

@@ -1,10 +1,10 @@
-/** Orders of generals, and what it means that they agree. */
+/** The orders of the Byzantine generals problem, and its conditions IC1 and IC2. */
 import { Schema as S } from "@effect/schema";
 
 export const Order = S.Literal("attack", "retreat");
 export type Order = typeof Order.Type;
 
-/** The order of a loyal commander, and what loyal lieutenants have decided. */
+/** The commander's order, if the commander is loyal, and the decisions of the loyal lieutenants. */
 interface Seen {
   readonly commander: readonly Order[];
   readonly lieutenant: readonly (Order | null)[];
@@ -12,11 +12,11 @@ interface Seen {
 
 const haveDecided = ({ lieutenant }: Seen): boolean => !lieutenant.includes(null);
 
-/** Whether no two lieutenants obey different orders, once all have decided. */
+/** IC1 (agreement): once all loyal lieutenants have decided, they obey the same order. */
 export const agree = (seen: Seen): boolean =>
   !haveDecided(seen) || new Set(seen.lieutenant).size <= 1;
 
-/** Whether all lieutenants obey the commander, if it is loyal, once all have decided. */
+/** IC2 (validity): once all loyal lieutenants have decided, they obey a loyal commander's order. */
 export const obey = (seen: Seen): boolean =>
   !haveDecided(seen) ||
   seen.commander.every((order) => seen.lieutenant.every((decision) => decision === order));

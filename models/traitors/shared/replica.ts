@@ -1,4 +1,4 @@
-/** The replicas of PBFT: their states, messages and votes. */
+/** State, messages and votes of a PBFT replica. */
 import { Schema as S } from "@effect/schema";
 import {
   become,
@@ -17,13 +17,15 @@ import { leaderOf } from "./views.ts";
 const View = int(0, "views - 1");
 const Slot = int(1, "slots");
 const Asked = S.Literal("a", "b");
-/** The null request fills a slot of which a new view knows nothing. */
+/** A request. After a view change, the null request fills each slot with no prepared request. */
 const Request = S.Literal("a", "b", "null");
 
 const order = { view: View, slot: Slot, request: Request };
 const Prepare = signed(order);
 export type Order = Omit<typeof Prepare.Type, "by">;
-/** The requests that were executed up to a slot stand for the state. */
+/**
+ * A signed checkpoint. The service state is represented by the requests executed up to its slot.
+ */
 const Checkpoint = signed({ slot: Slot, state: list(Request, "slots") });
 const Proof = certificate(Checkpoint, "quorum");
 const Stable = S.NullOr(Proof);
@@ -36,12 +38,14 @@ const Replica = S.Struct({
   view: View,
   phase: S.Literal("normal", "changing"),
   executed: list(Request, "slots"),
-  /** The latest checkpoint that enough replicas have signed. */
+  /** The stable checkpoint: the latest one that a quorum of replicas has signed. */
   stable: Stable,
-  /** In this view: the request of each slot, and the slots for which it has sent a commit. */
+  /**
+   * The request accepted for each slot in this view; `committed` has the slots with a commit sent.
+   */
   accepted: S.ReadonlyMap({ key: Slot, value: Request }),
   committed: S.ReadonlySet(Slot),
-  /** For each slot after the stable checkpoint, the certificate of the latest view. */
+  /** For each slot after the stable checkpoint, the prepared certificate with the highest view. */
   prepared: Certificates,
   prepares: S.ReadonlySet(Prepare),
   commits: S.ReadonlySet(S.Struct({ by: NodeId, ...order })),
@@ -67,7 +71,7 @@ export const start: Replica = {
   ...ofView,
 };
 
-/** The replica in another view, in which it has accepted nothing yet. */
+/** Moves a replica to the given view, and clears its per-view state. */
 export const inView = (node: Replica, view: number, phase: Replica["phase"]): Replica => ({
   ...node,
   view,
@@ -88,22 +92,22 @@ const Parameters = S.Struct({
   nodes: int(3, 7),
   traitors: int(0, "nodes"),
   clients: int(0, 1),
-  /** Different requests that loyal primaries have. */
+  /** The number of distinct requests that loyal primaries can propose. */
   requests: int(1, 2),
   views: int(1, 3),
   slots: int(1, 2),
-  /** Slots after the stable checkpoint that may be in use. */
+  /** The watermark window: the number of usable slots after the stable checkpoint. */
   window: int(1, 2),
-  /** Slots from one checkpoint to the next. */
+  /** The checkpoint interval, in slots. */
   interval: int(1, 3),
-  /** Replicas that have to say the same; `prepare`, `commit` and `change` vary single steps. */
+  /** The quorum size. `prepare`, `commit` and `change` override it for one phase each. */
   quorum: int(1, "nodes"),
   prepare: int(1, "nodes"),
   commit: int(1, "nodes"),
   change: int(1, "nodes"),
-  /** Signatures with which a replica shows that a request was prepared. */
+  /** The number of signatures in a prepared certificate. */
   proof: int(1, "nodes"),
-  /** Equal replies that a client waits for. */
+  /** The number of matching replies that a client waits for. */
   replies: int(1, "nodes"),
 });
 
@@ -162,11 +166,11 @@ export const hasVoted = (votes: ReadonlySet<Vote>, { by, slot }: Vote): boolean 
 export const countOf = (votes: ReadonlySet<Result>, { slot, request }: Result): number =>
   [...votes].filter((vote) => vote.slot === slot && vote.request === request).length;
 
-/** The votes for other slots. */
+/** Removes the votes for the given slot. */
 export const without = <T extends Vote>(votes: ReadonlySet<T>, slot: number): ReadonlySet<T> =>
   new Set([...votes].filter((vote) => vote.slot !== slot));
 
-/** Takes the orders of the primary, and says so. */
+/** Accepts the primary's assignments of requests to slots, and broadcasts a prepare for each. */
 export const accept = (node: Replica, orders: readonly Order[], place: Place, ...sends: Send[]) => {
   const votes = orders.map((one) => ({ ...one, by: place.self }));
   const accepted = orders.map(({ slot, request }) => [slot, request] as const);

@@ -1,4 +1,4 @@
-/** Rules of PBFT for stable checkpoints and view changes. */
+/** PBFT's rules for stable checkpoints and view changes. */
 import { add, become, cite, empty, type Send } from "../../language/protocol.ts";
 import {
   accept,
@@ -22,7 +22,7 @@ const votesAfter = <T extends Vote>(slot: number, votes: ReadonlySet<T>): Readon
 const after = <T>(slot: number, all: ReadonlyMap<number, T>): ReadonlyMap<number, T> =>
   new Map([...all].filter(([one]) => one > slot));
 
-/** The replica without all that concerns slots up to this one. */
+/** Garbage collection: discards a replica's votes and certificates for slots up to `slot`. */
 export const forgetting = (node: Replica, slot: number): Replica => ({
   ...node,
   accepted: after(slot, node.accepted),
@@ -35,13 +35,13 @@ export const forgetting = (node: Replica, slot: number): Replica => ({
 
 const unsigned = ({ view, stable, prepared }: Change): Change => ({ view, stable, prepared });
 
-/** Returns the state of a checkpoint that the replica has not reached. */
+/** State transfer: returns the state of a checkpoint that the replica has not reached yet. */
 export type Restore = (node: Replica, stable: NonNullable<Stable>) => Replica["executed"];
 export const restored: Restore = (_, { state }) => state;
 
 /**
- * Forgets what came before a stable checkpoint, fetches the state if it is behind, and shows others
- * the proof.
+ * Adopts a stable checkpoint: garbage-collects the slots up to it, transfers the state if the
+ * replica is behind, and broadcasts the checkpoint's proof.
  */
 export const settle = (node: Replica, stable: Stable, { peers }: Place, restore: Restore) => {
   if (stable === null || isStable(node, stable.slot)) return become(node);
@@ -51,16 +51,16 @@ export const settle = (node: Replica, stable: Stable, { peers }: Place, restore:
   return become(settled, to(peers, "Stable", { stable }));
 };
 
-/** The latest stable checkpoint. */
+/** The latest stable checkpoint among the given view-change messages. */
 const latestOf = (changes: readonly Change[]): Stable =>
   changes
     .map(({ stable }) => stable)
     .reduce((best, one) => ((one?.slot ?? 0) > (best?.slot ?? 0) ? one : best), null);
 
-/** Returns the certificate that counts, of two for one slot. */
+/** Chooses between two prepared certificates for the same slot. */
 export type Choose = (one: Order, other: Order) => Order;
 
-/** The orders with which a view begins: one for each slot up to the last that was prepared. */
+/** The pre-prepares of a new view: one per slot from the stable checkpoint to the last prepared. */
 const ordersOf = (view: number, changes: readonly Change[], choose: Choose): readonly Order[] => {
   const low = latestOf(changes)?.slot ?? 0;
   const prepared = changes.flatMap((change) => [...change.prepared.values()]);
@@ -72,15 +72,17 @@ const ordersOf = (view: number, changes: readonly Change[], choose: Choose): rea
   });
 };
 
-/** Whether a loyal replica can say so: with certificates of earlier views, in its window. */
+/**
+ * Whether a view-change message is valid: its certificates are of earlier views and in its window.
+ */
 const isSound = (change: Change, place: Place): boolean =>
   [...change.prepared].every(
     ([at, { slot, view }]) => at === slot && view < change.view && isInWindow(change, slot, place),
   );
 
-/** Parts of a view change in which bugs differ. */
+/** The parts of the view change that seeded bugs override. */
 interface Habits {
-  /** The certificates that it shows. */
+  /** The prepared certificates that a replica includes in its view-change message. */
   readonly shows?: (node: Replica) => Replica["prepared"];
   readonly choose?: Choose;
   readonly restore?: Restore;
@@ -91,7 +93,7 @@ export const viewChange = (
   habits: Habits = {},
 ): Pick<Rules, "Timeout" | "ViewChange" | "NewView"> => {
   const { shows = ({ prepared }) => prepared, choose = latest, restore = restored } = habits;
-  /** Begins a view with what enough replicas have said of the views before. */
+  /** Enters a new view, given a quorum of view-change messages. */
   const enter = (
     node: Replica,
     view: number,

@@ -1,12 +1,12 @@
-/** Views in which replicas lead in turn, and quorums that traitors cannot split. */
+/** Helpers shared by the BFT models: round-robin leaders, Byzantine quorums and agreement. */
 import type { NodeId } from "../../language/protocol.ts";
 
 export const leaderOf = (view: number, replicas: readonly NodeId[]): NodeId =>
   replicas[view % replicas.length]!;
 
 /**
- * 2f + 1 of 3f + 1 replicas. Any two quorums have a loyal replica in common, with other numbers of
- * replicas, too.
+ * The Byzantine quorum size: 2f + 1 of 3f + 1 replicas. For any number of replicas, two quorums of
+ * this size share a loyal replica.
  */
 export const quorumOf = ({
   nodes,
@@ -16,15 +16,15 @@ export const quorumOf = ({
   readonly traitors: number;
 }): number => Math.floor((nodes + traitors) / 2) + 1;
 
-/** The value that a loyal leader proposes if it is free to choose. */
+/** The value that a loyal leader proposes when no lock constrains its choice. */
 export const valueOf = (view: number): "a" | "b" => (view % 2 === 0 ? "a" : "b");
 
-/** Decisions; null: none yet. */
+/** The decision of each loyal replica; null if it has not decided yet. */
 interface Seen {
   readonly replica: readonly (string | null)[];
 }
 
-/** Whether no two replicas have decided differently. */
+/** Agreement: no two loyal replicas have decided different values. */
 export const agree = ({ replica }: Seen): boolean =>
   new Set(replica.filter((decision) => decision !== null)).size <= 1;
 

@@ -1,4 +1,4 @@
-/** One kit for the whole catalogue, and for the models of other checkers that measure this one. */
+/** Runs the shared model tests on every bundled model, and on ports of other checkers' models. */
 import { relative } from "node:path";
 import { fileNamed } from "../../../checks/base/host/places.ts";
 import { catalogue } from "../../../models/index.ts";

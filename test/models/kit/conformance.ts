@@ -1,4 +1,4 @@
-/** What every model must keep, whatever its protocol. One call a model declares the tests. */
+/** The tests that every model must pass, whatever its protocol. `describeModel` declares them. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import {
@@ -19,11 +19,11 @@ import { partialRules, usesOrderInSteps } from "./symmetry.ts";
 
 export interface Subject {
   readonly model: Model;
-  /** From the root of the repository. */
+  /** The model's source file, relative to the repository root. */
   readonly file: string;
-  /** All of them, if none are named. */
+  /** The scenarios to test. Default: all. */
   readonly scenarios?: readonly string[];
-  /** Rules of which the source does not speak, since its clients are not part of the protocol. */
+  /** Rules that need no citation, because the model's source does not specify its clients. */
   readonly uncitable?: readonly string[];
 }
 
@@ -44,20 +44,23 @@ export const describeModel = (subject: Subject): void => {
 type Checked = (options: CheckOptions) => Promise<CheckReport>;
 
 const describeScenarios = (model: Model, names: readonly string[], checked: Checked): void => {
-  it.each(names)("finds in scenario %s what is pinned there", async (scenario) => {
+  it.each(names)("matches the pinned result of scenario %s", async (scenario) => {
     const { counterexample, ...report } = await checked({ scenario });
     const { expect: pinned = { verdict: "holds-within-bounds" } } = model.scenarios[scenario]!;
     const length = counterexample === null ? {} : { length: counterexample.length };
     expect({ ...report, ...length }).toMatchObject({ ...pinned, warnings: [] });
   });
 
-  it("has a witness if it has an invariant, so that a model that does nothing fails", () => {
+  it("has a reachability witness if it has an invariant, so that it cannot pass vacuously", () => {
     const kinds = new Set(Object.values(model.properties).map(({ kind }) => kind));
     expect(kinds.has("sometimes") || !kinds.has("always")).toBe(true);
   });
 };
 
-/** @param names all scenarios; none by day if one is nightly, since it may fire a rule alone. */
+/**
+ * Tests that every rule fires in some scenario.
+ * @param names all scenarios; empty if a nightly one is skipped, since a rule may fire only there.
+ */
 const describeRules = (names: readonly string[], checked: Checked): void => {
   it.skipIf(names.length === 0)("fires every rule in some scenario", async () => {
     const all = await Promise.all(names.map((scenario) => checked({ scenario })));
@@ -73,7 +76,7 @@ const describeBugs = (model: Model, checked: Checked): void => {
   const comparable = bugs.filter(([, { in: scenario }]) => isAskedNow(model, { scenario }));
 
   it.each(bugs)(
-    "finds bug %s, as short as it is pinned",
+    "finds bug %s with a counterexample of the pinned length",
     async (bug, { breaks, in: scenario, length }) => {
       const report = await checked({ scenario, bug });
       expect(report).toMatchObject({
@@ -84,21 +87,24 @@ const describeBugs = (model: Model, checked: Checked): void => {
     },
   );
 
-  it.each(comparable)("keeps, without bug %s, the property that it breaks", async (_, bug) => {
-    const statusIn = ({ properties }: CheckReport) =>
-      properties.find(({ name }) => name === bug.breaks)?.status;
-    const whole = statusIn(await checked({ scenario: bug.in }));
-    // Where another property is violated, the search has ended before it could tell.
-    const asked = { scenario: bug.in, properties: [bug.breaks] };
-    expect(whole === "unknown" ? statusIn(await checked(asked)) : whole).toBe("holds");
-  });
+  it.each(comparable)(
+    "satisfies the property that bug %s violates when the bug is disabled",
+    async (_, bug) => {
+      const statusIn = ({ properties }: CheckReport) =>
+        properties.find(({ name }) => name === bug.breaks)?.status;
+      const whole = statusIn(await checked({ scenario: bug.in }));
+      // A violation of another property ends the search early, so check this property alone.
+      const asked = { scenario: bug.in, properties: [bug.breaks] };
+      expect(whole === "unknown" ? statusIn(await checked(asked)) : whole).toBe("holds");
+    },
+  );
 
   it.each(bugs)(
-    "violates when the trace of bug %s is run again, and not without the bug",
+    "reproduces the violation by replaying the trace of bug %s, but only with the bug",
     async (bug, { in: scenario }) => {
       const trace = JSON.parse(JSON.stringify(await checked({ scenario, bug }))) as Trace;
       expect(replay(model, trace).outcome).toBe("violates");
-      // The bug may be in the parameters, which the trace has, too.
+      // A bug may override parameters, which the trace records, so restore those as well.
       const parameters = toJsonRecord(instanceOf(model, { scenario }).parameters);
       const without = { ...trace, bug: null, parameters };
       expect(replay(model, without).outcome).not.toBe("violates");
@@ -113,21 +119,18 @@ const describeBehaviour = (model: Model, names: readonly string[]): void => {
     return samples.get(scenario)!;
   };
 
-  it.each(names)(
-    "has states in scenario %s that come through bytes and JSON unchanged",
-    (scenario) => {
-      const { instance, states } = sampled(scenario);
-      expect(states.length).toBeGreaterThan(0);
-      const changed = states.filter(({ node: { state: codec, shape }, state }) => {
-        const bytes = codec.encode(state).join();
-        const json = JSON.parse(JSON.stringify(toJson(state))) as Json;
-        const read = fromJson(shape, instance.setting.everyone, json);
-        const decoded = codec.decode(codec.encode(state).slice());
-        return codec.encode(decoded).join() !== bytes || codec.encode(read).join() !== bytes;
-      });
-      expect(changed).toEqual([]);
-    },
-  );
+  it.each(names)("round-trips the states of scenario %s through bytes and JSON", (scenario) => {
+    const { instance, states } = sampled(scenario);
+    expect(states.length).toBeGreaterThan(0);
+    const changed = states.filter(({ node: { state: codec, shape }, state }) => {
+      const bytes = codec.encode(state).join();
+      const json = JSON.parse(JSON.stringify(toJson(state))) as Json;
+      const read = fromJson(shape, instance.setting.everyone, json);
+      const decoded = codec.decode(codec.encode(state).slice());
+      return codec.encode(decoded).join() !== bytes || codec.encode(read).join() !== bytes;
+    });
+    expect(changed).toEqual([]);
+  });
 
   const roles = Object.entries(model.vocabulary.roles);
   const partialIn = (scenario: string, role: string): readonly string[] => {
@@ -137,24 +140,22 @@ const describeBehaviour = (model: Model, names: readonly string[]): void => {
 
   const alike = roles.flatMap(([role, { ordered }]) => (ordered === undefined ? [role] : []));
   it.each(alike.length === 0 ? [] : names)(
-    `has rules that treat all nodes alike, of ${alike.join(" and of ")}, in scenario %s`,
+    `has rules that are symmetric in the nodes of ${alike.join(" and ")}, in scenario %s`,
     (scenario) => {
       const partial = alike.flatMap((role) => partialIn(scenario, role));
-      expect(partial, "a role whose nodes differ says why: `ordered` in the vocabulary").toEqual(
-        [],
-      );
+      expect(partial, "an asymmetric role must declare `ordered` in the vocabulary").toEqual([]);
     },
   );
 
   const ordered = roles.flatMap(([role, { ordered: why }]) =>
     why === undefined ? [] : [[role, why]],
   );
-  it.each(ordered)("has rules that use the order of %s: %s", async (role) => {
-    // Where a scenario has one node of the role, there is no order to use.
+  it.each(ordered)("has rules that depend on the node order of role %s: %s", async (role) => {
+    // A scenario with one node of the role cannot depend on the order, so try all scenarios.
     const isUsed =
       names.some((scenario) => partialIn(scenario, role).length > 0) ||
       (model.joint !== undefined && (await usesOrderInSteps(model, role)));
-    expect(isUsed, "no rule tells these nodes apart: leave `ordered` out").toBe(true);
+    expect(isUsed, "no rule distinguishes these nodes: remove `ordered`").toBe(true);
   });
 };
 
@@ -168,13 +169,13 @@ const describeText = ({ model, file, uncitable = [] }: Subject): void => {
     expect(uncited.filter((rule) => !uncitable.includes(rule))).toEqual([]);
   });
 
-  it("says in its header what it follows, what may happen, and what it leaves out", () => {
+  it("has a header with the sections Source, Network and Left out", () => {
     const [header] = readFileSync(new URL(`../../../${file}`, import.meta.url), "utf8").split("*/");
     for (const title of ["Source", "Network", "Left out"])
       expect(header).toMatch(new RegExp(`^ \\* ${title} +\\S.{9}`, "m"));
   });
 
-  it("has names that people can type", () => {
+  it("uses kebab-case names", () => {
     const { scenarios, properties, bugs, defaults = {} } = model;
     const typed = [model.name, ...[scenarios, properties, bugs, defaults].flatMap(Object.keys)];
     expect(typed.filter((name) => !/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(name))).toEqual([]);

@@ -1,8 +1,8 @@
-/** What a rule is asked. */
+/** The arguments of one call of a protocol rule, as sampled by the shared model tests. */
 import type { Message, Node } from "../../../checks/model/instance.ts";
 import type { Shape } from "../../../checks/model/schema/shape.ts";
 
-/** A node in a state, and an event that it could be asked about there, wanted or not. */
+/** A rule call: a node, its local state, and an event that the rule may accept or decline. */
 export interface Question {
   readonly node: Node;
   readonly state: object;

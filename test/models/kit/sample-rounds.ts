@@ -1,4 +1,4 @@
-/** Random runs in rounds, with traitors who say anything: what rules are asked in them. */
+/** Samples rule calls from random runs in synchronous rounds, with arbitrary Byzantine messages. */
 import { coalitionsOf } from "../../../checks/semantics/adversary/coalitions.ts";
 import { forgeriesBy } from "../../../checks/semantics/adversary/signing.ts";
 import type { Said, Strategy } from "../../../checks/semantics/adversary/strategy.ts";
@@ -33,7 +33,7 @@ const strategyBy = (instance: Instance, roll: Roll): Strategy => {
   };
 };
 
-/** One message to each node in each round: most of them are out of place. */
+/** A traitor's random messages, one per receiver and round. Most are invalid for that round. */
 const saidBy = (
   instance: Instance,
   traitors: readonly number[],

@@ -1,4 +1,4 @@
-/** Random walks through a model: states that nodes reach, and what their rules are asked there. */
+/** Samples the local states and rule calls of a model by random walks. */
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
 import { Impossible, type World } from "../../../checks/semantics/interpreter/world.ts";
 import type { Action } from "../../../checks/semantics/actions.ts";
@@ -14,7 +14,7 @@ import { questionsInRounds } from "./sample-rounds.ts";
 const WALKS = sized(10, 25);
 const STEPS = 40;
 
-/** The same walks in every run. */
+/** A linear congruential PRNG with a fixed seed, so that every test run takes the same walks. */
 const dice = (): Roll => {
   let last = 1;
   return (sides) => {
@@ -23,12 +23,12 @@ const dice = (): Roll => {
   };
 };
 
-/** What walks through a model have met. */
+/** The local states and rule calls that random walks through a model have visited. */
 export interface Sample {
   readonly instance: Instance;
-  /** Each state of each node, once. */
+  /** The distinct local states of each node. */
   readonly states: readonly Pick<Question, "node" | "state">[];
-  /** None where all steps are joint. */
+  /** The distinct rule calls. Empty if the model has only joint (multi-node) steps. */
   readonly questions: readonly Question[];
 }
 
@@ -76,7 +76,7 @@ const walkFreely: Walk = (instance, roll, { meet, ask }) => {
   }
 };
 
-/** Takes one of the actions that are possible, each as likely as the others; null if none is. */
+/** Takes a uniformly random enabled action; returns null if none is enabled. */
 const stepFrom = (interpreter: Interpreter, world: World, roll: Roll): World | null => {
   const untried = actionsIn(interpreter.instance, world);
   while (untried.length > 0) {
@@ -90,7 +90,7 @@ const stepFrom = (interpreter: Interpreter, world: World, roll: Roll): World | n
   return null;
 };
 
-/** All actions but faults, whether they are possible or not. */
+/** All candidate actions except faults, whether enabled or not. */
 const actionsIn = ({ nodes, joint }: Instance, { inboxes }: World): Action[] => [
   ...nodes.flatMap(({ index: node, inputs }) => [
     ...[...new Set(inboxes[node])].flatMap((subject): readonly Action[] => [
@@ -131,7 +131,7 @@ function* questionsIn(
 
 const SHAPES = new WeakMap<Node, readonly Shape[]>();
 
-/** The shapes of the fields of all inputs of a node. They take long to derive, and never change. */
+/** The payload shapes of a node's timers and requests. Cached, because deriving them is slow. */
 const inputShapesOf = ({ model, parameters }: Instance, node: Node): readonly Shape[] => {
   const known = SHAPES.get(node);
   if (known !== undefined) return known;

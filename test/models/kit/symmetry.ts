@@ -1,5 +1,7 @@
-/** Whether rules treat the nodes of a role alike: the question with two of them exchanged has the
- * answer with the same two exchanged. */
+/**
+ * Checks that rules are symmetric (equivariant) in the nodes of a role: swapping two nodes in a
+ * rule's input must swap the same two nodes in its result.
+ */
 import { check } from "../../../checks/index.ts";
 import { initialOutcomes } from "../../../checks/model/initial.ts";
 import type { Instance, Node } from "../../../checks/model/instance.ts";
@@ -10,7 +12,7 @@ import type { Question } from "./question.ts";
 
 type Rename = (id: string) => string;
 
-/** Exchanges of neighbours: all permutations of the nodes of a role are made of these. */
+/** The adjacent transpositions of a role's nodes, which generate all their permutations. */
 const exchanges = (instance: Instance, role: string): readonly Rename[] => {
   const ids = instance.setting.nodes[role]!;
   return ids.slice(1).map((second, at) => {
@@ -23,7 +25,7 @@ const exchanges = (instance: Instance, role: string): readonly Rename[] => {
   });
 };
 
-/** An outcome as a text in which order counts only for messages to one receiver of a queue. */
+/** A rule's result as canonical text. The order of sends matters only per receiver, under FIFO. */
 const textOf = (
   { indexOf, nodes }: Instance,
   outcome: Outcome<object> | null,
@@ -48,7 +50,7 @@ const textOf = (
 
 const same: Rename = (id) => id;
 
-/** Rules that tell two nodes of a role apart, each once. */
+/** The distinct names of the rules that are not symmetric in the nodes of a role. */
 export const partialRules = (
   instance: Instance,
   questions: readonly Question[],
@@ -64,8 +66,8 @@ export const partialRules = (
 };
 
 /**
- * Whether joint steps tell the nodes of an ordered role apart: a search that takes them to be alike
- * notices it.
+ * Whether joint (multi-node) steps depend on the node order of a role, as detected by a search that
+ * assumes symmetry and has to fall back.
  */
 export const usesOrderInSteps = async (model: Model, role: string): Promise<boolean> => {
   const { roles } = model.vocabulary;
