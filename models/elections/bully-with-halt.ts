@@ -16,6 +16,7 @@
  *           (`halts-in-any-order`).
  */
 import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
 import {
   always,
   become,
@@ -68,13 +69,20 @@ const idle = { calls: "nobody", next: [], halted: [] } as const;
 
 /** Advances to the next election phase once every node of the current phase has been called. */
 const goOn = (node: Node, place: Place): Node => {
-  if (node.next.length > 0 || node.calls === "nobody") return node;
-  if (node.calls === "halted") return { ...node, ...idle };
+  if (node.next.length > 0) return node;
   const { self, everyone } = place;
-  if (node.calls === "lower")
-    return goOn({ ...node, leader: self, calls: "halted", next: node.halted, halted: [] }, place);
-  const next = everyone.slice(0, everyone.indexOf(self)).toReversed();
-  return goOn({ leader: null, halter: self, calls: "lower", next, halted: [] }, place);
+  return match(node.calls)
+    .returnType<Node>()
+    .with("nobody", () => node)
+    .with("greater", () => {
+      const next = everyone.slice(0, everyone.indexOf(self)).toReversed();
+      return goOn({ leader: null, halter: self, calls: "lower", next, halted: [] }, place);
+    })
+    .with("lower", () =>
+      goOn({ ...node, leader: self, calls: "halted", next: node.halted, halted: [] }, place),
+    )
+    .with("halted", () => ({ ...node, ...idle }))
+    .exhaustive();
 };
 
 const elect = (node: Node, place: Place): Node => {
@@ -87,9 +95,12 @@ const called = (node: Node, callee: NodeId, place: Place): Node =>
 
 const node = rules.node({
   Silence: cite("Election and Timeout, ONTIMEOUT", (node, { peer }, place) => {
-    if (node.calls === "nobody") return node.leader === peer ? become(elect(node, place)) : null;
-    if (node.next[0] !== peer) return null;
-    return become(node.calls === "halted" ? elect(node, place) : called(node, peer, place));
+    const isCallee = node.next[0] === peer;
+    return match(node.calls)
+      .with("nobody", () => (node.leader === peer ? become(elect(node, place)) : null))
+      .with("greater", "lower", () => (isCallee ? become(called(node, peer, place)) : null))
+      .with("halted", () => (isCallee ? become(elect(node, place)) : null))
+      .exhaustive();
   }),
   Timeout: cite("Timeout", (node, _, place) =>
     node.leader === null && node.calls === "nobody" ? become(elect(node, place)) : null,

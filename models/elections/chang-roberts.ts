@@ -15,6 +15,7 @@
  *           id travels as far as the first node, for a total of n(n+1)/2 messages.
  */
 import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
 import {
   always,
   alwaysStep,
@@ -70,11 +71,15 @@ type Passes = (id: number, own: number) => boolean;
 
 const meet = (rankOf: typeof idOf, passes: Passes): Rules["Id"] =>
   cite("algorithm 7.3, the loop", (node, { id }, context) => {
-    if (node.phase === "asleep") return null;
     const own = rankOf(context.self, context.everyone);
-    if (node.phase === "lost" || passes(id, own))
-      return become({ ...node, phase: "lost" }, to(nextOf(context), "Id", { id }));
-    return become(id === own ? { ...node, phase: "leader" } : node);
+    const forward = () => become({ ...node, phase: "lost" }, to(nextOf(context), "Id", { id }));
+    return match(node.phase)
+      .with("asleep", () => null)
+      .with("lost", forward)
+      .with("candidate", "leader", () =>
+        passes(id, own) ? forward() : become(id === own ? { ...node, phase: "leader" } : node),
+      )
+      .exhaustive();
   });
 
 const isLess: Passes = (id, own) => id < own;

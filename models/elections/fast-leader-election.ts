@@ -19,6 +19,7 @@
  *           that votes are never split holds as long as a quorum is running.
  */
 import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
 import {
   always,
   atQuiescence,
@@ -202,20 +203,24 @@ const serverWith = (habits: Habits): ReturnType<typeof rules.server> =>
      * Replies to observers, and to LOOKING servers if this one has decided or is in a later round.
      */
     Notification: cite("WorkerReceiver.run", (node, { phase, ...event }, member) => {
-      if (node.phase === "asleep") return null;
       const isBehind = node.phase !== "looking" || event.clock < node.clock;
       const isVoter = member.nodes.server.includes(event.from);
       const isAnswered = !isVoter || (phase === "looking" && isBehind);
       const answers = isAnswered ? notify(node, [event.from]) : [];
-      if (node.phase !== "looking" || !isVoter || event.vote === null)
-        return become(node, ...answers);
-      const heard = { ...event, vote: event.vote };
-      // During the final wait, votes that are not better than the current one are dropped.
-      if (node.isDeciding && !habits.isBetter(heard.vote, node.vote, member))
-        return become(node, ...answers);
-      const open = { ...node, isDeciding: false };
-      if (phase !== "looking") return join(open, heard, member, habits);
-      return isBehind ? become(open, ...answers) : compare(open, heard, member, habits);
+      return match(node.phase)
+        .with("asleep", () => null)
+        .with("looking", () => {
+          if (!isVoter || event.vote === null) return become(node, ...answers);
+          const heard = { ...event, vote: event.vote };
+          // During the final wait, votes that are not better than the current one are dropped.
+          if (node.isDeciding && !habits.isBetter(heard.vote, node.vote, member))
+            return become(node, ...answers);
+          const open = { ...node, isDeciding: false };
+          if (phase !== "looking") return join(open, heard, member, habits);
+          return isBehind ? become(open, ...answers) : compare(open, heard, member, habits);
+        })
+        .with("following", "leading", "observing", () => become(node, ...answers))
+        .exhaustive();
     }),
   });
 

@@ -17,6 +17,7 @@
  *           loss.
  */
 import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
 import {
   always,
   alwaysStep,
@@ -74,10 +75,18 @@ const start = (order: Order): Rules["Start"] =>
 
 const hear: Rules["Id"] = cite("listing 1, lines 2 to 7", (node, { id }, ring) => {
   const own = idOf(ring);
-  if (node.phase === "asleep") return become({ ...node, mailbox: [...node.mailbox, id] });
-  if (node.phase === "lost" || node.phase === "leader") return null;
-  if (id === own) return become({ ...node, phase: node.phase === "beaten" ? "lost" : "leader" });
-  return become({ ...node, phase: id > own ? "beaten" : node.phase }, ...send([id], ring));
+  return match(node.phase)
+    .with("asleep", () => become({ ...node, mailbox: [...node.mailbox, id] }))
+    .with("candidate", () =>
+      id === own
+        ? become({ ...node, phase: "leader" })
+        : become({ ...node, phase: id > own ? "beaten" : "candidate" }, ...send([id], ring)),
+    )
+    .with("beaten", () =>
+      id === own ? become({ ...node, phase: "lost" }) : become(node, ...send([id], ring)),
+    )
+    .with("lost", "leader", () => null)
+    .exhaustive();
 });
 
 const wake = start((own, mailbox) => [own, ...mailbox]);

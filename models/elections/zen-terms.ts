@@ -13,6 +13,7 @@
  *           bounds completely: 201,427 states, for a fixed set of voters that never restart.
  */
 import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
 import {
   add,
   always,
@@ -152,7 +153,11 @@ export default model({
       Ack: ({ phase, term, published }, ack) =>
         ack.term < term ||
         (ack.term === term &&
-          (phase === "started" || (phase === "master" && ack.version < published.length))),
+          match(phase)
+            .with("started", () => true)
+            .with("joined", () => false)
+            .with("master", () => ack.version < published.length)
+            .exhaustive()),
     },
   },
   history: {

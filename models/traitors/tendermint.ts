@@ -12,6 +12,7 @@
  *           prevotes.
  */
 import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
 import {
   add,
   always,
@@ -123,25 +124,27 @@ const replica = rules.replica({
   Proposal: proposal(trusts),
   Prevote: cite("line 36", (node, { vote }, { self, peers, parameters }) => {
     const { round, value, by } = vote;
-    if (round !== node.round || node.step === "propose" || roundOf(node.valid) === round)
-      return null;
+    if (round !== node.round || roundOf(node.valid) === round) return null;
     if ([...node.prevotes].some((one) => one.by === by)) return null;
     const prevotes = add(node.prevotes, vote);
     const polka = { round, value };
-    if (countOf(prevotes, polka) < parameters.quorum) return become({ ...node, prevotes });
-    if (node.step === "precommit") return become({ ...node, valid: polka, prevotes: empty });
-    const precommit = { ...polka, by: self };
-    const locked: Validator = {
-      ...node,
-      step: "precommit",
-      locked: polka,
-      valid: polka,
-      prevotes: empty,
-    };
-    return become(
-      count(locked, precommit, parameters.quorum),
-      to(peers, "Precommit", { vote: precommit }),
-    );
+    const isPolka = countOf(prevotes, polka) >= parameters.quorum;
+    const next: Validator = isPolka
+      ? { ...node, valid: polka, prevotes: empty }
+      : { ...node, prevotes };
+    return match(node.step)
+      .with("propose", () => null)
+      .with("prevote", () => {
+        if (!isPolka) return become(next);
+        const precommit = { ...polka, by: self };
+        const locked: Validator = { ...next, step: "precommit", locked: polka };
+        return become(
+          count(locked, precommit, parameters.quorum),
+          to(peers, "Precommit", { vote: precommit }),
+        );
+      })
+      .with("precommit", () => become(next))
+      .exhaustive();
   }),
   Precommit: cite("line 49", (node, { vote }, { parameters }) => {
     const hasVoted = [...node.precommits].some(
