@@ -40,7 +40,7 @@ const Node = S.Struct({
   leader: S.NullOr(NodeId),
   /** The candidate that most recently halted this node. */
   halter: S.NullOr(NodeId),
-  /** The election phase, named after the nodes being called; `nobody` outside an election. */
+  /** The election phase: which group of nodes a candidate is calling, or `nobody` if idle. */
   calls: S.Literal("nobody", "greater", "lower", "halted"),
   /** The nodes still to be called in the current election phase, in order. */
   next: Nodes,

@@ -61,9 +61,7 @@ const Node = S.Struct({
    * The leaders reported by servers that have left the election, in any round (`outofelection`).
    */
   settled: Votes,
-  /**
-   * Whether a quorum agrees with this server's vote, and it is in the final wait for a better one.
-   */
+  /** Whether the server has a quorum for its vote, and is in the final wait for a better vote. */
   isDeciding: S.Boolean,
 });
 type Node = typeof Node.Type;

@@ -37,7 +37,7 @@ const { model, observe, rules, to } = vocabulary({
     server: {
       state: S.Struct({ change: Change }),
       receives: { Register: { change: Change }, Replicate: { change: Change } },
-      ordered: "the instance speaks to the first one",
+      ordered: "the instance registers at the first server",
     },
     instance: {
       state: S.Struct({ change: Change }),

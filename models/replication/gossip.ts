@@ -44,7 +44,7 @@ const { model, observe, rules, to } = vocabulary({
   roles: {
     node: {
       state: Copy,
-      ordered: "ids decide between versions with one number",
+      ordered: "ids break ties between equal version numbers",
       receives: { Mail: { version: Version } },
       requests: { Write: {}, Delete: {} },
     },

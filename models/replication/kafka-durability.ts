@@ -39,7 +39,9 @@ const Controller = S.Struct({
   epoch: Epoch,
   /** The set of in-sync replicas (ISR). */
   isr: Replicas,
-  /** Eligible leader replicas (KIP-966): they left the ISR, but nothing was acknowledged since. */
+  /**
+   * Eligible leader replicas (KIP-966): no longer in sync, but they have all acknowledged records.
+   */
   eligible: Replicas,
 });
 type Controller = typeof Controller.Type;

@@ -62,7 +62,7 @@ const { model, observe, rules, to } = vocabulary({
   roles: {
     coordinator: {
       state: Coordinator,
-      ordered: "ids decide between versions with one number",
+      ordered: "ids break ties between equal version numbers",
       receives: { Holds: { call: Call, version: Version }, Stored: { call: Call } },
       requests: { Read: {}, Write: {} },
     },

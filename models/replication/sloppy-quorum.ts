@@ -41,7 +41,7 @@ const { model, observe } = vocabulary({
       /** The client's last written version, and the version that it last read or wrote. */
       state: S.Struct({ written: Version, seen: Version }),
     },
-    node: { state: Node, ordered: "the first ones are the homes" },
+    node: { state: Node, ordered: "the first N are the home nodes" },
   },
 });
 

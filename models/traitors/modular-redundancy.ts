@@ -53,7 +53,7 @@ const { model, observe, rules, to } = vocabulary({
         reaches: S.ReadonlySet(NodeId),
       }),
       receives: { Reading: { value: Value } },
-      ordered: "the first ones are those that may crash",
+      ordered: "only the first modules may crash",
     },
     voter: {
       state: S.Struct({

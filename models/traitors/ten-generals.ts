@@ -67,7 +67,7 @@ const { model, observe, rules, to } = vocabulary({
     general: {
       state: General,
       receives: { Attack: {} },
-      ordered: "the first ones are for an attack, and the last ones against it",
+      ordered: "the first generals favour an attack, and the last a retreat",
     },
   },
 });
