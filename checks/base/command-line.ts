@@ -1,8 +1,8 @@
-/** Builds command lines that are ready to be pasted into a shell. */
+/** Builds a `strategos` command line that can be pasted into a shell. */
 
 export const commandLine = (...words: readonly string[]): string =>
   ["npx", "strategos", ...words].map(quoted).join(" ");
 
-/** Quotes a text if a shell would not take it for one word. */
+/** Shell-quotes an argument, unless it is safe as it is. */
 export const quoted = (word: string): string =>
   /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;

@@ -1,11 +1,11 @@
-/** Shrinks a failing run by delta debugging. */
+/** Shrinks a failing run by delta debugging (ddmin). */
 
-/** The most items to replay in all attempts together, which takes a few seconds. */
+/** Work limit for shrinking: the total number of items replayed. Takes a few seconds. */
 const MAX_REPLAYED = 300_000;
 
 /**
- * Removes ever smaller chunks of a run until no single item can be removed.
- * @param played replays some items. It returns those that took part if the failure still shows, and
+ * Removes ever smaller chunks of a failing run until no single item can be removed.
+ * @param replay replays a subset. Returns the items that were used if the failure reproduces,
  * otherwise null.
  */
 export const minimal = <T>(
@@ -16,7 +16,7 @@ export const minimal = <T>(
   let [size, work] = [Math.max(1, all.length >> 1), 0];
   while (items.length > 0 && work < MAX_REPLAYED) {
     const before = items.length;
-    // Starts at the end, since nothing depends on the last items.
+    // Remove chunks from the end first, since nothing depends on the last items.
     for (let end = items.length; end > 0 && work < MAX_REPLAYED; end -= size) {
       const rest = items.toSpliced(Math.max(0, end - size), Math.min(size, end));
       work += rest.length + 1;

@@ -7,12 +7,12 @@ export class UsageError extends Error {
 }
 
 /**
- * A parameter has a value that the model does not allow. The command line names the option that was
- * typed in place of the parameter.
+ * A model parameter has an invalid value. The CLI replaces the parameter's name in the message with
+ * the flag that the user typed.
  */
 export class WrongParameter extends UsageError {
   readonly parameter: string;
-  /** The text after the name: `: expected ...`, `[1]: expected ...`, ` is missing: ...`. */
+  /** The message after the parameter's name: `: expected ...`, ` is missing: ...`. */
   readonly fault: string;
   constructor(parameter: string, fault: string) {
     super(`parameter ${parameter}${fault}`);
@@ -21,30 +21,28 @@ export class WrongParameter extends UsageError {
   }
 }
 
-/** Advice for errors about a missing schema, or one of another library. */
+/** Hint appended to errors about a schema that is missing or comes from another library. */
 export const SCHEMA_IMPORT = 'write it with import { Schema } from "strategos/model"';
 
-/** A recorded trace that the model does not allow: damaged, or the model has changed since. */
+/** A recorded trace cannot be replayed: it is corrupt, or the model has changed since. */
 export class CannotHappen extends UsageError {
   override readonly name = "CannotHappen";
 }
 
-/** A step of a recorded trace that does not have the form of one. */
+/** A step of a recorded trace is syntactically invalid. */
 export class MalformedStep extends UsageError {
   override readonly name = "MalformedStep";
 }
 
-/** Locates a fault in a model: the function that was called, its event, and the wrong field. */
+/** Locates a defect in a model: the function called, its event, and the offending field. */
 export interface FaultPlace {
   readonly rule: string;
-  /** Lazy, since rules run far more often than they fail. */
+  /** Describes the event. Lazy, since rules run far more often than they fail. */
   readonly event?: () => string;
   readonly field?: string;
 }
 
-/**
- * A fault of the model, found while it runs. It ends the check with the verdict `invalid-model`.
- */
+/** A defect in the user's model, found at run time. Ends the check with `invalid-model`. */
 export class InvalidModel extends Error {
   override readonly name = "InvalidModel";
   readonly rule: string;
@@ -59,14 +57,14 @@ export class InvalidModel extends Error {
 }
 
 /**
- * A rule passed wrong arguments to a function of its context, such as `quorum`. `callModel` and
- * `applyRule` turn it into an `InvalidModel`.
+ * A rule passed invalid arguments to a function of its context, such as `quorum`. `callModel` and
+ * `applyRule` convert this error to `InvalidModel`.
  */
 export class WrongCall extends Error {
   override readonly name = "WrongCall";
 }
 
-/** A value that its schema does not allow, with the path of the field that is wrong. */
+/** A value does not match its schema. Carries the path of the offending field. */
 export class OutsideSchema extends Error {
   override readonly name = "OutsideSchema";
   readonly path: string;
@@ -81,12 +79,12 @@ export class OutOfMemory extends Error {
   override readonly name = "OutOfMemory";
 }
 
-/** Thrown to leave a long computation when a limit is reached or the user interrupts. */
+/** Thrown to abort a long computation when a limit is reached or the user interrupts. */
 export class Interrupted extends Error {
   override readonly name = "Interrupted";
 }
 
-/** The result of a computation; null if it was interrupted. */
+/** Runs a computation and returns its result, or null if it throws `Interrupted`. */
 export const unlessInterrupted = async <T>(compute: () => Promise<T>): Promise<T | null> => {
   try {
     return await compute();

@@ -1,4 +1,4 @@
-/** Errors for unknown names, with the closest known one. */
+/** Error messages for unknown names, with "did you mean" suggestions. */
 import { closest, distance } from "fastest-levenshtein";
 
 /** The closest known name, for suggestions; null if none is close. */
@@ -11,8 +11,8 @@ export const nearestOf = (name: string, known: readonly string[]): string | null
 };
 
 /**
- * The known name that this one misspells by one or two letters; null if it may be intentional.
- * Stricter than `nearestOf`.
+ * The known name of which `name` is a likely typo (edit distance at most 2); null if `name` may be
+ * intentional. Stricter than `nearestOf`.
  */
 export const misspelt = (name: string, known: readonly string[]): string | null => {
   const nearest = known.length === 0 ? null : closest(name, [...known]);
@@ -21,21 +21,21 @@ export const misspelt = (name: string, known: readonly string[]): string | null 
   return slips <= 2 && slips * 2 < name.length ? nearest : null;
 };
 
-/** The longest list of names that is shown as a whole. */
+/** An error message lists all known names if there are at most this many. */
 const MANY = 8;
-/** The number of names that are shown of a longer one. */
+/** The number of closest names to suggest when there are too many to list. */
 const NEAREST = 3;
 
 interface Whereabouts {
-  /** The owner of the names, such as a model. */
+  /** The owner of the names, such as a model; mentioned in the error message. */
   readonly of?: string;
   /** Returns the command that lists all names; null if there is none. */
   readonly list?: () => string | null;
 }
 
 /**
- * Says that a name is unknown, and which ones are known. Of many names it shows the nearest, and
- * the command that lists all.
+ * Builds the error message for an unknown name, listing the known names. If there are many, it
+ * gives the closest ones and the command that lists all.
  */
 export const unknownName = (
   what: string,
@@ -51,7 +51,7 @@ export const unknownName = (
   return `unknown ${what} "${name}"${where}${hint} (${choice})`;
 };
 
-/** Suggests the nearest name, unless that would reverse what was meant. */
+/** Suggests the closest name, or warns if a known name means the opposite of the given one. */
 const hintFor = (name: string, known: readonly string[]): string => {
   const opposite = known.find((one) => negates(one, name) || negates(name, one));
   if (opposite !== undefined) return `; "${opposite}" means the opposite`;
@@ -59,7 +59,7 @@ const hintFor = (name: string, known: readonly string[]): string => {
   return near === null ? "" : `; did you mean "${near}"?`;
 };
 
-/** `unfair` negates `fair`, and `lossless` negates `lossy`. */
+/** Whether one word negates another: `unfair` and `fair`, `lossless` and `lossy`. */
 const negates = (negative: string, word: string): boolean =>
   word.length > 3 &&
   [/^(?:un|non?-?|im)(.+)$/i, /^a(sy.+)$/, /^(.+)less$/].some((pattern) => {
@@ -71,8 +71,8 @@ const allOf = (known: readonly string[]): string =>
   known.length === 0 ? "there is none" : `known: ${known.join(", ")}`;
 
 /**
- * Lists the nearest names; none where no name is near. Words of names are compared too, so that
- * `paxox` is near `multi-paxos`.
+ * Lists the closest known names, or nothing if none is close. Hyphenated parts are compared too, so
+ * that `paxox` is close to `multi-paxos`.
  */
 const fewOf = (name: string, known: readonly string[]): string => {
   const first = nearestOf(name, known);

@@ -1,22 +1,23 @@
 /**
- * Runs long work in slices of 30 ms. Between them it yields to the event loop, and checks timeout,
- * memory and abort signal. It decides how far the work gets, and never affects what is counted.
+ * Cooperative time slicing: runs long work in 30 ms slices, and between them yields to the event
+ * loop and checks the timeout, memory and abort signal. It can stop work early, but never changes
+ * results.
  */
 import type { Host } from "./host/host.ts";
 
-/** Seconds between two yields. */
+/** Length of a time slice: seconds between yields to the event loop. */
 const SLICE = 0.03;
-/** Calls of `isSliceOver` for one look at the clock. */
+/** `isSliceOver` reads the clock once per this many calls. */
 const ASKS_APART = 8;
-/** Calls of `runOut` for one look at the memory in use, which the operating system has to tell. */
+/** `exhausted` samples memory usage, which needs a system call, once per this many calls. */
 export const LOOKS_APART = 64;
 
 export interface PacerOptions {
   /** The time limit in seconds. */
   readonly timeout: number;
-  /** The most memory for the whole process, in bytes. */
+  /** Memory limit for the whole process, in bytes. */
   readonly maxMemory?: number;
-  /** The bytes that are needed soon: arrays grow when they are full. */
+  /** Bytes about to be allocated by growing arrays; counted against the memory limit. */
   readonly ahead?: () => number;
   readonly signal?: AbortSignal | undefined;
   /** Called by `isOver` before every yield, with the elapsed seconds. */
@@ -25,9 +26,9 @@ export interface PacerOptions {
 
 export class Pacer {
   readonly host: Host;
-  /** Why `isOver` has ended the work. */
+  /** The reason why `isOver` stopped the work; null while it is running. */
   stopped: "time" | "interrupt" | null = null;
-  /** Whether the slice was over at the last look: a plain field, for inner loops. */
+  /** The last result of `isSliceOver`, as a plain field for inner loops. */
   wasSliceOver = false;
   readonly #options: PacerOptions;
   readonly #since: number;
@@ -46,31 +47,31 @@ export class Pacer {
     return this.host.now() - this.#since;
   }
 
-  /** Begins another slice. */
+  /** Starts a new time slice. */
   begin(): void {
     this.#sliceEnds = this.host.now() + SLICE;
     this.wasSliceOver = false;
   }
 
-  /** Whether the slice is over, for steps so short that only every eighth looks at the clock. */
+  /** Whether the time slice has ended. Reads the clock only every eighth call, for short steps. */
   get isSliceOver(): boolean {
     if (this.#asks++ % ASKS_APART === 0) this.wasSliceOver = this.isDue;
     return this.wasSliceOver;
   }
 
-  /** Whether the work was stopped or its time is over, for a loop that cannot yield. */
+  /** Whether the work was stopped or has timed out. For loops that cannot yield. */
   get isLate(): boolean {
     return this.stopped !== null || this.seconds >= this.#options.timeout;
   }
 
-  /** Whether the slice is over by now. */
+  /** Whether the current time slice has ended. Always reads the clock. */
   get isDue(): boolean {
     return this.host.now() >= this.#sliceEnds;
   }
 
   /**
-   * Call often in a long loop: yields when a slice is over, and returns true once there is no time
-   * left or the signal was given. A tight loop asks `isDue` first.
+   * Call often in a long loop: yields at the end of a time slice, and returns true after a timeout
+   * or abort. Tight loops should test `shouldYield` first.
    */
   async isOver(): Promise<boolean> {
     if (this.stopped !== null) return true;
@@ -85,8 +86,8 @@ export class Pacer {
   }
 
   /**
-   * The resource that has run out; null if none has. Memory is sampled at every 64th call, or
-   * always with `mustLook`.
+   * The resource that is exhausted, or null. Memory is sampled on every 64th call, or always with
+   * `mustSample`.
    */
   runOut(mustLook = false): "time" | "memory" | "heap" | null {
     const { timeout } = this.#options;

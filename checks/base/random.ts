@@ -1,4 +1,4 @@
-/** A seeded pseudo-random number generator, with equal numbers on every machine. */
+/** A seeded PRNG that yields the same sequence on every machine. */
 
 /** An odd increment, so that its multiples run through all 32-bit values before they repeat. */
 const STRIDE = 0x9e3779b9;
@@ -14,14 +14,14 @@ export class Random {
     this.#run = run;
   }
 
-  /** A number in [0, 1). */
+  /** A uniform random number in [0, 1). */
   next(): number {
     this.#drawn++;
     const ofRun = scattered(this.#seed + Math.imul(this.#run, STRIDE));
     return scattered(ofRun ^ scattered(Math.imul(this.#drawn, STRIDE))) / 2 ** 32;
   }
 
-  /** An integer in [0, limit). */
+  /** A uniform random integer in [0, limit). */
   below(limit: number): number {
     return Math.floor(this.next() * limit);
   }

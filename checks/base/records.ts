@@ -1,4 +1,4 @@
-/** Whether a value is an object with named fields, and no list, set or map. */
+/** Whether a value is an object other than an array, Set or Map. */
 export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" &&
   value !== null &&

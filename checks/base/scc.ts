@@ -1,16 +1,16 @@
 /** The strongly connected components of a graph, by Tarjan's algorithm, without recursion. */
 
-/** The edges of vertex `v` lead to `to[begins[v]]` up to `to[begins[v + 1] - 1]`. */
+/** A graph in CSR form: `v` has the successors `to[begins[v]]` to `to[begins[v + 1] - 1]`. */
 export interface Graph {
   readonly begins: Int32Array;
   readonly to: Int32Array;
 }
 
-/** The number of the component of each vertex. */
+/** Returns the index of each vertex's strongly connected component. */
 export const componentsOf = ({ begins, to }: Graph): Int32Array => {
   const size = begins.length - 1;
   const components = new Int32Array(size).fill(-1);
-  /** By vertex: when it was first visited, counted from 1; the earliest vertex that it reaches. */
+  /** Tarjan's discovery index (from 1) and low-link of each vertex. */
   const visits = new Int32Array(size);
   const lows = new Int32Array(size);
   const next = begins.slice(0, size);

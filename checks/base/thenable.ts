@@ -1,6 +1,6 @@
-/** Detects asynchronous functions, which models may not have. */
+/** Detects asynchronous functions, which are not allowed in models. */
 
-/** Whether a value is a promise. Its rejection is silenced, since nobody awaits it. */
+/** Whether a value is a Promise. Suppresses its rejection, since it is never awaited. */
 export const isPromise = (answer: unknown): answer is Promise<unknown> => {
   if (!(answer instanceof Promise)) return false;
   answer.catch(() => undefined);

@@ -1,12 +1,12 @@
-/** Validates the numbers and names in a scenario. Errors say where the wrong one stands. */
+/** Validates the numbers and names in a scenario. Errors give the path of the invalid value. */
 import { UsageError } from "../base/errors.ts";
 import { unknownName } from "../base/names.ts";
 import { print } from "./schema/print.ts";
 
-/** Budgets are stored as unsigned 32-bit integers. */
+/** Fault and request budgets are stored as unsigned 32-bit integers. */
 const MAX_AMOUNT = 2 ** 32 - 1;
 
-/** The amount, if it is a whole number that fits a budget, or Infinity. @throws UsageError */
+/** Validates a budget: an unsigned 32-bit integer, or Infinity. @throws UsageError */
 export const amountOf = (where: string, amount: unknown): number => {
   if (amount === Infinity) return amount;
   if (typeof amount === "number" && Number.isInteger(amount) && amount >= 0 && amount <= MAX_AMOUNT)
@@ -16,9 +16,9 @@ export const amountOf = (where: string, amount: unknown): number => {
 };
 
 /**
- * Refuses the first name that is not in `known`.
- * @param all names that exist in the model, of which only `known` are allowed here.
- * @param why the others are not allowed.
+ * Rejects the first name that is not in `known`.
+ * @param all every name in the model, of which only `known` are allowed here.
+ * @param why the reason why the other names are not allowed.
  * @throws UsageError
  */
 export const refuseUnknown = (
@@ -49,8 +49,8 @@ export const expectNames = (where: string, value: unknown): void => {
 };
 
 /**
- * Refuses the first name that no node has.
- * @param hint why a node may be missing; it ends the message.
+ * Rejects the first name that is not the name of a node.
+ * @param hint appended to the message, to explain why a node may be missing.
  * @throws UsageError
  */
 export const expectNodes = (
@@ -64,7 +64,7 @@ export const expectNodes = (
     throw new UsageError(`${where}: ${unknownName("node", stranger, nodes)}${hint}`);
 };
 
-/** The distinct keys of several tables. */
+/** The union of the keys of several records. */
 export const namesOf = (tables: readonly (object | undefined)[]): readonly string[] => [
   ...new Set(tables.flatMap((table) => Object.keys(table ?? {}))),
 ];

@@ -1,6 +1,6 @@
 /**
- * The only file that calls protocol code. Callers pass frozen input. Mutation, exceptions, promises
- * and answers that are no outcome become `InvalidModel`.
+ * The only file that calls the user's protocol code. Callers pass frozen input. Mutation,
+ * exceptions, Promises and malformed return values become `InvalidModel`.
  */
 import type { Context, Outcome, Rule, Send } from "../../models/language/protocol.ts";
 import { InvalidModel, type FaultPlace, WrongCall } from "../base/errors.ts";
@@ -16,7 +16,7 @@ export type RuleResult = Outcome<object> | null;
 
 /**
  * Calls a rule once. Returns null if the rule is not enabled.
- * @throws InvalidModel if it mutates its input, throws, or returns no outcome.
+ * @throws InvalidModel if the rule mutates its input, throws, or returns an invalid value.
  */
 export const applyRule = (
   rule: (state: object, event: object, context: Context) => RuleResult,
@@ -25,7 +25,7 @@ export const applyRule = (
   context: Context,
   place: FaultPlace,
 ): RuleResult => {
-  // No closure here, since this path is hot: most calls, above all those with lies, return null.
+  // Hot path, so allocate no closure: most calls, especially with Byzantine messages, return null.
   let answer: unknown;
   enter();
   try {
@@ -44,8 +44,8 @@ export const applyRule = (
 };
 
 /**
- * Calls any other function of the model. @throws InvalidModel if it throws, is asynchronous, or
- * depends on the clock or on randomness.
+ * Calls a function of the model other than a rule.
+ * @throws InvalidModel if it throws, is asynchronous, or depends on the clock or on randomness.
  */
 export const callModel = <T>(call: () => T, place: FaultPlace): T => {
   let answer: T;
@@ -62,7 +62,7 @@ export const callModel = <T>(call: () => T, place: FaultPlace): T => {
   return answer;
 };
 
-/** @param mutated finds the field that was written to, if the error is a write to frozen input. */
+/** Wraps an exception as `InvalidModel`. `mutated` finds the field if frozen input was written. */
 const faultOf = (error: unknown, place: FaultPlace, mutated: () => string | null): InvalidModel => {
   if (error instanceof InvalidModel) return error;
   if (error instanceof WrongCall) return new InvalidModel(error.message, place);
@@ -72,7 +72,7 @@ const faultOf = (error: unknown, place: FaultPlace, mutated: () => string | null
   return new InvalidModel(`it mutates its input: ${text}`, { ...place, ...(field && { field }) });
 };
 
-/** Calls a rule that is known to throw, for its writes to an unfrozen copy. */
+/** Runs a function and ignores exceptions. Used to observe a rule's writes to an unfrozen copy. */
 const attempt = (act: () => unknown): void => {
   try {
     act();

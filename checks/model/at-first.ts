@@ -1,12 +1,12 @@
-/** Finds the nodes that a scenario starts down, or cut off from all others. */
+/** Resolves the nodes that a scenario starts as crashed or partitioned. */
 import type { Scenario, Setting } from "../../models/language/protocol.ts";
 import { print } from "./schema/print.ts";
 import { expectNodes } from "./amounts.ts";
 import { cutAround, sideOf, type Cut } from "./partitions.ts";
 
 /**
- * The nodes that are down before the first action.
- * @throws UsageError for a name that no node has.
+ * The nodes that are down in the initial state.
+ * @throws UsageError for an unknown node.
  */
 export const downAtFirst = (scenario: Scenario, setting: Setting): ReadonlySet<string> => {
   const { down } = scenario;
@@ -16,8 +16,8 @@ export const downAtFirst = (scenario: Scenario, setting: Setting): ReadonlySet<s
 };
 
 /**
- * The links that are cut before the first action; none if the scenario names no nodes.
- * @throws UsageError for a name that no node has, or a side that parts nobody.
+ * The network partition in the initial state; empty if the scenario has none.
+ * @throws UsageError for an unknown node, or if one side of the partition is empty.
  */
 export const apartAtFirst = (scenario: Scenario, setting: Setting): Cut => {
   const { apart } = scenario;
@@ -28,8 +28,8 @@ export const apartAtFirst = (scenario: Scenario, setting: Setting): Cut => {
 };
 
 /**
- * Names the parameters that differ from those of the scenario, for errors about its nodes:
- * `--nodes 2` may have taken one away.
+ * Lists the parameters that override the scenario's, as a hint in unknown-node errors: `--nodes 2`
+ * may have removed the node.
  */
 const changedIn = ({ parameters: usual }: Scenario, { parameters }: Setting): string => {
   const now = new Map(Object.entries(parameters as object));

@@ -1,4 +1,4 @@
-/** Combines the rule `BeforeMessage` of a role with the rules of its messages. */
+/** Composes a role's `BeforeMessage` hook with each of its message handlers. */
 import type { Role } from "../../models/language/protocol.ts";
 import type { FaultPlace } from "../base/errors.ts";
 import { type AnyRule, checkedOutcome } from "./apply.ts";
@@ -6,24 +6,24 @@ import { deepFreeze } from "./freeze.ts";
 
 const BEFORE_MESSAGE = "BeforeMessage";
 
-/** The tags of the rules that a role may have besides those of its events. */
+/** The names of the hooks that a role may define in addition to its event handlers. */
 export const precedingTags = ({ receives, timers, requests }: Role): readonly string[] =>
   receives === undefined || BEFORE_MESSAGE in { ...receives, ...timers, ...requests }
     ? []
     : [BEFORE_MESSAGE];
 
-/** Whether a rule of a role runs ahead of its messages, and has no event of its own. */
+/** Whether a rule is the hook that runs before every message, rather than an event handler. */
 export const isPreceding = (role: Role, tag: string): boolean => precedingTags(role).includes(tag);
 
-/** The rule that a role has for all of its messages; undefined if it has none. */
+/** The role's `BeforeMessage` hook; undefined if it has none. */
 export const precedingRule = (
   role: Role,
   rules: Readonly<Record<string, AnyRule>>,
 ): AnyRule | undefined => (isPreceding(role, BEFORE_MESSAGE) ? rules[BEFORE_MESSAGE] : undefined);
 
 /**
- * The rule of a message, asked in the state that `before` leaves. Each of the two may decline; the
- * message has an effect if one of them does not.
+ * Runs the hook `before`, then the message handler in the resulting state. Either may return null;
+ * the composed rule is enabled if at least one of them is.
  */
 export const preceded = (before: AnyRule, rule: AnyRule, place: FaultPlace): AnyRule => {
   const both: AnyRule = (state, event, context) => {

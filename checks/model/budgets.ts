@@ -1,4 +1,4 @@
-/** Budgets of faults and limits of inputs. Their remaining amounts are part of the global state. */
+/** Fault budgets and input limits. The remaining amounts are part of the global state. */
 import type { Faults, Model, Scenario } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
 import { amountOf, expectRecord, namesOf, refuseUnknown } from "./amounts.ts";
@@ -6,7 +6,7 @@ import { kindOfNetwork } from "./network-kinds.ts";
 
 type Fault = keyof Faults;
 
-/** All faults, in the order in which budgets are charged and reported. */
+/** All fault kinds, in the order in which their budgets are charged and reported. */
 export const FAULTS: readonly Fault[] = [
   "drop",
   "duplicate",
@@ -19,22 +19,20 @@ export const FAULTS: readonly Fault[] = [
   "oneWay",
 ];
 
-/** One counter that faults or inputs are charged to. */
+/** A counter that bounds how often a fault or an input may occur in a run. */
 interface Pool {
-  /** `the budget of crash for worker`, `the limit of Tick`. */
+  /** Display name, such as `the budget of crash for worker` or `the limit of Tick`. */
   readonly name: string;
-  /** The name under which `unused` in a scenario accepts that the budget is never spent. */
+  /** The name to list in a scenario's `unused` to allow this budget never to be spent. */
   readonly excuse: string;
   readonly amount: number;
 }
 
 export interface Budgets {
   readonly pools: readonly Pool[];
-  /** The pool that a timer, request or joint step is charged to; -1: unlimited. */
+  /** The index of the counter that limits a timer, request or joint step; -1 if unlimited. */
   readonly ofLimit: (name: string) => number;
-  /**
-   * The pool that a fault is charged to, for a role, a message or a timer; -1: it never happens.
-   */
+  /** The index of a fault's budget for a role, message or timer; -1 if the fault is disabled. */
   readonly ofFault: (fault: Fault, name: string) => number;
 }
 
@@ -42,12 +40,12 @@ interface Entry extends Pool {
   readonly key: string;
 }
 
-/** @throws UsageError for a budget that is not a whole number, or that names nothing. */
+/** @throws UsageError if a budget is not a non-negative integer or refers to an unknown name. */
 export const budgetsOf = (model: Model, scenario: Scenario): Budgets => {
   const { faults = {}, limits = {} } = scenario;
   expectRecord("limits", limits);
   const known = knownTo(model, scenario);
-  // All names of the model, to tell "does not apply here" from "unknown".
+  // Collect every name in the model, so errors can distinguish "not applicable" from "unknown".
   const names = Object.values(knownTo(model, { ...scenario, network: "bag" })).flat();
   const pools = FAULTS.flatMap((fault) => poolsOf(fault, faults[fault], known[fault], names));
   refuseUnknown("limits", Object.keys(limits), inputsOf(model));
@@ -68,7 +66,7 @@ export const budgetsOf = (model: Model, scenario: Scenario): Budgets => {
   };
 };
 
-/** A budget of 0 makes no pool, so that the engine derives no transitions for the fault. */
+/** Creates a fault's budget counters; none for a budget of 0, so no transitions are generated. */
 const poolsOf = (
   fault: Fault,
   budget: Faults[Fault],
@@ -87,7 +85,7 @@ const poolsOf = (
     refuseEndless(fault, amount);
     if (amount > 0 && known.length === 0)
       throw new UsageError(
-        `${where}: ${CANNOT[fault] ?? "there is nothing that it could happen to"}`,
+        `${where}: ${CANNOT[fault] ?? "the model has nothing that this fault applies to"}`,
       );
     return amount === 0 ? [] : [{ ...of, key: fault, amount }];
   }
@@ -101,8 +99,8 @@ const poolsOf = (
 };
 
 /**
- * Power loss needs a finite budget: what is left of it tells states after it from states after a
- * crash.
+ * Rejects an infinite power-loss budget: only the remaining amount distinguishes a state after a
+ * power loss from one after a crash.
  */
 const refuseEndless = (fault: Fault, amount: number): void => {
   if (fault === "powerLoss" && amount === Infinity)
@@ -112,13 +110,12 @@ const refuseEndless = (fault: Fault, amount: number): void => {
 /** Faults whose budget is given as `{ sides, times }`, not by role or tag. */
 const PARTITION_FAULTS: ReadonlySet<Fault> = new Set(["partition", "oneWay"]);
 
-/** Explains why a name that exists in the model cannot have the fault. */
+/** Error hints that explain why a fault does not apply to a given role, message or timer. */
 const CANNOT: Partial<Readonly<Record<Fault, string>>> = {
-  duplicate: "in a set every message may arrive again, and latest holds one of each",
-  powerLoss: "only a role with unsynced fields has anything to lose",
-  restart:
-    "only a role that says which of its fields are durable starts again (durable: [] if none)",
-  suspect: "only a timer that needs a reason can err",
+  duplicate: "a set network already redelivers messages, and latest keeps one copy of each",
+  powerLoss: "only a role with unsynced fields can lose data",
+  restart: "only a role that declares its durable fields can restart (durable: [] if none)",
+  suspect: "only a timer listed in perfect or silence can raise a false suspicion",
 };
 
 /** The roles, messages or timers that each fault applies to in a scenario. */

@@ -1,6 +1,6 @@
 /**
- * Makes sets and maps compare their members and keys by value while protocol code runs. States are
- * decoded anew from their bytes, so that the identity of a record means nothing in a model.
+ * Patches Set and Map to compare members and keys by value while protocol code runs. States are
+ * decoded afresh from bytes, so object identity is meaningless in a model.
  */
 import { ownKey } from "../../models/language/collections.ts";
 
@@ -25,7 +25,7 @@ const methodsOf = (wrap: (native: Method) => Method) => ({
 });
 const [NATIVE, BY_VALUE] = [methodsOf((native) => native), methodsOf(byValue)];
 
-/** Switches all sets and maps of the process. Protocol code is synchronous: no other notices. */
+/** Patches or restores Set and Map process-wide. Safe because protocol code is synchronous. */
 export const compareByValue = (isOn: boolean): void => {
   const methods = isOn ? BY_VALUE : NATIVE;
   sets.has = methods.setHas;

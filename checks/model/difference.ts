@@ -1,6 +1,6 @@
 /**
- * The path of the first field in which two values differ, as `state.votes` or `sends[0]`; null if
- * they are equal.
+ * The path of the first field in which two values differ, such as `state.votes` or `sends[0]`; null
+ * if they are equal.
  */
 import { isRecord } from "../base/records.ts";
 

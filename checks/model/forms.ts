@@ -1,6 +1,6 @@
 /**
- * Validators for values that users pass in. A part that is wrong, missing or unknown is refused by
- * its path: otherwise it would be ignored, or fail far from its cause.
+ * Validator combinators for user input. An invalid, missing or unknown field is rejected with its
+ * path; otherwise it would be ignored, or fail far from its cause.
  */
 import { isRecord } from "../base/records.ts";
 import { UsageError } from "../base/errors.ts";
@@ -10,21 +10,19 @@ import { assertSchema } from "./schemas.ts";
 
 /**
  * Validates one value.
- * @param of where it stands, such as `lock: scenario two`; may be empty.
- * @param part its name there.
+ * @param of the enclosing context for error messages, such as `lock: scenario two`; may be empty.
+ * @param part the value's name in that context.
  * @throws UsageError
  */
 export type Form = (value: unknown, of: string, part: string) => void;
 
-/** Marks a part that may be absent. */
+/** Wraps the validator of a field that may be absent. */
 interface Optional {
   readonly optional: Form;
 }
 export const optional = (form: Form): Optional => ({ optional: form });
 
-/**
- * A validator for each part of `T`. Parts that are optional in the type have to be optional here.
- */
+/** One validator per field of `T`. Fields that are optional in `T` must be optional here. */
 export type Parts<T> = {
   readonly [K in keyof T]-?: Record<never, never> extends Pick<T, K> ? Optional : Form | Optional;
 };
@@ -36,7 +34,7 @@ const refuse = (value: unknown, place: string, expected: string): never => {
   throw new UsageError(`${place}: expected ${expected}, actual ${described(value)}`);
 };
 
-/** Makes a function that throws a `UsageError` for a name that is not known at this place. */
+/** Returns a checker that throws a `UsageError`, prefixed with `where`, for an unknown name. */
 export const refusalIn =
   (where: string) =>
   (what: string, part: string, known: readonly string[]): void => {
@@ -49,7 +47,7 @@ const form =
     if (!isSo(value)) refuse(value, placeOf(of, part), expected);
   };
 
-/** For parts that are validated later, when more is known about the model. */
+/** Accepts any value. For fields that are validated later, against the rest of the model. */
 export const anything: Form = () => undefined;
 export const text: Form = form((value) => typeof value === "string", "a text");
 export const count: Form = form(
@@ -59,7 +57,7 @@ export const count: Form = form(
 export const callable: Form = form((value) => typeof value === "function", "a function");
 export const schema: Form = (value, of, part) => assertSchema(placeOf(of, part), value);
 export const table: Form = form(isRecord, "a record such as { name: ... }");
-/** Either one name, or a record of names. */
+/** Accepts a string or a record. */
 export const textOrTable: Form = (value, of, part) => {
   if (typeof value !== "string") table(value, of, part);
 };
@@ -74,7 +72,8 @@ export const oneOf =
     form((one) => known.includes(one), known.join(" or "))(value, of, part);
 
 /**
- * A record with exactly these parts. @param made the call that makes such a record, if one does.
+ * Validates a record that has exactly the given fields.
+ * @param made the function call that builds such a record, to suggest in error messages.
  */
 export const record =
   <T>(parts: Parts<T>, made?: string): Form =>
@@ -94,8 +93,9 @@ export const record =
   };
 
 /**
- * A record with arbitrary keys.
- * @param what an entry is, such as `scenario`. Without it, errors show the path: `limits.Tick`.
+ * Validates every value of a record with arbitrary keys.
+ * @param what the noun for an entry, such as `scenario`. Default: errors show a path,
+ * `limits.Tick`.
  */
 export const each =
   (one: Form, what?: string): Form =>
@@ -112,7 +112,7 @@ export const all =
     for (const one of forms) one(value, of, part);
   };
 
-/** For an entry of a record that may be undefined. */
+/** Wraps a validator so that it also accepts undefined. */
 export const perhaps =
   (one: Form): Form =>
   (value, of, part) => {

@@ -8,12 +8,12 @@ export const deepFreeze = <T>(value: T): T => {
   return Object.freeze(value);
 };
 
-/** Throws what JavaScript throws for a write to a frozen object. */
+/** Throws a TypeError like the one that JavaScript throws for a write to a frozen object. */
 const refuse = (): never => {
   throw new TypeError("Cannot assign to read only collection");
 };
 
-/** `Object.freeze` leaves the contents of sets and maps open: their own methods must refuse. */
+/** `Object.freeze` does not protect Set and Map contents, so their mutators are overridden. */
 const refusals = Object.fromEntries(
   ["add", "set", "delete", "clear"].map((name) => [name, { value: refuse }]),
 );

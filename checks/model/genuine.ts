@@ -1,4 +1,4 @@
-/** Sees to it that no rule of a model signs for another node. */
+/** Enforces unforgeable signatures: no rule of a model may sign on behalf of another node. */
 import type { NodeId, Outcome } from "../../models/language/protocol.ts";
 import { InvalidModel, type FaultPlace } from "../base/errors.ts";
 import { accepts } from "./schema/explain.ts";
@@ -13,7 +13,7 @@ interface Handler {
   readonly rule: AnyRule;
 }
 
-/** The parts of a node that matter here. */
+/** The fields of a node that the signature forgery check needs. */
 interface Signing {
   readonly id: NodeId;
   readonly shape: Shape;
@@ -29,7 +29,7 @@ interface Parts<Node extends Signing = Signing> {
   readonly indexOf: ReadonlyMap<string, number>;
 }
 
-/** The nodes, with rules that fail where they send or keep a signature that they do not have. */
+/** Wraps each node's rules to throw if they send or store a forged signature. */
 export const genuineNodes = <Node extends Signing>(parts: Parts<Node>): readonly Node[] => {
   if (parts.signatures.isEmpty) return parts.nodes;
   return parts.nodes.map((node) => {
@@ -72,14 +72,15 @@ const genuine = (
   });
 };
 
-/** A rule without the check of its signatures. */
+/** Unwraps a rule, removing the check for forged signatures. */
 export const uncheckedOf = (rule: AnyRule): AnyRule =>
   (rule as { readonly unchecked?: AnyRule }).unchecked ?? rule;
 
 /**
- * @param before the state of the node, and the signed values that it has from others.
- * @param signers the nodes that sign in this step: several in a joint one.
- * @throws InvalidModel if it has sent or kept any other signature that is not its own.
+ * Checks that a step forges no signature.
+ * @param before the node's previous state, and the signed values that it has received.
+ * @param signers the nodes that may sign in this step; several in a joint step.
+ * @throws InvalidModel if the node sends or stores a signature that it neither made nor received.
  */
 export const expectGenuine = (
   { signatures, nodes, indexOf }: Parts,
@@ -94,17 +95,17 @@ export const expectGenuine = (
   const has = (key: string): boolean =>
     (keys ??= new Set(before.given().map(signatures.keyOf))).has(key);
   const expect = (field: string, shape: Shape | undefined, value: unknown): void => {
-    // A value outside its schema is reported where it is encoded.
+    // Skip values that violate their schema: the encoder reports those.
     if (shape === undefined || !accepts(shape, value)) return;
     const isOwn = (id: string): boolean => signers.some((signer) => signer === id);
     const forged = signatures.missing(shape, value, isOwn, has);
     if (forged === null) return;
-    const message = `${self} signs for others: it has no ${signatures.lacking(forged)}`;
+    const message = `${self} forges a signature: it has no ${signatures.lacking(forged)}`;
     throw new InvalidModel(`${message}, or only of another schema`, { ...place, field });
   };
   const { shape } = nodes[indexOf.get(self)!]!;
   const [old, next] = [before.state, state] as readonly (Fields | undefined)[];
-  // Most steps keep most fields, whose signatures were genuine before.
+  // Check only the changed fields: signatures in the others were already verified.
   if (shape.kind === "struct" && !hasSignatures(shape)) {
     for (const field of shape.fields)
       if (next?.[field.name] !== old?.[field.name])

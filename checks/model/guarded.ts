@@ -1,27 +1,26 @@
 /**
- * Detects misspelt names that functions of the model read from parameters, nodes or context. Such a
- * read gives undefined, and comparisons with it silently fail. It is noted for the report and does
- * not throw, since functions that several models share may read names that only some of them have.
+ * Detects misspelt field names that a model reads from parameters, nodes or context. Such a read
+ * yields undefined, so comparisons fail silently. It is reported as a warning, not thrown, since
+ * functions shared between models may read names that only some of them define.
  */
 import { misspelt } from "../base/names.ts";
 import { placeOfThrow } from "../base/host/stack.ts";
 
-/** Misspelt reads of each instance, by the prototype of its parameters. */
+/** The misspelt field accesses of each model instance, keyed by its parameters' prototype. */
 const notes = new WeakMap<object, Set<string>>();
 /**
- * The prototype of all contexts of an instance. One shared prototype keeps property access
- * monomorphic.
+ * Caches one prototype for all contexts of a model instance, to keep property access monomorphic.
  */
 const ofContexts = new WeakMap<Set<string>, object>();
 
-/** Misspelt reads so far, in all functions of the instance with these parameters. */
+/** The misspelt field accesses recorded so far for the model instance with these parameters. */
 export const misreadBeside = (parameters: object): Set<string> =>
   notes.get(Object.getPrototypeOf(parameters) as object) ?? new Set();
 
 /**
- * Gives parameters a prototype that notes misspelt names. Reads of own properties cost nothing
- * extra, since only a missing name reaches the prototype.
- * @param absent names that may be read although they are absent.
+ * Gives the parameters a Proxy prototype that records misspelt names. Reads of own properties cost
+ * nothing extra, since only a missing name reaches the prototype.
+ * @param absent optional names, which may be read without a warning.
  */
 export const guardedParameters = <T extends object>(
   parameters: T,
@@ -33,12 +32,12 @@ export const guardedParameters = <T extends object>(
   return Object.setPrototypeOf(parameters, guard) as T;
 };
 
-/** `guardedParameters` for the record of nodes by role. */
+/** Adds detection of misspelt names to the record of nodes by role. */
 export const guardedNodes = <T extends object>(nodes: T, parameters: object): T =>
   Object.setPrototypeOf(nodes, guardOf("nodes", [], misreadBeside(parameters))) as T;
 
 /**
- * `guardedParameters` for a context. Names that only some contexts have may be read in all of them.
+ * Adds detection of misspelt names to a context. Fields that only some contexts have are exempt.
  */
 export const guardedContext = <T extends object>(context: T): T => {
   const misread = misreadBeside((context as { parameters?: unknown }).parameters ?? {});
@@ -49,7 +48,7 @@ export const guardedContext = <T extends object>(context: T): T => {
 };
 
 const guardOf = (what: string, absent: readonly string[], misread: Set<string>): object => {
-  /** Names that need no further check. A rule may read the same one millions of times. */
+  /** Names already checked for typos. A rule may read the same one millions of times. */
   const settled = new Set<string | symbol>(absent);
   const get = (target: object, name: string | symbol, record: object): unknown => {
     if (settled.has(name)) return undefined;
@@ -66,7 +65,7 @@ const guardOf = (what: string, absent: readonly string[], misread: Set<string>):
   return new Proxy({}, { get });
 };
 
-/** Whether the caller is a library: code that prints or compares objects probes them for names. */
+/** Whether the caller is library code, which probes objects for names to print or compare them. */
 const isLibrary = (called: (...given: never[]) => unknown): boolean => {
   const trace = { stack: "" };
   Error.captureStackTrace(trace, called);

@@ -1,4 +1,4 @@
-/** Initial states of the nodes of an instance. */
+/** Computes the initial states of a model's nodes. */
 import type { Outcome } from "../../models/language/protocol.ts";
 import { InvalidModel } from "../base/errors.ts";
 import { guardedContext } from "./guarded.ts";
@@ -11,11 +11,11 @@ import type { Instance } from "./instance.ts";
 import { outcomesOf } from "./outcomes.ts";
 import { insideSchema } from "./inside-schema.ts";
 
-/** Marks an `initial` with the states of a run, in which nodes have signatures of others. */
+/** Marks initial states taken from the middle of a run, which may hold other nodes' signatures. */
 export const FROM_RUN: unique symbol = Symbol("from a run");
 
 /**
- * All initial outcomes of each node, in the order of nodes. A node that is down sends nothing.
+ * Each node's possible initial states and messages. A node that starts down sends nothing.
  * @throws InvalidModel
  */
 export const initialOutcomes = (instance: Instance): readonly (readonly Outcome<object>[])[] =>
@@ -27,7 +27,7 @@ export const initialOutcomes = (instance: Instance): readonly (readonly Outcome<
     return startsDown ? outcomes.map(({ state }) => ({ state, sends: [] })) : outcomes;
   });
 
-/** Whether a combination of initial outcomes satisfies the model's `initially`. */
+/** Whether a combination of initial node states satisfies the model's `initially` predicate. */
 export const mayStart = (
   { model, nodes, scenario }: Pick<Instance, "model" | "nodes" | "scenario">,
   outcomes: readonly Outcome<object>[],
@@ -50,7 +50,7 @@ export const mayStart = (
         observedBy(() => (look as Look)(given, surroundings), place),
       );
       if (firstDifference(one, two) === null) return one;
-      throw new InvalidModel("it is not deterministic: looking twice, it sees something else", {
+      throw new InvalidModel("it is not deterministic: two calls return different results", {
         rule: "initially",
       });
     });
@@ -61,7 +61,7 @@ export const mayStart = (
 
 type Look = (state: object, context: object) => unknown;
 
-/** The cartesian product of the ranges `0..count - 1`, last one fastest. */
+/** The Cartesian product of the ranges `0..count - 1`; the last index varies fastest. */
 export function* combinations(counts: readonly number[]): Generator<readonly number[]> {
   const chosen = counts.map(() => 0);
   if (counts.includes(0)) return;

@@ -1,4 +1,4 @@
-/** Events that need no message: timers, requests and restarts. */
+/** Local events, which need no message: timers, client requests and restarts. */
 import type { Scenario } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
 import { codecOf, type Codec } from "./schema/codec.ts";
@@ -11,7 +11,7 @@ import type { AnyRule } from "./apply.ts";
 
 export interface Input {
   readonly kind: "timer" | "request" | "restart";
-  /** `role.Tag` */
+  /** The rule's name, as `role.Tag`. */
   readonly name: string;
   readonly tag: string;
   readonly rule: AnyRule;
@@ -20,18 +20,18 @@ export interface Input {
   readonly payload: object;
   readonly fields: Codec;
   readonly shape: Shape;
-  /** -1: unlimited. */
+  /** The index of the budget that limits this event; -1 if unlimited. */
   readonly budget: number;
-  /** Set for a timer that expires only when its peer is silent. */
+  /** Set if the timer is a failure detector, which fires only when its peer is silent. */
   readonly detects: Detection | null;
 }
 
 interface Detection {
-  /** The node whose silence it reports. */
+  /** The node that the failure detector monitors. */
   readonly peer: string;
-  /** Whether a cut link counts as silence. */
+  /** Whether the failure detector also suspects a peer that is behind a network partition. */
   readonly seesCuts: boolean;
-  /** The budget for false suspicions; -1: there are none. */
+  /** The index of the budget for false suspicions; -1 if there are none. */
   readonly suspect: number;
 }
 
@@ -42,13 +42,13 @@ export interface Declared {
   readonly rules: Readonly<Record<string, AnyRule>>;
   readonly parameters: object;
   readonly ids: readonly string[];
-  /** The other nodes of the role of the node that these inputs are for. */
+  /** The other nodes with the same role as this node. */
   readonly peers: readonly string[];
   readonly budgets: Budgets;
   readonly scenario: Scenario;
 }
 
-/** Timers and then requests, each with every value of its fields, in canonical order. */
+/** A node's timers, then its requests, each with every possible payload in canonical order. */
 export const inputsOf = (declared: Declared): readonly Input[] => [
   ...inputsOfKind("timer", declared.timers, declared),
   ...inputsOfKind("request", declared.requests, declared),
@@ -62,7 +62,7 @@ const inputsOfKind = (
   Object.entries(tags).flatMap(([tag, declared]) => {
     const shape = shapeOfFields(declared, parameters);
     if (isSigned(shape))
-      throw new UsageError(`${role}.${tag} has a signed field, and nobody signs a ${kind}`);
+      throw new UsageError(`${role}.${tag} has a signed field, but a ${kind} cannot be signed`);
     const seesCuts = scenario.silence?.includes(tag) === true;
     const detects = kind === "timer" && (seesCuts || scenario.perfect?.includes(tag) === true);
     const peerField = detects ? fieldOfPeer(seesCuts ? "silence" : "perfect", tag, shape) : null;
@@ -88,7 +88,7 @@ const inputsOfKind = (
     }));
   });
 
-/** The field that names the peer whose silence a timer reports. */
+/** Finds the field of a failure detector's timer that names the monitored peer. */
 const fieldOfPeer = (part: string, tag: string, shape: Shape): string => {
   const fields = shape.kind === "struct" ? shape.fields : [];
   const found = fields.find((field) => field.shape.kind === "node" && !field.optional);

@@ -1,6 +1,6 @@
 /**
- * A model with one scenario, its parameters and perhaps a bug applied: nodes, contexts, codecs and
- * budgets. The engine reads instances, never the model's definition.
+ * A model instantiated with a scenario, parameters and optionally a bug: nodes, contexts, codecs
+ * and budgets. The engine reads only instances, never the model's definition.
  */
 import type {
   Bug,
@@ -43,26 +43,26 @@ export interface Instance {
   readonly model: Model;
   readonly scenarioName: string;
   readonly scenario: Scenario;
-  /** Reductions that the model's scenario has, and `scenario` has not. */
+  /** The state-space reductions that the scenario declares but that are disabled here. */
   readonly without: readonly Reduction[];
   readonly bugName: string | null;
   readonly bug: Bug | null;
   readonly parameters: Readonly<Record<string, unknown>>;
   /** Whether the nodes act in synchronous rounds. */
   readonly inRounds: boolean;
-  /** The number of traitors. Every coalition of this size is explored. */
+  /** The number of traitors (Byzantine nodes). Every set of nodes of this size is explored. */
   readonly traitors: number;
   readonly setting: Setting;
-  /** In the order in which roles are declared. Actions are tried in the same order. */
+  /** All nodes, in the declaration order of their roles. Actions are explored in this order. */
   readonly nodes: readonly Node[];
   readonly indexOf: ReadonlyMap<string, number>;
   readonly budgets: Budgets;
   /** Every partition that may happen; empty if the scenario allows none. */
   readonly partitions: readonly Partition[];
-  /** The nodes that are cut off before the first action; none in most scenarios. */
+  /** The network partition in the initial state; empty in most scenarios. */
   readonly apart: Cut;
   readonly joint: readonly JointStep[];
-  /** The codec of the history; null if the model has none. */
+  /** The codec of the history variable; null if the model has none. */
   readonly history: Codec | null;
   readonly signatures: Signatures;
 }
@@ -74,46 +74,48 @@ export interface Node {
   readonly context: Context;
   readonly state: Codec;
   readonly shape: Shape;
-  /** In declared order; a tag's number is its place in it. */
+  /** The message types that the node handles, in declaration order; indexed by tag number. */
   readonly receives: readonly Message[];
   readonly tagNumber: ReadonlyMap<string, number>;
   /**
-   * Timers and then requests, each with every value of its fields in canonical order, then one
-   * restart for each distinct state in which the node may come up.
+   * The node's local events: timers, then requests, each with every payload in canonical order,
+   * then one restart per distinct state that it may restart in.
    */
   readonly inputs: readonly Input[];
-  /** The rule that ends each turn of the node; null outside synchronous rounds. */
+  /** The rule that the node runs at the end of each round; null in asynchronous models. */
   readonly roundEnd: RoundEnd | null;
-  /** The budget that each fault is charged to; -1: the fault never happens to this node. */
+  /** The budget index for each kind of node fault; -1 if it cannot happen to this node. */
   readonly faults: Readonly<Record<NodeFault, number>>;
-  /** Whether the node is down before the first action. */
+  /** Whether the node is down in the initial state. */
   readonly startsDown: boolean;
-  /** The state after a power loss. */
+  /** Maps the node's state to its state after a power loss, which discards unsynced writes. */
   readonly afterPowerLoss: (state: object) => object;
 }
 const NODE_FAULTS = ["crash", "crashMidStep", "powerLoss", "restart"] as const;
 type NodeFault = (typeof NODE_FAULTS)[number];
 
 export interface Message {
-  /** `role.Tag` */
+  /** The handler's name, as `role.Tag`. */
   readonly name: string;
   readonly tag: string;
   readonly rule: AnyRule;
-  /** Whether it can never matter again to a node in this state; null: it always may. */
+  /**
+   * Tests whether the message can never again affect a node in a given state; null if undeclared.
+   */
   readonly obsolete: Obsolete | null;
-  /** Where its senders are counted, if the scenario counts them; null: each one is delivered. */
+  /** Set if `countsVotes` collects this message in quorums instead of delivering it singly. */
   readonly votes: Votes | null;
   readonly payload: Codec;
   readonly shape: Shape;
   readonly slot: Slot;
   readonly network: NetworkKind;
-  /** The budgets for loss and duplication of this message; -1: it never happens. */
+  /** The budget indices for loss and duplication of this message; -1 if the fault is disabled. */
   readonly drop: number;
   readonly duplicate: number;
 }
 
 interface RoundEnd {
-  /** `role.Round` */
+  /** The rule's name, as `role.Round`. */
   readonly name: string;
   readonly tag: "Round";
   readonly rule: AnyRule;
@@ -128,7 +130,7 @@ export interface Choice {
 
 /**
  * Validates a model and applies a scenario, a bug and parameters to it.
- * @throws UsageError for a name or value that the model does not have.
+ * @throws UsageError for an unknown name or an invalid value.
  * @throws InvalidModel for a model that cannot be run.
  */
 export const instanceOf = (model: Model, choice: Choice): Instance => {
@@ -136,7 +138,7 @@ export const instanceOf = (model: Model, choice: Choice): Instance => {
   const bug = choice.bug === undefined ? null : named("bug", model.bugs, choice.bug, model);
   if (choice.bug !== undefined) validateBug(model, choice.bug);
   if (Object.keys(model.scenarios).length === 0)
-    throw new UsageError(`${model.name} has no scenario: nothing says how many nodes there are`);
+    throw new UsageError(`${model.name} has no scenario, so the number of nodes is undefined`);
   const scenarioName = choice.scenario ?? bug?.in ?? Object.keys(model.scenarios)[0] ?? "";
   const scenario = withParametersOf(bug, named("scenario", model.scenarios, scenarioName, model));
   validateScenario(model, scenarioName);
@@ -147,7 +149,7 @@ export const instanceOf = (model: Model, choice: Choice): Instance => {
   return instanceWithout(chosen, choice.without ?? []);
 };
 
-/** The instance for a choice, without these of its scenario's reductions and no others. */
+/** Instantiates a model with exactly the given reductions of its scenario disabled. */
 export const instanceWithout = (
   chosen: Pick<Instance, "model" | "scenarioName" | "bugName" | "bug" | "parameters">,
   reductions: readonly Reduction[],
@@ -207,11 +209,11 @@ export const inScenario = <T>(name: string, read: () => T): T => {
   }
 };
 
-/** The value of the parameter that the model names as its number of traitors. */
+/** The number of traitors (Byzantine nodes), read from the parameter that the model designates. */
 const traitorsOf = (model: Model, parameters: Readonly<Record<string, unknown>>): number => {
   if (model.traitors === undefined && !("traitors" in parameters)) return 0;
   if (model.traitors === undefined)
-    throw new InvalidModel('it has a parameter traitors, and does not say traitors: "traitors"', {
+    throw new InvalidModel('it has a parameter traitors, but does not set traitors: "traitors"', {
       rule: "traitors",
     });
   const count = Object.hasOwn(parameters, model.traitors) ? parameters[model.traitors] : undefined;
@@ -280,7 +282,7 @@ const kindOf = (parts: Parts, role: string) => {
       budgets.ofFault(fault, tag),
     ) as [number, number];
     const payload = codecOf(shape, ids);
-    // In a queue, a message that nobody reads holds up those behind it.
+    // Never drop obsolete messages from ordered channels: an unread one blocks those behind it.
     const obsolete = isInOrder(network) ? null : obsoleteOf(model, bug, role, tag);
     return {
       name,

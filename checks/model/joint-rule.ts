@@ -1,4 +1,4 @@
-/** Calls the rules of joint steps. */
+/** Calls the rules of joint steps (atomic steps of several nodes). */
 import type { Outcome } from "../../models/language/protocol.ts";
 import { InvalidModel } from "../base/errors.ts";
 import { print } from "./schema/print.ts";
@@ -8,12 +8,13 @@ import { expectGenuine } from "./genuine.ts";
 import type { Instance } from "./instance.ts";
 import type { JointStep } from "./joint-steps.ts";
 
-/** Thrown for each state of a node: one error for all, since each new one collects a stack. */
+/** Thrown when a probed rule reads a partner. Preallocated, since stack traces are expensive. */
 const UNKNOWN = new InvalidModel("only the state of the node is known", { rule: "joint" });
 
 /**
- * Whether a node in this state may take a joint step with anybody: its guard lets it, and the rule
- * does not decline before it has looked at the partners. @throws InvalidModel
+ * Whether a node in this state might initiate a joint step: its guard holds, and the rule does not
+ * return null before reading a partner's state.
+ * @throws InvalidModel
  */
 export const isWilling = (instance: Instance, step: JointStep, state: object): boolean => {
   const { node, when, rule, name, payload } = step;
@@ -31,15 +32,14 @@ export const isWilling = (instance: Instance, step: JointStep, state: object): b
       callModel(() => rule(state, unknown, together, context), { rule: name }) !== null || hasLooked
     );
   } catch {
-    // It needs the partners to decide, or it fails: then it does so with them, too.
+    // The rule read a partner, or threw an error that the real call will throw again.
     return true;
   }
 };
 
 /**
- * Runs the rule of a joint step; null if it is not enabled.
- * @throws InvalidModel if the rule throws, or returns anything but null or one outcome for each
- * node.
+ * Runs the rule of a joint (multi-node) step; returns null if it is not enabled.
+ * @throws InvalidModel if the rule throws, or returns anything but null or one outcome per node.
  */
 export const askJointly = (
   instance: Instance,

@@ -1,4 +1,4 @@
-/** Joint steps of an instance: for each node, value of the fields, and set of partners. */
+/** Enumerates joint (atomic multi-node) steps: one per initiator, payload and set of partners. */
 import type { Schema as S } from "@effect/schema";
 import type { Bug, Model } from "../../models/language/protocol.ts";
 import { InvalidModel, UsageError } from "../base/errors.ts";
@@ -13,31 +13,29 @@ type Joint = NonNullable<Model["joint"]>[string];
 
 export interface JointStep {
   readonly tag: string;
-  /** The values of its fields. */
+  /** The values of the step's fields. */
   readonly payload: object;
   readonly shape: Shape;
-  /** `joint.Tag` */
+  /** The rule's name, as `joint.Tag`. */
   readonly name: string;
   readonly rule: Joint["rule"];
-  /** The guard of the initiating node; null: there is none. */
+  /** The guard on the initiating node's state; null if there is none. */
   readonly when: NonNullable<Joint["when"]> | null;
   /** Index of the initiating node. */
   readonly node: number;
   readonly partners: readonly number[];
-  /** The initiating node, then its partners. */
+  /** Indices of all participants: the initiating node, then its partners. */
   readonly nodes: readonly number[];
-  /** Links that must not be cut, as `from * nodes + to`. */
+  /** The network links that the step needs to be up, each encoded as `from * nodes + to`. */
   readonly links: readonly number[];
-  /** -1: unlimited. */
+  /** The index of the budget that limits this step; -1 if unlimited. */
   readonly budget: number;
 }
 
-/**
- * All subsets of partners are tried for each node. Above this number the model has to give a size.
- */
+/** The maximum number of candidate partners for which all subsets are enumerated. */
 const MAX_PARTNERS = 12;
 
-/** In place of the partners' role. */
+/** Wildcard that lets a joint step's partners have any role. */
 const ANY_ROLE = "*";
 
 interface Seat {
@@ -79,7 +77,7 @@ const validateJoint = (
     );
 };
 
-/** The steps that a node initiates: one for each value of the fields and each set of partners. */
+/** The joint steps that a node can initiate: one per payload and set of partners. */
 const stepsOf = (
   tag: string,
   { with: others, partners, fields = {}, when, rule }: Joint,
@@ -115,10 +113,7 @@ const stepsOf = (
   );
 };
 
-/**
- * Non-empty subsets, or those of one size, in binary counting order; the first node is the lowest
- * bit.
- */
+/** The non-empty subsets of nodes, or those of one size, in bitmask order. */
 const subsets = (
   name: string,
   among: readonly Seat[],
@@ -127,8 +122,8 @@ const subsets = (
   if (size === "all") return among.length === 0 ? [] : [among.map(({ index }) => index)];
   if (among.length > MAX_PARTNERS && size !== 1)
     throw new UsageError(
-      `${name}: ${among.length} partners can be chosen in too many ways; ` +
-        `partners: "all" tries only all of them`,
+      `${name}: ${among.length} partners have too many subsets; ` +
+        `partners: "all" tries only the full set`,
     );
   if (size === 1) return among.map(({ index }) => [index]);
   return Array.from({ length: 2 ** among.length - 1 }, (_, at) => at + 1)

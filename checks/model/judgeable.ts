@@ -1,16 +1,16 @@
-/** Filters out properties that the model language accepts and the checker cannot judge yet. */
+/** Filters out properties that the model language accepts but the checker does not support yet. */
 import type { Model, Property } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
 import type { PropertyReport } from "../results/report.ts";
 import { KINDS } from "./kinds.ts";
 
-/** Whether a search can judge a property. */
+/** Whether a property can be checked: some kinds are unsupported in synchronous rounds. */
 export const isJudgeable = ({ vocabulary }: Model, { kind }: Property): boolean =>
   KINDS[kind].judgedIn === "all" || !vocabulary.synchronous;
 
 /**
- * The selected properties that can be judged.
- * @throws UsageError if properties were selected and none of them can be judged.
+ * The selected properties that can be checked.
+ * @throws UsageError if properties were selected and none of them can be checked.
  */
 export const judgeable = (model: Model, chosen: readonly string[] | undefined) => {
   const asked = Object.entries(model.properties).filter(([name]) => chosen?.includes(name) ?? true);
@@ -21,19 +21,19 @@ export const judgeable = (model: Model, chosen: readonly string[] | undefined) =
   return known;
 };
 
-/** The names of the selected properties that cannot be judged. */
+/** The names of the selected properties that the checker does not support for this model. */
 export const unjudgeable = (model: Model, chosen?: readonly string[]): readonly string[] =>
   withUnjudged(model, chosen, []).map(({ name }) => name);
 
-/** @throws UsageError if the property cannot be judged yet. */
+/** @throws UsageError if the checker does not support the property for this model. */
 export const assertJudgeable = (model: Model, name: string): void => {
   const property = model.properties[name]!;
   if (isJudgeable(model, property)) return;
   const what = `property "${name}" of ${model.name}`;
-  throw new UsageError(`${what}: ${property.kind} cannot be judged yet in synchronous rounds`);
+  throw new UsageError(`${what}: ${property.kind} cannot be checked yet in synchronous rounds`);
 };
 
-/** Adds the selected properties that cannot be judged to the reports, in declared order. */
+/** Adds a `not-judged` report for each selected but unsupported property, in declaration order. */
 export const withUnjudged = (
   model: Model,
   chosen: readonly string[] | undefined,

@@ -1,35 +1,33 @@
 /**
- * The kinds of properties: what a claim of each is asked about, and what settles it. To add a kind,
- * add it to `Property` of the model language; the compiler then leads to this table, and from here
- * to all that judge, explain and report it.
+ * The kinds of properties: where each is evaluated, and what decides it. To add a kind, extend
+ * `Property` in the model language; type errors then lead to this table, and to all code that
+ * checks, explains and reports it.
  */
 import type { Property } from "../../models/language/protocol.ts";
 
 export type Kind = Property["kind"];
 
 /**
- * The part of a run that a claim is evaluated on:
- * - `state`: every state;
- * - `final`: states in which nothing can happen any more, except a fault;
- * - `deadlock`: states in which no action is enabled, except faults;
- * - `step`: transitions that change what is observed;
- * - `run`: whole runs, once all states are found.
+ * Where a property is evaluated:
+ * - `state`: in every state;
+ * - `final`: in quiescent states, where only a fault can change anything;
+ * - `deadlock`: in states where no action is enabled, except faults;
+ * - `step`: on transitions that change the observed values;
+ * - `run`: on whole runs, after the state space has been explored.
  */
 export type Asked = "state" | "final" | "deadlock" | "step" | "run";
 
 interface KindRules {
   readonly asked: Asked;
-  /** A witness is met where its predicate is true; all others are violated where it is false. */
+  /** True for reachability goals, met where the predicate holds; others fail where it does not. */
   readonly isWitness: boolean;
-  /**
-   * The models in which it can be judged; `without rounds` excludes those with synchronous rounds.
-   */
+  /** The models that support this kind; `without rounds` excludes synchronous models. */
   readonly judgedIn: "all" | "without rounds";
 }
 
 /**
- * The rules that the engine can follow. It looks for witnesses among all states only, and for the
- * runs of a model without rounds only.
+ * The combinations that the engine supports: reachability goals only over all states, and
+ * properties of whole runs only in asynchronous models.
  */
 type Supported = KindRules &
   (
@@ -50,11 +48,11 @@ export const KINDS = {
   leadsTo: { asked: "run", isWitness: false, judgedIn: "without rounds" },
 } as const satisfies Readonly<Record<Kind, Supported>>;
 
-/** Whether a kind is a liveness property, which waits for a goal that fair runs have to reach. */
+/** Whether a property kind is liveness: it has a goal that every fair run must reach. */
 export const isLiveness = (kind: string): boolean =>
   kind !== "alwaysPossible" &&
   Object.entries(KINDS).some(([name, { asked }]) => name === kind && asked === "run");
 
-/** Whether a claim of a kind asks for a witness. Documents have kinds of other versions, too. */
+/** Whether a property kind is a witness (reachability goal). Accepts kinds of other versions. */
 export const asksForWitness = (kind: string): boolean =>
   Object.entries(KINDS).some(([name, { isWitness }]) => name === kind && isWitness);

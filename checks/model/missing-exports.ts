@@ -1,10 +1,10 @@
-/** Explains the errors of compiled modules that call a name which their import does not export. */
+/** Rewrites the cryptic error that transpiled code throws when it calls a missing export. */
 import * as language from "../../models/language/protocol.ts";
 import { misspelt } from "../base/names.ts";
 
 const MISSING = /^\(0\s?,\s?_\w+\.(\w+)\) is not a function$/;
 
-/** The message of an error. For a missing export it names the export and a likely correction. */
+/** An error's message; for a missing export, one that names it and suggests a correction. */
 export const messageOf = ({ message }: Error): string => {
   const [, name] = MISSING.exec(message) ?? [];
   if (name === undefined) return message;

@@ -1,4 +1,4 @@
-/** Validators that refuse common mistakes in a model, and say what to write instead. */
+/** Validators that reject common errors in a model and suggest what to write instead. */
 import { Schema as S } from "@effect/schema";
 import type { Property } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
@@ -10,18 +10,18 @@ import { KINDS } from "./kinds.ts";
 const isProperty = (value: unknown): value is Property =>
   isRecord(value) && Object.hasOwn(KINDS, String(value["kind"]));
 
-/** The kind that says what two nested ones would, by `outer inner`. */
+/** Suggested replacements for nested temporal operators, keyed by `outer inner`. */
 const INSTEAD: Readonly<Record<string, string>> = {
   "always always": "write always(observation, predicate)",
   "always eventually": "write infinitelyOften(observation, predicate)",
   "always infinitelyOften": "write infinitelyOften(observation, predicate)",
   "always sometimes": "write alwaysPossible(observation, predicate)",
-  "always leadsTo": "write leadsTo(observation, due, goal), which is about every state already",
+  "always leadsTo": "write leadsTo(observation, due, goal), which already applies to every state",
   "leadsTo eventually": "write leadsTo(observation, due, goal), with a predicate as the goal",
-  "eventually always": "where all runs end, atQuiescence(observation, predicate) says it",
+  "eventually always": "if all runs terminate, write atQuiescence(observation, predicate)",
 };
 
-/** Refuses a property as the argument of another one, as in `always(eventually(...))`. */
+/** Rejects nested properties, such as `always(eventually(...))`. */
 export const notNested: Form = (value, of, part) => {
   const inner = isProperty(value) ? Object.values(value).find(isProperty) : undefined;
   if (inner === undefined) return;
@@ -34,7 +34,7 @@ export const notNested: Form = (value, of, part) => {
   );
 };
 
-/** Refuses a part of a scenario that asks for fairness, which is the default. */
+/** Rejects a scenario option that requests fairness, since weak fairness is the default. */
 export const notFair: Form = (value, of, part) => {
   const names = isRecord(value) ? Object.keys(value) : [];
   const name = names.find((one) => /fair/i.test(one) && !/^unfair/i.test(one));
@@ -45,7 +45,7 @@ export const notFair: Form = (value, of, part) => {
   );
 };
 
-/** Refuses a schema in place of the fields of a message, a timer or a request. */
+/** Rejects a schema given where the fields of a message, timer or request are expected. */
 export const notASchema: Form = (value, of, part) => {
   if (!S.isSchema(value)) return;
   throw new UsageError(

@@ -1,16 +1,14 @@
 /**
- * Detects protocol code that depends on the clock or on randomness. `Date`, `performance.now` and
- * `Math.random` are replaced while it runs. Running it twice would not be enough, since both runs
- * may fall into one millisecond.
+ * Detects protocol code that depends on the clock or on randomness, by replacing `Date`,
+ * `performance.now` and `Math.random` while it runs. Running it twice would not suffice, since both
+ * runs may fall within one millisecond.
  */
 import { InvalidModel, type FaultPlace } from "../base/errors.ts";
 import { firstDifference } from "./difference.ts";
 import { compareByValue } from "./by-value.ts";
 
 const [SECOND, HOUR, DAY] = [1e3, 3.6e6, 864e5];
-/**
- * Offsets in milliseconds. Each part of a date (second, hour, weekday, ...) differs at one of them.
- */
+/** Clock offsets in ms, chosen so that every date component (second, weekday, ...) varies. */
 const LATER: readonly number[] = [
   [1, 2, 3, 5, 7, 500],
   [1, 7, 30, 60, 420, 1800].map((seconds) => seconds * SECOND),
@@ -22,7 +20,7 @@ const timer = Object.getPrototypeOf(performance) as { now: () => number };
 
 let depth = 0;
 let read: string | null = null;
-/** Index + 1 of the offset in use; 0: the real time and real randomness. */
+/** Index + 1 of the active clock offset; 0 selects the real clock and real randomness. */
 let moment = 0;
 const originals = { Date, random: Math.random, now: timer.now };
 
@@ -40,7 +38,7 @@ const replacements = {
   random: (): number => {
     read = "Math.random";
     if (moment === 0) return originals.random();
-    // Spreads the answers over the range from 0 to nearly 1.
+    // Spread the fake random values evenly over [0, 1).
     return Math.min((moment - 1) / (LATER.length - 1), 1 - Number.EPSILON);
   },
   now: (): number => {
@@ -50,8 +48,8 @@ const replacements = {
 };
 
 /**
- * Call before protocol code runs: replaces clock and randomness, and records reads of them. May be
- * nested. Always pair it with `leave`.
+ * Call before running protocol code: replaces the clock and `Math.random` with versions that record
+ * their use. May be nested; always pair with `leaveModel`.
  */
 export const enter = (): void => {
   if (depth++ > 0) return;
@@ -71,13 +69,13 @@ export const leave = (): void => {
   [globalThis.Date, Math.random, timer.now] = [originals.Date, originals.random, originals.now];
 };
 
-/** Whether the last protocol code between `enter` and `leave` read the clock or `Math.random`. */
+/** Whether the protocol code that ran last read the clock or `Math.random`. */
 export const hasReadHost = (): boolean => read !== null && moment === 0;
 
 /**
- * Repeats a call at other times and with other random numbers. Code that reads the time only to log
- * it passes.
- * @throws InvalidModel if any answer differs.
+ * Repeats a call with shifted clocks and different random numbers. Code that only logs the time
+ * passes.
+ * @throws InvalidModel if any result differs.
  */
 export const expectDeterministic = (
   answer: unknown,
@@ -95,7 +93,7 @@ export const expectDeterministic = (
         leave();
       }
       if (firstDifference(answer, other) !== null)
-        throw new InvalidModel(`it is not deterministic: its answer depends on ${what}`, place);
+        throw new InvalidModel(`it is not deterministic: its result depends on ${what}`, place);
     }
   } finally {
     moment = 0;

@@ -1,11 +1,11 @@
-/** Looks up parts of a model by the names that people type. */
+/** Looks up scenarios, bugs and other parts of a model by user-supplied name. */
 import type { Model } from "../../models/language/protocol.ts";
 import { commandLine } from "../base/command-line.ts";
 import { UsageError } from "../base/errors.ts";
 import { unknownName } from "../base/names.ts";
 import { fileOf } from "../base/host/model-file.ts";
 
-/** The entry of this name. @throws UsageError that tells known names. */
+/** Looks up an entry by name. @throws UsageError that lists the known names. */
 export const named = <T>(
   what: string,
   table: Readonly<Record<string, T>>,
@@ -17,7 +17,7 @@ export const named = <T>(
   return entry;
 };
 
-/** The error for a name that a model does not have. */
+/** Builds the `UsageError` for a name that the model does not define. */
 export const unknownPart = (
   what: string,
   name: string,

@@ -1,9 +1,9 @@
-/** The network kind of each message, and what follows from it alone. */
+/** Determines the network semantics (bag, set, FIFO, ...) of each message type. */
 import type { NetworkKind, Scenario } from "../../models/language/protocol.ts";
 
 /**
- * The kind of network for messages of one tag. In a lossy `fifo`, a message that its rule declines
- * holds nothing up, so it need not be discarded: it is a `queue`.
+ * The network kind for a message type. A lossy `fifo` is treated as a `queue`: a message that its
+ * handler rejects blocks nothing there, so it needs no discard action.
  */
 export const kindOfNetwork = (
   { network = "bag", lossy }: Pick<Scenario, "network" | "lossy">,
@@ -13,6 +13,6 @@ export const kindOfNetwork = (
   return kind === "fifo" && lossy === true ? "queue" : kind;
 };
 
-/** Whether messages of one sender arrive in the order in which they were sent. */
+/** Whether a network kind delivers each sender's messages in FIFO order. */
 export const isInOrder = (kind: NetworkKind | "rounds"): boolean =>
   kind === "fifo" || kind === "queue";

@@ -1,6 +1,6 @@
 /**
- * Normalises values that observations return. Equal values get the same text and the same form,
- * whatever the insertion order of their sets and maps.
+ * Canonicalizes the values that properties observe. Equal values get the same string and the same
+ * representation, whatever the insertion order of their sets and maps.
  */
 import type { Observed } from "../../models/language/protocol.ts";
 import { InvalidModel, type FaultPlace } from "../base/errors.ts";
@@ -8,8 +8,8 @@ import { callModel } from "./apply.ts";
 import { described, print } from "./schema/print.ts";
 
 /**
- * Calls an observation. @throws InvalidModel if it throws, or returns a value that cannot be
- * compared.
+ * Calls an observation function and returns its canonicalized value.
+ * @throws InvalidModel if it throws, or returns a value that cannot be compared.
  */
 export const observedBy = (look: () => unknown, place: FaultPlace): Observed =>
   readBy(look, place).value;
@@ -19,14 +19,14 @@ export interface Seen {
   readonly value: Observed;
 }
 
-/** Calls an observation, and returns its value with the canonical text. @throws InvalidModel */
+/** Calls an observation function; returns its value and canonical string. @throws InvalidModel */
 export const readBy = (look: () => unknown, place: FaultPlace): Seen =>
   callModel(() => read(look(), place, () => ""), place);
 
 export const textOf = (value: Observed): string =>
   read(value, { rule: "observation" }, () => "").text;
 
-/** @param at path of the part, for the error. */
+/** Canonicalizes a value recursively. `at` returns its path, for error messages. */
 const read = (part: unknown, place: FaultPlace, at: () => string): Seen => {
   if (part === null || typeof part === "string" || typeof part === "boolean")
     return { text: JSON.stringify(part), value: part };
@@ -43,7 +43,7 @@ const read = (part: unknown, place: FaultPlace, at: () => string): Seen => {
   }
   if (part instanceof Map) return readMap(part, place, at);
   if (typeof part === "object" && isPlain(part)) return readRecord(part, place, at);
-  throw new InvalidModel(`it sees ${described(part)}, which is no small value: ${EXPECTED}`, {
+  throw new InvalidModel(`it returns ${described(part)}, which is not plain data: ${EXPECTED}`, {
     ...place,
     ...(at() !== "" && { field: at().replace(/^\./, "") }),
   });
@@ -59,7 +59,7 @@ const readMap = (map: ReadonlyMap<unknown, unknown>, place: FaultPlace, at: () =
   return { text: `map[${textsOf(ordered)}]`, value: new Map(ordered.map(({ value }) => value)) };
 };
 
-/** The value keeps the order of its fields, while the text sorts them. */
+/** Canonicalizes a record: the value keeps its field order, while the string sorts the fields. */
 const readRecord = (record: object, place: FaultPlace, at: () => string): Seen => {
   const fields = Object.entries(record).map(([name, field]) => {
     const { text, value } = read(field, place, () => `${at()}.${name}`);
@@ -74,7 +74,7 @@ const readRecord = (record: object, place: FaultPlace, at: () => string): Seen =
 const textsOf = (parts: readonly { readonly text: string }[]): string =>
   parts.map(({ text }) => text).join();
 
-/** Sorted by text, without duplicates. */
+/** Sorts values by their canonical string and removes duplicates. */
 const inOrder = <T extends { readonly text: string }>(parts: readonly T[]): readonly T[] =>
   [...new Map(parts.map((part) => [part.text, part])).values()].toSorted((a, b) =>
     a.text < b.text ? -1 : 1,

@@ -1,4 +1,4 @@
-/** Claims of a model that messages can never matter again. */
+/** A model's `obsolete` predicates, which declare that a message can never have an effect again. */
 import type { Bug, Model } from "../../models/language/protocol.ts";
 import { described } from "./schema/print.ts";
 import { refusalIn } from "./forms.ts";
@@ -6,7 +6,7 @@ import { warn } from "./warnings.ts";
 
 export type Obsolete = Extract<NonNullable<Model["obsolete"]>[string], (...of: never[]) => boolean>;
 
-/** The claim for one message of a role; null: there is none. */
+/** The `obsolete` predicate for one message type of a role; null if there is none. */
 export const obsoleteOf = (
   { obsolete }: Model,
   bug: Bug | null,
@@ -24,12 +24,12 @@ export const obsoleteOf = (
       const name = `obsolete.${role}${isForAll ? "" : `.${tag}`}`;
       warn(context.parameters, claim, `${name} ${text}; return true or false`);
     }
-    // A promise has to reach the caller, which refuses it.
+    // Return non-booleans unchanged, so that the caller can detect and reject a Promise.
     return answer as boolean;
   };
 };
 
-/** @throws UsageError for a claim about a role or a message that the model does not have. */
+/** @throws UsageError if `obsolete` names an unknown role or message. */
 export const validateObsolete = (
   { vocabulary: { roles } }: Model,
   claims: Model["obsolete"],

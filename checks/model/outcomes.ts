@@ -1,12 +1,12 @@
-/** Calls `initial` of a role. */
+/** Calls a role's `initial` function and validates the result. */
 import type { Context, Model, Outcome } from "../../models/language/protocol.ts";
 import { InvalidModel } from "../base/errors.ts";
 import { callModel, checkedOutcome } from "./apply.ts";
 import { firstDifference } from "./difference.ts";
 
 /**
- * All initial outcomes of one node.
- * @throws InvalidModel if there is none, or `initial` is not deterministic.
+ * The possible initial states of one node, each with the messages that it sends.
+ * @throws InvalidModel if there are none, or `initial` is not deterministic.
  */
 export const outcomesOf = (
   model: Model,
@@ -21,7 +21,7 @@ export const outcomesOf = (
       callModel(() => model.initial[role]!(context), place),
     ) !== null
   )
-    throw new InvalidModel("it is not deterministic: asked twice, it answers differently", place);
+    throw new InvalidModel("it is not deterministic: two calls return different results", place);
   if (!Array.isArray(outcomes) || outcomes.length === 0)
     throw new InvalidModel("expected a list of one outcome or more", place);
   return outcomes.map((given) => {

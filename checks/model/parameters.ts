@@ -17,17 +17,17 @@ import { actualOf, expectedOf } from "./schema/wording.ts";
 type Values = Readonly<Record<string, unknown>>;
 
 /**
- * Merges parameters: `replaced` (from the command line) over `given` (by the scenario) over the
+ * Merges parameters: `replaced` (command line) overrides `given` (scenario), which overrides the
  * model's defaults.
- * @throws UsageError of one sentence, which names the parameter.
- * @throws InvalidModel for a default that throws.
+ * @throws UsageError that names the invalid parameter.
+ * @throws InvalidModel if computing a default throws.
  */
 export const parametersOf = (model: Model, given: object, replaced: object): Values => {
   const known = fieldsOf(model);
   const chosen: Record<string, unknown> = { ...given, ...replaced };
   for (const name of Object.keys(chosen))
     if (!known.has(name)) throw unknownPart("parameter", name, [...known.keys()], model);
-  // Defaults may be computed from the other parameters, so these are validated first.
+  // Validate the explicit parameters first, since defaults may be computed from them.
   const required = [...known].filter(([name]) => !isOpen(model, chosen, name));
   for (const [name, field] of required) assertParameter(name, field, chosen);
   const asked = guardedParameters(chosen, [...known.keys()]);
@@ -39,7 +39,7 @@ export const parametersOf = (model: Model, given: object, replaced: object): Val
 const isOpen = ({ defaults = {} }: Model, chosen: Values, name: string): boolean =>
   defaults[name] !== undefined && chosen[name] === undefined;
 
-/** Parameters with their defaults. @throws InvalidModel for a default that throws. */
+/** Fills in default parameter values. @throws InvalidModel if computing a default throws. */
 export const withDefaults = (model: Model, chosen: Values): Values => {
   const open = Object.entries(model.defaults ?? {}).filter(([name]) => isOpen(model, chosen, name));
   return open.reduce<Values>((known, [name, value], at) => {
@@ -52,7 +52,7 @@ export const withDefaults = (model: Model, chosen: Values): Values => {
 const withPrototypeOf = (one: object, values: Values): Values =>
   Object.setPrototypeOf(values, Object.getPrototypeOf(one) as object) as Values;
 
-/** The parameters for a default, which may read no default that comes later. */
+/** The parameters passed to a default's function; reading a later-declared default throws. */
 const withoutLater = (known: Values, later: readonly string[]): Values => {
   const given = withPrototypeOf(known, { ...known });
   for (const name of later)
@@ -94,14 +94,14 @@ export const rangesOf = (
     default: model.defaults !== undefined && name in model.defaults,
   }));
 
-/** The values of a parameter that is one of several literals; null for any other. */
+/** The allowed values of an enumerated parameter; null for any other kind of parameter. */
 export const choicesOf = (model: Model, name: string): readonly Literal[] | null => {
   const field = fieldsOf(model).get(name);
   const shape = field === undefined ? null : outlineOf(field);
   return shape?.kind === "literal" ? shape.values : null;
 };
 
-/** Parses a parameter from the command line. @throws UsageError with the values that are valid. */
+/** Parses a parameter from the command line. @throws UsageError that lists the valid values. */
 export const textToParameter = (model: Model, name: string, text: string): unknown => {
   const fields = fieldsOf(model);
   const field = fields.get(name);
@@ -139,12 +139,12 @@ const assertParameter = (name: string, field: Parameter, values: Values): void =
     throw new WrongParameter(name, ` is missing: expected ${expectedOf(shape, null)}`);
   const fault = faultOf(shape, [], value);
   if (fault === null) return;
-  // Joins the path to the name of the parameter: `weights[1]`.
+  // Append the error's path to the parameter's name, as in `weights[1]`.
   const joint = fault.path === "" ? ": " : ".";
   throw new WrongParameter(name, `${fault.path.startsWith("[") ? "" : joint}${fault.message}`);
 };
 
-/** Applies filters of the whole struct, which may relate several parameters. @throws UsageError */
+/** Checks constraints between parameters (filters on the whole struct). @throws UsageError */
 const consistent = (model: Model, values: Values): Values => {
   const decode = S.decodeUnknownEither(S.typeSchema(model.vocabulary.parameters), {
     onExcessProperty: "error",
@@ -164,20 +164,20 @@ const together = (values: Values): string =>
     .map(([name, value]) => `${name} ${print(value)}`)
     .join(", ");
 
-/** Without a message of its own, a filter reports only the whole type, which explains nothing. */
+/** Replaces a schema filter's default error message, which only prints the whole type. */
 const sentence = (message: string): string =>
   message === "" || message.startsWith("Expected {")
-    ? "these do not go together"
+    ? "these values are incompatible"
     : message.replaceAll(/\s+/g, " ");
 
-// ── Ranges, in which a bound may be the name of another parameter ───────────────────────────────
+// ── Parameter ranges, whose bounds may refer to other parameters ────────────────────────────────
 
 const namedBounds = (ast: AST.AST): Bounds | null => {
   const bounds = declaredBounds(ast);
   return typeof bounds?.min === "string" || typeof bounds?.max === "string" ? bounds : null;
 };
 
-/** The shape without the values of other parameters: bounds that name one are left open. */
+/** A parameter's shape, leaving open any bound that refers to another parameter. */
 const outlineOf = ({ ast }: Parameter): Shape => {
   const bounds = namedBounds(ast);
   if (bounds === null) return shapeOf(S.make(ast), {});
@@ -196,7 +196,7 @@ const rangeText = (field: Parameter): string => {
   return `${min > ANY.min ? min : ""}..${max < ANY.max ? max : ""}`;
 };
 
-/** The values that a text on the command line may mean, likeliest first. */
+/** The possible interpretations of a command-line string, most likely first. */
 const readings = (text: string): readonly unknown[] => {
   if (/^-?\d+$/.test(text)) return [Number(text) + 0, text];
   if (text === "true" || text === "false") return [text === "true", text];

@@ -4,11 +4,11 @@ import { UsageError } from "../base/errors.ts";
 import { expectNames, expectNodes } from "./amounts.ts";
 import type { Budgets } from "./budgets.ts";
 
-/** Some nodes, and the links that are cut between them and all others. */
+/** A cut of the network: a set of nodes, and the severed links between them and the rest. */
 export interface Cut {
-  /** Indices of nodes, ascending. */
+  /** The indices of the nodes on one side of the partition, ascending. */
   readonly side: readonly number[];
-  /** Each link is `from * nodes + to`. */
+  /** The severed links, each encoded as `from * nodes + to`. */
   readonly links: readonly number[];
 }
 
@@ -17,18 +17,14 @@ export interface Partition extends Cut {
   readonly budget: number;
 }
 
-/**
- * Above this number of nodes the sides have to be named: 2^n partitions in every state are too
- * many.
- */
+/** With more nodes than this, a scenario must list its partitions: trying all 2^n is too costly. */
 const MAX_NODES = 12;
 
 type PartitionBudget = number | Sides | undefined;
 
 /**
- * All partitions that a scenario allows, two-way ones first.
- * @throws UsageError for a side with unknown nodes, or if there are too many nodes to try all
- * sides.
+ * All network partitions that a scenario allows, two-way ones first.
+ * @throws UsageError for an unknown node, or if there are too many nodes to enumerate partitions.
  */
 export const partitionsOf = (
   {
@@ -58,8 +54,8 @@ export const partitionsOf = (
 };
 
 /**
- * The named sides; without names, every proper subset of the nodes. A two-way cut is the same for a
- * side and its complement, so only the side with the first node is listed.
+ * The partition sides that the scenario lists, or else every non-empty proper subset of nodes. For
+ * two-way partitions a side equals its complement, so only sides with the first node are listed.
  */
 const sidesOf = (
   fault: string,
@@ -77,7 +73,7 @@ const sidesOf = (
   }
   if (ids.length > MAX_NODES)
     throw new UsageError(
-      `faults.${fault}: ${ids.length} nodes can be parted in too many ways; name the sides`,
+      `faults.${fault}: ${ids.length} nodes have too many partitions; list the sides`,
     );
   const all = 2 ** ids.length - 1;
   const sets = Array.from({ length: Math.max(0, all - 1) }, (_, at) => at + 1);
@@ -87,9 +83,9 @@ const sidesOf = (
 };
 
 /**
- * The indices of the nodes on a side.
- * @param hint why a node may be missing; it ends the message.
- * @throws UsageError for a name that no node has, or if nobody is on one of the two sides.
+ * Resolves the node names on one side of a partition to indices.
+ * @param hint appended to error messages, to explain why a node may be missing.
+ * @throws UsageError for an unknown node, or if either side is empty.
  */
 export const sideOf = (
   where: string,
@@ -101,17 +97,17 @@ export const sideOf = (
   const nodes = [...ids.keys()].filter((node) => side.includes(ids[node]!));
   if (nodes.length > 0 && nodes.length < ids.length) return nodes;
   throw new UsageError(
-    `${where}: a side of ${nodes.length} of ${ids.length} nodes parts nobody${hint}`,
+    `${where}: a side of ${nodes.length} of ${ids.length} nodes is not a partition${hint}`,
   );
 };
 
-/** A cut in both directions. */
+/** The two-way partition that separates `side` from all other nodes. */
 export const cutAround = (side: readonly number[], nodes: number): Cut => ({
   side,
   links: [...linksFrom(side, nodes), ...linksTo(side, nodes)],
 });
 
-/** Whether any link is ever cut. */
+/** Whether the scenario has any network partition, initially or as a fault. */
 export const losesLinks = ({
   partitions,
   apart,

@@ -1,6 +1,6 @@
 /**
- * Validators for every part of a model. `record<T>` ties them to the published types: a missing or
- * an extra part does not compile.
+ * Runtime validators for every part of a model. `record<T>` ties them to the public types, so a
+ * missing or extra field does not compile.
  */
 import type {
   Bug,
@@ -87,7 +87,7 @@ const PROPERTIES: ReadonlyMap<unknown, Form> = new Map(
     ),
   } satisfies Record<Kind, Form>),
 );
-/** A property has different parts for each kind. */
+/** Validates a property, whose fields depend on its kind. */
 const property: Form = (value, of, part) => {
   const { kind } = (value ?? {}) as Partial<Property>;
   (PROPERTIES.get(kind) ?? condition)(value, of, part);
@@ -101,7 +101,7 @@ const joint = record<Joint>({
   when: optional(callable),
   rule: callable,
 });
-/** For each role one function, or one for each tag. */
+/** Validates a table that has, per role, one function or one function per event tag. */
 const functions = each(
   perhaps((value, of, part) => {
     if (typeof value !== "function") each(perhaps(callable))(value, of, part);
@@ -169,7 +169,7 @@ const EXPECTED: Readonly<Record<Expected["verdict"], Form>> = {
     length: optional(count),
   }),
 };
-/** An `expect` has different parts for each verdict. */
+/** Validates a scenario's `expect`, whose fields depend on the verdict. */
 const expected: Form = (value, of, part) => {
   table(value, of, part);
   const { verdict } = value as Expected;
@@ -177,7 +177,9 @@ const expected: Form = (value, of, part) => {
   EXPECTED[verdict](value, of, part);
 };
 
-/** Checks only the outer form of most parts: `validateScenario` checks them against the model. */
+/**
+ * Checks only the types of a scenario's fields; `validateScenario` checks them against the model.
+ */
 const scenario = record<Scenario>({
   parameters: optional(table),
   network: optional(textOrTable),
@@ -233,7 +235,7 @@ export const validateParts = (given: Model): void => {
   validateRules(given);
 };
 
-/** Refuses rules without an event that triggers them, since they would silently never fire. */
+/** Rejects rules that no declared event triggers, since they would silently never fire. */
 const validateRules = ({ name, vocabulary, initial, rules, bugs }: Model): void => {
   const refuse = refusalIn(name);
   const roles = Object.keys(vocabulary.roles);

@@ -1,11 +1,11 @@
-/** The ways in which the nodes of a scenario can be exchanged without a difference. */
+/** The symmetry group of a scenario: permutations of interchangeable nodes. */
 import { UsageError } from "../base/errors.ts";
 import type { Instance, Node } from "./instance.ts";
 
-/** Above this number the bookkeeping costs more than fewer states save. */
+/** The largest symmetry group allowed. Beyond it, canonicalization costs more than it saves. */
 export const MAX_PERMUTATIONS = 720;
 
-/** For each node, the index of the node whose place it takes. */
+/** A permutation of nodes: maps each node's index to the index of its image. */
 export type Permutation = readonly number[];
 
 type Exchangeable = Pick<
@@ -14,9 +14,9 @@ type Exchangeable = Pick<
 >;
 
 /**
- * All exchanges of nodes within the roles that are not `ordered`; the first changes nothing.
- * @throws UsageError if a scenario with its own parameters has none, if there are too many, or if
- * the scenario names nodes.
+ * All permutations of nodes within each role that is not `ordered`; the identity comes first.
+ * @throws UsageError if the group is too large, is trivial with the scenario's own parameters, or
+ * does not preserve the scenario's partitions.
  */
 export const permutationsOf = (instance: Exchangeable): readonly Permutation[] => {
   const { nodes, partitions, scenarioName, scenario, parameters } = instance;
@@ -30,7 +30,7 @@ export const permutationsOf = (instance: Exchangeable): readonly Permutation[] =
   );
   if (count === 1 && isAsWritten) refuse("no two nodes are interchangeable");
   if (count > MAX_PERMUTATIONS)
-    refuse(`${count} ways to exchange nodes are too many (at most ${MAX_PERMUTATIONS})`);
+    refuse(`${count} node permutations are too many (at most ${MAX_PERMUTATIONS})`);
   const permutations = permutationsAmong(alike, nodes.length);
   const cuts = new Set(partitions.map(({ kind, links }) => textOfCut(kind, links)));
   const areNamed = permutations.some((permutation) =>
@@ -42,7 +42,7 @@ export const permutationsOf = (instance: Exchangeable): readonly Permutation[] =
   return areNamed ? refuse("its partitions name their sides") : permutations;
 };
 
-/** The nodes that can be exchanged for one another, a group for each role. */
+/** The classes of interchangeable nodes: one per role that is not `ordered`. */
 export const alikeIn = ({
   model,
   nodes,
@@ -51,7 +51,7 @@ export const alikeIn = ({
     ordered === undefined ? [nodes.filter((node) => node.role === role)] : [],
   );
 
-/** At most two permutations for each role, whose products are all: a swap and a rotation. */
+/** Generators of the symmetry group: at most one transposition and one rotation per role. */
 export const generatorsOf = (instance: Pick<Instance, "model" | "nodes">): readonly Permutation[] =>
   alikeIn(instance).flatMap((group) =>
     [...new Set([2, group.length])]
@@ -64,11 +64,11 @@ export const generatorsOf = (instance: Pick<Instance, "model" | "nodes">): reado
       ),
   );
 
-/** The number of ways to exchange members within their groups. */
+/** The order of the symmetry group: the product of the factorials of the class sizes. */
 export const exchangesAmong = (groups: readonly (readonly unknown[])[]): number =>
   groups.reduce((product, { length }) => product * factorial(length), 1);
 
-/** All exchanges of nodes within their groups, the first of which changes nothing. */
+/** All permutations of nodes within their symmetry classes; the identity comes first. */
 const permutationsAmong = (
   groups: readonly (readonly Node[])[],
   nodes: number,
@@ -81,13 +81,13 @@ const permutationsAmong = (
 const textOfCut = (kind: string, links: readonly number[]): string =>
   [kind, ...links.toSorted((a, b) => a - b)].join(" ");
 
-/** A link, given as `from * nodes + to`, between the nodes that take the places of its ends. */
+/** Applies a node permutation to both ends of a link encoded as `from * nodes + to`. */
 export const movedLink = (link: number, permutation: Permutation): number => {
   const { length } = permutation;
   return permutation[Math.floor(link / length)]! * length + permutation[link % length]!;
 };
 
-/** For each set of nodes, the number of the one in which its members have moved. */
+/** For each set of nodes in a list, the index of its image under a permutation. */
 export const imagesOfSets = (
   sets: readonly ReadonlySet<number>[],
   permutation: Permutation,
@@ -97,7 +97,7 @@ export const imagesOfSets = (
     return sets.findIndex((other) => [...other].every((node) => moved.has(node)));
   });
 
-/** By two permutations, the number of the one that does the first and then the second. */
+/** The group's multiplication table: `[a][b]` is the index of permutation a followed by b. */
 export const productsOf = (permutations: readonly Permutation[]): readonly Int32Array[] => {
   const numbers = new Map(permutations.map((permutation, at) => [permutation.join(), at]));
   return permutations.map((one) =>
@@ -107,7 +107,9 @@ export const productsOf = (permutations: readonly Permutation[]): readonly Int32
 
 const factorial = (n: number): number => (n < 2 ? 1 : n * factorial(n - 1));
 
-/** Functions that apply each permutation of some nodes to one of all nodes. */
+/**
+ * For each permutation of one symmetry class, a function that merges it into a full permutation.
+ */
 const exchangesOf = (group: readonly Node[]): readonly ((one: Permutation) => Permutation)[] => {
   const places = group.map(({ index }) => index);
   return orders(places).map((order) => (one) => {
@@ -119,7 +121,7 @@ const exchangesOf = (group: readonly Node[]): readonly ((one: Permutation) => Pe
   });
 };
 
-/** All orders of a list, the given one first. */
+/** All permutations of a list, starting with the given order. */
 export const orders = <T>(items: readonly T[]): readonly (readonly T[])[] =>
   items.length === 0
     ? [[]]

@@ -9,7 +9,7 @@ const majority: Decides = (members, of) => 2 * members.size > of.length;
 
 /**
  * Wraps the model's quorum predicate, by default a majority. The wrapper accepts any iterable of
- * nodes, and ignores members that are not among the voters.
+ * nodes, and ignores members that are not voters.
  */
 export const quorumOf =
   (decides: Decides = majority, parameters: unknown): Setting["quorum"] =>

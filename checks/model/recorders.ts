@@ -1,10 +1,10 @@
-/** Recorders, which derive the next history from a step. */
+/** Runs recorders: the model's functions that update the history variable after a step. */
 import type { Model, Recorder } from "../../models/language/protocol.ts";
 import { guardedContext } from "./guarded.ts";
 import type { Instance, Node } from "./instance.ts";
 import type { JointStep } from "./joint-steps.ts";
 
-/** A step of a node, as its recorder is told of it. */
+/** A node's step, as passed to the function that updates the history variable. */
 interface Recorded {
   readonly node: Node;
   readonly tag: string;
@@ -13,39 +13,39 @@ interface Recorded {
   readonly after: object;
 }
 
-/** A joint step and what it has made of its nodes, the initiating node first. */
+/** A joint (multi-node) step with its nodes' states before and after, the initiator first. */
 export interface RecordedTogether {
   readonly step: JointStep;
   readonly before: readonly object[];
   readonly after: readonly object[];
 }
 
-/** The recorder that follows a role's steps of this tag, if there is one. */
+/** The function that updates the history variable for a role's event, if there is one. */
 export const recorderOf = ({ history }: Model, role: string, tag: string): Recorder | undefined => {
   const given = history?.record[role];
   return typeof given === "function" ? given : given?.[tag];
 };
 
-/** The history after a step. Runs the code of the model: call it within `callModel`. */
+/** The history variable after a step. Runs model code, so call it within `callModel`. */
 export const recorded = (
   recorder: Recorder,
   history: object,
   { node, tag, event, before, after }: Recorded,
 ): object => recorder(history, event, guardedContext({ ...node.context, before, after, tag }));
 
-/** The recorder of all steps of a role. Only such a one is told of joint steps. */
+/** A role's catch-all history recorder, if any. Only these are called for joint steps. */
 const wholeRecorderOf = ({ history }: Model, { role }: Node): Recorder | null => {
   const given = history?.record[role];
   return typeof given === "function" ? given : null;
 };
 
-/** Whether a recorder follows some node of a joint step. */
+/** Whether a joint (multi-node) step updates the history variable. */
 export const isRecordedTogether = ({ model, nodes }: Instance, step: JointStep): boolean =>
   step.nodes.some((at) => wholeRecorderOf(model, nodes[at]!) !== null);
 
 /**
- * The history after a joint step: the recorder of each of its nodes is told of it in turn. Runs the
- * code of the model: call it within `callModel`.
+ * The history variable after a joint step: applies each participant's recorder in turn. Runs model
+ * code, so call it within `callModel`.
  */
 export const recordedTogether = (
   { model, nodes }: Instance,

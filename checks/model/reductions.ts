@@ -1,8 +1,8 @@
-/** Scenarios without some of their reductions, for the checks in which these are not sound. */
+/** Disables state-space reductions for checks in which they would be unsound. */
 import type { Model, Scenario } from "../../models/language/protocol.ts";
 import type { Reduction } from "../results/trace.ts";
 
-/** Thrown if a reduction could change the verdict. `check` then starts again without it. */
+/** Thrown if a reduction could change the verdict. `check` then restarts without it. */
 export class NotReducible extends Error {
   override readonly name = "NotReducible";
   readonly reduction: Reduction;
@@ -12,7 +12,7 @@ export class NotReducible extends Error {
   }
 }
 
-/** The error for a function of the model that does not commute with a permutation. */
+/** Builds the error for a model function that does not commute with a node permutation. */
 export const asymmetry = (
   { nodes }: { readonly nodes: readonly { readonly index: number; readonly id: string }[] },
   name: string,
@@ -23,7 +23,7 @@ export const asymmetry = (
   return new NotReducible("symmetric", `${name} distinguishes ${listed}`);
 };
 
-/** The scenario with the same runs, and without these reductions. */
+/** An equivalent scenario with the given state-space reductions disabled. */
 export const unreduced = (
   { vocabulary }: Model,
   scenario: Scenario,

@@ -1,7 +1,4 @@
-/**
- * Restarts after a crash or a power loss: which fields survive, and the state in which a node comes
- * up.
- */
+/** Crash recovery: which fields survive a crash or power loss, and the state a node restarts in. */
 import type { Context, Model } from "../../models/language/protocol.ts";
 import { InvalidModel } from "../base/errors.ts";
 import { codecOf, type Codec } from "./schema/codec.ts";
@@ -24,7 +21,7 @@ interface Role {
   readonly ids: readonly string[];
 }
 
-/** One restart input for each distinct state in which the node may come up. */
+/** One restart event for each distinct state in which the node may restart. */
 export const restartsOf = (model: Model, context: Context, role: Role): readonly Input[] => {
   const fresh = new Map<string, Fields>();
   for (const { state } of outcomesOf(model, role.role, context)) {
@@ -32,7 +29,7 @@ export const restartsOf = (model: Model, context: Context, role: Role): readonly
       canonical(role.state, state as Fields),
     );
     const first = fresh.values().next().value ?? start;
-    // Durable fields come from the crashed node, so two starts that differ only in them are one.
+    // Durable fields survive the crash, so merge initial states that differ only in them.
     const key = role.state.encode(withDurable(start, first, role.durable)).join();
     if (!fresh.has(key)) fresh.set(key, start);
   }
@@ -74,7 +71,7 @@ const withDurable = (start: Fields, state: Fields, durable: readonly string[]): 
   return Object.fromEntries([...others, ...own]);
 };
 
-/** The field names of a state; null if it is not a struct. */
+/** The field names of a state's shape; null if it is not a struct or a union of structs. */
 const fieldsOf = (shape: Shape): readonly string[] | null => {
   if (shape.kind === "refined") return fieldsOf(shape.of);
   if (shape.kind === "struct") return shape.fields.map(({ name }) => name);
@@ -98,16 +95,14 @@ export const refuseUnknownFields = (
   refuseUnknown(`role ${role}, unsynced`, lasting, durable);
 };
 
-/**
- * Makes the function that applies a power loss: unsynced fields fall back to their image on disk.
- */
+/** Returns the power-loss transition: unsynced fields revert to their on-disk copies. */
 export const powerLossOf =
   (role: string, unsynced: Readonly<Record<string, string>> | undefined) =>
   (state: object): object => {
     const fields = state as Fields;
     const lost = Object.entries(unsynced ?? {}).map(([field, image]) => {
       if (image in fields) return [field, fields[image]];
-      const message = `unsynced: the state has no field ${image} that says what is on disk`;
+      const message = `unsynced: the state has no field ${image} to hold the on-disk value`;
       throw new InvalidModel(message, { rule: role, field });
     });
     return { ...fields, ...Object.fromEntries(lost) };

@@ -3,7 +3,7 @@ import { Schema as S, type SchemaAST as AST } from "@effect/schema";
 import { SCHEMA_IMPORT, UsageError } from "../base/errors.ts";
 import { described } from "./schema/print.ts";
 
-/** @throws UsageError if it is no schema, or one of another library or version. */
+/** @throws UsageError if the value is not a schema, or is from another library or version. */
 export const assertSchema = (where: string, schema: unknown): void => {
   if (S.isSchema(schema) && isReadable(schema.ast)) return;
   // Related schema libraries also keep the syntax tree under `ast`.
@@ -17,7 +17,7 @@ export const assertSchema = (where: string, schema: unknown): void => {
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
 
-/** Whether all nodes of the tree are of this library. Nodes of other versions have no `toJSON`. */
+/** Whether a schema's whole AST is from this library version; others' nodes lack `toJSON`. */
 const isReadable = (ast: AST.AST | undefined): boolean =>
   typeof ast?.toJSON === "function" && partsOf(ast).every(isReadable);
 

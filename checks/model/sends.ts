@@ -1,12 +1,10 @@
-/**
- * Turns the sends of an outcome into envelopes: one for each receiver, in the order of the rule.
- */
+/** Expands a rule's sends into envelopes (message, sender, receiver), in sending order. */
 import type { Outcome } from "../../models/language/protocol.ts";
 import { InvalidModel, type FaultPlace } from "../base/errors.ts";
 import { insideSchema } from "./inside-schema.ts";
 import type { Instance } from "./instance.ts";
 
-/** Returns the intern id of an envelope. @throws OutsideSchema */
+/** Interns an envelope (message, sender, receiver) and returns its id. @throws OutsideSchema */
 export type InternEnvelope = (
   sender: number,
   receiver: number,
@@ -15,9 +13,9 @@ export type InternEnvelope = (
 ) => number;
 
 /**
- * The intern ids of the envelopes. An answer to a traitor who does not receive it is left out: no
- * loyal node of that role would have asked.
- * @throws InvalidModel for a receiver that does not accept the tag, or a payload outside its
+ * Interns the messages that a step sends, one per receiver. In Byzantine models, a message to a
+ * role with no handler for it is dropped: it replies to a request that only a traitor would send.
+ * @throws InvalidModel if the receiver has no handler for the tag, or the payload violates its
  * schema.
  */
 export const envelopesOf = (

@@ -1,4 +1,4 @@
-/** The nodes of a model with given parameters, and which sets of them are quorums. */
+/** Builds the cluster for given parameters: the nodes of each role, and the quorum predicate. */
 import type { Bug, Model, NodeId, Setting } from "../../models/language/protocol.ts";
 import { InvalidModel } from "../base/errors.ts";
 import { unknownName } from "../base/names.ts";
@@ -19,7 +19,7 @@ export const settingOf = (model: Model, parameters: object, bug: Bug | null): Se
   }
   const duplicate = firstDuplicate(Object.values(nodes).flat());
   if (duplicate !== null)
-    throw new InvalidModel(`two nodes are called ${duplicate}: call a role otherwise`, {
+    throw new InvalidModel(`two nodes are called ${duplicate}: rename one of the roles`, {
       rule: "population",
     });
   const setting: Setting = {

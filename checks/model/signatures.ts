@@ -1,6 +1,6 @@
 /**
- * Finds signatures in values, and tells whose are missing to whoever would make such a value. A
- * certificate counts as one signed value for each node in it.
+ * Finds the signatures in a value, and which of them a node lacks to construct it. A certificate
+ * that lists its signers counts as one signed value per signer.
  */
 import { codecOf, type Codec } from "./schema/codec.ts";
 import { accepts } from "./schema/explain.ts";
@@ -15,33 +15,33 @@ import {
 } from "./schema/shape.ts";
 import { subsetsOf } from "./schema/domain.ts";
 
-/** A value that a node has signed, with its id as `by`, or as many as a certificate needs. */
+/** A value signed by the node in its `by` field, or an anonymous (threshold) certificate. */
 export interface SignedValue {
-  /** The number of its schema. */
+  /** The index of the signed value's schema. */
   readonly schema: number;
   readonly value: unknown;
 }
 
-/** A schema of signed values. */
+/** A registered schema of signed values, with its codec. */
 interface Schema {
   readonly shape: Shape;
   readonly codec: Codec;
-  /** Keys of values that were asked for: most are asked for again and again. */
+  /** Cache of canonical keys by signed value; most are looked up repeatedly. */
   readonly keys: WeakMap<object, string>;
-  /** Null unless it is a certificate that names nobody. */
+  /** For an anonymous certificate, the votes that it proves; otherwise null. */
   readonly proves: Pick<Certificate, "votes" | "needed"> | null;
 }
 
-/** A certificate that names nobody. */
+/** An anonymous certificate: like a threshold signature, it does not identify its signers. */
 export interface Certificate {
   readonly schema: number;
-  /** The schema of the votes that it needs, and their number. */
+  /** The schema index of the votes that form the certificate; `needed` is the threshold. */
   readonly votes: number;
   readonly needed: number;
   readonly isMixed: boolean;
 }
 
-/** Whether signatures of this node, or this signed value, are there. */
+/** Whether the caller can sign as the given node. */
 type IsOwn = (id: string) => boolean;
 type Has = (key: string) => boolean;
 
@@ -55,34 +55,36 @@ export class Signatures {
   readonly #numbers = new Map<symbol | string, number>();
   readonly #finders = new WeakMap<Shape, Finder | null>();
 
-  /** @param shapes of all messages and states. */
+  /** @param shapes the shapes of all messages and node states. */
   constructor(shapes: readonly Shape[], ids: readonly string[]) {
     this.#ids = ids;
     for (const shape of shapes) this.#register(shape);
   }
 
-  /** Whether the model signs nothing. */
+  /** Whether the model uses no signatures. */
   get isEmpty(): boolean {
     return this.#schemas.length === 0;
   }
 
-  /** The number of the schema of signed values. */
+  /** The index of a signed shape's schema. */
   schemaOf = (shape: SignedShape): number => this.#numbers.get(this.#nameOf(shape))!;
 
-  /** The schemas of which a value of this shape can be made: its own, and that of its votes. */
+  /**
+   * The schemas from which a signed value can be built: its own and, for a certificate, its votes'.
+   */
   schemasOf(shape: SignedShape): readonly number[] {
     const schema = this.schemaOf(shape);
     const { proves } = this.#schemas[schema]!;
     return proves === null ? [schema] : [schema, proves.votes];
   }
 
-  /** The schemas of all signed values that matter to whoever makes a value of this shape. */
+  /** The schemas of all signed values that may be needed to construct a value of this shape. */
   schemasWithin(shape: Shape): readonly number[] {
     const own = hasSignatures(shape) ? this.schemasOf(shape) : [];
     return [...own, ...partsOf(shape).flatMap((inner) => this.schemasWithin(inner))];
   }
 
-  /** All certificates that name nobody. */
+  /** The schemas of all anonymous (threshold) certificates. */
   get certificates(): readonly Certificate[] {
     return this.#schemas.flatMap(({ proves, shape }, schema) =>
       proves === null ? [] : [{ ...proves, schema, isMixed: shape.kind === "set" }],
@@ -99,12 +101,12 @@ export class Signatures {
     return key;
   };
 
-  /** All signed values within a value, those inside of others included. */
+  /** All signed values within a value, including nested ones. */
   within(shape: Shape, value: unknown): readonly SignedValue[] {
     return this.#finderOf(shape)?.(value) ?? NOTHING;
   }
 
-  /** Whether a signed value can be passed on, or made from the signatures that are there. */
+  /** Whether a signed value can be forwarded, or built from the available signatures. */
   canMake(signed: SignedValue, isOwn: IsOwn, has: Has): boolean {
     const { schema, value } = signed;
     const { proves } = this.#schemas[schema]!;
@@ -119,8 +121,8 @@ export class Signatures {
   }
 
   /**
-   * The other certificates that can be put together from some of the signatures in one that names
-   * nobody, whoever has signed it.
+   * The certificates of other schemas that can be assembled from the signatures in an anonymous
+   * certificate, regardless of who its signers are.
    */
   partsOfCertificate({ schema, value }: SignedValue): readonly SignedValue[] {
     const { proves } = this.#schemas[schema]!;
@@ -128,7 +130,7 @@ export class Signatures {
     const contents = value instanceof Set ? [...(value as ReadonlySet<object>)] : [value as object];
     return this.certificates.flatMap(({ votes, needed, isMixed, schema: other }) => {
       if (other === schema || votes !== proves.votes || needed > proves.needed) return [];
-      // Of a part of the contents, only one signature each is certain.
+      // A proper subset of a certificate's contents is guaranteed only one signature per item.
       const fits = ({ length }: readonly object[]): boolean =>
         length > 0 &&
         (isMixed || length === 1) &&
@@ -139,23 +141,23 @@ export class Signatures {
     });
   }
 
-  /** The nodes whose signatures under these contents are there. */
+  /** The nodes whose signatures on these contents are available. */
   #signersOf(schema: number, contents: object, isOwn: IsOwn, has: Has): readonly string[] {
     return this.#ids.filter(
       (by) => isOwn(by) || has(this.keyOf({ schema, value: { ...contents, by } })),
     );
   }
 
-  /** The first signed value in another that cannot be made; null if there is none. */
+  /** The first signed value within a value that would have to be forged; null if there is none. */
   missing(shape: Shape, value: unknown, isOwn: IsOwn, has: Has): SignedValue | null {
     return this.within(shape, value).find((signed) => !this.canMake(signed, isOwn, has)) ?? null;
   }
 
-  /** Names the signatures that are missing where a signed value cannot be made. */
+  /** Describes the missing signatures of a forged value, for an error message. */
   lacking({ schema, value }: SignedValue): string {
     const { proves } = this.#schemas[schema]!;
     return proves === null
-      ? `signature of ${(value as Vote).by} under ${print(value)}`
+      ? `signature of ${(value as Vote).by} on ${print(value)}`
       : `${proves.needed} signatures for the certificate ${print(value)}`;
   }
 
@@ -171,7 +173,7 @@ export class Signatures {
     this.#add(this.#nameOf(shape), plain, { votes, needed: shape.needed });
   }
 
-  /** Certificates of the same votes that need equally many of them are of one schema. */
+  /** The key of a signed schema. Certificates with the same vote type and threshold share one. */
   #nameOf({ kind, signed, needed }: SignedShape): symbol | string {
     return needed === undefined ? signed : `${kind} of ${needed} ${this.#numbers.get(signed)}`;
   }
@@ -252,7 +254,7 @@ export class Signatures {
 
 type Vote = { readonly by: string };
 
-/** Whether each list can give one of its members, all of them different. */
+/** Whether the lists have a system of distinct representatives: a different member from each. */
 export const haveOneEach = (
   [first, ...others]: readonly (readonly string[])[],
   taken: readonly string[] = [],

@@ -1,6 +1,6 @@
 /**
- * Slots of messages in synchronous rounds: fields marked as `position` say which message it is (the
- * path of a relay, say), the others what it says. Two messages in one slot replace each other.
+ * Message slots in synchronous rounds. Fields marked `position` identify the slot (a relay path,
+ * for example); the others are its contents. A later message in the same slot replaces the earlier.
  */
 import { Schema as S } from "@effect/schema";
 import { PositionId } from "../../models/language/protocol.ts";
@@ -9,12 +9,9 @@ import { shapeOfFields } from "./schema/read.ts";
 import type { Shape } from "./schema/shape.ts";
 
 export interface Slot {
-  /**
-   * The key of the slot. Among messages of one tag, sender and round, those with equal keys replace
-   * each other.
-   */
+  /** A message's slot key. Messages with the same tag, sender, round and key replace each other. */
   readonly of: (payload: object) => string;
-  /** The shape of the fields that are no position: what can be said in the slot. */
+  /** The shape of a message's contents: the fields that are not marked `position`. */
   readonly contents: Shape;
 }
 

@@ -1,4 +1,4 @@
-/** Checks at run time what the compiler checks for authors in TypeScript. */
+/** Runtime validation of a model, repeating the checks that TypeScript makes at compile time. */
 import { isRecord } from "../base/records.ts";
 import type { Model, Within } from "../../models/language/protocol.ts";
 import { InvalidModel, UsageError } from "../base/errors.ts";
@@ -17,7 +17,8 @@ export const isModel = (value: unknown): value is Model =>
   isRecord(value) && isRecord(value["vocabulary"]) && "roles" in value["vocabulary"];
 
 /**
- * @throws UsageError for features that cannot be explored yet.
+ * Validates a model's structure.
+ * @throws UsageError for features that are not supported yet.
  * @throws InvalidModel for a missing rule or initial state, or an unknown role in an observation.
  */
 export const validate = (model: Model): void => {
@@ -26,7 +27,7 @@ export const validate = (model: Model): void => {
   const ending = model.vocabulary.synchronous ? ["Round"] : [];
   for (const [role, { receives, timers, requests }] of Object.entries(model.vocabulary.roles)) {
     if (typeof model.initial[role] !== "function")
-      throw new InvalidModel("it does not say how it starts", { rule: `initial.${role}` });
+      throw new InvalidModel("it has no initial state", { rule: `initial.${role}` });
     for (const tag of [...Object.keys({ ...receives, ...timers, ...requests }), ...ending])
       if (typeof model.rules[role]?.[tag] !== "function")
         throw new InvalidModel("it has no rule", { rule: `${role}.${tag}` });
@@ -56,13 +57,13 @@ const validateObservations = (model: Model): void => {
       throw new InvalidModel("there is no such role", { rule: `history.${role}` });
     for (const tag of Object.keys(recorders ?? {}))
       if (tag !== "Restart" && model.rules[role]?.[tag] === undefined)
-        throw new InvalidModel("there is no such rule to follow", {
+        throw new InvalidModel("there is no such rule to record", {
           rule: `history.${role}.${tag}`,
         });
   }
 };
 
-/** @throws UsageError for a bug that names what the model does not have. */
+/** @throws UsageError if a bug refers to an unknown property, role or rule. */
 export const validateBug = (model: Model, name: string): void => {
   const { breaks, rules = {}, joint = {}, durable = {}, obsolete } = model.bugs[name]!;
   const refuse = refusalIn(`bug ${name}`);
@@ -79,7 +80,7 @@ export const validateBug = (model: Model, name: string): void => {
 
 const NETWORKS = ["bag", "set", "fifo", "queue", "latest"];
 const CAPS = ["inFlight", "copies"];
-/** Parts of a scenario that have no meaning in synchronous rounds, as errors speak of them. */
+/** Scenario options that do not apply in synchronous rounds, with their names in error messages. */
 const NOT_IN_ROUNDS = {
   network: "network",
   lossy: "lossy",
@@ -105,7 +106,7 @@ const tagsOf = ({ vocabulary }: Model) => {
   };
 };
 
-/** @throws UsageError for a bound that names what the model does not have. */
+/** @throws UsageError if a scenario refers to an unknown name or has conflicting options. */
 export const validateScenario = (model: Model, name: string): void => {
   const scenario = model.scenarios[name]!;
   const { network = "bag", outOfReach = [], unused = [], unfair = [], expect } = scenario;
@@ -156,7 +157,7 @@ export const validateScenario = (model: Model, name: string): void => {
   for (const witness of outOfReach) refuse("witness", witness, witnesses);
 };
 
-/** Counted votes have all been sent to everybody: none is lost, and none is on its way. */
+/** Rejects options that affect single votes: `countsVotes` assumes that every vote reaches all. */
 const refuseWithVotes = ({ name: of, votes, scenarios }: Model, name: string): void => {
   const { faults = {}, lossy, caps, apart } = scenarios[name]!;
   const refuse = (why: string): never => {
@@ -173,10 +174,7 @@ const refuseWhatIsNotBuilt = (model: Model): void => {
   if (model.vocabulary.synchronous) refuseInRounds(model);
 };
 
-/**
- * Refuses parts of a model that have no meaning in synchronous rounds, or are not supported there
- * yet.
- */
+/** Rejects model features that are meaningless or not yet supported in synchronous rounds. */
 const refuseInRounds = ({ name, vocabulary, joint, initially, obsolete }: Model): void => {
   const refuse = (what: string): never => {
     throw new UsageError(`${name} runs in synchronous rounds, which have no ${what}`);
@@ -188,6 +186,6 @@ const refuseInRounds = ({ name, vocabulary, joint, initially, obsolete }: Model)
   for (const [role, { timers, requests }] of Object.entries(vocabulary.roles)) {
     if (Object.keys(timers ?? {}).length > 0) refuse(`timers: role ${role} has its Round instead`);
     if (Object.keys(requests ?? {}).length > 0)
-      refuse(`requests: what role ${role} may be asked for belongs to its initial states`);
+      refuse(`requests: put the inputs of role ${role} in its initial states`);
   }
 };

@@ -1,18 +1,18 @@
 /**
- * Votes: messages that a node only counts, as the model declares them. With `countsVotes` a node
- * hears as many at once as it needs, and keeps only its own.
+ * Votes: messages that the model declares a node only counts. With the `countsVotes` reduction, a
+ * node receives all the votes it needs in one step, and stores only its own.
  */
 import { equal, type Model, type NodeId } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
 import { type Field, hasSignatures, isSigned, type Shape } from "./schema/shape.ts";
 import { refusalIn } from "./forms.ts";
 
-/** The set of the state that collects the votes of a message. */
+/** The set-valued state field in which a node collects the votes of one message type. */
 export interface Votes {
   readonly field: string;
   /**
-   * It has nodes, or records with the fields of the message and `by`, or the votes that their
-   * senders have signed: then `signed` is the field of the message.
+   * The type of the vote set's members: node ids, records of the message's fields plus `by`, or
+   * signed votes, in which case `signed` names the message field that carries them.
    */
   readonly has: "nodes" | "records" | { readonly signed: string };
 }
@@ -23,14 +23,14 @@ export interface Vote {
   readonly payload: object;
 }
 
-/** The payload with which another node says the same. */
+/** The payload of the same vote as cast by another node. */
 export const castBy = (payload: object, by: NodeId, { has }: Votes): object => {
   if (typeof has === "string") return payload;
   const { signed } = has;
   return { ...payload, [signed]: { ...((payload as State)[signed] as object), by } };
 };
 
-/** A node, and where it counts the votes of each message. */
+/** A node's id and, per message type, the state field that collects its votes. */
 interface Counting {
   readonly id: NodeId;
   readonly receives: readonly { readonly votes: Votes | null }[];
@@ -38,7 +38,7 @@ interface Counting {
 
 type State = Readonly<Record<string, unknown>>;
 
-/** A vote as a member of its set. */
+/** Converts a vote to the form in which the node's vote set stores it. */
 const memberOf = ({ has }: Votes, { by, payload }: Vote): unknown => {
   if (has === "nodes") return by;
   return has === "records" ? { by, ...payload } : (payload as State)[has.signed];
@@ -47,7 +47,7 @@ const memberOf = ({ has }: Votes, { by, payload }: Vote): unknown => {
 const setOf = (state: object, { field }: Votes): ReadonlySet<unknown> =>
   (state as State)[field] as ReadonlySet<unknown>;
 
-/** The state of a node that has heard votes, besides its own. */
+/** Adds received votes to a node's state. */
 export const withVotes = (state: object, votes: Votes, heard: readonly Vote[]): object => ({
   ...state,
   [votes.field]: new Set([...setOf(state, votes), ...heard.map((vote) => memberOf(votes, vote))]),
@@ -58,7 +58,7 @@ export const holdsVote = (state: object, votes: Votes, vote: Vote): boolean => {
   return [...setOf(state, votes)].some((held) => equal(held, member));
 };
 
-/** The state of a node without the votes of others. */
+/** Removes other nodes' votes from a node's state. */
 export const withoutVotes = ({ id, receives }: Counting, state: object): object => {
   const kept = new Map<string, unknown>();
   for (const { votes } of receives) {
@@ -70,7 +70,7 @@ export const withoutVotes = ({ id, receives }: Counting, state: object): object 
   return { ...state, ...Object.fromEntries(kept) };
 };
 
-/** The votes of a message, as a scenario with `countsVotes` has them; null: they are delivered. */
+/** Resolves a message's `votes` declaration; null if the message is delivered normally. */
 export const votesOf = (
   { name: of, votes }: Model,
   role: string,
@@ -81,7 +81,7 @@ export const votesOf = (
   if (field === undefined) return null;
   const place = `${of}: votes.${role}.${tag}`;
   const set = fieldsOf(state).find(({ name }) => name === field)?.shape;
-  if (set?.kind !== "set") throw new UsageError(`${place}: ${field} is no set of the state`);
+  if (set?.kind !== "set") throw new UsageError(`${place}: ${field} is not a set in the state`);
   const { item } = set;
   if (!isSigned(message)) return { field, has: item.kind === "node" ? "nodes" : "records" };
   const [vote, another] = fieldsOf(message);
@@ -103,7 +103,7 @@ const isSignedAlike = (vote: Shape, item: Shape): boolean =>
     fieldsOf(one).some(({ name, shape }) => name === "by" && shape.kind === "node"),
   );
 
-/** @throws UsageError for votes about a role or a message that the model does not have. */
+/** @throws UsageError if `votes` names an unknown role or message. */
 export const validateVotes = ({ name, votes = {}, vocabulary: { roles } }: Model): void => {
   for (const [role, tags] of Object.entries(votes)) {
     refusalIn(name)("role in votes", role, Object.keys(roles));

@@ -1,12 +1,12 @@
-/** Warnings: parts of a model that are allowed, but probably do not do what their author meant. */
+/** Collects warnings about model code that is valid but probably unintended. */
 import { locateRules } from "../base/host/locate.ts";
 
-/** Warnings by the parameters of an instance, which all its functions are given. */
+/** The warnings of each model instance, keyed by its parameters object. */
 const WARNINGS = new WeakMap<object, Set<string>>();
 
 /**
- * Notes a warning for the report, once however often it is noted.
- * @param at the function of the model that the warning is about, or one near it; or its place.
+ * Records a warning for the report; duplicates are merged.
+ * @param at the model function concerned or one near it, or a source location.
  */
 export const warn = (parameters: unknown, at: object | string | null, text: string): void => {
   const place = at === null || typeof at === "string" ? at : (locateRules([at])[0] ?? null);
@@ -14,7 +14,7 @@ export const warn = (parameters: unknown, at: object | string | null, text: stri
   WARNINGS.set(parameters as object, noted.add(place === null ? text : `${place}: ${text}`));
 };
 
-/** The warnings so far about the instance with these parameters. */
+/** The warnings recorded so far for the model instance with these parameters. */
 export const warningsBeside = (parameters: object): readonly string[] => [
   ...(WARNINGS.get(parameters) ?? []),
 ];

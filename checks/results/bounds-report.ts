@@ -1,49 +1,57 @@
-/** The public types of `bounds`. Scripts rely on the fields of the JSON document. */
+/** The public result types of `bounds`. Scripts rely on these JSON fields. */
 import type { Prediction } from "./check-all-report.ts";
 import type { Json, Method } from "./report.ts";
 
-/** The result for one number of nodes and one of traitors. */
+/** One cell of the `bounds` table: the result for a number of nodes and of Byzantine traitors. */
 export interface Cell {
   readonly nodes: number;
   readonly traitors: number;
   readonly parameters: Readonly<Record<string, Json>>;
-  /** `n/a`: nothing to ask. Fewer than two nodes are loyal, or the parameters are not allowed. */
+  /**
+   * The check's verdict; `n/a` if fewer than two nodes are correct, or the parameters are invalid.
+   */
   readonly verdict: "holds-within-bounds" | "violated" | "budget-exceeded" | "vacuous" | "n/a";
   /**
-   * Set if an interrupt came before the check had ended: its verdict is unknown, or its
-   * counterexample may not be minimal.
+   * Set if the check was interrupted: its verdict is unknown, or its counterexample may not be
+   * minimal.
    */
   readonly interrupted?: true;
-  /** The assumptions of the verdict, as in the report of a check. */
+  /** Unverified assumptions on which the verdict depends. */
   readonly assumptions?: readonly string[];
   /** The verdict that theory predicts; null if the model has no prediction. */
   readonly expected: Prediction | null;
-  /** Null if nothing was computed. */
+  /** The checking method used; null if no check was run. */
   readonly method: Method | null;
+  /** The number of distinct states explored. */
   readonly states: number;
   readonly seconds: number;
-  /** The number of lies in the counterexample; null without one, like `length`. */
+  /** The number of lies (Byzantine messages) in the counterexample; null if there is none. */
   readonly lies: number | null;
+  /** The length of the counterexample; null if there is none. */
   readonly length: number | null;
+  /** The violated property; null if there is none. */
   readonly property: string | null;
   /**
-   * The number of strategies of the traitors; null without traitors, or if there is no finite
-   * number.
+   * The number of Byzantine adversary strategies; null if there are no traitors, or if it is
+   * unbounded.
    */
   readonly strategies: number | null;
   /**
-   * The model's figures for these parameters, by name. Absent if it has none, or if the parameters
-   * are not allowed.
+   * Metrics that the model computes from these parameters, by name. Absent if it defines none, or
+   * if the parameters are invalid.
    */
   readonly figures?: Readonly<Record<string, number>>;
 }
 
+/** The result of `bounds`: a table of verdicts by parameter values. */
 export interface BoundsReport {
+  /** The version of the JSON format. */
   readonly version: 1;
   readonly model: string;
+  /** The name of the injected bug; null if there is none. */
   readonly bug: string | null;
-  /** The parameters that the cells vary; the last has the columns. Absent: nodes and traitors. */
+  /** The parameters that the table varies, the last one by column. Default: nodes and traitors. */
   readonly axes?: readonly string[];
-  /** Sorted by the values of the axes. */
+  /** One result per combination of parameters, sorted by the values of the axes. */
   readonly cells: readonly Cell[];
 }

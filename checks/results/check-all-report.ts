@@ -1,76 +1,83 @@
-/**
- * The public types of `checkAll` and `check --all`. Scripts rely on the fields of the JSON
- * document.
- */
+/** The public result types of `checkAll` and `check --all`. Scripts rely on these JSON fields. */
 import type { CheckReport, RuleReport, Verdict } from "./report.ts";
 
-/** The verdict that theory predicts for a number of nodes and traitors. */
+/** The verdict that theory predicts for a number of nodes and of Byzantine traitors. */
 export type Prediction = "holds-within-bounds" | "violated" | "n/a";
 
-/** The report of one scenario or bug, compared with the expectation in its model. */
+/** The report for one scenario or bug, compared with the result that the model expects. */
 export interface CheckResult extends CheckReport {
+  /** The verdict that the model expects for this scenario or bug. */
   readonly expected: Verdict;
-  /** The most resident memory of the process during the check, in bytes. */
+  /** Peak resident memory of the process during the check, in bytes. */
   readonly memory?: number;
+  /** Whether the result matches the model's expectation. */
   readonly ok: boolean;
-  /** Differences from the expectation, one line each. */
+  /** Differences between the actual and the expected result, one line each. */
   readonly differences: readonly string[];
   /**
-   * The verdict that theory predicts; null if it has none, absent if nodes and traitors are not
-   * varied.
+   * The verdict that theory predicts; null if there is no prediction, absent if the numbers of
+   * nodes and traitors are not varied.
    */
   readonly predicted?: Prediction | null;
-  /** Rules that fire in no scenario of the run, or of the shard, have their `source`. */
+  /** Rule coverage. `source` is set for rules that fire in no scenario of the run or shard. */
   readonly rules: readonly (RuleReport & { readonly source?: string })[];
 }
 
 /** A rule that fires in none of the scenarios of its model. */
 export interface SilentRule {
   readonly rule: string;
-  /** The place of the rule; null if it is unknown. */
+  /** The rule's source location; null if unknown. */
   readonly source: string | null;
 }
 
-/** A scenario or bug that is `nightly`, and was left out. */
+/** A scenario or bug that was skipped because it is marked `nightly`. */
 export interface NightlyCheck extends Pick<CheckReport, "model" | "module" | "scenario" | "bug"> {
-  /** The command line that asks it; absent in the report of `checkAll`. */
+  /** The command line that runs this check; absent in the report of `checkAll`. */
   readonly command?: string;
 }
 
-/** One of several parts of a run, for several machines. */
+/** One part of a test run that is split across machines. */
 export interface Shard {
-  /** The index of the shard, from 1 on. */
+  /** The one-based index of the shard. */
   readonly index: number;
+  /** The total number of shards. */
   readonly count: number;
   /** The number of checks in all shards. */
   readonly checks: number;
-  /** The models in all shards. */
+  /** The names of the models in all shards. */
   readonly models: readonly string[];
   /** The names of the checks in all shards, in order. */
   readonly labels?: readonly string[];
 }
 
-/** A count that differs from the one that the model pins. */
+/** A measured count, such as the number of states, that differs from the model's expected value. */
 export interface ChangedFigure {
   readonly of: "scenarios" | "bugs";
   /** The name of the scenario or bug. */
   readonly name: string;
+  /** The name of the count that changed, such as `states`. */
   readonly figure: string;
+  /** The count that the model expected. */
   readonly from: number;
+  /** The count that was measured. */
   readonly to: number;
 }
 
+/** The result of checking all scenarios and bugs of one or more models. */
 export interface CheckAllReport {
+  /** The version of the JSON format. */
   readonly version: 1;
-  /** Absent if the run was not sharded. */
+  /** The shard that this report covers; absent if the run was not sharded. */
   readonly shard?: Shard;
-  /** Whether a signal interrupted the run, so that results may be missing. */
+  /** Whether a signal interrupted the run, in which case results may be missing. */
   readonly interrupted?: boolean;
-  /** Checks that were left out, of all shards; absent if there are none. */
+  /** The nightly-only checks that were skipped, across all shards; absent if there are none. */
   readonly nightly?: readonly NightlyCheck[];
-  /** Sorted by model; for each, scenarios and then bugs. */
+  /** One result per check, sorted by model, with each model's scenarios before its bugs. */
   readonly results: readonly CheckResult[];
-  /** The counts that `--update` changed; `line` is null if it could not be found. */
+  /**
+   * The expected counts that `--update` rewrote; `line` is null if one was not found in the file.
+   */
   readonly updated?: readonly (ChangedFigure & {
     readonly file: string;
     readonly line: number | null;

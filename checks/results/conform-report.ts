@@ -1,72 +1,85 @@
-/** The answer of `conform`, in the shape that scripts rely on. */
+/** The public result types of conformance testing (`conform`). Scripts rely on these fields. */
 import type { Counterexample, Json, Message, Problem, Step, Stop } from "./report.ts";
 
+/** The result of comparing an implementation with its model in one scenario. */
 export interface ConformResult extends Stop {
   readonly scenario: string;
   readonly parameters: Readonly<Record<string, Json>>;
   readonly verdict:
     | "conforms-within-bounds"
-    /** Random runs have found nothing, and cover nothing. */
+    /** Random runs found no difference from the model; this is not a proof of conformance. */
     | "no-difference-found"
     | "differs"
     | "budget-exceeded"
     | "invalid-model";
-  /** Distinct global states that were reached; null of random runs, where nobody counts them. */
+  /**
+   * The number of distinct global states reached; null for random runs, which do not count them.
+   */
   readonly states: number | null;
-  /** Pairs of a node's state and an event; of random runs, events, each as often as it was told. */
+  /** The number of (node state, event) pairs compared; for random runs, of events delivered. */
   readonly pairs: number;
-  /** At which of them something was compared. */
+  /** The nodes for which the implementation was compared with the model. */
   readonly nodes: readonly string[];
   readonly seconds: number;
+  /** The settings of the random runs; null for an exhaustive comparison. */
   readonly random: Random | null;
+  /** The divergence between implementation and model; null if none was found. */
   readonly difference: Difference | null;
   readonly problem: Problem | null;
 }
 
 export interface Random {
   readonly seed: number;
-  /** Runs that were asked for, and runs that there were time for. */
+  /** The number of random runs requested. */
   readonly runs: number;
+  /** The number of random runs completed. */
   readonly done: number;
-  /** Choices of one run; in rounds, alterations of what traitors say. */
+  /** The number of choices per random run; in synchronous rounds, of altered Byzantine messages. */
   readonly steps: number;
 }
 
-/** The first event at which model and implementation differ. */
+/** The first event on which the implementation diverges from the model. */
 export interface Difference {
   readonly node: string;
-  /** Null: it differs as soon as it has started. */
+  /** The event that exposes the difference; null if the initial states already differ. */
   readonly event: ToldEvent | null;
-  /** The rule that was asked, as `role.Tag`. */
+  /** The model's rule for the event, as `role.Tag`. */
   readonly rule: string | null;
-  /** Whether the rule takes the event; where it does not, nothing may happen. */
+  /** Whether the model's rule is enabled. If not, the implementation must ignore the event. */
   readonly enabled: boolean;
   readonly section: string | null;
   readonly source: string | null;
-  /** The model's state of the node before the event. */
+  /** The node's state in the model before the event. */
   readonly before: Json;
+  /** The model's resulting state and sent messages. */
   readonly expected: Reaction;
+  /** The implementation's resulting state and sent messages, or its error. */
   readonly actual: Reaction | { readonly error: string };
-  /** The durable fields after a restart, where they differ. */
+  /** The expected and actual durable fields after a restart, if they differ. */
   readonly durable: { readonly expected: Json; readonly actual: Json } | null;
-  /** The paths of what differs, as `state.phase` or `sends`. */
+  /** The paths of the fields that differ, such as `state.phase` or `sends`. */
   readonly fields: readonly string[];
-  /** Events before this one in the same turn, or beside the path: they change nothing. */
+  /**
+   * Earlier events given to the implementation that are not steps of `path`: those of the same
+   * round, or those without effect.
+   */
   readonly told: readonly ToldEvent[];
   readonly traitors: readonly string[];
   readonly initial: Counterexample["initial"];
   readonly down?: NonNullable<Counterexample["down"]>;
   readonly apart?: NonNullable<Counterexample["apart"]>;
   readonly sent: readonly Message[];
+  /** The model's trace that leads to the divergence. */
   readonly path: readonly Step[];
 }
 
+/** A node's response to an event: its new state and the messages that it sends. */
 export interface Reaction {
   readonly state: Json;
   readonly sends: Step["sends"];
 }
 
-/** An event as the implementation was told of it; of a restart it is told nothing. */
+/** An event delivered to the implementation. For `restart`, the node is restarted with no input. */
 export interface ToldEvent {
   readonly kind: "message" | "timer" | "request" | "round" | "restart";
   readonly tag: string;

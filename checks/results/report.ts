@@ -1,13 +1,11 @@
-/**
- * The public types of `check`: options and report. Scripts rely on the fields of the JSON document.
- */
+/** The public option and report types of `check`. Scripts rely on these JSON fields. */
 
 import type { StateGraph } from "./state-graph.ts";
 import type { Counterexample, Json, Reduction } from "./trace.ts";
 
 export type { Counterexample, Json, Message, Read, Sent, Step, Why } from "./trace.ts";
 
-/** There is no bare "pass": properties hold within the bounds of a scenario. */
+/** The outcome of a check. There is no plain "pass": properties hold only within bounds. */
 export type Verdict =
   | "holds-within-bounds"
   | "violated"
@@ -16,81 +14,90 @@ export type Verdict =
   | "invalid-model";
 
 /**
- * `search` visits every state. `composition` combines the reachable outcomes, and the fewest lies
- * for each, of the smaller instances that the model's recursion is made of.
+ * The checking method. `search` visits every state. `composition` checks a recursive protocol by
+ * combining the reachable outcomes of its sub-instances, each with its minimal number of Byzantine
+ * lies.
  */
 export type Method = "search" | "composition";
 
-/** The most states for which a state graph is drawn. */
+/** The maximum number of states for which a state graph is drawn. */
 export const MAX_DRAWN = 2_000;
 
-/** Limits at which a search gives up. */
+/** User-supplied resource limits at which a search stops. */
 export interface AskedLimits {
+  /** The maximum number of distinct states. */
   readonly maxStates?: number;
-  /** The most levels of the search; the initial states are the first. */
+  /** The maximum number of BFS levels, counting the initial states as the first. */
   readonly maxDepth?: number;
-  /** The most memory for the whole process, in MiB. */
+  /** The memory limit for the whole process, in MiB. */
   readonly maxMemory?: number;
   /** The time limit in seconds. */
   readonly timeout?: number;
 }
 
+/** The options of `check`. */
 export interface CheckOptions extends AskedLimits {
-  /** Default: the first scenario of the model. */
+  /** The scenario to check. Default: the bug's scenario, or else the model's first. */
   readonly scenario?: string;
+  /** The name of a bug to inject, from the model's `bugs`. */
   readonly bug?: string;
-  /** Judges only these properties. */
+  /** Checks only the properties with these names. */
   readonly properties?: readonly string[];
-  /** Override the parameters of the scenario. */
+  /** Values that override the scenario's parameters. */
   readonly parameters?: Readonly<Record<string, unknown>>;
-  /** Stops before the search if the traitors have more strategies than this. */
+  /** Skips the search if the Byzantine adversary has more strategies than this. */
   readonly maxStrategies?: number;
   /**
-   * Default: search; composition if the model declares it and there are too many strategies to
-   * search.
+   * The checking method. Default: `search`, or `composition` if the model declares a recursion and
+   * the adversary has too many strategies to search.
    */
   readonly method?: Method;
+  /** Interrupts the check when aborted. */
   readonly signal?: AbortSignal;
   /** Whether to continue after a violation, so that every property gets a status. */
   readonly goOn?: boolean;
-  /** Whether to verify `symmetric` and `countsVotes` completely, however long it takes. */
+  /** Whether to verify the `symmetric` and `countsVotes` reductions exhaustively, at any cost. */
   readonly verifyReductions?: boolean;
-  /** The number of counterexamples with different causal shapes to look for. Default: 1. */
+  /** The number of causally distinct counterexamples to look for. Default: 1. */
   readonly counterexamples?: number;
   /** The number of sample traces to report if nothing is violated. Default: 0. */
   readonly samples?: number;
-  /** Looks only for this witness; the trace that reaches it is reported as the counterexample. */
+  /** Searches only for this `sometimes` goal; the trace that reaches it is the `counterexample`. */
   readonly seek?: string;
-  /** Starts the search where this trace ends, not in the initial states. */
+  /** Starts the search from the last state of this trace instead of the initial states. */
   readonly from?: {
     readonly counterexample: Pick<Counterexample, "initial" | "steps" | "without">;
     /** The property that the trace violates, if any. */
     readonly property?: string;
   };
-  /** Called with all states and transitions, if there are no more than `MAX_DRAWN` states. */
+  /** Called with the full state graph, if it has at most `MAX_DRAWN` states. */
   readonly onGraph?: (graph: StateGraph) => void;
+  /** Called periodically with statistics of the running search. */
   readonly onProgress?: (progress: Progress) => void;
   /**
-   * Called at most once, after some seconds, if messages pile up and keep the search from ending.
+   * Called at most once, after a few seconds, if an unbounded channel keeps the search from
+   * terminating.
    */
   readonly onPile?: (pile: Pile) => void;
 }
 
-/**
- * Passed to `onProgress` about thirty times a second during a search, and at the end of each level.
- */
+/** Passed to `onProgress` about 30 times a second during a search, and after each BFS level. */
 export interface Progress {
+  /** The number of distinct states found so far. */
   readonly states: number;
+  /** The number of states generated so far, including duplicates. */
   readonly generated: number;
+  /** The number of BFS levels so far. */
   readonly depth: number;
-  /** States that were found and not expanded yet. */
+  /** The number of states discovered but not yet expanded. */
   readonly frontier: number;
+  /** Elapsed wall-clock time, in seconds. */
   readonly seconds: number;
   /** Resident memory of the process, in bytes. */
   readonly memory: number;
 }
 
-/** The end of a search. */
+/** Describes whether a limit ended a search early. */
 export interface Stop {
   /** The limit that ended the search early; null if it was complete. */
   readonly stopped:
@@ -102,188 +109,209 @@ export interface Stop {
     | "interrupt"
     | "strategies"
     | null;
-  /** The memory limit in MiB, if it ended the search. */
+  /** The memory limit in MiB, if it ended the search; otherwise null. */
   readonly memoryLimit: number | null;
 }
 
-/** The end of a search that no limit has stopped, and of one that has not begun. */
+/** The `Stop` value for a search that hit no limit, or has not started. */
 export const UNSTOPPED: Stop = { stopped: null, memoryLimit: null };
 
+/** The result of `check`. */
 export interface CheckReport extends Stop {
+  /** The version of the JSON format. */
   readonly version: 1;
+  /** The model's name. */
   readonly model: string;
-  /** The path of a model that is not in the catalogue, relative to the folder of the document. */
+  /** The model's file, relative to the JSON report's folder; absent for built-in models. */
   readonly module?: string;
-  /**
-   * Digest of the model's compiled source. A trace with another digest was recorded with other
-   * source.
-   */
+  /** A hash of the model's compiled source, to detect traces recorded with a different version. */
   readonly digest: string;
+  /** The name of the scenario that was checked. */
   readonly scenario: string;
+  /** The name of the injected bug; null if there is none. */
   readonly bug: string | null;
+  /** The values of the model's parameters. */
   readonly parameters: Readonly<Record<string, Json>>;
   readonly method: Method;
-  /** The traitors, and how much of what they may say was covered; null without traitors. */
+  /** The Byzantine adversary and the size of its strategy space; null if there are no traitors. */
   readonly adversary: Adversary | null;
   readonly verdict: Verdict;
-  /** The violated property: the one with the least depth, then the first declared. */
+  /** The violated property, if any. With several: the shallowest, then the first declared. */
   readonly property: string | null;
+  /** The status of each property that was selected for checking. */
   readonly properties: readonly PropertyReport[];
-  /** Distinct global states within the bounds; with `composition`, outcome vectors examined. */
+  /** The number of distinct states explored; for `composition`, of combined outcomes. */
   readonly states: number;
+  /** The number of initial states. */
   readonly initial: number;
-  /** Initial states, and every enabled action of every expanded state. */
+  /**
+   * States generated, as in TLC: initial states plus every enabled action of every expanded state.
+   */
   readonly generated: number;
-  /** Distinct states outside the scenario's `within`, which were not expanded. */
+  /** The number of distinct states left unexpanded because they violate the `within` constraint. */
   readonly cut: number;
-  /** Levels of the breadth-first search, that of the initial states included. */
+  /** The number of BFS levels, including that of the initial states. */
   readonly depth: number;
+  /** Elapsed wall-clock time, in seconds. */
   readonly seconds: number;
   /** Coverage of every rule of the model. */
   readonly rules: readonly RuleReport[];
-  /** Probably misspelt names that functions of the model have read. */
+  /** Warnings about probably misspelt field names that the model's functions read. */
   readonly misread: readonly string[];
-  /** Probable mistakes in the model, each with its place; those of `misread` are among them. */
+  /** Probable bugs in the model, each with its source location. Includes those in `misread`. */
   readonly warnings: readonly string[];
-  /** Reasons why a result without violations says little, one line each. */
+  /** Reasons why a result without violations may be vacuous, one line each. */
   readonly vacuity: readonly string[];
-  /** Unverified premises of the verdict; each completes "assuming that". Absent if nothing. */
+  /** Unverified assumptions of the verdict; each completes "assuming that". Absent if none. */
   readonly assumptions?: readonly string[];
-  /** Reductions that the scenario asks for, and that were not used. Absent if there are none. */
+  /** State-space reductions that the scenario requests but that were disabled. Absent if none. */
   readonly fallbacks?: readonly Fallback[];
-  /** Checks of the model itself that were made on a sample only. Absent if there are none. */
+  /** Sanity checks of the model that were sampled rather than exhaustive. Absent if none. */
   readonly sampled?: readonly string[];
-  /** Null if nothing was searched. */
+  /** Coverage statistics of the search; null if no search was run. */
   readonly coverage: Coverage | null;
+  /** The trace that violates the property, or reaches the `seek` goal; null if there is none. */
   readonly counterexample: Counterexample | null;
   /**
-   * Why the counterexample is not proved to be the least of the shortest in canonical order: there
-   * were too many (`size`), or time or memory ran out (`limit`). Null: it is the least, or was
-   * found in another way.
+   * Why the counterexample may not be the canonically first of the shortest ones: there were too
+   * many to compare (`size`), or time or memory ran out (`limit`). Null if it is the first, or was
+   * found by another method.
    */
   readonly notLeast: "size" | "limit" | null;
-  /** Further counterexamples to the same property with other causal shapes, if requested. */
+  /** Further, causally distinct counterexamples to the same property, if requested. */
   readonly others: readonly Counterexample[];
   /** Sample traces, if they were requested and nothing is violated. */
   readonly samples: readonly Counterexample[];
-  /** Set with the verdict `invalid-model`. */
+  /** The defect found in the model if the verdict is `invalid-model`; otherwise null. */
   readonly problem: Problem | null;
 }
 
-/** A reduction that could have changed the verdict, so that the search ran without it. */
+/** A state-space reduction that was disabled because it could have changed the verdict. */
 export interface Fallback {
   readonly reduction: Reduction;
-  /** The liveness property for which a second search ran; null: the whole check ran without it. */
+  /** The liveness property rechecked without the reduction; null if the whole check was. */
   readonly property: string | null;
+  /** Explains why the reduction could have been unsound. */
   readonly reason: string;
 }
 
+/** Coverage of one rule of the model. */
 export interface RuleReport {
-  /** `role.Tag` or `joint.Name` */
+  /** The rule's name, as `role.Tag` or `joint.Name`. */
   readonly rule: string;
+  /** Whether the rule fired at least once. */
   readonly fired: boolean;
-  /** Transitions in which it fired. */
+  /** The number of transitions in which the rule fired. */
   readonly times: number;
-  /** The first level with a state in which it fired. */
+  /** The first BFS level at which the rule fired; null if it never did. */
   readonly depth: number | null;
-  /** Distinct pairs of a state and an event for which it was not enabled. */
+  /** The number of distinct (state, event) pairs for which the rule was not enabled. */
   readonly declined: number;
 }
 
-/** The coverage of a search. Counts only states that were expanded completely. */
+/** Coverage statistics of a search. Only fully expanded states are counted. */
 export interface Coverage {
   /**
-   * Transitions by role and kind of action; `role` is null for partitions and heals. A step that is
-   * interrupted by a crash counts as `crash-mid-step`.
+   * Transition counts by role and kind of action; `role` is null for partitions and heals. A step
+   * that is interrupted by a crash counts as `crash-mid-step`.
    */
   readonly actions: readonly {
     readonly role: string | null;
     readonly action: string;
     readonly times: number;
   }[];
-  /** The number of states in each level. */
+  /** The number of states in each BFS level. */
   readonly levels: readonly number[];
   /**
-   * Distinct values of each state field, largest number first, in a sample of some thousand states.
+   * The number of distinct values of each state field, highest first, in a sample of a few thousand
+   * states.
    */
   readonly fields: readonly {
     readonly role: string;
     readonly field: string;
     readonly values: number;
   }[];
+  /** The message type that accumulates without bound, if one was detected. */
   readonly pile: Pile | null;
-  /** If a limit has ended the search, the event with the most values to try in one state. */
+  /** If a limit ended the search: the event with the largest branching factor in one state. */
   readonly widest?: {
-    /** Its rule, as `role.Tag` or `joint.Name`. */
+    /** The event's rule, as `role.Tag` or `joint.Name`. */
     readonly rule: string;
     readonly values: number;
-    /** Whether it is a message of a traitor; otherwise a timer, a request or a joint step. */
+    /** Whether the event is a Byzantine message, rather than a timer, request or joint step. */
     readonly isForged: boolean;
   };
 }
 
-/** A kind of message that accumulates from level to level. */
+/** An unbounded channel: a message type whose number in flight grows with the search depth. */
 export interface Pile {
+  /** The type of the messages that accumulate. */
   readonly tag: string;
-  /** The most such messages in one state. */
+  /** The maximum number of these messages in flight in any one state. */
   readonly most: number;
-  /** The rule that sends them, as `role.Tag`. */
+  /** The rule that sends the accumulating messages, as `role.Tag`. */
   readonly rule: string | null;
-  /** The timer or request that sends them endlessly for lack of a limit. */
+  /** The timer or request that sends the messages without bound, because it has no limit. */
   readonly limits: string | null;
 }
 
+/** The size of the Byzantine adversary's strategy space. */
 export interface Adversary {
-  /** The number of traitors; every coalition of this size is tried. */
+  /** The number of traitors (Byzantine nodes); every set of nodes of this size is explored. */
   readonly traitors: number;
-  /** The number of coalitions. */
+  /** The number of coalitions (possible sets of Byzantine nodes). */
   readonly coalitions: number;
   /**
-   * The most messages that a traitor can choose from for one reader; with `composition`, the most
-   * orders that one message can give. Null where messages are signed: then it depends on what they
-   * have read.
+   * The size of the largest menu: the messages that a Byzantine node can choose to send to one
+   * receiver. For `composition`, the number of values that one message can carry. Null with signed
+   * messages, where it depends on the signatures received.
    */
   readonly menu: number | null;
   /**
-   * The number of strategies, over all coalitions and initial states: for each, the product of the
-   * possible contents of all messages that are expected from traitors. Null if the loyal nodes
-   * never stop by themselves.
+   * The number of adversary strategies: the product of the possible contents of all messages
+   * expected from Byzantine nodes, summed over their coalitions and the initial states. Null if the
+   * correct nodes never terminate.
    */
   readonly strategies: number | null;
 }
 
 export const STATUSES = [
   ...(["holds", "violated", "met", "not-met", "out-of-reach", "unknown"] as const),
-  /** Runs leave the scenario's bounds, or end at a limit, before a promise is kept or broken. */
+  /** Runs leave the scenario's bounds, or hit a limit, before a liveness property is decided. */
   "undecided",
-  /** The checker does not support this kind of property here. */
+  /** The checker does not support this kind of property for this model. */
   "not-judged",
 ] as const;
 
+/** The result for one property. */
 export interface PropertyReport {
   readonly name: string;
+  /** The property's operator, such as `always` or `leadsTo`. */
   readonly kind: string;
   readonly status: (typeof STATUSES)[number];
-  /** The first level on which it was violated or met; for a lasso, that of its loop's start. */
+  /**
+   * The first BFS level at which the property was violated or met; for a lasso, its cycle's start.
+   */
   readonly depth: number | null;
   /**
-   * For a violated liveness property, the number of actions of its counterexample, and the number
-   * of those before its loop. Actions of a trace that the search continues do not count.
+   * For a violated liveness property: the lasso's total number of actions, and the number before
+   * its cycle. Actions of a trace given in `from` are not counted.
    */
   readonly lasso?: { readonly length: number; readonly loop: number };
 }
 
 /**
- * A fault of the model: a function that mutates its input, throws, is not deterministic, or returns
- * values outside the schema.
+ * A defect in the model: a function that mutates its input, throws, is not deterministic, or
+ * returns values outside its schema.
  */
 export interface Problem {
   readonly message: string;
-  /** The function at fault: `participant.Prepare`, `initial.participant`. */
+  /** The defective function, such as `participant.Prepare` or `initial.participant`. */
   readonly rule: string;
   /** The event that the rule was called with. */
   readonly event: string | null;
-  /** The path of the field that is wrong. */
+  /** The path of the offending field, if known. */
   readonly field: string | null;
+  /** The source location of the defect; null if unknown. */
   readonly source: string | null;
 }

@@ -1,4 +1,4 @@
-/** The public types of `scenes`: options and report. */
+/** The public types of `scenes`, which searches for indistinguishability (impossibility) proofs. */
 import type { Adversary, AskedLimits, CheckOptions, Json, Read, Stop, Verdict } from "./report.ts";
 
 export type ScenesOptions = Pick<
@@ -11,67 +11,83 @@ export interface ScenesReport extends Stop {
   readonly model: string;
   readonly parameters: Readonly<Record<string, Json>>;
   readonly adversary: Adversary | null;
-  /** `chain`: no decision rule can work. `no-chain`: some rule does. */
+  /**
+   * `chain`: indistinguishable runs prove that no decision rule works. `no-chain`: some rule does.
+   */
   readonly outcome: "chain" | "no-chain" | "vacuous" | "budget-exceeded";
   /** The verdict of `check` on the model's own decision rule. */
   readonly verdict: Verdict;
-  /** Properties that the model's own rule violates, or witnesses that it does not meet. */
+  /** Properties that the model's decision rule violates, and reachability goals that it misses. */
   readonly failing: readonly string[];
-  /** Properties that the verdict does not cover, as rounds do not support them. Absent if none. */
+  /** Properties skipped because synchronous rounds do not support them. Absent if none. */
   readonly notChecked?: readonly string[];
-  /** `givers` give the orders that the others have to obey; `readers` read and decide. */
+  /** The nodes that give the orders (the commanders, in the Byzantine generals problem). */
   readonly givers: readonly string[];
+  /** The nodes that receive messages and decide (the lieutenants). */
   readonly readers: readonly string[];
-  /** Distinct final situations: who the traitors are, which order was given, who has read what. */
+  /**
+   * The number of scenes: distinct combinations of Byzantine nodes, order given and final views.
+   */
   readonly scenes: number;
-  /** Distinct pairs of a loyal node and what it has read. */
+  /** The number of distinct views: pairs of a correct node and the messages it received. */
   readonly views: number;
+  /** The indistinguishability chain that proves impossibility; null if none was found. */
   readonly chain: readonly Scene[] | null;
-  /** Whether it is proved that no chain of this length has fewer lies per scene. */
+  /**
+   * Whether it is proved that no indistinguishability chain of this length has fewer lies per run.
+   */
   readonly minimal: boolean;
   /**
-   * All that traitors can do, as the cases that differ, if the model's own rule holds and the model
-   * says how its nodes vote; otherwise null.
+   * All Byzantine behaviours, grouped into cases up to symmetry. Null unless the model's decision
+   * rule is correct and the model declares how its nodes vote.
    */
   readonly cases: readonly Case[] | null;
-  /** Whether `cases` is null because they are too many to be told. */
+  /** Whether `cases` is null because there are too many to list. */
   readonly tooManyCases: boolean;
-  /** Distinct global states. */
+  /** The number of distinct global states. */
   readonly states: number;
-  /** States that the scenario's `within` leaves out. */
+  /** The number of states excluded by the scenario's `within` constraint. */
   readonly cut: number;
   readonly seconds: number;
 }
 
+/** A scene: one run of an indistinguishability chain, summarized by the nodes' final views. */
 export interface Scene {
   readonly traitors: readonly string[];
-  /** Null if a node that gives an order is a traitor. */
+  /** The order that the commander gave; null if the commander is Byzantine. */
   readonly order: string | null;
+  /** The number of Byzantine lies in this run. */
   readonly lies: number;
+  /** The lies that the Byzantine nodes send in this run. */
   readonly told: readonly Told[];
-  /** Everything that each loyal node has read. */
+  /** Each loyal (non-Byzantine) node's view: all messages that it received. */
   readonly views: Readonly<Record<string, Json>>;
-  /** A loyal node that has read the same in the next scene; null for the last. */
+  /**
+   * A correct node that cannot distinguish this run from the next in the chain; null for the last.
+   */
   readonly shared: string | null;
 }
 
 /**
- * One run, and the number of runs that are like it: they become equal to it when nodes are
- * exchanged for one another, or orders.
+ * A representative run, and the number of runs equivalent to it under permutations of nodes or of
+ * order values.
  */
 export interface Case extends Pick<Scene, "traitors" | "order"> {
   readonly runs: number;
-  /** The vote of each loyal node. */
+  /** Each loyal (non-Byzantine) node's vote tally and decision. */
   readonly votes: Readonly<Record<string, Ballot>>;
 }
 
+/** One node's vote tally and resulting decision. */
 export interface Ballot {
-  /** The votes that the node has counted, by the node that each is from. */
+  /** The votes that the node counted, by sender. */
   readonly counts: Readonly<Record<string, Json>>;
   readonly decides: Json;
 }
 
-/** A lie. */
+/**
+ * A lie: a Byzantine node's message, or silence, that differs from what a correct node would send.
+ */
 export interface Told extends Pick<Read, "from" | "message" | "truth"> {
   readonly round: number;
   readonly to: string;

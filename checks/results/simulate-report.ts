@@ -1,46 +1,49 @@
-/** Options and report of `simulate`. Scripts rely on the shape of the report. */
+/**
+ * The public option and report types of `simulate` (random testing). Scripts rely on these fields.
+ */
 import type { CheckOptions, CheckReport, Counterexample, Problem } from "./report.ts";
 
 export interface SimulateOptions extends Pick<
   CheckOptions,
   "scenario" | "bug" | "parameters" | "properties" | "timeout" | "signal"
 > {
-  /** Determines all schedules; 1 by default. */
+  /** The PRNG seed, which determines all schedules. Default: 1. */
   readonly seed?: number;
-  /** The number of schedules; 1,000 by default. */
+  /** The number of random schedules to run. Default: 1,000. */
   readonly runs?: number;
-  /** The most steps of one schedule; 200 by default. */
+  /** The maximum number of steps per schedule. Default: 200. */
   readonly steps?: number;
-  /** Called some thirty times a second, with the number of schedules played so far. */
+  /** Progress callback, called about 30 times a second with the number of schedules run so far. */
   readonly onRuns?: (done: number, seconds: number) => void;
 }
 
+/** The result of `simulate`. */
 export interface SimulateReport extends Pick<
   CheckReport,
   "version" | "model" | "digest" | "scenario" | "bug" | "parameters" | "seconds" | "assumptions"
 > {
   readonly verdict: "nothing-found" | "violated" | "budget-exceeded" | "invalid-model";
-  /** All properties that were checked. The verdict says nothing about others. */
+  /** All properties that were checked. The verdict does not cover any others. */
   readonly properties: readonly { readonly name: string }[];
   /**
-   * The liveness properties among them. They were checked only in states in which a run can stay
-   * for ever, and not on cycles.
+   * The liveness properties, which simulation checks only in states where a run can stay forever,
+   * not on cycles.
    */
   readonly partlyChecked: readonly { readonly name: string }[];
-  /** Properties that were asked for, and not checked at all. */
+  /** Properties that were requested but not checked at all. */
   readonly notChecked: readonly NotChecked[];
-  /** The violated property. */
+  /** The violated property; null if there is none. */
   readonly property: string | null;
   readonly random: {
     readonly seed: number;
     readonly runs: number;
-    /** Schedules that were played, including the one with the violation. */
+    /** The number of schedules that were run, including the one with the violation. */
     readonly done: number;
     readonly steps: number;
   };
   readonly coverage: RunCoverage;
   readonly stopped: "time" | "interrupt" | null;
-  /** Locally minimal: another one may be shorter. */
+  /** The shrunk counterexample. It is only locally minimal: a shorter one may exist. */
   readonly counterexample: Counterexample | null;
   readonly problem: Problem | null;
 }
@@ -50,7 +53,8 @@ export const NOT_CHECKED_REASONS = ["not-quiescent", "other-expected", "rounds"]
 export interface NotChecked {
   readonly name: string;
   /**
-   * - `not-quiescent`: it is checked in states in which a run can stay for ever, and no schedule
+   * The reason why the property was not checked:
+   * - `not-quiescent`: it is checked in states where a run can stay forever, and no schedule
    *   reached one that decides it;
    * - `other-expected`: the bug or the scenario is known to violate another property;
    * - `rounds`: its kind cannot be checked in synchronous rounds.
@@ -58,25 +62,26 @@ export interface NotChecked {
   readonly reason: (typeof NOT_CHECKED_REASONS)[number];
 }
 
-/** Coverage of all schedules as they were drawn, before any was minimised. */
+/** Coverage of all random schedules as generated, before any shrinking. */
 export interface RunCoverage {
+  /** The total number of steps in all schedules. */
   readonly steps: number;
-  /** The fewest steps of a schedule; `median` and `longest` count steps, too. */
+  /** The length of the shortest schedule, in steps. */
   readonly shortest: number;
   readonly median: number;
   readonly longest: number;
-  /** Distinct global states; counting stops at `MAX_STATES`. */
+  /** The number of distinct global states visited; counting stops at `MAX_STATES`. */
   readonly states: number;
-  /** Schedules that ended at rest: only a fault could have changed anything. */
+  /** The number of schedules that ended in a quiescent state, which only a fault could change. */
   readonly ended: number;
-  /** Lies and faults in all schedules. */
+  /** The total number of injected faults and Byzantine lies in all schedules. */
   readonly wrongs: number;
   /**
-   * Every rule of the model, and the number of times it fired. Schedules skip steps that change
-   * nothing: such a step counts once for each state in which it is enabled.
+   * The number of times that each rule fired. Schedules skip stuttering steps; such a step counts
+   * once for each state in which it is enabled.
    */
   readonly rules: readonly { readonly rule: string; readonly times: number }[];
-  /** For each witness, the number of schedules that met it. */
+  /** For each witness (reachability goal), the number of schedules that reached it. */
   readonly witnesses: readonly { readonly property: string; readonly runs: number }[];
 }
 

@@ -3,13 +3,13 @@ import type { Json, Message } from "./trace.ts";
 
 export interface StateGraph {
   readonly states: readonly GraphState[];
-  /** Self-loops are omitted. */
+  /** The edges of the state graph, without self-loops. */
   readonly transitions: readonly GraphTransition[];
 }
 
 export interface GraphState {
   readonly isInitial: boolean;
-  /** Whether it lies outside the scenario's `within`, and was not expanded. */
+  /** Whether the state violates the scenario's `within` constraint, and so was not expanded. */
   readonly isOutside: boolean;
   /** The properties that were first violated or met in this state. */
   readonly settles: readonly string[];
@@ -19,14 +19,14 @@ export interface GraphState {
     readonly up: boolean;
     readonly inbox: readonly Message[];
   }[];
-  /** Cut links. */
+  /** The network links that are severed by a partition in this state. */
   readonly cut: readonly (readonly [from: string, to: string])[];
 }
 
 export interface GraphTransition {
   readonly from: number;
   readonly to: number;
-  /** Null for partitions and heals. */
+  /** The node that acts; null for network partitions and heals. */
   readonly node: string | null;
   readonly action: string;
   /** The message, timer or other subject of the action. */

@@ -1,107 +1,117 @@
-/** The JSON form of traces. Trace files and scripts rely on it. */
+/** The JSON format of traces. Trace files and scripts rely on these fields. */
 
-/** The fields of a scenario that make a search visit fewer states for the same verdict. */
+/** The scenario options that enable state-space reductions: fewer states, same verdict. */
 export const REDUCTIONS = ["symmetric", "countsVotes", "lossy"] as const;
 export type Reduction = (typeof REDUCTIONS)[number];
 
+/** A trace: initial states and a sequence of steps. Also used for witnesses and samples. */
 export interface Counterexample {
   /**
-   * The number of actions; in rounds, of messages that loyal nodes read, noticed silences included.
+   * The number of actions. In synchronous rounds: the number of messages that correct nodes
+   * received, including detected omissions.
    */
   readonly length: number;
+  /** The number of lies: Byzantine messages or omissions that deviate from the protocol. */
   readonly lies: number;
+  /** The number of injected faults, such as crashes and message losses. */
   readonly faults: number;
+  /** The traitors (Byzantine nodes) in this run. */
   readonly traitors: readonly string[];
-  /** Whether it is proved that no trace has fewer lies, and none with as few lies is shorter. */
+  /** Whether the trace is proved minimal: first in the number of Byzantine lies, then in length. */
   readonly minimal: boolean;
   /**
-   * The initial state of every node. For a traitor, it is the state against which its lies are
-   * measured: a message is a lie if a loyal node in this state would not send it.
+   * The initial state of every node. For a traitor (Byzantine node) it is the baseline for counting
+   * lies: a message is a lie if a correct node in this state would not send it.
    */
   readonly initial: Readonly<Record<string, Json>>;
   /**
-   * For each loyal node with several initial states, the fields of its `initial` that could have
-   * been otherwise; absent if there is no such node.
+   * The nondeterministically chosen fields of `initial`, for each correct node with several initial
+   * states. Absent if there is no such node.
    */
   readonly chosen?: Readonly<Record<string, Json>>;
   /** Nodes that are down before the first step; absent if there are none. */
   readonly down?: readonly string[];
-  /** Nodes that are cut off from all others before the first step; absent if there are none. */
+  /** Nodes that are partitioned from the rest before the first step; absent if there are none. */
   readonly apart?: readonly string[];
-  /** Reductions of the scenario that this trace is run without; absent if there are none. */
+  /** The scenario's state-space reductions that were disabled for this trace; absent if none. */
   readonly without?: readonly Reduction[];
-  /** For each node, which arrays in its states are lists and maps; absent in older traces. */
+  /** For each node, which JSON arrays in its state are lists or maps; absent in older traces. */
   readonly arrays?: Readonly<Record<string, ArrayKinds>>;
   /** Messages in flight before the first step. */
   readonly sent: readonly Message[];
   readonly steps: readonly Step[];
-  /** Messages in flight after the last step; always empty in rounds. */
+  /** Messages in flight after the last step; always empty in synchronous rounds. */
   readonly pending: readonly Message[];
   /**
-   * The path for `replay --path`: the index of the initial state, then that of each action among
-   * the enabled ones in canonical order, joined by dots. Null if the actions were not numbered.
+   * The argument for `replay --path`: the index of the initial state, then each action's index
+   * among the enabled ones in canonical order, joined by dots. Null if the actions were not
+   * numbered.
    */
   readonly path: string | null;
-  /** The explanation of the end; null in older traces. */
+  /** Explains why the trace violates or meets its property; null in older traces. */
   readonly why: Why | null;
   /**
-   * For a run without end, the number of steps before its loop: the steps after them repeat for
-   * ever. It is the number of all steps if nothing more happens. Absent if the run is no loop.
+   * For a lasso, the length of the prefix: the remaining steps repeat forever. Equals the total
+   * number of steps if the run ends by stuttering. Absent for other traces.
    */
   readonly loop?: number;
-  /** For a state from which a goal is out of reach for ever; otherwise absent. */
+  /** Set if the trace ends in a state from which a goal is unreachable (`alwaysPossible`). */
   readonly trap?: Trap;
 }
 
-/** A state from which a goal cannot be reached any more. */
+/** Explains an `alwaysPossible` violation: a state from which the goal is unreachable. */
 export interface Trap {
-  /** Rules that can fire there again and again, as `role.Tag`; none if all comes to an end. */
+  /** Rules that can still fire infinitely often, as `role.Tag`; empty if all runs terminate. */
   readonly goesOn: readonly string[];
-  /** The shortest way to the goal from the last state that had one; null if there is no such. */
+  /**
+   * A shortest path to the goal from the last state of the trace that had one; null if none did.
+   */
   readonly wayOut: {
-    /** The number of steps of the trace before that state. */
+    /** The number of trace steps before the last state from which the goal was reachable. */
     readonly after: number;
     readonly steps: readonly Step[];
   } | null;
-  /** The kind of step that could still lead to the goal; absent if that is unknown. */
+  /** Whether a fault or a Byzantine lie could still lead to the goal; absent if unknown. */
   readonly escape?: "fault" | "lie" | "none";
 }
 
 /**
- * Kinds of arrays by path, where `*` stands for any index or key. Arrays that are not listed are
- * sets.
+ * Marks JSON arrays as lists or maps, by path; `*` matches any index or key. Arrays that are not
+ * listed are sets.
  */
 export type ArrayKinds = Readonly<Record<string, "list" | "map">>;
 
-/** Explains why a trace ends in a violation, or with a witness that is met. */
+/** Explains why a trace violates a property, or meets a witness (reachability goal). */
 export interface Why {
-  /** The property that is violated, or the witness that is met. */
+  /** The property that is violated, or the reachability goal that is met. */
   readonly property: string;
   readonly kind: string;
-  /** The place of its predicate: `models/commit/two-phase-commit.ts:188`. */
+  /** The source location of the property's predicate: `models/commit/two-phase-commit.ts:188`. */
   readonly source: string | null;
-  /** The fewest nodes that violate it by themselves, as if there were no others. */
+  /** A smallest set of nodes whose states alone violate the property. */
   readonly nodes: readonly string[];
   /**
-   * The values that the property observes of these nodes at the end, and of the history (`node` is
-   * null).
+   * The values that the property observes in the last state, for each node in `nodes` and for the
+   * history variable (`node` is null).
    */
   readonly seen: readonly { readonly node: string | null; readonly value: Json }[];
   /**
-   * For each judged property, whether it holds, or is met, after 0, 1, 2, ... steps. For a liveness
-   * property, false means pending. An `alwaysPossible` is listed only if the trace violates it.
+   * Each checked property's truth value after 0, 1, 2, ... steps. For a liveness property, false
+   * means that an obligation is pending. An `alwaysPossible` is listed only if the trace violates
+   * it.
    */
   readonly truths: readonly {
     readonly property: string;
     readonly kind: string;
     readonly holds: readonly boolean[];
   }[];
-  /** The causal past of the end: step numbers from 1 on, ascending. */
+  /** The steps in the causal past of the trace's outcome, as ascending one-based numbers. */
   readonly past: readonly number[];
-  /** For each node, the last step of every other node in its causal past; 0: none. */
+  /** Vector clocks: for each node, every other node's last step in its causal past, or 0. */
   readonly heard: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
+/** A message in flight, with its sender and receiver. */
 export interface Message {
   readonly from: string;
   readonly to: string;
@@ -112,13 +122,14 @@ export interface Message {
 /** A message that leaves the network as a side effect of a step. */
 export interface Vanished extends Message {
   /**
-   * `replaced`: by a newer one, in a `latest` network. `obsolete`: as the model claims. `reset`:
-   * its receiver is down, in a scenario with `resetsLinks`.
+   * Why the message was removed: `replaced` by a newer one in a `latest` network, declared
+   * `obsolete` by the model, or `reset` because its receiver is down and the scenario has
+   * `resetsLinks`.
    */
   readonly reason: "replaced" | "obsolete" | "reset";
 }
 
-/** All kinds of actions. */
+/** All kinds of actions that a trace can contain. */
 export const ACTION_KINDS = [
   "deliver",
   "discard",
@@ -138,62 +149,65 @@ export const ACTION_KINDS = [
 ] as const;
 export type ActionKind = (typeof ACTION_KINDS)[number];
 
-/** One message that a node reads in its turn, or a silence that it notices instead. */
+/** A message that a node receives in a synchronous round, or the omission of an expected one. */
 export interface Read {
   readonly from: string;
-  /** Null for a silence: a loyal node would have sent something. */
+  /** The message received; null for an omission, where a correct node would have sent one. */
   readonly message: { readonly tag: string; readonly payload: Json } | null;
-  /** The rule that fired, as `role.Tag`; null if it was not enabled, and for a silence. */
+  /** The rule that fired, as `role.Tag`; null if it was not enabled, or the message was omitted. */
   readonly rule: string | null;
+  /** The section of the paper that the rule cites. */
   readonly section: string | null;
+  /** The rule's source location; null if unknown. */
   readonly source: string | null;
+  /** Whether this differs from what a correct sender would have sent. */
   readonly lie: boolean;
-  /** For a lie, the message that a loyal node would have sent instead; null if none. */
+  /** For a Byzantine lie, the message that a correct node would have sent; null if none. */
   readonly truth: { readonly tag: string; readonly payload: Json } | null;
 }
 
+/** One action of a trace, with its effects. */
 export interface Step {
   readonly action: ActionKind;
   /** The node that acts or is affected; null for partitions and heals. */
   readonly node: string | null;
   /** The sender of the message that is delivered, discarded, dropped or duplicated. */
   readonly from: string | null;
-  /** The message, timer or request with its fields; null for crashes and turns. */
+  /** The message, timer or request with its fields; null for crashes and synchronous turns. */
   readonly message: { readonly tag: string; readonly payload: Json } | null;
   /** The rule that fired, as `role.Tag`. */
   readonly rule: string | null;
   /** The section of the paper that the rule cites. */
   readonly section: string | null;
-  /** The place of the rule: `models/commit/two-phase-commit.ts:88`. */
+  /** The rule's source location: `models/commit/two-phase-commit.ts:88`. */
   readonly source: string | null;
-  /** Whether the node reads a lie. */
+  /** Whether the node receives a lie: a message that a correct sender would not have sent. */
   readonly lie: boolean;
-  /** For a turn, its round from 0 on, and the messages read before the node's `Round` rule. */
+  /** The zero-based round number in a synchronous model; otherwise null. */
   readonly round: number | null;
+  /** In a synchronous round, the messages that the node receives before its `Round` rule runs. */
   readonly reads: readonly Read[];
   /** The state of the node after the step. */
   readonly state: Json;
+  /** The messages that the node sends in this step. */
   readonly sends: readonly Sent[];
-  /**
-   * For a delivery in a lossy queue, the earlier messages that never arrive; absent if there are
-   * none.
-   */
+  /** For a delivery from a lossy FIFO queue, the earlier messages that are lost; absent if none. */
   readonly lost?: readonly { readonly tag: string; readonly payload: Json }[];
   /**
-   * Where votes are counted, the senders of equal votes that count before this one; absent if there
-   * are none.
+   * With `countsVotes`, the senders of the identical votes counted before this one; absent if none.
    */
   readonly counted?: readonly string[];
-  /** Undelivered messages that are no longer in flight after the step; absent if there are none. */
+  /** Messages that the step removes from the network without delivering them; absent if none. */
   readonly vanished?: readonly Vanished[];
   /** The sends that were lost because the node crashed during the step; null if it did not. */
   readonly unsent: readonly Sent[] | null;
-  /** For a partition, the nodes on the side that is cut off. */
+  /** For a network partition, the nodes on the side that is cut off. */
   readonly side: readonly string[];
-  /** For a joint step, the other participants with their states after it. */
+  /** For a joint (multi-node) step, the other participants and their resulting states. */
   readonly partners: readonly { readonly node: string; readonly state: Json }[];
 }
 
+/** A message sent in a step; the sender is the step's node. */
 export interface Sent {
   readonly to: string;
   readonly tag: string;

@@ -1,4 +1,4 @@
-/** The answer of `witness`, in the shape that scripts rely on. */
+/** The public result type of `witness` (a reachability query). Scripts rely on these fields. */
 import type { CheckReport, Counterexample } from "./report.ts";
 
 export interface WitnessReport extends Pick<
@@ -20,11 +20,11 @@ export interface WitnessReport extends Pick<
 > {
   readonly property: string;
   readonly status: "met" | "not-met" | "unknown";
-  /** A shortest way there, told as a counterexample is. */
+  /** A shortest trace to the goal, in the format of a counterexample; null if none was found. */
   readonly witness: Counterexample | null;
 }
 
-/** Makes it of the report of a check that sought a witness. */
+/** Converts the report of a check run with `seek` to a `WitnessReport`. */
 export const witnessOf = (report: CheckReport, property: string): WitnessReport => {
   const { version, model, digest, scenario, bug, parameters, counterexample } = report;
   const { states, generated, depth, seconds, stopped, memoryLimit, assumptions, fallbacks } =

@@ -1,4 +1,4 @@
-/** Room for what is found: what is asked for, what it costs, and what comes of having none. */
+/** Tests array growth: the capacities requested, their memory cost, and out-of-memory errors. */
 import { describe, expect, it } from "vitest";
 import { OutOfMemory } from "../../checks/base/errors.ts";
 import { hashTwo } from "../../checks/base/memory/hash.ts";
@@ -9,8 +9,8 @@ import { tablesOf } from "../../checks/engine/states/tables.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import { counter } from "../support/toys.ts";
 
-describe("room", () => {
-  /** On a machine with room for so much, and no more: what was asked for, and what was got. */
+describe("array growth", () => {
+  /** The capacities that are requested when allocations larger than `most` fail. */
   const askedFor = (before: number, needed: number, most: number): readonly number[] => {
     const asked: number[] = [];
     withRoom(before, needed, (room) => {
@@ -20,7 +20,7 @@ describe("room", () => {
     return asked;
   };
 
-  it("is reserved far ahead, or only doubled if that is too much", () => {
+  it("reserves ample capacity, and falls back to doubling if that fails", () => {
     expect(askedFor(2 ** 10, 2 ** 10 + 1, Infinity)).toEqual([2 ** 13]);
     expect(askedFor(2 ** 20, 2 ** 20 + 1, Infinity)).toEqual([2 ** 26]);
     expect(askedFor(2 ** 20, 2 ** 20 + 1, 2 ** 25)).toEqual([2 ** 26, 2 ** 21]);
@@ -28,19 +28,19 @@ describe("room", () => {
     expect(askedFor(2 ** 20, 2 ** 23, 2 ** 25)).toEqual([2 ** 26, 2 ** 23]);
   });
 
-  it("is out of memory if even doubling fails", () => {
+  it("throws OutOfMemory if even doubling fails", () => {
     expect(() => askedFor(2 ** 20, 2 ** 20 + 1, 2 ** 20)).toThrow(OutOfMemory);
   });
 
-  it("passes other errors on", () => {
+  it("propagates other errors", () => {
     const fail = (): never => {
-      throw new TypeError("no room was asked for");
+      throw new TypeError("not an allocation failure");
     };
     expect(() => withRoom(1, 2, fail)).toThrow(TypeError);
   });
 });
 
-describe("a store of rows of two words", () => {
+describe("a store of two-word packed states", () => {
   const layout = layoutFor([2 ** 12, 2 ** 12], [], 2);
   const storeOf = (size: number): Store => {
     const store = new Store(layout);
@@ -49,24 +49,24 @@ describe("a store of rows of two words", () => {
     return store;
   };
 
-  it("needs nine bytes for each row while it has capacity", () => {
+  it("needs nine bytes per state while it has capacity", () => {
     expect(storeOf(0).bytesFor(600)).toBe(9 * 600);
     expect(storeOf(500).bytesFor(100)).toBe(9 * 100);
   });
 
-  it("needs four more bytes for each slot when the visited set is rebuilt", () => {
+  it("needs four more bytes per slot when the visited set is rehashed", () => {
     expect(storeOf(0).bytesFor(700)).toBe(9 * 700 + 4 * 2 ** 11);
     expect(storeOf(0).bytesFor(1_000)).toBe(9 * 1_000 + 4 * 2 ** 11);
   });
 
-  it("needs a copy of all rows when they outgrow their capacity", () => {
+  it("needs a copy of all states when they exceed its capacity", () => {
     expect(storeOf(500).bytesFor(600)).toBe(9 * (500 + 600) + 4 * 2 ** 11);
     expect(storeOf(500).bytesFor(2_000)).toBe(9 * (500 + 2_000) + 4 * 2 ** 12);
   });
 });
 
 describe("a node", () => {
-  it("with more states than intern ids is out of memory", () => {
+  it("throws OutOfMemory when its local states exceed the range of intern ids", () => {
     const { cells } = tablesOf(instanceOf(counter({}), {}), false);
     const table = cells[0]!;
     const last = 2 ** 30 - 1;

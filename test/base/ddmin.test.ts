@@ -3,9 +3,9 @@ import { minimal } from "../../checks/base/ddmin.ts";
 
 const upTo = (length: number): readonly number[] => Array.from({ length }, (_, at) => at);
 
-describe("a minimised run", () => {
+describe("delta debugging", () => {
   it.each([[[]], [[0]], [[63]], [[3, 17, 40]], [upTo(64)]])(
-    "keeps only the needed items: %j",
+    "keeps only the items needed for the failure: %j",
     (needed) => {
       const shows = (items: readonly number[]) =>
         needed.every((one) => items.includes(one)) ? items : null;
@@ -13,8 +13,8 @@ describe("a minimised run", () => {
     },
   );
 
-  it("is locally minimal: no single item can be removed, though two together might", () => {
-    // Any two neighbours may go, and what rests on an earlier item goes with it.
+  it("returns a 1-minimal result: no single item can be removed", () => {
+    // The failure needs an odd number of items; removing an item also drops its dependent.
     const shows = (items: readonly number[]) => {
       const kept = items.filter((item) => item % 4 === 0 || items.includes(item - 1));
       return kept.length % 2 === 1 ? kept : null;
@@ -23,7 +23,7 @@ describe("a minimised run", () => {
     for (const [at] of least.entries()) expect(shows(least.toSpliced(at, 1))).toBeNull();
   });
 
-  it("is given up when it would take too long", () => {
+  it("stops at its work limit", () => {
     let played = 0;
     const shows = (items: readonly number[]) => {
       played += items.length;

@@ -15,28 +15,28 @@ const memoOf = (call: (state: object, message: object) => boolean) => {
       return call(state, message);
     },
   );
-  const answers = states.map((_, state) => messages.map((__, one) => memo.answer(state, one)));
-  return { answers, calls };
+  const results = states.map((_, state) => messages.map((__, one) => memo.answer(state, one)));
+  return { results, calls };
 };
 
 const isOlder = (state: object, message: object): boolean =>
   (message as { term: number }).term < (state as { term: number }).term;
 const expected = states.map((state) => messages.map((message) => isOlder(state, message)));
 
-describe("a function that is memoised by the fields that it reads", () => {
-  it("is called once for all records that agree in these", () => {
-    // 3 terms of states, 2 of messages, and the first call, which told what is read.
-    expect(memoOf(isOlder)).toEqual({ answers: expected, calls: 6 });
+describe("a function memoized by the fields that it reads", () => {
+  it("is called once per combination of the values that it reads", () => {
+    // One call for each pair of 3 state terms and 2 message terms.
+    expect(memoOf(isOlder)).toEqual({ results: expected, calls: 6 });
   });
 
-  it("answers for each record if it reads all of them", () => {
-    const { answers, calls } = memoOf((state, message) => isOlder({ ...state }, { ...message }));
-    expect(answers).toEqual(expected);
+  it("is called for every pair of records if it reads all fields", () => {
+    const { results, calls } = memoOf((state, message) => isOlder({ ...state }, { ...message }));
+    expect(results).toEqual(expected);
     expect(calls).toBe(states.length * messages.length);
   });
 
-  it("may refuse the proxies that watch it", () => {
-    const { answers } = memoOf((state, message) => isOlder(structuredClone(state), message));
-    expect(answers).toEqual(expected);
+  it("returns correct results even if it throws on a Proxy", () => {
+    const { results } = memoOf((state, message) => isOlder(structuredClone(state), message));
+    expect(results).toEqual(expected);
   });
 });

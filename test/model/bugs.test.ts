@@ -1,4 +1,4 @@
-/** Variants of a model: what they replace, and which property then decides. */
+/** Tests injected bugs: the model parts they replace, and which property decides the verdict. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
@@ -29,7 +29,7 @@ const { model, observe, rules, to } = vocabulary({
 const counts = observe({ voter: ({ count }) => count });
 const passing = observe({ teller: ({ votes, passed }) => ({ votes: votes.size, passed }) });
 
-/** Voters say aye as they start, and then count up to the parameter `most`, in vain. */
+/** A toy model: voters vote aye at startup, then count up to the parameter `most`. */
 const vote = model({
   name: "vote",
   source: "a show of hands",
@@ -83,7 +83,7 @@ const vote = model({
   },
 });
 
-describe("a bug", () => {
+describe("an injected bug", () => {
   it("runs in the scenario that it names, unless another is chosen", async () => {
     expect(await check(vote, { bug: "one-is-enough" })).toMatchObject({
       scenario: "three",
@@ -92,7 +92,7 @@ describe("a bug", () => {
     expect((await check(vote, { bug: "one-is-enough", scenario: "two" })).scenario).toBe("two");
   });
 
-  it("is judged by its own property; another that breaks earlier is reported", async () => {
+  it("is checked against its own property; earlier violations of others are reported", async () => {
     const report = await check(vote, { bug: "counts-too-far" });
     expect(report).toMatchObject({ verdict: "violated", property: "below-four" });
     expect(report.counterexample?.length).toBe(4);
@@ -102,7 +102,7 @@ describe("a bug", () => {
     });
   });
 
-  it("is judged by the chosen properties, if there are any", async () => {
+  it("is checked against the selected properties, if any", async () => {
     const report = await check(vote, { bug: "counts-too-far", properties: ["below-two"] });
     expect(report).toMatchObject({ verdict: "violated", property: "below-two" });
     expect(stepsOf(report)).toEqual(["voter1 request Add", "voter1 request Add"]);
@@ -121,7 +121,7 @@ describe("a bug", () => {
     expect(forgetful).toMatchObject({ verdict: "holds-within-bounds", states, generated, depth });
   });
 
-  it("without a violation is not vacuous because of missed witnesses", async () => {
+  it("without a violation is not reported as vacuous for unreached goals", async () => {
     const report = await check(vote, { bug: "forgetful", scenario: "three" });
     expect(report).toMatchObject({ verdict: "holds-within-bounds" });
   });
@@ -135,7 +135,7 @@ describe("the choice of a scenario", () => {
     });
   });
 
-  it("allows other parameters, and then nothing is out of reach", async () => {
+  it("allows overriding parameters, which disables outOfReach", async () => {
     const met = await check(vote, { parameters: { most: 2 }, properties: ["two-are-counted"] });
     expect(statusOf(met)).toEqual({ "two-are-counted": "met at 3" });
     const missed = await check(vote, { parameters: { voters: 2 } });
@@ -147,7 +147,7 @@ describe("the choice of a scenario", () => {
     [{ bug: "forgetfull" }, 'unknown bug "forgetfull" of vote; did you mean "forgetful"?'],
     [{ properties: ["pases"] }, 'unknown property "pases" of vote; did you mean "passes"?'],
     [{ parameters: { voter: 2 } }, 'unknown parameter "voter" of vote; did you mean "voters"?'],
-  ])("refuses an unknown name: %o", async (options, message) => {
+  ])("rejects an unknown name: %o", async (options, message) => {
     const asked = check(vote, options);
     await expect(asked).rejects.toThrow(UsageError);
     await expect(check(vote, options)).rejects.toThrow(message);

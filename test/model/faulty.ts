@@ -1,4 +1,4 @@
-/** A model in which one part can be replaced by another that is wrong. */
+/** A test model in which any one part can be replaced by an invalid one. */
 import { Schema as S } from "@effect/schema";
 import { become, int, list, NodeId, vocabulary } from "../../models/language/protocol.ts";
 import type { Model, Outcome } from "../../models/language/protocol.ts";
@@ -30,11 +30,11 @@ export const first = {
   nested: { deep: { flag: false } },
 };
 
-/** The model language without types, as in plain JavaScript. */
+/** An untyped rule, as a plain JavaScript user might write it. */
 type Loose = (state: never, event: never, context: never) => unknown;
 type Parts = { readonly rule?: Loose } & { readonly [P in keyof Model]?: unknown };
 
-/** A node that has had one message, and reacts to it by the rule; or another part that is wrong. */
+/** Checks a model whose node handles one message with `rule`, with any other parts overridden. */
 export const asked = ({ rule = () => null, ...parts }: Parts) => {
   const sound = model({
     name: "sound",

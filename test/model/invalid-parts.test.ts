@@ -1,11 +1,11 @@
-/** Faulty parts of a model, other than rules, are reported by name. */
+/** Invalid parts of a model, other than rules, are reported by name. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { always, become, vocabulary } from "../../models/language/protocol.ts";
 import { check } from "../../checks/index.ts";
 import { asked, first, observe } from "./faulty.ts";
 
-describe("a faulty part of a model", () => {
+describe("an invalid part of a model", () => {
   const throws = () => {
     throw new Error("not today");
   };
@@ -27,7 +27,7 @@ describe("a faulty part of a model", () => {
       "node",
     ],
     [
-      "a population of halves",
+      "a fractional population",
       { population: () => ({ node: 0.5, mute: 1 }) },
       "population",
       "node",
@@ -40,17 +40,12 @@ describe("a faulty part of a model", () => {
       "state.log",
     ],
     [
-      "an initial list that is none",
+      "initial states that are not a list",
       { initial: { node: () => become(first), mute } },
       "initial.node",
       null,
     ],
-    [
-      "an initial state that is none",
-      { initial: { node: () => [null], mute } },
-      "initial.node",
-      null,
-    ],
+    ["a null initial state", { initial: { node: () => [null], mute } }, "initial.node", null],
     ["an initial function that throws", { initial: { node: throws, mute } }, "initial.node", null],
     ["no initial function", { initial: { node: () => [become(first)] } }, "initial.mute", null],
     ["a missing rule", { rules: { node: {}, mute: hums } }, "node.Note", null],
@@ -62,7 +57,12 @@ describe("a faulty part of a model", () => {
       null,
     ],
     ["a recorder that throws", record(throws), "history.node.Note", null],
-    ["a recorder that strays", record(() => ({ total: 3 })), "history.node.Note", "history.total"],
+    [
+      "a recorder that violates its schema",
+      record(() => ({ total: 3 })),
+      "history.node.Note",
+      "history.total",
+    ],
     [
       "a recorder that mutates",
       record((past: { total: number }) => (past.total++, past)),
@@ -70,7 +70,7 @@ describe("a faulty part of a model", () => {
       "total",
     ],
     [
-      "an initial history that strays",
+      "an initial history that violates its schema",
       { ...record(null), history: { initial: { total: -1 }, record: {} } },
       "history",
       "initial.total",
@@ -98,8 +98,8 @@ describe("a faulty part of a model", () => {
   });
 });
 
-// What types forbid, where there is a compiler.
-describe("an ambiguous part of a model", () => {
+// These are mostly type errors in TypeScript, but JavaScript users need runtime checks.
+describe("an ill-typed part of a model", () => {
   const predicate = async () => false;
   const observed = (look: unknown) => ({
     properties: { odd: always({ node: look } as ReturnType<typeof observe>, () => true) },
@@ -112,32 +112,29 @@ describe("an ambiguous part of a model", () => {
 
   it.each([
     ["an asynchronous observation", observed(async () => 1)],
-    ["an observation of a date, which is no small value", observed(() => new Date(0))],
+    ["an observation of a date, which is not plain data", observed(() => new Date(0))],
     ["an observation of a big integer", observed(() => 1n)],
   ])("is invalid: %s", async (_, parts) => {
     expect(await answerTo(parts)).toBe("invalid-model");
   });
 
   it.each([
-    ["no way to start", { initial: { node: () => [], mute: () => [become({})] } }],
+    ["no initial state", { initial: { node: () => [], mute: () => [become({})] } }],
     ["a population that throws", { population: () => expect.unreachable() }],
-    ["a population that is none", { population: () => undefined }],
+    ["an undefined population", { population: () => undefined }],
     ["an asynchronous predicate", { properties: { odd: always({}, predicate as never) } }],
     [
-      "an observation of a role that is none",
+      "an observation of an unknown role",
       { properties: { odd: always({ n: () => 1 }, () => true) } },
     ],
     ["an unknown network", { scenarios: { only: { parameters: { size: 1 }, network: "tcp" } } }],
+    ["an unknown scenario option", { scenarios: { only: { parameters: { size: 1 }, crahes: 1 } } }],
     [
-      "a part of a scenario that is none",
-      { scenarios: { only: { parameters: { size: 1 }, crahes: 1 } } },
-    ],
-    [
-      "an expected verdict that is none",
+      "an unknown expected verdict",
       { scenarios: { only: { parameters: { size: 1 }, expect: { verdict: "holds" } } } },
     ],
     [
-      "an expected property that is none",
+      "an unknown expected property",
       {
         scenarios: {
           only: { parameters: { size: 1 }, expect: { verdict: "violated", property: "x" } },
@@ -146,10 +143,10 @@ describe("an ambiguous part of a model", () => {
     ],
     ["no scenario at all", { scenarios: {} }],
     [
-      "a witness out of reach that is none",
+      "an unknown name in outOfReach",
       { scenarios: { only: { parameters: { size: 1 }, outOfReach: ["x"] } } },
     ],
-  ])("is invalid or refused: %s", async (_, parts) => {
+  ])("is reported as invalid or as a usage error: %s", async (_, parts) => {
     expect(["invalid-model", "UsageError"]).toContain(await answerTo(parts));
   });
 

@@ -1,4 +1,4 @@
-/** A rule that is at fault is told by name, with the event and the field. */
+/** An invalid rule is reported by name, with the event and the offending field. */
 import { describe, expect, it } from "vitest";
 import { always, become, type NodeId } from "../../models/language/protocol.ts";
 import { asked, first, observe, to } from "./faulty.ts";
@@ -27,7 +27,7 @@ describe("a rule that mutates", () => {
     ["a map", ({ votes }) => votes.set("node", 1), "state.votes"],
     ["a map, where it deletes", ({ votes }) => votes.delete("node"), null],
     ["its event", (_, event) => (event.n = 2), "event.n"],
-    ["what its event holds", (_, { tags }) => tags.push("y"), "event.tags"],
+    ["an array in its event", (_, { tags }) => tags.push("y"), "event.tags"],
     ["its context", (_, __, { peers }) => peers.push("stranger"), null],
     ["its state by a new field", (state) => Object.assign(state, { more: 1 }), "state.more"],
   ])("%s is invalid", async (_, change, field) => {
@@ -55,7 +55,7 @@ describe("an impure rule", () => {
       counterexample: null,
       problem: { message: "it throws: not today", rule: "node.Note", event: EVENT, field: null },
     });
-    expect(report.problem?.source).toMatch(/test\/engine\/invalid-rules\.test\.ts:\d+$/);
+    expect(report.problem?.source).toMatch(/test\/model\/invalid-rules\.test\.ts:\d+$/);
   });
 
   it("that throws a value other than an error is invalid", async () => {
@@ -147,11 +147,11 @@ describe("a send that cannot be delivered", () => {
   const sound = { n: 1, tags: [] };
 
   it.each([
-    ["to a node that is none", ["nobody"], "Note", "it sends Note to nobody"],
+    ["to an unknown node", ["nobody"], "Note", "it sends Note to nobody"],
     ["to a role that does not receive it", ["mute"], "Note", "it sends Note to mute"],
-    ["of a tag that is none", ["node"], "Letter", "it sends Letter to node"],
+    ["of an unknown tag", ["node"], "Letter", "it sends Letter to node"],
     ["of a request", ["mute"], "Hum", "it sends Hum to mute"],
-    ["to two, of whom one is none", ["node", "nobody"], "Note", "Note to nobody"],
+    ["to two nodes, one of them unknown", ["node", "nobody"], "Note", "Note to nobody"],
   ])("%s is invalid", async (_, receivers, tag, message) => {
     const { verdict, problem } = await sending(receivers, tag, sound);
     expect(verdict).toBe("invalid-model");

@@ -1,4 +1,6 @@
-/** Misspelt names that functions of a model read are reported, with the place of the function. */
+/**
+ * Misspelt field names that a model's functions read are reported with their source location.
+ */
 import { inspect } from "node:util";
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
@@ -39,11 +41,11 @@ const walk = (more: Partial<Model> = {}, read: (context: Odd) => unknown = () =>
   ...more,
 });
 
-/** Without their places. */
+/** Checks a model and returns its warnings about misspelt names, without source locations. */
 const misreadIn = async (odd: Model): Promise<readonly string[]> => {
   const { misread, problem } = await check(odd);
   expect(problem).toBeNull();
-  return misread.map((slip) => slip.replace(/^test.engine.misread\.test\.ts:\d+: /, ""));
+  return misread.map((slip) => slip.replace(/^test.model.misread\.test\.ts:\d+: /, ""));
 };
 
 describe("a misspelt name is reported", () => {
@@ -57,11 +59,11 @@ describe("a misspelt name is reported", () => {
     expect(await misreadIn(walk({}, read))).toEqual([message]);
   });
 
-  it("with its place, and changes no verdict: it may be absent on purpose", async () => {
+  it("with its location, but does not change the verdict", async () => {
     const report = await check(walk({}, ({ parameters }) => parameters!["stesp"] ?? 3));
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states: 3 });
     expect(report.misread).toEqual([
-      expect.stringMatching(/^test.engine.misread\.test\.ts:\d+: parameters has no stesp; /),
+      expect.stringMatching(/^test.model.misread\.test\.ts:\d+: parameters has no stesp; /),
     ]);
   });
 

@@ -1,4 +1,4 @@
-/** Sets and maps in observations, at any depth. */
+/** Tests that properties can observe sets and maps, at any nesting depth. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
@@ -20,7 +20,7 @@ const { model, observe, rules } = vocabulary({
   },
 });
 
-/** One node takes a and b, in any order. */
+/** A toy model in which one node adds the items a and b to a set, in either order. */
 const taking = (claim: Property): Model =>
   model({
     name: "taking",
@@ -39,20 +39,20 @@ const taking = (claim: Property): Model =>
 
 const small = { verdict: "violated", property: "claim", depth: 3 };
 
-describe("a property sees", () => {
-  it("a set, with its own methods", async () => {
+describe("a property observes", () => {
+  it("a set as a real Set", async () => {
     const got = observe({ node: ({ got }) => got });
     const claim = always(got, ({ node: [one] }) => !(one!.has("a") && one!.size > 1));
     expect(await check(taking(claim))).toMatchObject(small);
   });
 
-  it("a map, in a list in a record", async () => {
+  it("a map nested in a list in a record", async () => {
     const got = observe({ node: ({ got }) => ({ in: [new Map([...got].map((it) => [it, 1]))] }) });
     const claim = always(got, ({ node: [one] }) => !(one!.in[0]!.get("b") && one!.in[0]!.get("a")));
     expect(await check(taking(claim))).toMatchObject(small);
   });
 
-  it("no difference between sets, maps and records with another insertion order", async () => {
+  it("equal values for sets, maps and records that differ only in insertion order", async () => {
     let turn = 0;
     const inTurn = <T>(parts: readonly T[]): readonly T[] =>
       turn++ % 2 === 0 ? parts : parts.toReversed();
@@ -74,12 +74,12 @@ describe("a property sees", () => {
     expect((await check(still)).verdict).not.toBe("violated");
   });
 
-  it("no instances of classes, which are reported by field", async () => {
+  it("no class instances; they are reported with their field", async () => {
     const dated = observe({ node: () => ({ at: [new Date(0) as never] }) });
     expect((await check(taking(always(dated, () => true)))).problem).toMatchObject({
       rule: "observation of node",
       field: "at[0]",
-      message: expect.stringMatching(/^it sees an object of the class Date, which is no small/),
+      message: expect.stringMatching(/^it returns an object of the class Date, which is not plain/),
     });
   });
 });

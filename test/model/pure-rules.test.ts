@@ -1,4 +1,4 @@
-/** A rule that reads more than it is given is found: clock, dice, and what others have written. */
+/** Tests detection of impure rules, which read the clock, random numbers or shared variables. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { always, become, int, vocabulary, type NodeId } from "../../models/language/protocol.ts";
@@ -10,7 +10,7 @@ const { model, observe, rules } = vocabulary({
 });
 const ranks = observe({ node: ({ rank }) => rank });
 
-/** Each of three nodes takes its rank once. */
+/** Checks a toy model in which each of three nodes sets its rank once, using `rankOf`. */
 const ranked = (rankOf: (self: NodeId) => number, seen?: () => boolean) =>
   check(ranks3(rankOf, seen));
 
@@ -30,15 +30,15 @@ const ranks3 = (rankOf: (self: NodeId) => number, seen = (): boolean => true) =>
   });
 
 describe("determinism", () => {
-  const CLOCK = "it is not deterministic: its answer depends on the clock";
-  const DICE = "it is not deterministic: its answer depends on Math.random";
+  const CLOCK = "it is not deterministic: its result depends on the clock";
+  const DICE = "it is not deterministic: its result depends on Math.random";
 
   it.each<[string, () => number, string]>([
     ["the millisecond", () => Date.now() % 3, CLOCK],
     ["the hour", () => (new Date().getHours() < 12 ? 0 : 1), CLOCK],
     ["the second, as text", () => Number(Date().slice(23, 24)) % 2, CLOCK],
     ["how long the process has run", () => Math.floor(performance.now() / 1000) % 2, CLOCK],
-    ["dice that seldom tell", () => Number(Math.random() < 0.01), DICE],
+    ["a rare random event", () => Number(Math.random() < 0.01), DICE],
   ])("is violated by a rule that depends on %s", async (_, rankOf, message) => {
     for (let time = 0; time < 5; time++)
       expect((await ranked(rankOf)).problem).toMatchObject({ message, rule: "node.Go" });
@@ -57,7 +57,7 @@ describe("determinism", () => {
     });
   });
 
-  it("allows a rule to log the time and to memoise", async () => {
+  it("allows a rule to log the time and to memoize", async () => {
     const log: Date[] = [];
     const known = new Map<NodeId, number>();
     const report = await ranked((self) => {
@@ -77,7 +77,7 @@ describe("determinism", () => {
     expect(problem?.message).toBe(CLOCK);
   });
 
-  it("does not affect the clock and random numbers after a check", async () => {
+  it("checks restore the real clock and Math.random afterwards", async () => {
     const own = (): unknown[] => [Date, Math.random, Reflect.get(performance, "now")];
     const before = own();
     await ranked(() => Date.now() % 3);
@@ -107,7 +107,7 @@ describe("determinism", () => {
     expect(report.problem).toMatchObject({ rule: "joint.Meet" });
   });
 
-  it("is violated by a joint step that declines by chance, whoever else takes part", async () => {
+  it("is violated by a joint step that is enabled at random", async () => {
     const rule = (_: object, others: readonly object[]) =>
       Math.random() < 0.01
         ? { node: become({ rank: 1 }), partners: others.map((one) => become(one)) }

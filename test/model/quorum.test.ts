@@ -1,4 +1,4 @@
-/** The quorum predicate that rules call, and the arguments that it refuses. */
+/** Tests the quorum predicate that rules call, and the arguments that it rejects. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
@@ -18,7 +18,7 @@ const { model, observe, rules } = vocabulary({
   },
 });
 
-/** Three nodes and two guests, of whom a node leads if `asked` says so. */
+/** A toy model of three nodes and two non-voters; a node becomes leader if `test` returns true. */
 const asking = (asked: (context: Context) => boolean, more: object = {}): Model => ({
   ...model({
     name: "asking",
@@ -37,7 +37,7 @@ const asking = (asked: (context: Context) => boolean, more: object = {}): Model 
   ...more,
 });
 
-describe("a quorum", () => {
+describe("the quorum predicate", () => {
   it.each<[string, (context: Context) => boolean, string]>([
     ["a list", ({ nodes, quorum }) => quorum(nodes["node"]!, nodes["node"]!), "violated"],
     ["a set", ({ nodes, quorum }) => quorum(new Set(nodes["node"]), nodes["node"]!), "violated"],
@@ -57,15 +57,15 @@ describe("a quorum", () => {
       "holds-within-bounds",
     ],
     [
-      "strangers",
+      "non-voters",
       ({ self, nodes, quorum }) => quorum([self, ...nodes["guest"]!], nodes["node"]!),
       "holds-within-bounds",
     ],
-  ])("may be asked of %s", async (_, asked, verdict) => {
+  ])("can be called with %s", async (_, asked, verdict) => {
     expect((await check(asking(asked))).verdict).toBe(verdict);
   });
 
-  it("is refused for anything but sets of nodes, with the rule's name and line", async () => {
+  it("rejects anything but collections of nodes, reporting the rule's name and line", async () => {
     const { verdict, problem } = await check(
       asking(({ quorum }) => quorum(3 as never, 3 as never)),
     );
@@ -73,14 +73,14 @@ describe("a quorum", () => {
     expect(problem).toMatchObject({
       rule: "node.Ask",
       message: "quorum: expected a set or a list of nodes, actual 3",
-      source: expect.stringMatching(/^test\/engine\/quorum\.test\.ts:\d+$/),
+      source: expect.stringMatching(/^test\/model\/quorum\.test\.ts:\d+$/),
     });
   });
 
   it.each([
     ["undefined", () => undefined],
     ["a promise", () => Promise.reject(new Error("later"))],
-  ])("predicate of the model has to return a boolean, not %s", async (actual, answer) => {
+  ])("of a model must return a boolean, not %s", async (actual, answer) => {
     const quorum = answer as () => never;
     const asked = ({ nodes, quorum }: Context) => quorum(nodes["node"]!, nodes["node"]!);
     const { problem } = await check(asking(asked, { quorum }));

@@ -1,4 +1,4 @@
-/** Parts of models and scenarios that would be silently ignored, or are not deterministic. */
+/** Tests rejection of model and scenario parts that would be ignored or are not deterministic. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, replay } from "../../checks/index.ts";
@@ -57,7 +57,7 @@ const withRule = (tag: string): object => {
   return { ...sound, rules: { node } };
 };
 
-describe("a scenario is refused", () => {
+describe("a scenario is rejected", () => {
   it.each([
     [{ faults: { drop: "1" } }, "faults.drop: expected a record such as { name: 1 }"],
     [{ faults: { crash: null } }, "faults.crash: expected a record"],
@@ -70,7 +70,7 @@ describe("a scenario is refused", () => {
     ],
     [
       { faults: { oneWay: { times: 1, sides: [["node1", "node2"]] } } },
-      "faults.oneWay.sides: a side of 2 of 2 nodes parts nobody",
+      "faults.oneWay.sides: a side of 2 of 2 nodes is not a partition",
     ],
     [{ faults: 5 }, "faults: expected a record"],
     [{ faults: { fall: 1 } }, 'unknown fault "fall"'],
@@ -82,11 +82,11 @@ describe("a scenario is refused", () => {
     [{ perfect: "Tick" }, "perfect: expected a list of names"],
     [{ perfect: ["Tack"] }, 'unknown timer "Tack"; did you mean "Tick"?'],
     [{ perfect: ["Tick"], silence: ["Tick"] }, "the timer Tick is in perfect and in silence"],
-    [{ faults: { suspect: 1 } }, "faults.suspect: only a timer that needs a reason can err"],
+    [{ faults: { suspect: 1 } }, "faults.suspect: only a timer listed in perfect or silence"],
     [{ faults: { powerLoss: 1 } }, "faults.powerLoss: only a role with unsynced fields"],
     [
       { network: { Note: "set" }, faults: { duplicate: { Note: 1 } } },
-      "faults.duplicate.Note: in a set every message may arrive again",
+      "faults.duplicate.Note: a set network already redelivers messages",
     ],
     [{ network: { Nota: "set" } }, 'unknown message "Nota"; did you mean "Note"?'],
     [{ network: { Note: "stack" } }, 'unknown network of Note "stack"'],
@@ -104,7 +104,7 @@ const OF_ANOTHER =
   "a schema of another library, or of another version; " +
   'write it with import { Schema } from "strategos/model"';
 
-describe("a model is refused", () => {
+describe("a model is rejected", () => {
   it.each([
     [withRole({ durable: ["safe"] }), 'role node, durable: unknown name "safe"'],
     [withRole({ durable: "saved" }), "role node, durable: expected a list of names"],
@@ -202,7 +202,10 @@ describe("a restart with several outcomes", () => {
   });
   const seen = ways.observe({ a: ({ seen }) => seen });
 
-  /** Way 0 does not come up; the others come up alike, and say which they are. */
+  /**
+   * Three restart outcomes: 0 is disabled; 1 and 2 reach the same state but send different
+   * messages.
+   */
   const restarting = ways.model({
     name: "ways",
     source: "none",

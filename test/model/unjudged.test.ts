@@ -1,4 +1,4 @@
-/** Properties that cannot be judged in a model do not prevent the others from being judged. */
+/** Unsupported properties do not prevent a model's other properties from being checked. */
 import { describe, expect, it } from "vitest";
 import { check, replay } from "../../checks/index.ts";
 import {
@@ -19,8 +19,8 @@ const call = (properties: Record<string, Property>, parts: Partial<Model> = {}):
   ...parts,
 });
 
-describe("a property that cannot be judged in synchronous rounds", () => {
-  it("is listed as unjudged, and the others are judged", async () => {
+describe("a property that is unsupported in synchronous rounds", () => {
+  it("gets the status not-judged, and the others are still checked", async () => {
     const model = call({ fine, grows, last: silent });
     const report = await check(model);
     expect(statusOf(report)).toMatchObject({ fine: "unknown", grows: "not-judged" });
@@ -30,11 +30,11 @@ describe("a property that cannot be judged in synchronous rounds", () => {
     expect(statusOf(await check(model, { properties: ["fine"] }))).toEqual({ fine: "holds" });
   });
 
-  it("is refused if it is the only one, or if its violation is expected", async () => {
-    const refused = 'property "grows" of calls: alwaysStep cannot be judged yet in synchronous';
+  it("is an error if it is the only property, or if it is expected to be violated", async () => {
+    const refused = 'property "grows" of calls: alwaysStep cannot be checked yet in synchronous';
     await expect(check(call({ grows }))).rejects.toThrow(refused);
     await expect(check(call({ any: eventually(heard, () => true) }))).rejects.toThrow(
-      'property "any" of calls: eventually cannot be judged yet in synchronous rounds',
+      'property "any" of calls: eventually cannot be checked yet in synchronous rounds',
     );
     const both = call({ grows, fine });
     await expect(check(both, { properties: ["grows"] })).rejects.toThrow(refused);

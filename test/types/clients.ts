@@ -1,4 +1,4 @@
-/** Histories of clients: what compiles, and what the compiler refuses. */
+/** Type-level tests of the helpers that record client histories for linearizability. */
 import { Schema as S } from "@effect/schema";
 import {
   int,
@@ -21,13 +21,13 @@ clients.called(clients.initial, client, { do: "reed" });
 // @ts-expect-error a value that the register does not have
 clients.called(clients.initial, client, { do: "write", value: "one" });
 
-// @ts-expect-error an answer that the register never gives
+// @ts-expect-error a response that the register never returns
 clients.answered(clients.initial, client, "one");
 
-// @ts-expect-error a client that is no node
+// @ts-expect-error a client that is not a node id
 clients.called(clients.initial, "client1", { do: "read" });
 
-// @ts-expect-error a register that begins with a value of another type
+// @ts-expect-error an initial value of the wrong type
 linearizable(register("none"), registerOf(int(0, 3)));
 
 // @ts-expect-error a lock with the schemas of a register
@@ -36,11 +36,11 @@ linearizable(lock, registerOf(int(0, 3)));
 // @ts-expect-error a guarantee that does not exist
 session("read-our-writes", int(0, 3));
 
-// More can be recorded beside it, and its functions keep that.
+// The history variable can have extra fields, and the helpers preserve them.
 const counted = S.Struct({ ...clients.history.fields, writes: int(0, 9) });
 const history: typeof counted.Type = { ...clients.initial, writes: 1 };
 clients.called(history, client, { do: "read" }).writes.toFixed();
 
-// Values may be nodes, or literals.
+// Register values may be node ids or literals.
 linearizable(register<NodeId | null>(null), registerOf(S.NullOr(NodeId)));
 linearizable(register<"free" | "taken">("free"), registerOf(S.Literal("free", "taken")));

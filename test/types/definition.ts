@@ -1,4 +1,4 @@
-/** As `language.ts`, for the definition of a whole model: beginnings, scenarios, bugs. */
+/** Type-level tests of model definitions: initial states, scenarios and bugs. */
 import { Schema as S } from "@effect/schema";
 import {
   always,
@@ -59,7 +59,7 @@ const small = { parameters };
 const scenarios = { small };
 model({ ...body, scenarios, bugs: {} });
 
-// ── All that there is, without a cast or a type parameter ───────────────────────────────────────
+// ── Every model feature type-checks without casts or type arguments ─────────────────────────────
 
 const whole: Model = model({
   ...rest,
@@ -114,7 +114,7 @@ const whole: Model = model({
 });
 export default whole;
 
-// ── Initial outcomes ────────────────────────────────────────────────────────────────────────────
+// ── Initial states ──────────────────────────────────────────────────────────────────────────────
 
 // @ts-expect-error a role without an initial state: Property 'voter' is missing
 model({ ...rest, scenarios, bugs: {}, initial: { candidate: initial.candidate } });
@@ -130,21 +130,21 @@ model({
   ...body,
   scenarios,
   bugs: {},
-  // @ts-expect-error a state alone is not an outcome
+  // @ts-expect-error a state must be wrapped in become()
   initial: { ...initial, voter: () => [{ phase: "free" }] },
 });
 model({
   ...body,
   scenarios,
   bugs: {},
-  // @ts-expect-error there may be several ways to start, hence a list
+  // @ts-expect-error initial must return a list of possible initial states
   initial: { ...initial, voter: () => become({ phase: "free" }) },
 });
 model({
   ...body,
   scenarios,
   bugs: {},
-  // @ts-expect-error what a node has sent by the time it starts is declared too
+  // @ts-expect-error initial messages must be declared too
   initial: { ...initial, voter: ({ peers }) => [become({ phase: "free" }, to(peers, "Veto", {}))] },
 });
 
@@ -164,53 +164,53 @@ model({
   ...body,
   bugs: {},
   scenarios,
-  // @ts-expect-error a default belongs to a parameter
+  // @ts-expect-error a default for an unknown parameter
   defaults: { rounds: () => 1 },
 });
 model({
   ...body,
   bugs: {},
   scenarios,
-  // @ts-expect-error a default has the type of its parameter
+  // @ts-expect-error a default must have the type of its parameter
   defaults: { traitors: () => "none" },
 });
 // @ts-expect-error '"liars"' is not assignable to type '"voters" | "terms" | "traitors"'
 model({ ...body, bugs: {}, scenarios, traitors: "liars" });
 
-// @ts-expect-error a prediction is one of three words
+// @ts-expect-error a predicted verdict must be one of three strings
 model({ ...body, bugs: {}, scenarios, predicts: () => true });
 
 // @ts-expect-error Type '"fails"' is not assignable to type 'Prediction'
 model({ ...body, bugs: {}, scenarios, predicts: () => "fails" });
 
-// @ts-expect-error a figure is a number
+// @ts-expect-error a metric must be a number
 model({ ...body, bugs: {}, scenarios, figures: { odds: () => "none" } });
 
-// @ts-expect-error a parameter out of the air
+// @ts-expect-error an undeclared parameter
 model({ ...body, bugs: {}, scenarios: { small: { parameters: { ...parameters, rounds: 1 } } } });
 
 // @ts-expect-error Property 'voter' is missing: a population counts every role
 model({ ...body, bugs: {}, scenarios, population: () => ({ candidate: 1, observer: 3 }) });
 
-// ── Scenarios and bugs name what exists ─────────────────────────────────────────────────────────
+// ── Scenarios and bugs may refer only to declared names ─────────────────────────────────────────
 
-// @ts-expect-error no network is a stack
+// @ts-expect-error an unknown network kind
 model({ ...body, bugs: {}, scenarios: { small: { ...small, network: "stack" } } });
 
-// @ts-expect-error a limit names a timer or a request
+// @ts-expect-error a limit must name a timer or a request
 model({ ...body, bugs: {}, scenarios: { small: { ...small, limits: { Vote: 1 } } } });
 
 model({
   ...body,
   bugs: {},
-  // @ts-expect-error a crash names a role
+  // @ts-expect-error a crash budget must name a declared role
   scenarios: { small: { ...small, faults: { crash: { observer: 1 } } } },
 });
 
-// @ts-expect-error crashes are counted
+// @ts-expect-error a crash budget must be a number
 model({ ...body, bugs: {}, scenarios: { small: { ...small, faults: { crash: true } } } });
 
-// @ts-expect-error a bound looks through an observation, not at whole states
+// @ts-expect-error a state constraint must be built with within(observation, predicate)
 model({ ...body, bugs: {}, scenarios: { small: { ...small, within: () => true } } });
 
 // @ts-expect-error '"binds-two"' is not assignable to type '"bound" | "binds-one" | "asks-more"'
@@ -219,7 +219,7 @@ model({ ...body, bugs: {}, scenarios: { small: { ...small, outOfReach: ["binds-t
 const holds = { verdict: "holds-within-bounds" } as const;
 const violated = { verdict: "violated" } as const;
 
-// @ts-expect-error a verdict is never a bare pass
+// @ts-expect-error there is no verdict "passes"
 model({ ...body, bugs: {}, scenarios: { small: { ...small, expect: { verdict: "passes" } } } });
 
 // @ts-expect-error Property 'property' is missing
@@ -234,7 +234,7 @@ model({
 model({
   ...body,
   bugs: {},
-  // @ts-expect-error what holds has no counterexample
+  // @ts-expect-error a passing check has no counterexample length
   scenarios: { small: { ...small, expect: { ...holds, length: 3 } } },
 });
 model({
@@ -252,14 +252,14 @@ model({
 model({
   ...body,
   scenarios,
-  // @ts-expect-error Property 'length' is missing: a bug without its shortest trace is not tested
+  // @ts-expect-error Property 'length' is missing: a bug must give its counterexample length
   bugs: { hasty: { breaks: "bound", in: "small" } },
 });
 model({
   ...body,
   scenarios,
   bugs: {
-    // @ts-expect-error a bug replaces rules that exist
+    // @ts-expect-error a bug can replace only existing rules
     hasty: { breaks: "bound", in: "small", length: 1, rules: { voter: { Veto: () => null } } },
   },
 });
@@ -271,5 +271,5 @@ model({
 });
 
 const { history: _history, ...forgetful } = body;
-// @ts-expect-error a declared history is kept: Property 'history' is missing
+// @ts-expect-error a declared history variable must be defined: Property 'history' is missing
 model({ ...forgetful, scenarios, bugs: {} });

@@ -1,7 +1,6 @@
 /**
- * Each document is described twice: by the type that programs use, with its comments, and by the
- * schema that files are read with. Here the compiler compares the two, field by field. Nothing is
- * run.
+ * Compile-time check that each JSON report's public TypeScript type matches, field by field, the
+ * schema that parses its files. Nothing is run.
  */
 import type { BoundsDocument } from "../../checks/reports/documents/bounds-document.ts";
 import type { AllDocument } from "../../checks/reports/documents/all-document.ts";
@@ -26,19 +25,19 @@ import type { TransactionsReport } from "../../checks/histories/transactions/jud
 import type { ComparedProtocol } from "../../checks/analyses/compare/compare.ts";
 import type { DividedElection } from "../../checks/analyses/compare/split-brain.ts";
 
-/** Two such functions have one type only where A and B are equal to the last field. */
+/** Exact type equality: the two generic function types match only if A and B are identical. */
 type Same<A, B> =
   // oxlint-disable-next-line typescript/no-unnecessary-type-parameters
   (<T>() => T extends Plain<A> ? 1 : 2) extends <T>() => T extends Plain<B> ? 1 : 2 ? true : false;
 
-/** One record, whether it was written as one or put together. Values of models have no end. */
+/** Recursively flattens intersections into plain records, stopping at the recursive `Json` type. */
 type Plain<T> = [Json] extends [T]
   ? Json
   : T extends object
     ? { [Key in keyof T]: Plain<T[Key]> }
     : T;
 
-/** Fields that a file has beside the report in it. */
+/** Fields that are added to a report when it is written to a file. */
 type OfFiles = "$schema" | "module";
 
 export const compared: {
@@ -55,7 +54,7 @@ export const compared: {
     Omit<(typeof TransactionsDocument.Type)["histories"][number], "file">
   >;
   readonly compare: Same<ComparedProtocol, (typeof CompareDocument.Type)["protocols"][number]>;
-  /** One field more, even one that may be absent, is a difference. */
+  /** Negative control: even one extra optional field counts as a difference. */
   readonly control: Same<CheckReport, CheckReport & { readonly more?: string }>;
 } = {
   check: true,

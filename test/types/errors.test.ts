@@ -9,40 +9,40 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 const register = `
   import { linearizable, register, registerOf } from "${root}models/language/protocol.ts";`;
 
-/** Each is one mistake in a model of a voter that hears `Ask` and `Stop`. */
+/** Each case is one type error in a toy voter model, with the expected compiler message. */
 const mistakes = [
   {
-    claim: "names the message that has no rule",
+    title: "names the message that has no rule",
     code: `rules.voter({ Ask: () => null, Timeout: () => null, Abstain: () => null });`,
     says: "Property 'Stop' is missing",
   },
   {
-    claim: "names the timer that has no rule",
+    title: "names the timer that has no rule",
     code: `rules.voter({ Ask: () => null, Stop: () => null, Abstain: () => null });`,
     says: "Property 'Timeout' is missing",
   },
   {
-    claim: "names the request that has no rule",
+    title: "names the request that has no rule",
     code: `rules.voter({ Ask: () => null, Stop: () => null, Timeout: () => null });`,
     says: "Property 'Abstain' is missing",
   },
   {
-    claim: "names the message that no role receives",
+    title: "names the message that no role receives",
     code: `to([], "Veto", {});`,
     says: `'"Veto"' is not assignable to parameter of type '"Ask" | "Stop"'`,
   },
   {
-    claim: "names the phase that the schema lacks, and the one that may be meant",
+    title: "names the phase that the schema lacks, and the one that may be meant",
     code: `rules.voter({ ...voter, Stop: cite("1", () => become({ phase: "bond" })) });`,
     says: `Type '"bond"' is not assignable to type '"bound" | "free"'. Did you mean '"bound"'?`,
   },
   {
-    claim: "names the field that the schema lacks",
+    title: "names the field that the schema lacks",
     code: `rules.voter({ ...voter, Stop: (node) => become({ ...node, fase: "bound" }) });`,
     says: "is not assignable to type '\"bound\" & NotInTheSchema'",
   },
   {
-    claim: "names the role that receives a message, and the one that does not",
+    title: "names the role that receives a message, and the one that does not",
     code: `
       const { rules: { teller }, to: tell } = vocabulary({
         parameters: S.Struct({}),
@@ -56,38 +56,38 @@ const mistakes = [
     says: `'NodesOf<"teller">' is not assignable to parameter of type 'NodeId | NodesOf<"hearer">'`,
   },
   {
-    claim: "says what a rule for restarts needs",
+    title: "says what a rule for restarts needs",
     code: `rules.voter({ ...voter, Restart: (node) => become(node) });`,
     says: "is not assignable to type 'OnlyWithDurableFields'",
   },
   {
-    claim: "says why a message has no field `from`",
+    title: "says why a message has no field `from`",
     code: `vocabulary({ parameters: S.Struct({}), roles: {
       node: { state: S.Struct({}), receives: { Vote: { from: int(0, 1) } } },
     } });`,
     says: "ReservedForTheSender",
   },
   {
-    claim: "says why a message in synchronous rounds has no field `round`",
+    title: "says why a message in synchronous rounds has no field `round`",
     code: `vocabulary({ parameters: S.Struct({}), synchronous: true, roles: {
       node: { state: S.Struct({}), receives: { Vote: { round: int(0, 1) } } },
     } });`,
     says: "ReservedInSynchronousRounds",
   },
   {
-    claim: "names the property that a bug cannot break",
+    title: "names the property that a bug cannot break",
     code: `model({ ...body, bugs: { hasty: { breaks: "bond", in: "small", length: 1 } } });`,
     says: `Type '"bond"' is not assignable to type '"bound"'`,
   },
   {
-    claim: "names the calls that a shared object has",
+    title: "names the calls that a shared object has",
     code: `${register}
       const { called, initial } = linearizable(register(0), registerOf(int(0, 3)));
       to([], called(initial, [] as never, { do: "reed" }) && "Stop");`,
     says: `Type '"reed"' is not assignable to type '"compare-and-set" | "read" | "write"'`,
   },
   {
-    claim: "says that a shared object has other values than its schemas",
+    title: "says that a shared object has other values than its schemas",
     code: `${register}
       linearizable(register("none"), registerOf(int(0, 3)));`,
     says: "Type 'string' is not assignable to type 'number'",
@@ -148,17 +148,17 @@ describe("the compiler", () => {
   const errorsOf = (index: number): string[] =>
     output.split(/\n(?=\S)/).filter((error) => error.startsWith(`case${index}.mts(`));
 
-  it("accepts the model without a mistake, and complains of nothing but the mistakes", () => {
+  it("accepts the correct model, and reports exactly one error per case", () => {
     expect(errorsOf(0)).toEqual([]);
     expect(output.trim().split(/\n(?=\S)/)).toHaveLength(mistakes.length);
   });
 
-  it.each(mistakes.map((mistake, index) => ({ ...mistake, index })))("$claim", (mistake) => {
+  it.each(mistakes.map((mistake, index) => ({ ...mistake, index })))("$title", (mistake) => {
     expect(errorsOf(mistake.index + 1)).toEqual([expect.stringContaining(mistake.says)]);
   });
 });
 
-/** What the compiler prints; it fails, as it should. */
+/** Runs tsc, which is expected to fail, and returns its output. */
 const compile = (folder: string): string => {
   const compiler = join(root, "node_modules/typescript/bin/tsc");
   try {

@@ -1,4 +1,4 @@
-/** Joint steps whose types follow from the vocabulary, and those that the compiler refuses. */
+/** Type-level tests of joint (multi-node) steps: inferred types, and expected compile errors. */
 import { Schema as S } from "@effect/schema";
 import { become, cite, int, NodeId, vocabulary } from "../../models/language/protocol.ts";
 

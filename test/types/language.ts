@@ -1,7 +1,7 @@
 /**
- * What compiles and what does not, from the vocabulary to the properties. Each directive stands
- * above a mistake that an author may make; if the compiler ever accepts it, the unused directive
- * fails the type check. Nothing here is run.
+ * Type-level tests of the model language. Each expect-error directive marks an error that a model's
+ * author might make; if the compiler ever accepts it, the unused directive fails the type check.
+ * Nothing here is run.
  */
 import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
@@ -17,7 +17,7 @@ import {
   vocabulary,
 } from "../../models/language/protocol.ts";
 
-/** `same<A, B>(true)` compiles if both types are the same, neither of them wider. */
+/** `same<A, B>(true)` compiles only if the two types are identical. */
 declare const same: <A, B>(claim: Same<A, B>) => void;
 type Same<A, B> = [Exactly<A>] extends [Exactly<B>] ? true : false;
 type Exactly<A> = <T>(value: T) => T extends A ? 1 : 2;
@@ -46,19 +46,19 @@ const path = list(NodeId, "voters");
 same<typeof path.Type, readonly NodeId[]>(true);
 same<ReturnType<typeof int>["Type"], number>(true);
 
-// @ts-expect-error a range has two ends
+// @ts-expect-error a range needs two bounds
 int(3);
 
-// @ts-expect-error an end is a number, or the name of a parameter
+// @ts-expect-error a bound must be a number, or the name of a parameter
 int(0, ["terms"]);
 
-// @ts-expect-error a list that may be forged has to end somewhere
+// @ts-expect-error a list needs a maximum length, so that its values can be enumerated
 list(NodeId);
 
-// @ts-expect-error the items of a list have a schema
+// @ts-expect-error a list's item type must be a schema
 list("NodeId", 3);
 
-// ── Every tag has a rule, and every rule a tag ──────────────────────────────────────────────────
+// ── Every declared event has a rule, and every rule a declared event ────────────────────────────
 
 // @ts-expect-error a message without a rule: Property 'Vote' is missing
 rules.candidate({ Timeout: () => null });
@@ -81,7 +81,7 @@ rules.voter({ Ask: () => null, Stop: () => null, Abstain: () => null, Restart: (
 const candidate = rules.candidate({ Vote: () => null, Timeout: () => null });
 rules.candidate({ ...candidate, Restart: (node) => become({ ...node, votes: empty }) });
 
-// ── Rules see their own event, and become what their schema allows ──────────────────────────────
+// ── A rule's event and resulting state are typed by their schemas ───────────────────────────────
 
 const voter = rules.voter({
   Ask: cite("1", (node, event, { self, peers, nodes, parameters, quorum, ...others }) => {
@@ -117,7 +117,7 @@ rules.voter({
 });
 rules.voter({
   ...voter,
-  // @ts-expect-error a request comes from nobody
+  // @ts-expect-error a client request has no sender
   Abstain: (node, { from }) => become(node, to(from, "Stop")),
 });
 rules.voter({
@@ -127,13 +127,13 @@ rules.voter({
 });
 rules.voter({
   ...voter,
-  // @ts-expect-error the same inside a cited rule
+  // @ts-expect-error a misspelt literal inside a rule wrapped in cite()
   Ask: cite("1", (node) => become({ ...node, phase: "bond" })),
 });
 rules.voter({
   ...voter,
   Ask: (node) =>
-    // @ts-expect-error and inside a pattern match, where the message is longer
+    // @ts-expect-error a misspelt literal inside a pattern match
     match(node)
       .with({ phase: "free" }, (free) => become({ ...free, phase: "bond" }))
       .otherwise(() => null),
@@ -145,7 +145,7 @@ rules.voter({
 });
 rules.voter({
   ...voter,
-  // @ts-expect-error a node does not turn into one of another role
+  // @ts-expect-error a rule cannot return the state of another role
   Ask: () => become({ votes: new Set<NodeId>(), elected: true }),
 });
 rules.voter({
@@ -158,21 +158,21 @@ rules.voter({
 });
 rules.voter({
   ...voter,
-  // @ts-expect-error a rule knows no roles but those declared
+  // @ts-expect-error an undeclared role
   Ask: (node, _, { nodes }) => become(node, to(nodes.observer, "Vote", { term: 0 })),
 });
 rules.voter({
   ...voter,
-  // @ts-expect-error a rule is synchronous
+  // @ts-expect-error a rule cannot be async
   Ask: async (node) => become(node),
 });
 rules.voter({
   ...voter,
-  // @ts-expect-error a state alone is not an outcome
+  // @ts-expect-error a state must be wrapped in become()
   Ask: (node) => ({ ...node, phase: "bound" }),
 });
 
-// ── Messages are the declared ones ──────────────────────────────────────────────────────────────
+// ── Only declared messages can be sent ──────────────────────────────────────────────────────────
 
 declare const someone: NodeId;
 to(someone, "Ask", { term: 1, rival: null });
@@ -198,7 +198,7 @@ to(someone, "Vote", { term: 1, rival: null });
 // @ts-expect-error a receiver that is only a string
 to("voter1", "Vote", { term: 1 });
 
-// ── Vocabularies are consistent ─────────────────────────────────────────────────────────────────
+// ── Declarations of roles and events must be consistent ─────────────────────────────────────────
 
 const Free = S.Struct({ phase: S.Literal("free") });
 const parameters = S.Struct({});
@@ -210,7 +210,7 @@ const tags = { Vote: {} };
 // @ts-expect-error one tag cannot be a message and a timer
 vocabulary({ parameters, roles: { voter: { state: Free, receives: tags, timers: tags } } });
 
-// @ts-expect-error `from` is the sender, and the engine tells it
+// @ts-expect-error the field `from` is reserved for the sender
 vocabulary({ parameters, roles: { voter: { state: Free, receives: { Vote: { from: NodeId } } } } });
 
 // Without synchronous rounds, `round` is a field like any other.
@@ -219,7 +219,7 @@ vocabulary({
   roles: { voter: { state: Free, receives: { Vote: { round: int(0, 1) } } } },
 }).rules.voter({ Vote: (node, { round }) => (round > 0 ? null : become(node)) });
 
-// @ts-expect-error `Round` is the tick of a synchronous model
+// @ts-expect-error the name `Round` is reserved for synchronous models
 vocabulary({ parameters, roles: { voter: { state: Free, timers: { Round: {} } } } });
 
 const lockStep = vocabulary({ parameters, synchronous: true, roles: { voter: { state: Free } } });
@@ -228,7 +228,7 @@ lockStep.rules.voter({ Round: (node, { round }) => (round > 1 ? null : become(no
 // @ts-expect-error Property 'Round' is missing
 lockStep.rules.voter({});
 
-// ── Properties see projections ──────────────────────────────────────────────────────────────────
+// ── Properties are typed by their observations (state projections) ──────────────────────────────
 
 const seen = observe({
   voter: (node, { up, inboxEmpty, parameters: { terms } }) =>
@@ -244,10 +244,10 @@ alwaysStep(seen, (before, after) => before.history <= after.history);
 
 always(observe({ voter: ({ phase }) => phase }), ({ voter }) => voter.includes("free"));
 
-// @ts-expect-error a relation between two states does not fit one of them
+// @ts-expect-error an invariant takes one state, not two
 always(seen, (before, after) => before.history <= after.history);
 
-// @ts-expect-error the history is one value, and no list
+// @ts-expect-error the history variable is a single value, not a list
 alwaysStep(seen, (before, after) => before.history.length <= after.history.length);
 
 // @ts-expect-error a role that is not observed
@@ -256,17 +256,17 @@ always(seen, ({ candidate }) => candidate.length > 0);
 // @ts-expect-error a value that is never observed
 always(seen, ({ voter }) => voter.every((phase) => phase === "bond"));
 
-// @ts-expect-error a predicate answers
+// @ts-expect-error a predicate must return a boolean
 always(seen, ({ voter }) => voter.find((phase) => phase === "bound"));
 
 // @ts-expect-error a role that does not exist
 observe({ observer: (node) => node });
 
-// @ts-expect-error a projection is a small value, not a function or a promise
+// @ts-expect-error an observation must return plain data, not a Promise
 observe({ voter: async (node) => node.phase });
 
-// @ts-expect-error a projection knows of its inbox whether it is empty, and no more
+// @ts-expect-error an observation can read inboxEmpty, but not the inbox
 observe({ voter: (_, { inbox }) => inbox.length });
 
-// @ts-expect-error the history stands nowhere: it has no inbox
+// @ts-expect-error the history variable is not a node, so it has no `up`
 observe({ history: ({ asked }, { up }) => up && asked });

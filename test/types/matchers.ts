@@ -1,4 +1,4 @@
-/** As `language.ts`, for what a test may ask of a model. */
+/** Type-level tests of the Vitest matchers for models. */
 import { expect } from "vitest";
 import { counts } from "../../checks/index.ts";
 import "../../checks/vitest.ts";
@@ -19,20 +19,20 @@ void [
   ),
 ];
 
-// @ts-expect-error a property has a name
+// @ts-expect-error a property is selected by its name
 void expect(model).toViolate(3);
 
-// @ts-expect-error a witness has to be named
+// @ts-expect-error toReach needs the name of a goal
 void expect(model).toReach();
 
-// @ts-expect-error how early is asked of what is violated or reached
+// @ts-expect-error `within` applies only to toViolate and toReach
 void expect(model).toHold({ within: 3 });
 
 // @ts-expect-error 'scenarios' does not exist
 void expect(model).toHold({ scenarios: "small" });
 
-// @ts-expect-error what is sought is said by the matcher
+// @ts-expect-error `seek` is set by toReach, not passed as an option
 void expect(model).toHold({ seek: "binds-one" });
 
-// @ts-expect-error a number is no model
+// @ts-expect-error a number is not a model
 void expect(3).toHold();

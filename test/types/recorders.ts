@@ -1,4 +1,4 @@
-/** Recorders whose types follow from the vocabulary, and those that the compiler refuses. */
+/** Type-level tests of recorders, the functions that update a model's history variable. */
 import { Schema as S } from "@effect/schema";
 import { become, int, vocabulary } from "../../models/language/protocol.ts";
 
@@ -30,7 +30,7 @@ const body = {
 };
 const initial = { asked: 0 };
 
-// One for all steps of a role: its event is any of them.
+// One recorder for all of a role's steps: its event type is the union of the role's events.
 model({
   ...body,
   history: {
@@ -45,7 +45,7 @@ model({
   },
 });
 
-// One for each tag, whose event has the fields of that tag.
+// One recorder per event tag: its event type has the fields of that tag.
 model({
   ...body,
   history: {
@@ -76,7 +76,7 @@ model({
   history: {
     initial,
     record: {
-      // @ts-expect-error a history that leaves its schema
+      // @ts-expect-error a history variable that violates its schema
       voter: ({ asked }) => ({ asked: String(asked) }),
     },
   },

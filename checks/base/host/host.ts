@@ -1,7 +1,4 @@
-/**
- * The engine's access to the machine: clock, memory, event loop, digest. No other file of the
- * engine reads them.
- */
+/** The engine's only access to the platform: clock, memory statistics, event loop and hashing. */
 import { readFileSync } from "node:fs";
 import { totalmem } from "node:os";
 import { setImmediate } from "node:timers/promises";
@@ -34,7 +31,7 @@ const freeMemory = (): number => {
   return Math.min(available, free + (numberIn("/sys/fs/cgroup/memory.stat", /^file (\d+)/m) || 0));
 };
 
-/** A number in a file; NaN if it cannot be read. */
+/** Extracts a number from a file with a regular expression; NaN if that fails. */
 const numberIn = (file: string, pattern: RegExp): number => {
   try {
     return Number(pattern.exec(readFileSync(file, "utf8"))?.[1]);
@@ -47,7 +44,7 @@ const numberIn = (file: string, pattern: RegExp): number => {
 const YOUNG = 48 * 2 ** 20;
 const FULL_RATIO = 0.75;
 /**
- * From this ratio on a garbage collection is worth its time: only after one is it known how much is
+ * Heap usage ratio at which a garbage collection is forced, to measure how much of the heap is
  * live.
  */
 const COLLECT_RATIO = 0.85;
@@ -62,7 +59,7 @@ const isHeapFull = (): boolean => {
   return filled() > FULL_RATIO;
 };
 
-/** Frees what nobody refers to any more. Takes some 20 ms or more. */
+/** Forces a full garbage collection. Takes about 20 ms or more. */
 export const collectGarbage = (): void => {
   setFlagsFromString("--expose-gc");
   (runInNewContext("gc") as () => void)();
@@ -78,7 +75,7 @@ export const host: Host = {
   },
 };
 
-/** Loads `node:crypto` at its first call: that takes 2 MiB, and few commands need it. */
+/** Truncated SHA-256. Loads `node:crypto` lazily: it takes 2 MiB, and few commands need it. */
 export const digestOf = (text: string): string =>
   process
     .getBuiltinModule("node:crypto")

@@ -9,8 +9,8 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { shownPath } from "./places.ts";
 
 /**
- * The place of each rule, as `models/commit/two-phase-commit.ts:88`; null if it is unknown. For a
- * rule that the engine has combined it is that of the one in `written`.
+ * The source location of each rule, such as `models/commit/two-phase-commit.ts:88`; null if
+ * unknown. A rule wrapped by the engine is located by its original function, `written`.
  */
 export const locateRules = (given: readonly Located[]): readonly (string | null)[] => {
   const rules = given.map((rule) => rule.written ?? rule);
@@ -22,7 +22,7 @@ export const locateRules = (given: readonly Located[]): readonly (string | null)
 
 type Located = object & { readonly written?: object };
 
-/** Cached places, including failed lookups. */
+/** Cache of source locations by function, including failed lookups. */
 const PLACES = new WeakMap<object, string | null>();
 
 const locate = (rules: readonly object[]): readonly (string | null)[] => {
@@ -38,7 +38,7 @@ const locate = (rules: readonly object[]): readonly (string | null)[] => {
       return script ? shown(script, location) : null;
     });
   } catch {
-    // The inspector may be missing or in use. Reports do without places then.
+    // The inspector may be unavailable or in use; reports then omit source locations.
     return rules.map(() => null);
   } finally {
     session.disconnect();
@@ -46,16 +46,16 @@ const locate = (rules: readonly object[]): readonly (string | null)[] => {
 };
 
 interface Script {
-  /** A file URL, since source maps are relative to it. */
+  /** The script's file URL, against which its source map is resolved. */
   readonly url: string;
   readonly sourceMap: string | undefined;
-  /** Lazy: parsed from the source map on first use. */
+  /** Maps compiled positions to source positions. Parsed from the source map on first use. */
   original?: Original | null;
 }
 
 /**
- * Loaded scripts by V8's script id. V8 hashes all sources when it lists them, which takes longer
- * than most checks, so it is asked again only for a rule of an unknown script.
+ * Cache of loaded scripts by V8 script id. V8 hashes all sources to list them, which takes longer
+ * than most checks, so the cache is refreshed only on a miss.
  */
 const SCRIPTS = new Map<string, Script | null>();
 
@@ -71,8 +71,8 @@ const learnScripts = (session: Session): void => {
 };
 
 /**
- * Asks the inspector for `[[FunctionLocation]]`. A session on the same thread calls back before
- * `post` returns.
+ * Queries the V8 inspector for each rule's `[[FunctionLocation]]`. A session on the same thread
+ * calls back before `post` returns.
  */
 const locationsOf = (
   session: Session,
@@ -114,7 +114,7 @@ const shown = (script: Script, { lineNumber, columnNumber = 0 }: Debugger.Locati
   return `${shownPath(fileURLToPath(url.replace(/\?.*$/s, "")))}:${line + 1}`;
 };
 
-/** Loads the source map of a script, inline or beside it; null if there is none. */
+/** Loads a script's source map, inline or from a file; null if there is none. */
 const originalOf = ({ url, sourceMap }: Script): Original | null => {
   if (sourceMap === undefined || sourceMap === "") return null;
   try {

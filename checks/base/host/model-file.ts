@@ -1,4 +1,4 @@
-/** Finds the name under which the command line accepts a model. */
+/** Finds the command-line argument that selects a given model. */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
@@ -6,8 +6,8 @@ import { locateRules } from "./locate.ts";
 import { fileNamed, packageRoot } from "./places.ts";
 
 /**
- * The model's name if it is in the catalogue, otherwise its file; null if that is unknown. Its
- * rules may be in another one, which it shares with other models.
+ * The model's name if it is in the built-in catalogue, otherwise its file; null if unknown. Locates
+ * `population`, because the rules may be in a file shared with other models.
  */
 export const fileOf = ({ name, population }: Model): string | null => {
   const [place = null] = locateRules([population]);

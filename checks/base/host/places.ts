@@ -12,8 +12,8 @@ export const packageRoot: string = (() => {
 })();
 
 /**
- * Cache of compiled modules: `node_modules/.cache`, as in other tools. Code from it is executed, so
- * it must not lie in a folder for temporary files, where other users can write.
+ * Cache folder for compiled modules, under `node_modules/.cache`. Cached code is executed, so it
+ * must not be in a temporary folder that other users can write to.
  */
 export const cacheFolder: string = (() => {
   const [, installed = join(packageRoot, "node_modules")] =
@@ -21,7 +21,7 @@ export const cacheFolder: string = (() => {
   return join(installed, ".cache", "strategos");
 })();
 
-/** A file in `dist`; null when running from sources. */
+/** The path of a file in `dist`; null when running from sources. */
 export const builtFile = (name: string): string | null =>
   import.meta.url.endsWith(".ts") ? null : join(packageRoot, "dist", name);
 
@@ -39,15 +39,14 @@ export const modelFiles = (): Readonly<Record<string, string>> => {
 };
 
 /**
- * Finds a file by name in a folder and its subfolders. Without one, returns its path directly in
- * the folder.
+ * Finds a file by name in a folder, recursively. Falls back to `folder/name` if there is no match.
  */
 export const fileNamed = (name: string, folder: string): string =>
   filesByName(folder).get(name) ?? join(folder, name);
 
 /**
- * The files in a folder and its subfolders. Of several with one name it keeps the least nested: a
- * model, and not its namesake in `shared`.
+ * Indexes the files below a folder by base name. On a name clash the least nested file wins: a
+ * model rather than its namesake in `shared`.
  */
 const filesByName = (folder: string): ReadonlyMap<string, string> => {
   const files = existsSync(folder)
@@ -58,8 +57,8 @@ const filesByName = (folder: string): ReadonlyMap<string, string> => {
 };
 
 /**
- * The path relative to the current folder or the package, if it is below one of them. `fileShownAs`
- * finds the file again.
+ * Shortens a path for display: relative to the working directory or the package root, if it is
+ * below either. `fileShownAs` is the inverse.
  */
 export const shownPath = (file: string): string => {
   const path = shortPath(file);
@@ -67,10 +66,10 @@ export const shownPath = (file: string): string => {
   return path;
 };
 
-/** The file for which `shownPath` returned this path in this process; null if none. */
+/** The inverse of `shownPath`; null for a path that it has not returned in this process. */
 export const fileShownAs = (path: string): string | null => shownFiles.get(path) ?? null;
 
-/** Files by the paths that `shownPath` has returned, since relative paths are ambiguous. */
+/** Maps displayed paths back to absolute ones, since relative paths are ambiguous. */
 export const shownFiles = new Map<string, string>();
 
 const shortPath = (file: string): string => {

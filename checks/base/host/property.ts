@@ -1,4 +1,4 @@
-/** Finds the line of a model on which a property stands. */
+/** Finds the source line on which a model declares a property. */
 import { readFileSync } from "node:fs";
 import { join, sep } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
@@ -6,12 +6,11 @@ import { locateRules } from "./locate.ts";
 import { fileShownAs, packageRoot } from "./places.ts";
 
 /**
- * The place of a property, as `models/commit/two-phase-commit.ts:88`; null if it is unknown. It is
- * that of the predicate, or of the name in the model where the predicate is part of the language,
- * as in what `linearizable` returns.
+ * The source location of a property's predicate, as `file:line`; null if unknown. For a built-in
+ * predicate such as `linearizable`, returns the line of the property's name in the model.
  */
 export const locateProperty = ({ properties, population }: Model, name: string): string | null => {
-  // The function is located, not called.
+  // The method is only located, never called, so it need not be bound.
   // oxlint-disable-next-line unbound-method
   const [predicate = null, model = null] = locateRules([properties[name]?.holds ?? {}, population]);
   if (predicate === null || model === null || !isOfLanguage(predicate)) return predicate;
@@ -31,14 +30,14 @@ const textAt = (path: string): string => {
   try {
     return readFileSync(fileShownAs(path) ?? path, "utf8");
   } catch {
-    // The file may be gone by now, or have been compiled elsewhere.
+    // The source file may have been deleted, or compiled on another machine.
     return "";
   }
 };
 
 /**
- * The line on which `name: ` stands in a table of properties; null if there is none, or if another
- * model of the file has the same name.
+ * The line of the key `name:` in a model's `properties` object; null if the key is missing or
+ * occurs more than once in the file.
  */
 export const lineOfEntry = (text: string, name: string): number | null => {
   const table = text.search(/\bproperties\s*[:=]/);

@@ -5,10 +5,10 @@ import { packageRoot, shownPath } from "./places.ts";
 /** The innermost line of user code, as `desk.ts:14`; null if there is none. */
 export const placeOfThrow = ({ name, message, stack }: Error): string | null => {
   if (typeof stack !== "string") return null;
-  // A message of several lines could contain text that looks like a frame.
+  // Skip the error message: a multi-line message could contain text that looks like a stack frame.
   const heading = [`${name}: ${message}`, message].find((text) => stack.startsWith(text)) ?? "";
   const frames = stack.slice(heading.length);
-  // Columns are omitted, since they refer to the compiled text.
+  // Column numbers are omitted, since they refer to the compiled code.
   for (const [, found = "", line = ""] of frames.matchAll(FRAME)) {
     const file = found.replace(/^.*?(?=file:)/, "").replace(/^async /, "");
     const local = file.startsWith("file:") ? fileURLToPath(file.replace(/\?.*$/, "")) : file;

@@ -1,6 +1,7 @@
 /**
- * Interns byte strings: equal bytes get the same id, and ids count up from 0. All bytes lie in one
- * array, since a JavaScript `Map` is limited to 2^24 entries and allocates an object for each.
+ * Interns byte strings: equal bytes get the same id, and ids count up from 0. All bytes are stored
+ * in one array, since a JavaScript `Map` is limited to 2^24 entries and allocates an object for
+ * each.
  */
 import { OutOfMemory } from "../errors.ts";
 
@@ -8,7 +9,7 @@ export class ByteTable {
   #bytes = new Uint8Array(1 << 10);
   /** Offsets into `#bytes`; string `id` ends where `id + 1` begins. */
   #starts = new Uint32Array(1 << 6);
-  /** Open-addressing hash table of id + 1; 0: free. */
+  /** Open-addressing hash table. Each slot holds id + 1, or 0 if it is empty. */
   #slots = new Int32Array(1 << 7);
   #bits = 7;
   #size = 0;
@@ -17,7 +18,7 @@ export class ByteTable {
     return this.#size;
   }
 
-  /** The memory that its arrays take. */
+  /** Memory used by the table's arrays, in bytes. */
   get bytes(): number {
     return this.#bytes.byteLength + this.#starts.byteLength + this.#slots.byteLength;
   }
@@ -88,7 +89,8 @@ const hashBytes = (bytes: Uint8Array, from: number, to: number): number => {
 type Numbers = Uint8Array | Uint32Array | Int32Array;
 
 /**
- * A copy with at least `length` elements, and at least twice as many as before. @throws OutOfMemory
+ * Grows a typed array: returns a copy of at least `length` elements and at least double the size.
+ * @throws OutOfMemory
  */
 export const grown = <T extends Numbers>(numbers: T, length: number, fill = 0): T => {
   const room = Math.max(length, 2 * numbers.length);
@@ -98,7 +100,7 @@ export const grown = <T extends Numbers>(numbers: T, length: number, fill = 0): 
   return copy;
 };
 
-/** Turns a failed allocation into `OutOfMemory`. @param make only creates typed arrays. */
+/** Runs `make`, which only allocates typed arrays, and converts a failure to `OutOfMemory`. */
 export const allocated = <T>(make: () => T): T => {
   try {
     return make();

@@ -1,18 +1,17 @@
 /**
- * Capacity of arrays that fill up in order. Unused capacity is free, since the system commits
- * zeroed pages on first write. Copies are not: the old array stays until the next garbage
- * collection.
+ * Growth policy for append-only arrays. Unused capacity is free, since the OS commits zeroed pages
+ * on first write. Copying is costly: the old array stays until the next garbage collection.
  */
 import { allocated } from "./byte-table.ts";
 
-/** Arrays of at least this size jump to `AMPLE`, so that they are rarely copied again. */
+/** Arrays of at least this size grow straight to `AMPLE`, so that they are rarely copied again. */
 const SMALL = 2 ** 16;
 const AMPLE = 2 ** 26;
 
 /**
- * Allocates with ample capacity, or with twice the old one if memory does not allow that.
+ * Allocates a much larger array, or falls back to doubling if memory is short.
  * @param before the old capacity.
- * @param needed the least capacity.
+ * @param needed the minimum capacity.
  * @throws OutOfMemory
  */
 export const withRoom = <T>(before: number, needed: number, make: (room: number) => T): T => {
@@ -25,7 +24,7 @@ export const withRoom = <T>(before: number, needed: number, make: (room: number)
   }
 };
 
-/** Copies the first `kept` elements to an array of another length. */
+/** Copies the first `kept` elements to a new array of the given length. */
 export const resized = <T extends Uint8Array | Int32Array>(
   numbers: T,
   kept: number,

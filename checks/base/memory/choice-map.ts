@@ -1,28 +1,28 @@
 /**
- * A hash map from a number and some members of a row of non-negative integers to an integer. Which
- * members they are depends on that number; how many, on the map.
+ * An integer hash map keyed by a tag and a projection of a row (an array of non-negative integers).
+ * The tag determines which columns are projected; their number is fixed per map.
  */
 import { allocated } from "./byte-table.ts";
 
 export class ChoiceMap {
   readonly #width: number;
-  /** For each entry: value + 1 (0: free), the number, and the members. */
+  /** Layout of an entry: value + 1 (0 if the slot is empty), the tag, the projected columns. */
   #slots = new Int32Array(0);
   #bits = 0;
   #size = 0;
 
-  /** @param members how many there are in each key. */
+  /** @param columns the number of projected columns in each key. */
   constructor(members: number) {
     this.#width = members + 2;
     this.#allocate(6);
   }
 
-  /** The value, or -1. @param members indices into the row. */
+  /** Looks up the tag with the given columns of `row`; returns -1 if the key is absent. */
   get(number: number, members: readonly number[], row: Int32Array): number {
     return this.#slots[this.#find(number, members, row)]! - 1;
   }
 
-  /** Adds an entry that is not there yet. */
+  /** Inserts an entry. The key must not be present yet. */
   add(number: number, members: readonly number[], row: Int32Array, value: number): void {
     if (++this.#size * 5 > 3 << this.#bits) this.#grow();
     const at = this.#find(number, members, row);

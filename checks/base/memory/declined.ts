@@ -1,11 +1,11 @@
 /**
- * Remembers which pairs of records a pure function declines, by the fields that it reads before it
- * does. As long as it reads equal values, it reads the same field next; so one call tells about all
- * pairs that do not differ in these fields.
+ * Caches the argument pairs that a pure function rejects, as a decision tree over the fields it
+ * reads. Equal values read imply the same next read, so one call covers all pairs that agree on
+ * those fields.
  */
 type RecordOf = (id: number) => object;
 
-/** The next field that the function reads, and what follows for each value of it. */
+/** A decision tree node: the next field that the function reads, and a child for each value. */
 interface Reading {
   readonly field: Field;
   readonly next: Map<string, Next>;
@@ -20,8 +20,8 @@ export class Declined {
   #first: Next | undefined;
 
   /**
-   * @param records of a number on each side, as the function is given them.
-   * @param text of a field's value: the same for equal values only.
+   * @param records for each of the two arguments, maps an id to the record passed to the function.
+   * @param text serializes a field's value; must be injective.
    */
   constructor(
     records: readonly [RecordOf, RecordOf],
@@ -33,14 +33,14 @@ export class Declined {
     this.#call = call;
   }
 
-  /** Whether the function is known to decline a pair. */
+  /** Whether the cache shows that the function rejects this pair of arguments. */
   has(left: number, right: number): boolean {
     let at = this.#first;
     while (at !== undefined && at !== "declines") at = at.next.get(at.field.valueOf(left, right));
     return at === "declines";
   }
 
-  /** Adds a pair that the function declines. */
+  /** Records that the function rejects this pair of arguments. */
   add(left: number, right: number): void {
     const fields = this.#readsOf(left, right);
     if (fields === null) return;
@@ -56,7 +56,7 @@ export class Declined {
     }
   }
 
-  /** The fields that the function reads of a pair, in order; null if it takes a whole record. */
+  /** The fields that the function reads, in order; null if it may depend on a whole record. */
   #readsOf(left: number, right: number): readonly Field[] | null {
     const read = new Set<Field>();
     let isWhole = false;
@@ -78,7 +78,7 @@ export class Declined {
     try {
       this.#call(watched(0, left), watched(1, right));
     } catch {
-      // Some functions refuse a proxy, such as structuredClone.
+      // Some functions, such as structuredClone, throw when given a Proxy.
       return null;
     }
     return isWhole ? null : [...read];
@@ -92,7 +92,7 @@ export class Declined {
   }
 }
 
-/** A field of the records on one side, with the texts of its values. */
+/** One field of the left or right argument, with a cache of its serialized values by record id. */
 class Field {
   readonly #side: 0 | 1;
   readonly #textOf: (id: number) => string;

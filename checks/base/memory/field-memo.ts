@@ -1,6 +1,6 @@
 /**
- * Memoises a pure function of two records by the fields that it reads. A function that looks at two
- * small fields is called a few times, however many states differ in all others.
+ * Memoizes a pure function of two records, keyed only by the fields that it reads. A function that
+ * reads two small fields is called a few times, however many states differ elsewhere.
  */
 import { PairMap } from "./pair-map.ts";
 
@@ -10,14 +10,14 @@ export class FieldMemo<T> {
   readonly #call: (left: object, right: object) => T;
   readonly #left: Side;
   readonly #right: Side;
-  /** Grows whenever a field is read for the first time: then classes are numbered anew. */
+  /** Incremented when the function reads a new field, which renumbers the equivalence classes. */
   version = 0;
   #places = new PairMap();
   #answers: T[] = [];
 
   /**
-   * @param left the record of a number, as the function is given it.
-   * @param text of a field's value: the same for equal values only.
+   * @param left maps an id to the record passed as the first argument.
+   * @param text serializes a field's value; must be injective.
    */
   constructor(
     left: (id: number) => object,
@@ -35,7 +35,7 @@ export class FieldMemo<T> {
     return known >= 0 ? this.#answers[known]! : this.#ask(left, right);
   }
 
-  /** Records that differ in no field that was ever read have one number. */
+  /** A record's equivalence class: records that agree on all fields read so far share one. */
   leftClass = (id: number): number => this.#left.classOf(id);
   rightClass = (id: number): number => this.#right.classOf(id);
 
@@ -58,14 +58,14 @@ export class FieldMemo<T> {
     try {
       return this.#call(this.#left.watched(left), this.#right.watched(right));
     } catch {
-      // Some functions refuse a proxy, such as structuredClone. They may have read anything.
+      // Some functions, such as structuredClone, throw on a Proxy. Assume they read every field.
       const records = [this.#left.readAll(left), this.#right.readAll(right)] as const;
       return this.#call(...records);
     }
   }
 }
 
-/** The records on one side, by what was read of them. */
+/** Partitions the records of one argument into equivalence classes by the fields read so far. */
 class Side {
   /** Names of all fields that were read so far. */
   readonly fields = new Set<string>();
@@ -94,7 +94,7 @@ class Side {
     return (this.#known[id] = found);
   }
 
-  /** The record, which notes what is read of it. */
+  /** Wraps the record in a Proxy that tracks which fields are read. */
   watched(id: number): object {
     return new Proxy(this.#record(id), {
       get: (target, name, receiver) => {
@@ -111,7 +111,7 @@ class Side {
       },
     });
   }
-  /** The record itself, all of whose fields count as read. */
+  /** Marks all fields as read, and returns the record without a Proxy. */
   readAll(id: number): object {
     const record = this.#record(id);
     for (const name of Object.keys(record)) this.fields.add(name);

@@ -1,9 +1,9 @@
 /**
- * Hashes of rows. Words are mixed one after the other: if they were combined first, columns of
- * different words could cancel out.
+ * Hash functions for rows (bit-packed states). Words are mixed in one at a time: if they were
+ * combined first, fields in different words could cancel out.
  */
 
-/** The hash of a row of any length. */
+/** Hashes a packed state of any number of 32-bit words. */
 export const hashRow = (words: Int32Array, at: number, length: number): number => {
   // phase: hashing
   let hash = 0;
@@ -15,7 +15,7 @@ export const hashRow = (words: Int32Array, at: number, length: number): number =
   return hash ^ (hash >>> 14);
 };
 
-/** `hashRow` for rows of two words, with the same result. */
+/** `hashRow` unrolled for two 32-bit words; returns the same hash. */
 export const hashTwo = (first: number, second: number): number => {
   let hash = Math.imul(first, 0x9e3779b1);
   hash = Math.imul(hash ^ (hash >>> 15) ^ second, 0x9e3779b1);

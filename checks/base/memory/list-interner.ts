@@ -1,6 +1,6 @@
 import { ByteTable } from "./byte-table.ts";
 
-/** Gives lists of integers dense numbers, in the order in which they are first seen. */
+/** Interns lists of integers: assigns consecutive ids in order of first appearance. */
 export class ListInterner {
   readonly #table = new ByteTable();
   #scratch = new Int32Array(0);

@@ -2,7 +2,7 @@ import { allocated } from "./byte-table.ts";
 
 /** A hash map from pairs of non-negative integers to an integer, in one typed array. */
 export class PairMap {
-  /** Three words per entry: first key + 1 (0: free), second key, value. */
+  /** Three words per entry: first key + 1 (0 if the slot is empty), second key, value. */
   #slots = new Int32Array(0);
   #bits = 0;
   #size = 0;
@@ -11,7 +11,7 @@ export class PairMap {
     this.#allocate(bits);
   }
 
-  /** The value of a pair, or -1. */
+  /** The value stored for a pair of keys, or -1 if there is none. */
   get(first: number, second: number): number {
     const slots = this.#slots;
     const at = this.#find(first, second);
@@ -31,7 +31,7 @@ export class PairMap {
     this.#slots[at + 2] = value;
   }
 
-  /** The value of a pair. If it has none, it gets `fresh`. */
+  /** Get or insert: returns the value stored for the pair, storing `fresh` if there is none. */
   intern(first: number, second: number, fresh: number): number {
     const at = this.#find(first, second);
     if (this.#slots[at] !== 0) return this.#slots[at + 2]!;

@@ -1,13 +1,13 @@
-/** The calls of Jepsen, in the words of our objects. */
+/** Translates Jepsen's operations (`:f` and `:value`) to this checker's calls and responses. */
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
 import { callsOf } from "../linearizability/calls.ts";
 import type { Call, Operation } from "../linearizability/history.ts";
 import { briefly } from "./entry.ts";
 
-/** Reads a call and its answer, which are both written as one `value`. */
+/** Decodes Jepsen's `value` field, which holds both an operation's arguments and its result. */
 interface Notation {
-  /** @throws UsageError if the value is not one for such a call */
+  /** @throws UsageError if the value is not a valid argument for this operation */
   readonly callOf: (value: Json, line: number) => Call;
   readonly answerOf: (value: Json) => Json;
 }
@@ -61,11 +61,11 @@ const NOTATIONS: ReadonlyMap<string, Notation> = new Map([
   ["add", add],
 ]);
 
-/** A call by Jepsen's name. @throws UsageError if there is none, or not with such a value */
+/** Builds a call from Jepsen's `:f` and `:value`. @throws UsageError if either is invalid */
 export const callNamed = (name: string, value: Json, line: number): Call =>
   notationOf(name, line).callOf(value, line);
 
-/** The answer to a call, from the value that Jepsen has for both. */
+/** Extracts an operation's response from the `:value` of its Jepsen completion. */
 export const answerTo = (name: string, value: Json, line: number): Json =>
   notationOf(name, line).answerOf(value);
 
@@ -73,22 +73,22 @@ const notationOf = (name: string, line: number): Notation => {
   const notation = NOTATIONS.get(name);
   if (notation !== undefined) return notation;
   if (name === "txn")
-    throw new UsageError(`${line}: this is a transaction, which strategos transactions judges`);
+    throw new UsageError(`${line}: this is a transaction, which strategos transactions checks`);
   throw wrong(line, `one of the calls ${[...NOTATIONS.keys()].join(", ")}`, name);
 };
 
 const wrong = (line: number, expected: string, actual: Json): UsageError =>
   new UsageError(`${line}: expected ${expected}; actual ${briefly(actual)}`);
 
-/** The names of a register's calls where each key is a register of its own. */
+/** Maps register operations to key-value store operations, for histories with keys. */
 const OF_STORE: ReadonlyMap<string, string> = new Map([
   ["read", "get"],
   ["write", "put"],
 ]);
 
 /**
- * Names the calls as a store does, unless some are those of another object with keys. It changes
- * them in place, since a copy would double the memory of a history.
+ * Renames keyed reads and writes to `get` and `put`, unless the history has keyed operations that a
+ * store lacks. Works in place, since a copy would double the history's memory.
  */
 export const renameForStore = (operations: readonly Operation[]): void => {
   const ofStore = new Set([...callsOf("store"), ...OF_STORE.keys()]);

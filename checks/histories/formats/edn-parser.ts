@@ -1,15 +1,14 @@
 /**
- * Reads EDN, the notation of Clojure data, in which Jepsen stores histories.
+ * Parses EDN, the Clojure data notation in which Jepsen stores histories.
  *
- * The result is what JSON would have for the same data: keywords, symbols and characters are
- * strings (`:ok` is `"ok"`), vectors, lists and sets are arrays, maps are records, and tags are
- * left out. Integers beyond 2^53 are of type `bigint`; ratios and decimals become the nearest
- * `number`.
+ * The result is JSON-like: keywords, symbols and characters become strings (`:ok` is `"ok"`),
+ * vectors, lists and sets become arrays, maps become records, and tags are dropped. Integers beyond
+ * 2^53 become `bigint`; ratios and decimals become the nearest `number`.
  */
 import { UsageError } from "../../base/errors.ts";
 import { characterNamed, unescaped, valueOfWord } from "./edn-words.ts";
 
-/** Data without classes, functions or `undefined`. */
+/** JSON-like data, plus `bigint`: no class instances, functions or `undefined`. */
 export type Plain =
   | null
   | boolean
@@ -20,37 +19,37 @@ export type Plain =
   | { readonly [key: string]: Plain };
 
 /**
- * Returns all values of a text, in order. A key of a map that is a collection is kept as its text.
- * @throws UsageError that begins with `LINE:COLUMN: `
+ * Parses all top-level EDN values of a text. A collection used as a map key is kept as source text.
+ * @throws UsageError with the prefix `LINE:COLUMN: `
  */
 export const readEdn = (text: string): readonly Plain[] =>
   Array.from(new Reader(text).values(0), ({ value }) => value);
 
 /**
- * Yields the values of a text one by one, and the items of an outermost list in its place, so that
- * a long text need not be in memory twice.
- * @throws UsageError that begins with `LINE:COLUMN: `
+ * Streams the top-level EDN values of a text, flattening an outermost list into its items, so that
+ * a large file is not held in memory twice.
+ * @throws UsageError with the prefix `LINE:COLUMN: `
  */
 export const itemsOfEdn = (text: string): Iterable<Placed> => new Reader(text).values(1);
 
-/** A value, and the offset at which it begins. */
+/** A parsed value with its start offset in the text. */
 interface Placed {
   readonly value: Plain;
   readonly start: number;
 }
 
-/** A collection that is not closed yet, or a prefix that waits for one value. */
+/** A parser stack frame: an unclosed collection, or a tag or `#_` that awaits its value. */
 interface Open {
   readonly kind: "array" | "map" | "tag" | "discard" | "text";
-  /** Offset and text of its beginning. */
+  /** The offset and text of the opening token. */
   readonly start: number;
   readonly opening: string;
-  /** The bracket that closes it; empty for others. */
+  /** The expected closing bracket; empty if the frame is not a collection. */
   readonly closing: string;
-  /** Counts the lists around its items; infinite inside a map or a discard. */
+  /** List nesting depth of the frame's items; infinite inside a map or a `#_` discard. */
   readonly depth: number;
   readonly items: Plain[];
-  /** The keys of a map, each before its value comes. */
+  /** The map keys parsed so far; each is pushed before its value. */
   readonly keys: string[];
 }
 
@@ -59,16 +58,16 @@ const DEEPER = { text: 0, tag: 0, array: 1, map: Infinity, discard: Infinity } a
 class Reader {
   readonly #text: string;
   #at = 0;
-  /** The offset of the last complete value. */
+  /** The start offset of the most recently parsed value. */
   #lastStart = 0;
-  /** Replaces the stack of calls, so that data may be nested to any depth. */
+  /** Explicit parser stack instead of recursion, so that nesting depth is unlimited. */
   readonly #open: Open[] = [];
 
   constructor(text: string) {
     this.#text = text;
   }
 
-  /** @param flattened the depth to which lists are replaced by their items. */
+  /** @param flattened the nesting depth up to which lists are flattened into their items. */
   *values(flattened: number): Generator<Placed> {
     this.#begin("text", "", "");
     for (this.#skip(); this.#at < this.#text.length; this.#skip()) {
@@ -105,7 +104,7 @@ class Reader {
     else this.#put(this.#word(), start);
   }
 
-  /** Reads what begins with `#`: a set, a discard, a tag, or a number such as `##Inf`. */
+  /** Parses a form that starts with `#`: a set, a discard, a tag, or a number such as `##Inf`. */
   #dispatch(): void {
     const start = this.#at;
     const second = this.#text[start + 1];
@@ -138,7 +137,7 @@ class Reader {
     this.#put(kind === "map" ? recordOf(keys, items) : items, start);
   }
 
-  /** Adds a value to the innermost collection, unless a prefix discards it. */
+  /** Adds a value to the innermost open collection, unless a preceding `#_` discards it. */
   #put(value: Plain, start: number): void {
     this.#lastStart = start;
     let open = this.#open.at(-1)!;
@@ -171,7 +170,7 @@ class Reader {
 
   #character(): string {
     const start = this.#at;
-    // The character itself may be a bracket, which ends other words.
+    // Skip the first character of the literal: it may be a bracket, which would end the token.
     this.#at = this.#endOfWord(start + 2);
     const name = this.#text.slice(start + 1, this.#at);
     return characterNamed(name) ?? this.#fail(start, `\\${name} is not a character`);
@@ -210,7 +209,7 @@ const recordOf = (keys: readonly string[], values: readonly Plain[]): Plain => {
   const record: Record<string, Plain> = {};
   for (const [at, key] of keys.entries()) {
     const value = values[at]!;
-    // An assignment would set the prototype.
+    // Assigning to `__proto__` would set the prototype.
     if (key === "__proto__") Object.defineProperty(record, key, { value, enumerable: true });
     else record[key] = value;
   }
@@ -220,7 +219,7 @@ const recordOf = (keys: readonly string[], values: readonly Plain[]): Plain => {
 const SEMICOLON = ";".charCodeAt(0);
 const [WORD, SPACE, MARK] = [0, 1, 2];
 
-/** Tells for each ASCII character whether it belongs to words, separates them, or ends them. */
+/** Lexer table: classifies each ASCII character as part of a token, whitespace or a delimiter. */
 const KINDS = new Uint8Array(128);
 for (const space of " ,\t\n\v\f\r") KINDS[space.charCodeAt(0)] = SPACE;
 for (const mark of '()[]{}";\\') KINDS[mark.charCodeAt(0)] = MARK;

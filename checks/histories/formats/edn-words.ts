@@ -1,8 +1,8 @@
-/** Numbers, names, characters and escapes of EDN. */
+/** Parses EDN scalars: numbers, names, characters and string escapes. */
 
 type Scalar = null | boolean | number | bigint | string;
 
-/** The value of a keyword, a symbol, a number or a constant; `undefined` if it is none. */
+/** Parses an EDN keyword, symbol, number or constant; `undefined` if the token is invalid. */
 export const valueOfWord = (word: string): Scalar | undefined => {
   if (word.startsWith(":")) return word.length === 1 ? undefined : word.slice(1);
   if (/^[+-]?\d/.test(word)) return numberOf(word);
@@ -38,7 +38,7 @@ const decimalOf = (word: string): number | undefined =>
     ? Number(word.replace("M", ""))
     : undefined;
 
-/** The character that is written as `\NAME`; `undefined` if there is none. */
+/** Decodes the EDN character literal `\NAME`; `undefined` if it is invalid. */
 export const characterNamed = (name: string): string | undefined =>
   /^[^]$/u.test(name) ? name : (NAMED.get(name) ?? byNumber(name));
 
@@ -56,7 +56,7 @@ const byNumber = (name: string): string | undefined =>
     ? String.fromCharCode(Number.parseInt(name.slice(1), 16))
     : undefined;
 
-/** Replaces the escapes of a string. @param wrong is called with an unknown one and its offset */
+/** Decodes string escapes. Calls `onInvalid` with an unknown escape and its offset. */
 export const unescaped = (text: string, wrong: (escape: string, at: number) => never): string =>
   text.replaceAll(
     /\\(u[\da-fA-F]{4}|[^])/g,

@@ -1,11 +1,11 @@
-/** Reads the maps of EDN: one after the other, or in a vector or list. */
+/** Reads a history in EDN: a sequence of maps, bare or inside a vector or list. */
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/records.ts";
 import { itemsOfEdn } from "./edn-parser.ts";
 import { entryOf, briefly, type Entry } from "./entry.ts";
 import { LineCounter } from "./places.ts";
 
-/** @throws UsageError that begins with the line */
+/** @throws UsageError prefixed with the line number */
 export function* entriesOfEdn(text: string): Generator<Entry> {
   const lines = new LineCounter(text);
   for (const { value, start } of itemsOfEdn(text)) {

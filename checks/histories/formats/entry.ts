@@ -1,12 +1,12 @@
-/** A record of a file, with the line on which it begins. */
+/** One record of a history file, with the line on which it starts. */
 import { isRecord } from "../../base/records.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Plain } from "./edn-parser.ts";
 
 export interface Entry {
-  /** Names of fields are in lower case. */
+  /** The record's fields, with names converted to lower case. */
   readonly fields: { readonly [name: string]: Json };
-  /** The record for messages, with the names as its author spells them. */
+  /** The record with its original field names, for error messages. */
   readonly written: Plain;
   readonly line: number;
 }
@@ -15,7 +15,7 @@ export const entryOf = (record: { readonly [name: string]: Plain }, line: number
   const fields: Record<string, Json> = {};
   for (const name of Object.keys(record)) {
     const field = name.toLowerCase();
-    // An assignment would set the prototype, and no format has this field.
+    // Assigning to `__proto__` would set the prototype, and no history format uses that field.
     if (field !== "__proto__") fields[field] = jsonOf(record[name]!);
   }
   return { fields, written: record, line };
@@ -24,22 +24,22 @@ export const entryOf = (record: { readonly [name: string]: Plain }, line: number
 /** Returns strings as they are, and anything else as JSON. */
 const textOf = (value: Json): string => (typeof value === "string" ? value : JSON.stringify(value));
 
-/** A name without what editors change: spaces around it, and the encoding of accents. */
+/** Normalizes a name: trims whitespace and applies Unicode NFKC. */
 export const nameOf = (value: Json): string => textOf(value).normalize("NFKC").trim();
 
-/** A key as it is written: `x` and `x ` are two. Null: the call concerns the whole object. */
+/** An operation's key, not normalized (`x` and `x ` differ); null if the object has no keys. */
 export const keyOf = (value: Json): string | null => (value === null ? null : textOf(value));
 
-/** The longest text that a message shows as a whole. */
+/** Values longer than this are truncated in error messages. */
 const LONGEST = 80;
 
-/** A value for a message of one line. */
+/** Formats a value on one line, truncated, for an error message. */
 export const briefly = (value: Plain): string => {
   const text = textOf(jsonOf(value)).replaceAll(/\s+/g, " ");
   return text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text;
 };
 
-/** Integers beyond 2^53 become strings, so that no two of them are taken for equal. */
+/** Converts to JSON. Integers beyond 2^53 become strings, so that distinct ones stay distinct. */
 const jsonOf = (value: Plain): Json => {
   if (typeof value === "bigint") return String(value);
   if (isList(value)) return value.map(jsonOf);

@@ -1,4 +1,4 @@
-/** Events of a history, whatever its format: a client calls, or learns the outcome. */
+/** A format-independent history event: an invocation or a completion. */
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "../linearizability/history.ts";
 
@@ -9,8 +9,8 @@ export interface CallEvent extends Pick<Operation, "client" | "key" | "call" | "
 }
 
 export interface Outcome extends Pick<Operation, "client" | "line"> {
-  /** `failed`: the call did not take effect. `unknown`: nobody knows whether it did, or will. */
+  /** Jepsen's `ok`, `fail` (did not take effect) and `info` (may take effect at any time). */
   readonly kind: "answered" | "failed" | "unknown";
-  /** Null unless `answered`, and if the client only learns that the call is done. */
+  /** The returned value; null unless `answered`, and for operations that return nothing. */
   readonly answer: Json;
 }

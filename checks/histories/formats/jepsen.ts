@@ -1,4 +1,4 @@
-/** The maps in which Jepsen records a history: one for each call, and one for its outcome. */
+/** Converts Jepsen's operation maps to events: one per invocation and one per completion. */
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
 import { answerTo, callNamed } from "./calls.ts";
@@ -12,8 +12,8 @@ const OUTCOMES: ReadonlyMap<Json, Outcome["kind"]> = new Map([
 ]);
 
 /**
- * @param entries with the fields `process`, `type`, `f` and `value`, and perhaps `key`. They are
- * read twice, and kept only if they have to be sorted.
+ * @param entries yields records with `process`, `type`, `f`, `value` and optionally `key`. They are
+ * read twice, and buffered only if they need sorting.
  */
 export function* eventsOfJepsen(entries: () => Iterable<Entry>): Generator<Event> {
   let [isKeyed, isSorted, last] = [false, true, -Infinity];
@@ -26,14 +26,14 @@ export function* eventsOfJepsen(entries: () => Iterable<Entry>): Generator<Event
     yield eventOf(isKeyed ? withKey(entry) : entry);
 }
 
-/** The nemesis, which makes faults, is no client. Some call it with `:invoke`. */
+/** Drops operations of the nemesis (Jepsen's fault injector), which may also use `:invoke`. */
 function* ofClients(entries: Iterable<Entry>): Generator<Entry> {
   for (const entry of entries) if (wordIn(entry, "process") !== "nemesis") yield entry;
 }
 
 const indexOf = ({ fields }: Entry): number => Number(fields["index"] ?? Number.NaN);
 
-/** By `index`, if each entry has its own: files of several parts may be joined in any order. */
+/** Sorts entries by `index` if all have a distinct one: files may be concatenated in any order. */
 const inOrder = (entries: readonly Entry[]): readonly Entry[] => {
   const indexes = new Set(entries.map(indexOf));
   if (indexes.has(Number.NaN) || indexes.size < entries.length) return entries;
@@ -46,8 +46,8 @@ const wordIn = (entry: Entry, field: string): string =>
     .toLowerCase();
 
 /**
- * Whether a call reads `[KEY nil]` or sets `[KEY [FROM TO]]`, as Jepsen writes it where each key is
- * an object of its own.
+ * Whether an invocation reads `[KEY nil]` or swaps `[KEY [FROM TO]]`, the form that Jepsen uses for
+ * independent keys.
  */
 const callsOneKey = (entry: Entry): boolean => {
   const { value } = entry.fields;

@@ -1,13 +1,13 @@
-/** Reads JSON objects one after the other: on a line each, indented, or in an array. */
+/** Reads a sequence of JSON objects: one per line, pretty-printed, or inside an array. */
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
 import { briefly, entryOf, type Entry } from "./entry.ts";
 import { LineCounter } from "./places.ts";
 
-/** Braces in strings are not tokens, and neither are the commas and brackets of an array. */
+/** Matches a whole string, a brace or a bare word; skips commas and array brackets. */
 const TOKEN = /"(?:[^"\\]|\\[^])*"|[{}]|[^\s,[\]{}"]+/g;
 
-/** The outermost objects of a text. @throws UsageError that begins with the line */
+/** Yields the top-level JSON objects. @throws UsageError prefixed with the line number */
 export function* entriesOfJson(text: string): Generator<Entry> {
   const lines = new LineCounter(text);
   let [depth, start] = [0, 0];
@@ -32,9 +32,9 @@ const parsed = (object: string, line: number): { readonly [name: string]: Json }
   }
 };
 
-/** Long integers; strings too, so that none is looked for inside them. */
+/** Matches integers of 16 or more digits, and strings, so that digits inside them are skipped. */
 const NUMBER = /"(?:[^"\\]|\\[^])*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
 
-/** Quotes an integer that a number cannot hold. */
+/** Quotes an integer literal that a JavaScript number cannot represent exactly. */
 const exactly = (token: string): string =>
   token.startsWith('"') || Number.isSafeInteger(Number(token)) ? token : `"${token}"`;

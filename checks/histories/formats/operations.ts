@@ -1,17 +1,17 @@
-/** Joins each call of a history with its outcome. */
+/** Pairs each invocation in a history with its completion. */
 import { UsageError } from "../../base/errors.ts";
 import { callsOf, isRead } from "../linearizability/calls.ts";
 import { inOrder, OBJECTS, type ObjectKind, type Operation } from "../linearizability/history.ts";
 import type { CallEvent, Event, Outcome } from "./event.ts";
 
 /**
- * Says how to take answers that Knossos lets pass, a failed compare-and-set and a read of nil: the
- * object had another value, or none (`observed`), or they say nothing (`skipped`).
+ * Interpretations of a failed compare-and-set or a read of nil, which Knossos ignores: `observed`
+ * (the object held another value, or none) or `skipped` (no information).
  */
 export const VAGUE = ["observed", "skipped"] as const;
 export type Vague = (typeof VAGUE)[number];
 
-/** Says how to take each kind of vague answer. */
+/** The interpretation of each ambiguous response: a failed compare-and-set, a read of nil. */
 export interface Taken {
   readonly failedCas: Vague;
   readonly readsOfNil: Vague;
@@ -23,9 +23,9 @@ interface Open {
 }
 
 export interface Read {
-  /** In the order of their calls, without those that did not happen or say nothing. */
+  /** Operations in invocation order, excluding failed and skipped ones. */
   readonly operations: readonly Operation[];
-  /** Counts the vague answers that were skipped. */
+  /** The number of ambiguous responses (failed compare-and-set, read of nil) that were skipped. */
   readonly skipped: number;
 }
 
@@ -42,10 +42,10 @@ export const operationsOf = (events: Iterable<Event>, taken: Taken): Read => {
       open.set(client, { event, start: at });
       continue;
     }
-    // Jepsen's logs also say what happens to the network: without a call.
+    // Jepsen also logs network events as `:info` without an invocation; ignore them.
     if (begun === undefined && kind === "unknown") continue;
     if (begun === undefined)
-      throw new UsageError(`${line}: client ${client} has an answer, but has called nothing`);
+      throw new UsageError(`${line}: client ${client} has a response without an invocation`);
     open.delete(client);
     const vague = vaguenessOf(begun.event, event);
     if (vague !== null && taken[vague] === "skipped") skipped++;
@@ -57,7 +57,7 @@ export const operationsOf = (events: Iterable<Event>, taken: Taken): Read => {
   return { operations: inOrder(operations), skipped };
 };
 
-/** The kind of vague answer that an outcome is; null if it is none. */
+/** Classifies a completion as a failed compare-and-set, a read of nil, or neither (null). */
 const vaguenessOf = ({ call }: CallEvent, { kind, answer }: Outcome): keyof Taken | null => {
   if (kind === "failed") return call.do === "compare-and-set" ? "failedCas" : null;
   return kind === "answered" && isRead(call.do) && answer === null ? "readsOfNil" : null;
@@ -72,10 +72,10 @@ const operation = (
 const stillOpen = ({ client, call, line: since }: CallEvent, line: number): UsageError =>
   new UsageError(
     `${line}: client ${client} calls again, but its ${call.do} of line ${since} has no outcome: ` +
-      'if nobody knows it, say so before ("outcome": "unknown"; for Jepsen, type info)',
+      'if it is unknown, record that first ("outcome": "unknown"; for Jepsen, type info)',
   );
 
-/** The object that has the calls of a history, or at least the first of them. */
+/** Infers the object type that supports all operations of a history, or else the first one. */
 export const objectOf = (operations: readonly Operation[]): ObjectKind => {
   const withCalls = (some: readonly Operation[]): ObjectKind | undefined =>
     OBJECTS.find((object) => some.every(({ call }) => callsOf(object).includes(call.do)));

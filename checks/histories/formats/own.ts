@@ -1,18 +1,18 @@
 /**
- * Reads the project's own form of a history, whose fields are those of an operation:
+ * Reads the native JSON history format, whose fields are those of `Operation`:
  *
  *     {"client": "ann", "do": "write", "value": 3}
  *     {"client": "ann", "answer": null}
  *
- * In place of `answer` may stand `"outcome": "failed"`, if the call did not take effect, or
- * `"outcome": "unknown"`.
+ * Instead of `answer`, a completion may have `"outcome": "failed"` (the call did not take effect)
+ * or `"outcome": "unknown"`.
  */
 import { UsageError } from "../../base/errors.ts";
 import { briefly, keyOf, nameOf, type Entry } from "./entry.ts";
 import type { Call } from "../linearizability/history.ts";
 import type { Event } from "./event.ts";
 
-/** Fields of which a line has one: the client calls, or learns what has become of its call. */
+/** Each line has exactly one of these fields: `do` for an invocation, the others to complete it. */
 const SAID = ["do", "answer", "outcome"] as const;
 
 export const isOwn = ({ fields }: Entry): boolean => "client" in fields;
@@ -45,7 +45,7 @@ const unreadable = ({ written, line }: Entry): UsageError =>
       `actual ${briefly(written)}`,
   );
 
-/** Fields that a call may have, in the order in which it is shown. */
+/** The argument fields of a call, in display order. */
 const GIVEN = ["value", "from", "to", "amount"] as const;
 
 const callIn = (fields: Entry["fields"]): Call => {

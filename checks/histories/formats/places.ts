@@ -1,10 +1,10 @@
-/** Lines of a text, for messages. */
+/** Line numbers for parse errors. */
 import { UsageError } from "../../base/errors.ts";
 
-/** Tells the lines of ascending offsets without counting from the start each time. */
+/** Converts ascending offsets to line numbers incrementally, without rescanning the text. */
 export class LineCounter {
   readonly #text: string;
-  /** The offset at which the current line ends; -1 in the last one. */
+  /** The offset of the end of the current line; -1 on the last line. */
   #end: number;
   #line = 1;
 
@@ -22,7 +22,7 @@ export class LineCounter {
   }
 }
 
-/** Reads a part of a line. @throws UsageError that begins with the number of that line */
+/** Runs a parser on part of a line, and prefixes its `UsageError` with that line's number. */
 export const atLine = <T>(line: number, read: () => T): T => {
   try {
     return read();

@@ -1,4 +1,4 @@
-/** Reads a history from the text of a file, whose format is found from its content. */
+/** Parses a history file, detecting the format from its content. */
 import { UsageError } from "../../base/errors.ts";
 import type { Operation } from "../linearizability/history.ts";
 import { entriesOfEdn } from "./edn.ts";
@@ -11,18 +11,19 @@ import { operationsOf, type Read, type Taken } from "./operations.ts";
 import { eventsOfOwn, isOwn } from "./own.ts";
 import { entriesOfTimeline } from "./timeline.ts";
 
-/** The begin of EDN, JSON or HTML, in which a text or comment may look like the line of a log. */
+/** Detects EDN, JSON or HTML, whose strings or comments could be mistaken for Jepsen log lines. */
 const RECORDS = /^\s*(?:[{(;#<]|\[\s*[{\]])/;
 
 /**
- * @param taken by default both are `observed` in a log and `skipped` elsewhere; but in JSON with
- * names of its own, a read of null is an answer.
- * @throws UsageError that begins with the line
+ * Parses a history in any supported format.
+ * @param policy for failed compare-and-sets and reads of nil. Default: `observed` in a Jepsen log,
+ * otherwise `skipped`; in the native JSON format, reads of null are `observed`.
+ * @throws UsageError prefixed with the line number
  */
 export const readHistory = (written: string, taken: Partial<Taken> = {}): readonly Operation[] =>
   readWithSkipped(written, taken).operations;
 
-/** Reads a history, and counts the vague answers that were skipped. */
+/** Like `readHistory`, but also returns the number of ambiguous responses that were skipped. */
 export const readWithSkipped = (written: string, taken: Partial<Taken> = {}): Read => {
   const text = written.replaceAll(/\r\n?/g, "\n");
   const isLog = !RECORDS.test(text) && entriesOfLog(text).next().done !== true;
@@ -38,14 +39,14 @@ export const readWithSkipped = (written: string, taken: Partial<Taken> = {}): Re
   return read;
 };
 
-/** Returns the entries from the first one on, at each call. */
+/** Picks the parser for a history file. Each call of the result iterates from the first entry. */
 const readerOf = (text: string): (() => Iterable<Entry>) => {
   if (/^\s*</.test(text)) {
-    // A timeline has to be read as a whole before its first entry is known.
+    // An HTML timeline cannot be streamed: its entries must be sorted first.
     const entries = entriesOfTimeline(text);
     return () => entries;
   }
-  // The first field of a record has a string as its name in JSON, and a keyword in EDN.
+  // The first key of a record is a string in JSON, and a keyword in EDN.
   const [, begin] = /\{\s*(\S)/.exec(text) ?? [];
   if (begin === undefined) return () => [];
   return () => (begin === '"' ? entriesOfJson(text) : entriesOfEdn(text));

@@ -1,12 +1,12 @@
 /**
- * Reads the page on which Jepsen draws a history, `timeline.html`: a box for each call, which
- * begins at the height of the call and ends at that of its outcome.
+ * Parses Jepsen's `timeline.html`, which draws each operation as a box whose top is the invocation
+ * and whose bottom is the completion.
  */
 import { readEdn } from "./edn-parser.ts";
 import { entryOf, type Entry } from "./entry.ts";
 import { atLine, LineCounter } from "./places.ts";
 
-/** The type, the two heights, and the text: `0 :cas [3 2]`, perhaps with the answer below. */
+/** Matches an operation's box: type, top, height, label (`0 :cas [3 2]`) and optional result. */
 const BOX = new RegExp(
   [
     /<div class="op (\w+)"[^>]*\btop:(\d+)[^>]*\bheight:(\d+)[^>]*>/,
@@ -17,7 +17,7 @@ const BOX = new RegExp(
   "g",
 );
 
-/** The entries of a page; none if it has no such boxes. */
+/** Extracts the invocations and completions from a Jepsen timeline page, in time order. */
 export const entriesOfTimeline = (html: string): readonly Entry[] => {
   const lines = new LineCounter(html);
   const placed = [...html.matchAll(BOX)].flatMap((found) => {

@@ -1,18 +1,18 @@
-/** Objects whose state may be unknown, so that a search can skip a stretch of a history. */
+/** Adds an "unknown" state to sequential objects, so that the search can skip part of a history. */
 import type { Call, ObjectKind, Operation } from "./history.ts";
 import type { AnyObject } from "./objects.ts";
 import { observedBy } from "./values.ts";
 
-/** A call that leaves an object of one key in any state. No client makes it. */
+/** A synthetic havoc operation: it leaves a single-key object in an arbitrary state. */
 export const ANYTHING: Call = { do: "anything" };
 
-/** Adds the call `ANYTHING` to an object of one key. */
+/** Extends a single-key object with the `HAVOC` operation, which makes its state unknown. */
 export const withAnything = (object: AnyObject, kind: ObjectKind): AnyObject =>
   kind === "queue" ? withAnyElements(object) : withAnyState(object);
 
 const ANY_STATE = { is: "any" };
 
-/** All answers are allowed in an unknown state, until one tells the state. */
+/** In the unknown state every response is legal, until an operation determines the state. */
 const withAnyState = (object: AnyObject): AnyObject => ({
   ...object,
   apply: (state, operation) => {
@@ -23,14 +23,17 @@ const withAnyState = (object: AnyObject): AnyObject => ({
   },
 });
 
-/** A state in which an operation gets its answer; undefined unless all such lead to one state. */
+/**
+ * A pre-state consistent with an operation's response; undefined unless all such pre-states lead to
+ * the same post-state.
+ */
 const stateBefore = (operation: Operation): unknown => {
   const { call, client } = operation;
   if (call.do === "write" || call.do === "put" || call.do === "acquire") return null;
   return call.do === "release" ? client : observedBy(operation);
 };
 
-/** An unknown queue is a number: the fewest elements that it has. Once empty, it is known again. */
+/** Represents an unknown queue by a lower bound on its length. Once empty, it is known again. */
 const withAnyElements = (queue: AnyObject): AnyObject => ({
   ...queue,
   apply: (state, operation) => {

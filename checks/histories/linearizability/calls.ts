@@ -1,4 +1,4 @@
-/** Refuses operations that an object does not have, before anybody wonders about a verdict. */
+/** Validates a history's operations against the object's interface before checking starts. */
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
 import type { ObjectKind, Operation } from "./history.ts";
@@ -35,21 +35,21 @@ export const callsOf = (object: ObjectKind): readonly string[] => Object.keys(FO
 
 export const isRead = (name: string): boolean => name === "read" || name === "get";
 
-/** Whether an operation never changes the object, in whatever state it takes effect. */
+/** Whether an operation is read-only, wherever it is linearized. */
 export const isObservation = ({ call, answer }: Operation): boolean =>
   isRead(call.do) ||
   (call.do === "dequeue" && answer === null) ||
   (call.do === "compare-and-set" && (answer === false || call["from"] === call["to"]));
 
-/** Whether an operation is a dequeue without an answer, which may have taken any element. */
+/** Whether an operation is a pending dequeue (no response), which may have removed any element. */
 export const isLostDequeue = ({ call, end }: Operation): boolean =>
   call.do === "dequeue" && end === null;
 
-/** Whether what a call does depends on who calls: only the holder of a lock can release it. */
+/** Whether an operation's effect depends on the client: only a lock's holder can release it. */
 export const isPersonal = ({ call }: Operation): boolean =>
   call.do === "acquire" || call.do === "release";
 
-/** @throws UsageError for the first operation that the object does not have. */
+/** @throws UsageError for the first operation that is invalid for this type of object. */
 export const expectCalls = (operations: readonly Operation[], object: ObjectKind): void => {
   const isKeyed = operations.some(({ key }) => key !== null);
   for (const operation of operations) {
@@ -59,8 +59,9 @@ export const expectCalls = (operations: readonly Operation[], object: ObjectKind
 };
 
 /**
- * Calls without a key would all concern one value, which nobody means who has misspelt it.
- * @param isKeyed whether some call has a key.
+ * Reports a missing key. Otherwise a misspelt `key` field would silently put all operations on one
+ * value.
+ * @param isKeyed whether any operation has a key.
  */
 const keyFaultOf = (
   { key, call }: Operation,
@@ -81,15 +82,15 @@ const faultOf = ({ call, answer, start, end }: Operation, object: ObjectKind): s
   for (const [field, kind] of Object.entries(form.fields))
     if (!fits(call[field], kind)) return `${call.do} without a ${kind} as "${field}"`;
   if (answer !== undefined && !fits(answer, form.answer))
-    return `${call.do} was answered ${JSON.stringify(answer)}: ${adviceOn(answer, form.answer)}`;
+    return `${call.do} returned ${JSON.stringify(answer)}: ${adviceOn(answer, form.answer)}`;
   if (object === "queue" && call["value"] === null)
-    return "enqueue of null, which stands for the answer of an empty queue";
+    return "enqueue of null, which is reserved for a dequeue from an empty queue";
   if ((answer === undefined) !== (end === null))
     return `${call.do} has ${end === null ? "an answer but no end" : "an end but no answer"}`;
   return end !== null && end < start ? `${call.do} ends before it starts` : null;
 };
 
-/** Systems answer "OK" or true where a history only says that a call is done. */
+/** The hint for a response of the wrong type, such as "OK" or true where null is expected. */
 const adviceOn = (answer: Json, expected: Kind): string => {
   if (expected !== "null") return `expected a ${expected}`;
   return answer === false

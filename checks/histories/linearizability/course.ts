@@ -1,42 +1,42 @@
-/** Arranges a history for the search: which operations may take effect next. */
+/** The precedence order of a history, which determines the operations that may linearize next. */
 import { groupedBy } from "../../base/grouped.ts";
 import { isObservation, isPersonal } from "./calls.ts";
 import type { Operation } from "./history.ts";
 import { textOf } from "./values.ts";
 
 /**
- * Operations are given by their index in the history. Those with an answer lie in lanes, each in
- * the order in which they took effect, so that a place in each lane tells what has taken effect.
+ * A history's precedence order, over operation indices. Completed operations are partitioned into
+ * totally ordered chains, so one position per chain identifies the set already linearized.
  */
 export interface Course {
   readonly lanes: readonly (readonly number[])[];
-  /** Whether it never changes the object. */
+  /** For each operation, whether it is read-only. */
   readonly observes: readonly boolean[];
-  /** Whether it may be left out, although it has an answer. */
+  /** For each operation, whether the search may omit it even though it completed. */
   readonly optional: readonly boolean[];
   /**
-   * No operation that starts after the end of another takes effect before it. Where real time does
-   * not matter, none ends.
+   * Invocation and completion times: an operation precedes all that start after it ends. For
+   * sequential consistency, which ignores real time, every end is infinite.
    */
   readonly starts: readonly number[];
   readonly ends: readonly number[];
-  /** Operations without an answer. Equal ones are together, since the first of them will do. */
+  /** Pending operations (no response), grouped if identical: only the first unused one is tried. */
   readonly open: readonly (readonly Open[])[];
 }
 
 interface Open {
   readonly operation: number;
-  /** It cannot take effect before this many operations of this lane have. */
+  /** Program order: the first `position` operations of this chain must be linearized first. */
   readonly lane: number;
   readonly place: number;
 }
 
-/** The most equal operations without an answer that are counted together: a byte holds it. */
+/** The maximum size of a group of identical pending operations, so that counts fit in a byte. */
 const MOST_EQUAL = 255;
 
 export type IsOptional = (operation: Operation) => boolean;
 
-/** Operations in real time: what has ended comes before what starts later. */
+/** Real-time order, for linearizability: an operation precedes all invoked after it completes. */
 export const byTime = (operations: readonly Operation[], isOptional: IsOptional): Course => {
   const { answered, unanswered } = partsOf(operations);
   const lanes: number[][] = [];
@@ -62,7 +62,7 @@ export const byTime = (operations: readonly Operation[], isOptional: IsOptional)
   };
 };
 
-/** Operations in the order of each client, whenever they took place. */
+/** Program order, for sequential consistency: one chain per client, ignoring real time. */
 export const byClient = (operations: readonly Operation[], isOptional: IsOptional): Course => {
   const { answered, unanswered } = partsOf(operations);
   const clients = [...new Set(operations.map(({ client }) => client))];
@@ -89,7 +89,7 @@ export const byClient = (operations: readonly Operation[], isOptional: IsOptiona
   };
 };
 
-/** In the order of their calls. */
+/** Splits operations into completed and pending, each in invocation order. */
 const partsOf = (operations: readonly Operation[]) => {
   const indexes = operations.map((_, index) => index);
   const ordered = indexes.toSorted(

@@ -1,20 +1,20 @@
-/** Searches the parts of a history in turns: a hard one does not keep back the "no" of another. */
+/** Searches a history's partitions round-robin, so a hard one cannot hide another's violation. */
 import { OutOfMemory } from "../../base/errors.ts";
 import type { Pacer } from "../../base/pacer.ts";
 
-/** Looks for an order of one part. */
+/** A resumable search for a valid order of one partition of a history. */
 export interface Search {
-  /** Whether there is one; null if some more steps could not tell. @throws OutOfMemory */
+  /** Runs more steps. Returns whether an order exists; null if undecided. @throws OutOfMemory */
   readonly goOn: (steps: number) => boolean | null;
-  /** The memory that it takes, about. */
+  /** Approximate memory used by the search, in bytes. */
   readonly bytes: number;
-  /** The steps so far. */
+  /** The number of search steps taken so far. */
   readonly steps: number;
-  /** No order went beyond the end of an operation that ended here. */
+  /** The furthest point reached: no partial linearization got past the completion at this time. */
   readonly reached: number;
 }
 
-/** The part that cannot be ordered, and how far its search came. */
+/** The partition that has no valid order, and how far into the history its search got. */
 export interface Refuted extends Pick<Search, "reached"> {
   readonly verdict: "no";
   readonly part: number;
@@ -22,7 +22,7 @@ export interface Refuted extends Pick<Search, "reached"> {
 
 export interface Limits {
   readonly pacer: Pacer;
-  /** The most memory for all searches together. */
+  /** The memory limit for all searches together, in bytes. */
   readonly bytes: number;
 }
 
@@ -33,12 +33,12 @@ type Decision =
   | Refuted
   | { readonly verdict: "unknown"; readonly part: number; readonly stopped: Limit };
 
-/** The steps of the first turn. Each further one is twice as long. */
+/** Steps per partition in the first round-robin round. Doubles in each round. */
 const FIRST_TURN = 1 << 10;
-/** Steps between two looks at clock and memory. */
+/** The number of search steps between checks of the time and memory limits. */
 const STEPS_APART = 1 << 6;
 
-/** @param starts begin the search of each part. It is kept from its first turn to its last. */
+/** @param starts one function per partition that creates its search, on its first turn. */
 export const decide = async (
   starts: readonly (() => Search)[],
   { pacer, bytes }: Limits,
@@ -64,7 +64,7 @@ export const decide = async (
   return full === null ? { verdict: "yes" } : { verdict: "unknown", part: full, stopped: "memory" };
 };
 
-/** Returns whether there is an order, or what has run out; null if the turn ended before. */
+/** Runs a search for `steps` steps. Returns its verdict, the limit hit, or null if unfinished. */
 export const takeTurn = async (
   search: Search,
   steps: number,

@@ -1,24 +1,24 @@
 /**
- * Judges a queue at once if no value is put in twice. After Henzinger, Sezgin and Vafeiadis,
- * "Aspect-Oriented Linearizability Proofs" (2013): there are four ways to go wrong, each of which
- * shows in the times of a few operations.
+ * Fast path: checks a queue for linearizability without search if all enqueued values are distinct.
+ * After Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs" (2013): there are
+ * four kinds of violation, each visible in the intervals of a few operations.
  */
 import { isLostDequeue } from "./calls.ts";
 import { inOrder, type Operation } from "./history.ts";
 import { textOf } from "./values.ts";
 
-/** The times of an operation: never is infinity. */
+/** An operation's interval from invocation to completion. The end is infinite while pending. */
 interface Span {
   readonly start: number;
   readonly end: number;
 }
 
-/** The times at which an element came in and went out. */
+/** A queue element: the intervals of its enqueue and of its dequeue (`out`), if any. */
 interface Element extends Span {
   out: Span | null;
 }
 
-/** Whether a queue is linearizable; null if that takes a search. */
+/** Whether a queue history is linearizable; null if a value is enqueued twice. */
 export const isOrderedByElements = (operations: readonly Operation[]): boolean | null => {
   const elements = new Map<string, Element>();
   for (const { call, start, end } of operations) {
@@ -45,8 +45,8 @@ export const isOrderedByElements = (operations: readonly Operation[]): boolean |
 };
 
 /**
- * Lets dequeues without an answer take the elements that no other has taken, the earliest the
- * oldest: whatever a younger element holds up, an older one does too.
+ * Matches pending dequeues to the elements never dequeued, earliest to oldest. Greedy matching
+ * suffices: an older element blocks every operation that a younger one does.
  */
 const takeOldest = (elements: readonly Element[], operations: readonly Operation[]): void => {
   const left = elements
@@ -57,7 +57,7 @@ const takeOldest = (elements: readonly Element[], operations: readonly Operation
     left[at]!.out = { start, end: Infinity };
 };
 
-/** Whether an element left before one that was in the queue first. */
+/** Detects a FIFO violation: an element was dequeued before one that was enqueued earlier. */
 const isOvertaken = (elements: readonly Element[]): boolean => {
   const latestOut = latestStart(
     elements.map(({ end, out }) => ({ start: out?.start ?? Infinity, end })),
@@ -65,7 +65,7 @@ const isOvertaken = (elements: readonly Element[]): boolean => {
   return elements.some(({ start, out }) => out !== null && latestOut(start) > out.end);
 };
 
-/** Whether there was always some element while a client was told that there is none. */
+/** Whether a dequeue returned "empty" although the queue was non-empty throughout its interval. */
 const isNeverEmpty = (elements: readonly Element[], empty: readonly Operation[]): boolean => {
   const filled: { readonly from: number; to: number }[] = [];
   const inside = elements.map(({ end, out }) => ({ from: end, to: out?.start ?? Infinity }));
@@ -79,7 +79,7 @@ const isNeverEmpty = (elements: readonly Element[], empty: readonly Operation[])
   return empty.some(({ start, end }) => filledUntil(start) > end!);
 };
 
-/** Returns, for a time, the latest start of an operation that has ended before. */
+/** Returns a lookup: the latest start among the intervals that end before a given time. */
 const latestStart = (operations: readonly Span[]): ((time: number) => number) => {
   const ended = operations.toSorted((one, other) => one.end - other.end);
   const starts: number[] = [];

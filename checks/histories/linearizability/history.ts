@@ -1,28 +1,28 @@
-/** Histories: what clients called, what they were answered, and what is asked about it. */
+/** Types for histories of client operations, and for the options and result of checking them. */
 import type { Json } from "../../results/trace.ts";
 
-/** A call of a client with its answer. */
+/** An operation in a history: a client's invocation and its response. */
 export interface Operation {
-  /** The client that called. It does one thing at a time. */
+  /** The invoking client (Jepsen's process). A client runs one operation at a time. */
   readonly client: string;
-  /** The part of a store that it concerns; null, for all operations or none: the object is one. */
+  /** The key that the operation accesses. Null for all operations if the object has no keys. */
   readonly key: string | null;
   /**
-   * Register: `read`, `write` (value), `compare-and-set` (from, to). Store: `get`, `put` (value),
-   * `append` (value, a text), `compare-and-set`. Queue: `enqueue` (value), `dequeue`. Lock:
-   * `acquire`, `release`. Counter: `add` (amount), `read`.
+   * The function invoked, with its arguments. Register: `read`, `write` (value), `compare-and-set`
+   * (from, to). Store: `get`, `put` (value), `append` (value, a string), `compare-and-set`. Queue:
+   * `enqueue` (value), `dequeue`. Lock: `acquire`, `release`. Counter: `add` (amount), `read`.
    */
   readonly call: Call;
   /**
-   * Returned to the client: a value for `read`, `get` and `dequeue` (null: the queue was empty),
-   * whether it wrote for `compare-and-set`, and null for all others. Undefined: nobody knows the
-   * answer, nor whether and when it took effect.
+   * The response: a value for `read`, `get` and `dequeue` (null if the queue was empty), success as
+   * a boolean for `compare-and-set`, otherwise null. Undefined if the operation is pending: it may
+   * take effect at any time after its invocation, or never.
    */
   readonly answer: Json | undefined;
-  /** Positions among all calls and answers of the history; `end` is null without an answer. */
+  /** Positions of the invocation and the response in the history; `end` is null if pending. */
   readonly start: number;
   readonly end: number | null;
-  /** The line of its call in the file, for messages. */
+  /** The line of the invocation in the history file, for messages. */
   readonly line: number;
 }
 
@@ -31,7 +31,7 @@ export interface Call {
   readonly [field: string]: Json;
 }
 
-/** Some operations in the order of their calls. */
+/** Sorts operations by invocation time. */
 export const inOrder = (some: Iterable<Operation>): readonly Operation[] =>
   [...some].toSorted((one, other) => one.start - other.start);
 
@@ -50,37 +50,37 @@ export type Guarantee = (typeof GUARANTEES)[number];
 
 export interface JudgeOptions {
   readonly object: ObjectKind;
-  /** Default: linearizable. */
+  /** The consistency model to check. Default: linearizable. */
   readonly guarantee?: Guarantee;
   /**
-   * The value of a register, or of each key of a store, before the first write. Default: null; an
-   * empty text for a store whose clients append.
+   * The initial value of a register, or of each key of a store. Default: null, or `""` if the
+   * history has appends and no read of null.
    */
   readonly initial?: Json;
   /** The time limit in seconds. Default: 60. */
   readonly seconds?: number;
-  /** The most memory for what the search remembers, in MiB. Default: 512. */
+  /** The memory limit for the search, in MiB. Default: 512. */
   readonly memory?: number;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The options that decide the verdict, with their defaults filled in. */
+/** The specification to check against: object type, consistency model and initial value. */
 export type Question = Required<Pick<JudgeOptions, "object" | "guarantee" | "initial">>;
 
 export interface Judgement {
   readonly verdict: "yes" | "no" | "unknown";
   /**
-   * For a "no": the fewest operations found that cannot be ordered, in the order of their calls.
-   * All have one key if the guarantee concerns each key by itself.
+   * For a "no": the smallest set of operations found that has no valid order, in invocation order.
+   * For linearizability, which is checked per key, they all have the same key.
    */
   readonly conflict: readonly Operation[] | null;
-  /** For a "no": whether it is known that no fewer operations are a conflict. */
+  /** For a "no": whether `conflict` is proved to be of minimum size. */
   readonly isFewest?: boolean;
   /**
-   * For a register or a store: the value before the first write that was taken. Give it again to
-   * judge a part of the history, which may have no call that appends.
+   * For a register or a store: the initial value that was assumed. Pass it when rechecking a
+   * sub-history, for which the default may differ.
    */
   readonly initial?: Json;
-  /** For an "unknown": which budget ran out, and where, or why nobody can tell. */
+  /** For an "unknown": the limit that was hit and on which key, or why the check does not apply. */
   readonly reason: string | null;
 }

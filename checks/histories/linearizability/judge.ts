@@ -1,4 +1,4 @@
-/** `judge`: whether an object that clients share kept a guarantee, by what they saw. */
+/** Checks a client history for linearizability, sequential consistency or a session guarantee. */
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
@@ -19,16 +19,18 @@ import { isOfSession, searchFor } from "./question.ts";
 import { riddleOf } from "./sessions.ts";
 import { byKey, inventedIn } from "./values.ts";
 
-/** The limits unless the caller sets others: seconds, and MiB. */
+/** The default time limit in seconds and memory limit in MiB. */
 const SECONDS = 60;
 const MEMORY = 512;
-/** The most steps to find out that a key is linearizable, and more for each operation. */
+/**
+ * Step limit (base, and per operation) for trying linearizability before sequential consistency.
+ */
 const STEPS = 2 ** 18;
 const STEPS_EACH = 16;
 
 /**
- * Whether clients saw what a guarantee allows.
- * @throws UsageError for an operation that the object does not have.
+ * Checks whether a history satisfies a consistency model (by default, linearizability).
+ * @throws UsageError for an operation that the object does not support.
  */
 export const judge = async (
   operations: readonly Operation[],
@@ -43,7 +45,7 @@ export const judge = async (
   return object === "register" || object === "store" ? { ...judgement, initial } : judgement;
 };
 
-/** Nothing, or an empty text where texts grow, unless somebody has read that there is nothing. */
+/** The default initial value: `""` if there are appends and no read of null; otherwise null. */
 const usualInitial = (operations: readonly Operation[]): Json =>
   operations.some(({ call }) => call.do === "append") &&
   !operations.some(({ call, answer }) => isRead(call.do) && answer === null)
@@ -66,7 +68,7 @@ const judgementOf = async (
   const isImplied = guarantee === "sequential" && areOneAtATime(operations);
   if (isImplied && (await isSoonLinearizable(keys, options, limits)))
     return { verdict: "yes", conflict: null, reason: null };
-  // What concerns a single key may be judged by itself only in real time.
+  // Only linearizability is compositional, so only it can be checked key by key.
   const parts = guarantee === "linearizable" ? keys : [operations];
   const starts = parts.map((part) => () => searchFor(part, options));
   const decision = await decide(starts, limits);
@@ -84,8 +86,8 @@ const judgementOf = async (
 };
 
 /**
- * Whether an order in real time is found soon, which is also one for each client. In real time each
- * key can be judged by itself.
+ * Shortcut for sequential consistency: a bounded search for a linearization, which implies it and
+ * can be found key by key.
  */
 const isSoonLinearizable = async (
   keys: readonly (readonly Operation[])[],
@@ -100,7 +102,7 @@ const isSoonLinearizable = async (
   return true;
 };
 
-/** Whether real time orders the calls of each client. With a coarse clock two of them may touch. */
+/** Whether real-time order includes each client's program order. Coarse clocks can break this. */
 const areOneAtATime = (operations: readonly Operation[]): boolean => {
   const ends = new Map<string, number>();
   for (const { client, start, end } of inOrder(operations)) {

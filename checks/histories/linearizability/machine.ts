@@ -1,6 +1,6 @@
 /**
- * An object as a machine with numbered states: what it does in each of them for the operations of a
- * history, and whether that agrees with what clients were answered.
+ * The sequential specification as a state machine with interned states: applies an operation of the
+ * history, and checks that the result matches the recorded response.
  */
 import type { Json } from "../../results/trace.ts";
 import { ANYTHING, withAnything } from "./anything.ts";
@@ -8,14 +8,14 @@ import type { Operation, Question } from "./history.ts";
 import { objectOf, type AnyObject } from "./objects.ts";
 import { isCompound, textOf } from "./values.ts";
 
-/** No state: the operation cannot take effect, or would have been answered otherwise. */
+/** No successor state: the operation is not enabled, or its recorded response does not match. */
 export const IMPOSSIBLE = -1;
 
-/** Bytes for a state beside its text, about. */
+/** Estimated fixed memory overhead per interned state, in bytes. */
 const STATE_BYTES = 100;
 
 export class Machine {
-  /** Bytes that the states take, about. */
+  /** Estimated memory used by the interned states, in bytes. */
   bytes = 0;
   readonly #object: AnyObject;
   readonly #operations: readonly Operation[];
@@ -31,7 +31,9 @@ export class Machine {
     this.#idOf(this.#object.initial);
   }
 
-  /** The state after an operation in another state, or `IMPOSSIBLE`. The first state is 0. */
+  /**
+   * Applies operation `index`: returns the next state's id, or `IMPOSSIBLE`. State 0 is initial.
+   */
   next(state: number, index: number): number {
     const operation = this.#operations[index]!;
     const { answer } = operation;
@@ -51,13 +53,13 @@ export class Machine {
   }
 }
 
-/** Two bytes a character; eight an item, and half as much again for a list to grow. */
+/** Estimates memory: 2 bytes per character; 8 per array item, plus 50% spare capacity. */
 const bytesOf = (value: unknown): number => {
   if (typeof value === "string") return 2 * value.length;
   return Array.isArray(value) ? STATE_BYTES + 12 * value.length : 0;
 };
 
-/** Copies an operation only if it has a list or a record. */
+/** Interns an operation's arguments and response. Copies it only if it has arrays or records. */
 const unified = (operation: Operation, one: (value: Json) => Json): Operation => {
   const { call, answer } = operation;
   if (![answer, call["value"], call["from"], call["to"]].some(isCompound)) return operation;
@@ -69,7 +71,7 @@ const unified = (operation: Operation, one: (value: Json) => Json): Operation =>
   };
 };
 
-/** Returns the same list or record for equal ones, so that `===` compares values. */
+/** Creates an interner for arrays and records, so that `===` compares them by value. */
 const unifier = (): ((value: Json) => Json) => {
   const known = new Map<string, Json>();
   return (value) => {

@@ -1,4 +1,4 @@
-/** The objects whose histories are judged: those of the model language, a store, and a lock. */
+/** Sequential specifications of the supported objects: register, store, queue, lock, counter. */
 import { counter, queue, register, type SharedObject } from "../../../models/language/objects.ts";
 import { isLostDequeue } from "./calls.ts";
 import type { Call, Operation, Question } from "./history.ts";
@@ -6,11 +6,11 @@ import { partlyOrderedQueue } from "./partly-ordered-queue.ts";
 import { byKey } from "./values.ts";
 
 export interface AnyObject extends SharedObject<unknown, Operation, unknown> {
-  /** Whether states are lists, which are compared by their items. */
+  /** Whether the object's states are arrays, which must be compared by content. */
   readonly isList: boolean;
 }
 
-/** @param operations in which equal values are identical. */
+/** @param operations must have interned values, so that `===` compares by value. */
 export const objectOf = (operations: readonly Operation[], question: Question): AnyObject => {
   const parts = byKey(operations);
   return parts.length === 1 ? objectOfKey(operations, question) : storeOf(parts, question);
@@ -29,7 +29,7 @@ const queueOf = (part: readonly Operation[], { guarantee }: Question): AnyObject
   return { initial, apply: (state, operation) => apply(state as string, operation), isList: false };
 };
 
-/** Calls are checked before they are judged (`calls.ts`), so the object knows all that it gets. */
+/** Erases an object's types. Safe because operations are validated first, in `validate.ts`. */
 const anyOf = <State, Call, Answer>(
   { initial, apply }: SharedObject<State, Call, Answer>,
   isList = false,
@@ -40,8 +40,8 @@ const anyOf = <State, Call, Answer>(
 });
 
 /**
- * Its state is the client that holds it, or null. The model language has a lock without clients,
- * which cannot refuse the release of one that does not hold it.
+ * A mutex whose state is the holding client, or null. The model language's lock has no owner, so it
+ * cannot reject a release by another client.
  */
 const lock: AnyObject = {
   initial: null,
@@ -52,16 +52,16 @@ const lock: AnyObject = {
   isList: false,
 };
 
-/** Any text that no client could tell from others: the search need not tell them apart either. */
+/** Abstract value for all strings that no operation observes; merging them shrinks the search. */
 const UNSEEN_TEXT = { seen: "by nobody" };
-/** Any other value that no client could tell: nothing can be appended to it. */
+/** Abstract value for all non-strings that no operation observes. Appending to it is illegal. */
 const UNSEEN_OTHER = { seen: "by nobody", isText: false };
 
-/** Whether a value is a text, or null, which stands for an empty one. */
+/** Whether a value can be appended to: a string, or null, which counts as the empty string. */
 export const isAppendable = (value: unknown): value is string | null =>
   value === null || typeof value === "string";
 
-/** A register, or one key of a store, which can also be appended to. */
+/** The sequential specification of a register, or of one key of a store, with append. */
 const cellOf = (initial: unknown, isVisible: (value: unknown) => boolean): AnyObject => {
   const { apply } = register(initial);
   const effectOf = (value: unknown, call: Call): ReturnType<typeof apply> => {
@@ -84,8 +84,8 @@ const cellOf = (initial: unknown, isVisible: (value: unknown) => boolean): AnyOb
 };
 
 /**
- * Returns whether some client could tell a value from others: it was read or expected, or can be
- * appended to until it is.
+ * Returns a test for whether a value is observable: some operation reads it or expects it in a
+ * compare-and-set, or it is a prefix of such a string.
  */
 const visibleIn = (operations: readonly Operation[]): ((value: unknown) => boolean) => {
   const values = new Set<unknown>();
@@ -95,7 +95,7 @@ const visibleIn = (operations: readonly Operation[]): ((value: unknown) => boole
   return (value) => values.has(value) || (typeof value === "string" && isBegun(texts, value));
 };
 
-/** Whether one of some sorted texts begins so. */
+/** Binary search: whether any of the sorted strings has the given prefix. */
 const isBegun = (texts: readonly string[], start: string): boolean => {
   let [low, high] = [0, texts.length];
   while (low < high) {
@@ -106,7 +106,7 @@ const isBegun = (texts: readonly string[], start: string): boolean => {
   return texts[low]?.startsWith(start) === true;
 };
 
-/** An object for each key, of any kind. */
+/** The product of one sequential object per key. */
 const storeOf = (parts: readonly (readonly Operation[])[], question: Question): AnyObject => {
   const objects = parts.map((part) => objectOfKey(part, question));
   const places = new Map(parts.map((part, place) => [part[0]!.key, place]));

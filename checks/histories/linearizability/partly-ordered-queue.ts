@@ -1,14 +1,14 @@
 /**
- * A queue that leaves the order of concurrent enqueues open until a dequeue shows it, so that the
- * search need not try each order. Its state is the set of enqueues whose elements are inside. An
- * element may leave unless the enqueue of another one had ended before its own began.
+ * A queue specification that leaves concurrent enqueues unordered until a dequeue orders them, so
+ * that the search need not try every permutation. Its state is the set of enqueues whose elements
+ * are still queued. An element may be dequeued unless another's enqueue precedes its own.
  */
 import type { SharedObject } from "../../../models/language/objects.ts";
 import type { Operation } from "./history.ts";
 
 /**
- * States are the ranks of enqueues by their ends, ascending, in a text: it is its own key.
- * @param operations in real time; each dequeue has an answer.
+ * A state is a string of ascending enqueue ranks (by completion time), so it is its own map key.
+ * @param operations ordered by real time; no dequeue may be pending.
  */
 export const partlyOrderedQueue = (
   operations: readonly Operation[],
@@ -25,7 +25,7 @@ export const partlyOrderedQueue = (
         return { state: withRank(state, ranks.get(operation)!), answer: null };
       if (state === "") return { state, answer: null };
       const firstEnd = endOf(enqueues[rankAt(state, 0)]!);
-      // Of equal elements the one whose enqueue ended first leaves: it holds up the most others.
+      // Among equal elements, dequeue the one whose enqueue completed first: it blocks the most.
       for (let at = 0; at < state.length; at += WIDTH) {
         const { start, call: entered } = enqueues[rankAt(state, at)]!;
         if (start <= firstEnd && entered["value"] === answer)
@@ -38,7 +38,7 @@ export const partlyOrderedQueue = (
 
 const endOf = ({ end }: Operation): number => end ?? Number.MAX_VALUE;
 
-/** A rank takes two characters of 16 bits. */
+/** Each 32-bit rank is stored as two UTF-16 code units. */
 const WIDTH = 2;
 
 const rankAt = (state: string, at: number): number =>

@@ -1,4 +1,4 @@
-/** The search that answers a question about some operations of a history. */
+/** Selects the checking algorithm for a history: a fast path, or the general search. */
 import { byClient, byTime, type IsOptional } from "./course.ts";
 import type { Search } from "./decide.ts";
 import { isOrderedByElements } from "./elements.ts";
@@ -28,7 +28,7 @@ export const orderSearch = (
   return new OrderSearch(course, new Machine(part, question));
 };
 
-/** Whether operations can be ordered; null if that takes a search. */
+/** Decides linearizability without search; null if no fast path applies. */
 export const isOrderedAtOnce = (
   part: readonly Operation[],
   { object, guarantee, initial }: Question,
@@ -38,7 +38,7 @@ export const isOrderedAtOnce = (
   return object === "register" || object === "store" ? isOrderedByZones(part, initial) : null;
 };
 
-/** A search whose answer is known. */
+/** Wraps a known verdict as an already finished search. */
 const atOnce = (isOrdered: boolean): Search => ({
   goOn: () => isOrdered,
   bytes: 0,

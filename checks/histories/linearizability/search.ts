@@ -1,7 +1,7 @@
 /**
- * Looks for an order of a history that its object allows. After Wing and Gong, "Testing and
- * Verifying Concurrent Objects" (1993), with the memory of Lowe, "Testing for Linearizability"
- * (2017): what follows depends only on what has taken effect and on the state.
+ * Depth-first search for a linearization. After Wing and Gong, "Testing and Verifying Concurrent
+ * Objects" (1993), with the memoization of Lowe, "Testing for Linearizability" (2017). A
+ * configuration is the set of linearized operations plus the object's state.
  */
 import { grown } from "../../base/memory/byte-table.ts";
 import type { Search } from "./decide.ts";
@@ -9,9 +9,9 @@ import type { Course } from "./course.ts";
 import { IMPOSSIBLE, type Machine } from "./machine.ts";
 import { Seen } from "./seen.ts";
 
-/** All operations with an answer have taken effect. */
+/** Sentinel: every completed operation has been linearized. */
 const DONE = -1;
-/** The most bytes of a number in a key. */
+/** The maximum length of a 32-bit varint, in bytes. */
 const VARINT = 5;
 
 export class OrderSearch implements Search {
@@ -19,12 +19,13 @@ export class OrderSearch implements Search {
   readonly #machine: Machine;
   readonly #seen: Seen;
   /**
-   * Places to go on from, a row for each: the place in each lane, how many of each kind of open
-   * operations were used, the state, and the state before the last step if that was an open one.
+   * The DFS stack of configurations. Each holds the position in each chain of operations, the
+   * number linearized from each group of pending operations, the object's state, and the previous
+   * state if the last step linearized a pending operation.
    */
   #stack: Int32Array;
   #size = 0;
-  /** The place in hand: a row as above. */
+  /** The configuration being expanded, in the same layout as an entry of the DFS stack. */
   readonly #row: Int32Array;
   readonly #used: Int32Array;
   readonly #state: number;
@@ -66,7 +67,7 @@ export class OrderSearch implements Search {
     return this.#size === 0 ? false : null;
   }
 
-  /** Goes on from the last place of the stack. Returns whether all has taken effect. */
+  /** Pops and expands one configuration. Returns true if it is a complete linearization. */
   #isOrdered(): boolean {
     const { length } = this.#row;
     this.#size--;
@@ -83,8 +84,8 @@ export class OrderSearch implements Search {
   }
 
   /**
-   * Lets all take effect that only observe, and may do so here: no later moment is better for them.
-   * Returns the operation that ends first of those that are left.
+   * Eagerly linearizes every enabled read-only operation, since delaying one never helps. Returns
+   * the deadline: the remaining operation that completes first.
    */
   #settle(): number {
     const { lanes, starts, ends, observes } = this.#course;
@@ -111,9 +112,9 @@ export class OrderSearch implements Search {
   }
 
   /**
-   * Identifies the place in hand, but for the open operations. Of the operations in a lane at
-   * most one is under way at the deadline: whether it has taken effect tells its place. Without
-   * real time it takes all places.
+   * The cache key of the current configuration, excluding pending operations. At the next
+   * completion each chain has at most one operation in progress, so one bit per chain suffices.
+   * Without real time, the key holds every chain's position.
    */
   #keyOf(deadline: number): Uint8Array {
     const { lanes, ends } = this.#course;
@@ -133,7 +134,7 @@ export class OrderSearch implements Search {
     return this.#key.subarray(0, length);
   }
 
-  /** Writes a number, seven bits a byte. Returns the position after it. */
+  /** Appends a varint (seven bits per byte) to the cache key, and returns the next offset. */
   #write(at: number, value: number): number {
     let [position, rest] = [at, value];
     for (; rest > 127; rest >>>= 7) this.#key[position++] = (rest & 127) | 128;
@@ -154,7 +155,7 @@ export class OrderSearch implements Search {
     }
   }
 
-  /** Leaves out an optional operation, but only once it holds up others. */
+  /** Pushes successors that omit an optional operation, but only once it blocks others. */
   #pushSkipped(end: number): void {
     const { lanes, ends, optional } = this.#course;
     for (let lane = 0; lane < lanes.length; lane++) {
@@ -164,7 +165,9 @@ export class OrderSearch implements Search {
     }
   }
 
-  /** The most urgent one comes last, and so is tried first. */
+  /**
+   * Pushes a successor per enabled completed operation; the earliest to complete is tried first.
+   */
   #pushAnswered(deadline: number): void {
     const { lanes, starts, ends } = this.#course;
     let urgent = 0;
@@ -178,8 +181,8 @@ export class OrderSearch implements Search {
   }
 
   /**
-   * The next state; `IMPOSSIBLE` also if the same could be reached without the open operation that
-   * was the last step.
+   * The object's state after an operation. Prunes (`IMPOSSIBLE`) if the last step linearized a
+   * pending operation and the same state is reachable without it.
    */
   #nextOf(operation: number): number {
     const next = this.#machine.next(this.#row[this.#state]!, operation);
@@ -188,7 +191,7 @@ export class OrderSearch implements Search {
     return isVain ? IMPOSSIBLE : next;
   }
 
-  /** @param column the place or the count that goes up. */
+  /** Pushes a copy of the current configuration, with the counter at `column` incremented. */
   #pushStep(column: number, state: number, before: number): void {
     if (state === IMPOSSIBLE) return;
     this.#push(this.#row);

@@ -1,20 +1,20 @@
 /**
- * Remembers from where the search has looked, and skips a place from where it could do no more:
- * there the same has taken effect, and all operations without an answer that were used elsewhere.
+ * Cache of visited configurations, with subsumption: a configuration is skipped if a visited one
+ * has the same state and completed operations, and used only a subset of its pending operations.
  */
 import { ByteTable, grown } from "../../base/memory/byte-table.ts";
 
 export class Seen {
   readonly #keys = new ByteTable();
   readonly #width: number;
-  /** A row for each entry: the number used of each kind. */
+  /** For each cache entry, the number of operations used from each group of pending operations. */
   #used = new Uint8Array(1 << 10);
-  /** By key: its last entry + 1; by entry: the one before it + 1. */
+  /** Linked lists of entries per key: `#last` holds heads, `#before` links; both as index + 1. */
   #last = new Int32Array(1 << 8);
   #before = new Int32Array(1 << 8);
   #size = 0;
 
-  /** @param width the kinds of operations without an answer. */
+  /** @param width the number of groups of identical pending operations. */
   constructor(width: number) {
     this.#width = width;
   }
@@ -24,7 +24,7 @@ export class Seen {
     return this.#keys.bytes + lists;
   }
 
-  /** Whether a place can be skipped; otherwise it is remembered. */
+  /** Returns true if a visited configuration subsumes this one; otherwise records it. */
   skips(key: Uint8Array, used: Int32Array): boolean {
     const known = this.#keys.size;
     const id = this.#keys.intern(key);

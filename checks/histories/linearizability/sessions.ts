@@ -1,12 +1,11 @@
 /**
- * Judges what each client can rely on for itself. After Terry et al., "Session Guarantees for
- * Weakly Consistent Replicated Data" (1994): a history keeps a guarantee if its writes have one
- * order in which every read returns the last write of its key among those that its client has to
- * see. That order keeps the writes of a client to a key as they were made: users see them as
- * versions.
+ * Checks session guarantees. After Terry et al., "Session Guarantees for Weakly Consistent
+ * Replicated Data" (1994): a guarantee holds if there is a total order of writes in which every
+ * read returns the last write to its key among those that must be visible to its client. The order
+ * preserves each client's writes to a key, which users regard as versions.
  *
- * Clients that may read older states than before cannot tell in which order others wrote. So
- * monotonic writes and writes-follow-reads are judged together with monotonic reads.
+ * Without monotonic reads, a client cannot observe the order of other clients' writes. Monotonic
+ * writes and writes-follow-reads are therefore checked together with monotonic reads.
  */
 import { groupedBy } from "../../base/grouped.ts";
 import type { Json } from "../../results/trace.ts";
@@ -15,7 +14,7 @@ import type { Search } from "./decide.ts";
 import type { Guarantee, Operation } from "./history.ts";
 import { textOf } from "./values.ts";
 
-/** By key: writes that are to be seen. Those that others of them follow are left out. */
+/** The writes that must be visible, by key. Writes superseded by another in the set are omitted. */
 type Writes = Map<string | null, ReadonlySet<Operation>>;
 
 interface Client {
@@ -23,28 +22,28 @@ interface Client {
   readonly written: Writes;
 }
 
-/** Why nobody can tell which write was read; null if everybody can. */
+/** Explains why reads cannot be matched to unique writes; null if they can. */
 export const riddleOf = (operations: readonly Operation[], initial: Json): string | null => {
   const writes = operations.filter(({ call }) => !isRead(call.do));
   const other = writes.find(({ call }) => call.do !== "write" && call.do !== "put");
   if (other !== undefined)
-    return `line ${other.line}: only reads and writes tell this guarantee, not ${other.call.do}`;
+    return `line ${other.line}: this guarantee allows only reads and writes, not ${other.call.do}`;
   for (const same of groupedBy(writes, nameOf).values()) {
     const [first, again = first!] = same;
     if (again !== first || textOf(again.call["value"]!) === textOf(initial))
-      return `line ${again.line}: the value was there before: nobody can tell which write was read`;
+      return `line ${again.line}: duplicate value: reads cannot be matched to writes`;
   }
   return null;
 };
 
 const nameOf = ({ key, call }: Operation): string => textOf([key, call["value"]!]);
 
-/** Bytes for a link from one write to another, and for a place in a set of writes, about. */
+/** Estimated bytes per ordering edge between writes, and per member of a set of writes. */
 const LINK_BYTES = 64;
 
 /**
- * Whether a guarantee is kept, as a search: links between writes may be as many as pairs of them.
- * @param operations only reads and writes, of values that differ.
+ * Checks a session guarantee as a resumable search, since the number of edges can be quadratic.
+ * @param operations only reads and writes, with distinct written values.
  */
 export const sessionSearch = (
   operations: readonly Operation[],
@@ -72,7 +71,7 @@ export const sessionSearch = (
   };
 };
 
-/** Yields at each moment how much there was to do, in links. Returns whether all is kept. */
+/** Builds the order on writes, and returns whether the guarantee holds. Yields the work done. */
 function* judging(
   operations: readonly Operation[],
   initial: Json,
@@ -90,7 +89,7 @@ function* judging(
     clients.set(client, { seen, written });
     if (!isRead(call.do)) {
       if (isEnd) {
-        // Earlier ones of this client come before it, so that the last one stands for all.
+        // The client's earlier writes to this key precede this one, so keep only the latest.
         written.set(key, new Set([operation]));
         continue;
       }
@@ -104,7 +103,7 @@ function* judging(
     } else if (isEnd) {
       const isFirst = textOf(answer!) === textOf(initial);
       const source = byName.get(textOf([key, answer!]));
-      // Not even written yet, or never.
+      // The value read was never written, or its write had not been invoked yet.
       if (!isFirst && (source === undefined || !pasts.has(source))) return false;
       if (source !== undefined) yield merge(seen, pasts.get(source)!);
       const known = (guarantee === "read-your-writes" ? written : seen).get(key) ?? new Set();
@@ -118,7 +117,7 @@ function* judging(
   return !hasCycle(later);
 }
 
-/** All starts and ends, in time. */
+/** All invocation and completion events, in time order. */
 const momentsOf = (operations: readonly Operation[]) =>
   operations
     .flatMap((operation) => [
@@ -127,13 +126,13 @@ const momentsOf = (operations: readonly Operation[]) =>
     ])
     .toSorted((one, other) => one.at - other.at || Number(one.isEnd) - Number(other.isEnd));
 
-/** The writes that whoever sees a write of this client has to see as well. */
+/** The dependencies of a client's next write: writes that must be visible wherever it is. */
 const pastOf = (guarantee: Guarantee, seen: Writes, written: Writes): Writes => {
   if (guarantee === "monotonic-writes") return new Map(written);
   return guarantee === "writes-follow-reads" ? new Map(seen) : new Map();
 };
 
-/** Returns the number of places in the sets that it has made. */
+/** Merges a write's dependencies into `seen`. Returns the size of the new sets, as its cost. */
 const merge = (seen: Writes, past: Writes): number => {
   let places = 0;
   for (const [key, writes] of past) {
@@ -144,13 +143,13 @@ const merge = (seen: Writes, past: Writes): number => {
   return places;
 };
 
-/** Whether no order has all writes before those that are later. */
+/** Detects a cycle in the ordering constraints on writes, by Kahn's topological sort. */
 const hasCycle = (later: ReadonlyMap<Operation, readonly Operation[]>): boolean => {
   const before = new Map([...later.keys()].map((write) => [write, 0]));
   for (const writes of later.values())
     for (const write of writes) before.set(write, before.get(write)! + 1);
   const free = [...before].flatMap(([write, count]) => (count === 0 ? [write] : []));
-  // A list also returns what is added to it meanwhile.
+  // Worklist: iterating over an array also visits the items pushed during the loop.
   for (const write of free)
     for (const next of later.get(write)!) {
       before.set(next, before.get(next)! - 1);

@@ -1,11 +1,11 @@
-/** The values that operations write and find, and when two values are equal. */
+/** Extracts and compares the values that operations write and read. */
 import { groupedBy } from "../../base/grouped.ts";
 import { isRecord } from "../../base/records.ts";
 import type { Json } from "../../results/trace.ts";
 import { isRead } from "./calls.ts";
 import type { Operation } from "./history.ts";
 
-/** JSON with the fields of records in one order, so that equal values have equal texts. */
+/** Canonical JSON with sorted keys, so that equal values serialize identically. */
 export const textOf = (value: Json): string =>
   isCompound(value) ? JSON.stringify(value, withSortedFields) : JSON.stringify(value);
 
@@ -27,20 +27,20 @@ export const writtenBy = ({ call }: Operation): Json | undefined => {
   return call.do === "compare-and-set" ? call["to"] : call["value"];
 };
 
-/** The value that an operation has found, if it took effect; undefined if none is known. */
+/** The value that an operation observed if it took effect; undefined if none is known. */
 export const observedBy = ({ call, answer }: Operation): Json | undefined => {
   if (call.do === "compare-and-set") return answer === false ? undefined : call["from"];
   return isRead(call.do) || call.do === "dequeue" ? answer : undefined;
 };
 
-/** The operations of each key. All operations have a key, or none has (`expectCalls`). */
+/** Partitions operations by key. Validation ensures that either all have a key or none has. */
 export const byKey = (all: readonly Operation[]): readonly (readonly Operation[])[] => [
   ...groupedBy(all, ({ key }) => key ?? "").values(),
 ];
 
 /**
- * An operation that was answered with a value that nobody has written. No order explains it.
- * @param part the operations of one key of a register, a store or a queue.
+ * Finds an operation that returned a value that was never written, which no order can explain.
+ * @param part the operations on one key of a register, store or queue.
  */
 export const inventedIn = (part: readonly Operation[], initial: Json): Operation | undefined => {
   if (part.some(({ call }) => call.do === "append")) return undefined;

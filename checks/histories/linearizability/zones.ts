@@ -1,23 +1,24 @@
 /**
- * Judges a register at once if no value is written twice, so that every read tells its write. After
- * Gibbons and Korach, "Testing Shared Memories" (1997): the operations of one value lie together in
- * every order, and two values can be ordered unless their times rule out both ways.
+ * Fast path: checks a register for linearizability without search if all written values are
+ * distinct, so that each read identifies its write. After Gibbons and Korach, "Testing Shared
+ * Memories" (1997): the operations on one value are contiguous in any linearization, and two values
+ * conflict only if real time rules out both of their orders.
  */
 import type { Json } from "../../results/trace.ts";
 import { isRead } from "./calls.ts";
 import type { Operation } from "./history.ts";
 import { textOf } from "./values.ts";
 
-/** The time of a value: all its operations have to take place between them, or at each of both. */
+/** A Gibbons-Korach zone: the time interval determined by one value's write and its reads. */
 interface Zone {
-  /** The first end and the last start of its operations. */
+  /** The earliest completion and the latest invocation among the operations on this value. */
   end: number;
   start: number;
-  /** The start of its write. */
+  /** The invocation time of the value's write. */
   written: number;
 }
 
-/** Whether reads and writes are linearizable; null if that takes a search. */
+/** Whether a history of reads and writes is linearizable; null if it needs the general search. */
 export const isOrderedByZones = (
   operations: readonly Operation[],
   initial: Json,
@@ -33,7 +34,7 @@ export const isOrderedByZones = (
     if (isRead(call.do)) continue;
     const text = textOf(call["value"]!);
     if (zones.has(text)) return null;
-    // Without an answer and unread it need not have taken effect.
+    // A pending write whose value is never read need not have taken effect.
     if (end !== null || read.has(text))
       zones.set(text, { end: end ?? Infinity, start, written: start });
   }
@@ -47,8 +48,9 @@ export const isOrderedByZones = (
 };
 
 /**
- * A value whose first operation ends before its last one starts holds the register in between: no
- * other such value may do so at the same time, and no other value may fit in only there.
+ * The zone test. In a forward zone (earliest completion before latest invocation) the register must
+ * hold that value throughout. No two forward zones may overlap, and none may contain a backward
+ * zone.
  */
 const areApart = (zones: readonly Zone[]): boolean => {
   const holding = zones

@@ -1,4 +1,4 @@
-/** Anomalies that show only in the order of several transactions: cycles of dependencies. */
+/** Finds anomalies that are dependency cycles: G0, G1c, G-single, G2 and their variants. */
 import { type Cycle, hasCycle, type Pattern, shortestCycle } from "./cycles.ts";
 import type { Dependencies, Edge } from "./dependencies.ts";
 import { type Finding, listText } from "./finding.ts";
@@ -14,7 +14,7 @@ const time: Move = { from: 0, kind: "time", to: 0 };
 
 const WRITES: Pattern = { first: ww, others: [] };
 const INFORMATION: Pattern = { first: wr, others: [ww] };
-/** Layer 1 is left by another kind than `rw`, so no two of them are adjacent. */
+/** Matches dependency cycles with no two adjacent `rw` edges (G-single, G-nonadjacent). */
 const APART: Pattern = {
   first: { from: 0, kind: "rw", to: 1 },
   others: (["ww", "wr", "update"] as const).flatMap((kind) => [
@@ -22,7 +22,7 @@ const APART: Pattern = {
     { from: 1, kind, to: 0 },
   ]),
 };
-/** Layer 1 is left by `rw`, so two of them are adjacent. */
+/** Matches dependency cycles with two adjacent `rw` edges (G2, write skew). */
 const ADJACENT: Pattern = {
   first: { from: 0, kind: "rw", to: 1 },
   others: [ww, wr, rw, { from: 1, kind: "rw", to: 0 }],
@@ -30,9 +30,9 @@ const ADJACENT: Pattern = {
 const TIMES: Pattern = { first: time, others: [ww, wr, rw] };
 
 /**
- * Returns a shortest cycle of each kind. Those that depend on the times of calls exclude only the
- * strictest level, so they are searched only if there is no other anomaly.
- * @param others anomalies that were found without cycles
+ * Returns a shortest dependency cycle of each kind. Cycles with real-time edges violate only strict
+ * serializability, so they are searched for only if there is no other anomaly.
+ * @param others the non-cycle anomalies already found
  */
 export const findingsInCycles = (
   dependencies: Dependencies,
@@ -52,7 +52,7 @@ const findingsBy = (pattern: Pattern, dependencies: Dependencies): readonly Find
 
 const isRw = ({ kind }: Edge): boolean => kind === "rw";
 
-/** Two transactions that overwrite what the other read in one list are a lost update. */
+/** False for a cycle of two anti-dependencies on one list: that is reported as a lost update. */
 const tellsMore = (edges: readonly Edge[]): boolean =>
   edges.length > 2 ||
   edges.some(({ kind }) => kind !== "rw" && kind !== "update") ||
@@ -77,7 +77,7 @@ const findingOf = ({ edges, isShortest }: Cycle): Finding => {
   return {
     name: nameOf(edges),
     transactions: edges.map(({ from }) => from),
-    why: isShortest ? why : [...why, "There may be a shorter cycle: the search took too long."],
+    why: isShortest ? why : [...why, "There may be a shorter cycle: the search hit its limit."],
   };
 };
 
@@ -94,6 +94,6 @@ const reasonOf = ({ kind, list, seen, to }: Edge, before: string, after: string)
   return `${before} read ${read} in ${name}${also}, without ${next}, which ${after} appended`;
 };
 
-/** An element of a transaction that nobody has read. */
+/** An element that the given transaction appended and that no read observed. */
 const unseenOf = ({ appenders, placeOf }: List, appender: number): Name | undefined =>
   [...appenders].find(([element, by]) => by === appender && !placeOf.has(element))?.[0];

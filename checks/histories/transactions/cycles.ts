@@ -1,33 +1,33 @@
-/** Finds a shortest cycle of dependencies of a given kind. */
+/** Finds a shortest dependency cycle that matches a pattern of edge kinds. */
 import type { Dependencies, Edge } from "./dependencies.ts";
 import { componentsOf, type Layers, layersOf, type Move } from "./layers.ts";
 
-/** The dependencies that a cycle may have one after the other. */
+/** An automaton over edge kinds that describes a class of dependency cycles. */
 export interface Pattern {
-  /** A cycle has to have this one, and is searched from there. */
+  /** The edge that every matching cycle must contain; the search starts with it. */
   readonly first: Move;
   readonly others: readonly Move[];
 }
 
 export interface Cycle {
-  /** Dependencies from transaction to transaction; the last one leads back to the first. */
+  /** The cycle's edges between transactions, in order; the last leads back to the first. */
   readonly edges: readonly Edge[];
-  /** False if the search was given up before all shorter cycles were excluded. */
+  /** False if the search hit its work limit before ruling out all shorter cycles. */
   readonly isShortest: boolean;
 }
 
-/** The most edges to follow for one pattern, which takes about a second. */
+/** Work limit for a cycle search: the number of edges followed. Takes about a second. */
 const MAX_FOLLOWED = 50_000_000;
 
-/** Whether there is any cycle of the dependencies that a pattern names, in whatever order. */
+/** Whether the dependency graph has any cycle made of the pattern's edge kinds. */
 export const hasCycle = (dependencies: Dependencies, { first, others }: Pattern): boolean => {
   const components = componentsOf(layersOf(dependencies, [first, ...others]));
   return new Set(components).size < components.length;
 };
 
 /**
- * A shortest cycle that follows a pattern; null if there is none, which takes linear time to see.
- * @param isWanted decides about each cycle that is found
+ * A shortest cycle that matches a pattern; null if there is none, which takes linear time.
+ * @param isWanted filters the cycles found
  */
 export const shortestCycle = (
   dependencies: Dependencies,
@@ -45,18 +45,18 @@ export const shortestCycle = (
   return { edges: shortest, isShortest: search.followed <= MAX_FOLLOWED };
 };
 
-/** A walk that meets a transaction twice consists of shorter cycles, which tell more. */
+/** Whether a cycle visits no transaction twice. Otherwise it splits into shorter, clearer ones. */
 const isSimple = (edges: readonly Edge[]): boolean =>
   new Set(edges.map(({ from }) => from)).size === edges.length;
 
-/** Breadth-first searches from one vertex back to itself, inside its component. */
+/** BFS from a vertex back to itself, within its strongly connected component. */
 class Search {
   followed = 0;
   readonly #dependencies: Dependencies;
   readonly #layers: Layers;
   readonly #components: Int32Array;
   readonly #first: Move;
-  /** The search that has last reached each vertex, from where, and by which edge. */
+  /** Per vertex: the id of the last BFS that reached it, its parent, and the edge taken. */
   readonly #searches: Int32Array;
   readonly #previous: Int32Array;
   readonly #edges: Int32Array;
@@ -73,7 +73,7 @@ class Search {
     this.#edges = new Int32Array(size);
   }
 
-  /** The vertices that a cycle leaves by the first move of the pattern. */
+  /** The vertices that have the pattern's required first edge within their SCC. */
   starts(): readonly number[] {
     const { width } = this.#layers;
     const offset = this.#first.from * width;
@@ -82,14 +82,14 @@ class Search {
     );
   }
 
-  /** The dependencies of a shortest cycle through a vertex, if there are no more than `limit`. */
+  /** The edges of a shortest cycle through `start`; null if it would have more than `limit`. */
   from(start: number, limit: number): readonly Edge[] | null {
     this.#search++;
     let level: number[] = [];
     for (const edge of this.#edgesOf(start))
       if (this.#isFirst(edge)) this.#follow(start, edge, level);
     for (let length = 1; level.length > 0 && length <= limit; length++) {
-      // Junctions are no steps of a cycle, so what is behind them belongs to the same level.
+      // Edges out of auxiliary vertices have length 0, so their targets join the current BFS level.
       for (const vertex of level)
         if (this.#isJunction(vertex))
           for (const edge of this.#edgesOf(vertex)) this.#follow(vertex, edge, level);
@@ -103,7 +103,7 @@ class Search {
     return null;
   }
 
-  /** The positions of the edges from a vertex to others of its component. */
+  /** The indices of a vertex's outgoing edges that stay within its SCC. */
   #edgesOf(vertex: number): readonly number[] {
     const { starts, targets } = this.#layers;
     const edges: number[] = [];

@@ -1,20 +1,21 @@
 /**
- * The order in which transactions must have taken effect, as the edges of a graph.
+ * Builds the transaction dependency graph (Adya's serialization graph, as in Elle).
  *
- * Its vertices are the transactions, and behind them junctions, which keep the number of edges
- * linear: where each of many transactions precedes each of many others, edges lead through one.
+ * The vertices are the transactions, followed by junctions: auxiliary vertices that keep the number
+ * of edges linear where many transactions all precede many others.
  */
 import type { Transaction } from "./history.ts";
 import type { List } from "./lists.ts";
 
 /**
- * - `ww`: overwrites. One appended to a list right after the other.
- * - `wr`: reads. One read what the other appended last.
- * - `rw`: is overwritten. One read a list before the other appended to it.
- * - `update`: an `rw` of which the first transaction appended to the list, too, in unknown order.
- *   If it came second, it lost an update; so wherever no update may be lost, this is a `ww`.
- * - `time`: one had ended before the other began.
- * - `junction`: leads on from a junction, and adds nothing.
+ * The kinds of edge from transaction T1 to T2:
+ * - `ww`: write dependency. T2 appended to a list directly after T1.
+ * - `wr`: read dependency. T2 read a list whose last element T1 appended.
+ * - `rw`: anti-dependency. T1 read a list before T2 appended to it.
+ * - `update`: an `rw` where T1 also appended to the list, in unknown order. If T1's append came
+ *   second, an update was lost; so at levels that forbid lost updates this is a `ww`.
+ * - `time`: real-time order. T1 completed before T2 was invoked.
+ * - `junction`: leaves an auxiliary vertex, and adds no dependency itself.
  */
 export type Kind = "ww" | "wr" | "rw" | "update" | "time" | "junction";
 
@@ -22,19 +23,19 @@ export interface Edge {
   readonly from: number;
   readonly to: number;
   readonly kind: Kind;
-  /** The list, and how many of its versions the first transaction has seen or made; else null. */
+  /** The list behind this dependency, if any; `seen` counts the versions `from` read or wrote. */
   readonly list: List | null;
   readonly seen: number;
 }
 
 export interface Dependencies {
-  /** The number of transactions, which are the first vertices. */
+  /** The number of transactions. They are the lowest-numbered vertices of the graph. */
   readonly transactions: number;
   readonly size: number;
   readonly edges: readonly Edge[];
 }
 
-/** Dependencies by what transactions read and appended, and by the time of their calls. */
+/** Infers the dependency graph from the transactions' reads, appends and real-time order. */
 export const dependenciesOf = (
   transactions: readonly Transaction[],
   lists: readonly List[],
@@ -90,11 +91,11 @@ const addList = (graph: Graph, list: List, isCommitted: (by: number) => boolean)
   }
 };
 
-/** Transactions of which nobody knows the order, all after the same version of a list. */
+/** Transactions whose appends follow a list's last observed version, in unknown order. */
 class Group {
   readonly #graph: Graph;
   readonly #places: ReadonlyMap<number, number>;
-  /** Junctions that lead to the members from a place on, and to those up to a place. */
+  /** Auxiliary vertices that reach each suffix (`#after`) and prefix (`#before`) of the members. */
   readonly #after: readonly number[];
   readonly #before: readonly number[];
 
@@ -105,7 +106,7 @@ class Group {
     this.#before = this.#chain(members);
   }
 
-  /** Adds edges to all members, or to all others if the transaction is a member itself. */
+  /** Adds a dependency from a transaction to every member of the group except itself. */
   addEdges(from: number, kind: Kind, list: List, seen: number): void {
     const place = this.#places.get(from);
     const ways =
@@ -113,7 +114,7 @@ class Group {
     for (const way of ways) if (way !== undefined) this.#graph.add(from, way, kind, list, seen);
   }
 
-  /** Each junction leads to one member, and to the junction before. */
+  /** Builds a chain of auxiliary vertices, each with an edge to one member and its predecessor. */
   #chain(members: readonly number[]): readonly number[] {
     return members.map((member, place) => {
       const junction = this.#graph.junction();
@@ -124,7 +125,10 @@ class Group {
   }
 }
 
-/** One junction for each end: it is followed by the next end, and by all that begins after it. */
+/**
+ * Adds real-time edges in linear size: one auxiliary vertex per commit, with edges to the next such
+ * vertex and to the transactions invoked in between.
+ */
 const addTimes = (
   graph: Graph,
   transactions: readonly Transaction[],

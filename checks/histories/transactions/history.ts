@@ -1,8 +1,8 @@
-/** Transactions on lists, as Jepsen records them: `[["append", "x", 1], ["r", "x", [1]]]`. */
+/** Parses Jepsen's list-append transactions: `[["append", "x", 1], ["r", "x", [1]]]`. */
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/records.ts";
 
-/** The name of a list, or an element of one. */
+/** The key of a list, or an element of a list. */
 export type Name = number | string;
 
 export type Step =
@@ -10,13 +10,13 @@ export type Step =
   | { readonly do: "read"; readonly list: Name; readonly elements: readonly Name[] };
 
 export interface Transaction {
-  /** The position of its last operation in the history, from 0. */
+  /** The zero-based history index of the transaction's completion, or else of its invocation. */
   readonly operation: number;
-  /** `unknown`: nobody was told whether it committed. */
+  /** `unknown` is Jepsen's `info`: the transaction may or may not have committed. */
   readonly outcome: "committed" | "aborted" | "unknown";
-  /** Reads are left out unless it committed. */
+  /** The transaction's appends and reads. Reads are omitted unless it committed. */
   readonly steps: readonly Step[];
-  /** The position of its call; null if the history has only outcomes. */
+  /** The history index of the invocation; null if the history records only completions. */
   readonly start: number | null;
 }
 
@@ -26,9 +26,10 @@ interface Call {
 }
 
 /**
- * Joins calls and outcomes, which have the fields `type` (`invoke`, `ok`, `fail` or `info`),
- * `process`, `f` and `value`. Operations whose `f` is not `txn`, such as faults, are skipped.
- * @throws UsageError that names the operation
+ * Pairs invocations with completions. Each has the fields `type` (`invoke`, `ok`, `fail` or
+ * `info`), `process`, `f` and `value`. Operations whose `f` is not `txn`, such as faults, are
+ * skipped.
+ * @throws UsageError that names the invalid operation
  */
 export const transactionsOf = (operations: readonly unknown[]): readonly Transaction[] => {
   const transactions: Transaction[] = [];
@@ -43,7 +44,7 @@ export const transactionsOf = (operations: readonly unknown[]): readonly Transac
     const call = calls.get(process);
     if ((f ?? "txn") !== "txn") continue;
     if (type === "invoke") {
-      // A process that calls again without an answer has given up.
+      // If a process invokes again without a completion, its previous outcome is unknown.
       if (call !== undefined) endUnknown(call);
       calls.set(process, { at, value });
     } else {
@@ -70,7 +71,7 @@ const stepsOf = (value: unknown, at: number, isCommitted: boolean): readonly Ste
   return value.flatMap((step: unknown): readonly Step[] => {
     const [name, list, written] = Array.isArray(step) ? (step as readonly unknown[]) : [];
     if (name === "append") return [{ do: "append", list: nameOf(list), element: nameOf(written) }];
-    // The empty list is null in databases that have no row for it.
+    // Databases return null for an empty list that has no row yet.
     const elements = written ?? [];
     if ((name !== "r" && name !== "read") || !Array.isArray(elements))
       throw wrong(at, `["append", LIST, ELEMENT] or ["r", LIST, ELEMENTS]`, step);

@@ -1,8 +1,10 @@
-/** Anomalies inside one transaction, which should see what it did and what it has seen. */
+/** Checks internal consistency: a transaction's reads must agree with its own earlier steps. */
 import { type Finding, listText } from "./finding.ts";
 import type { Name, Step, Transaction } from "./history.ts";
 
-/** The part of a list that a transaction knows: all of it, or only the end, which it appended. */
+/**
+ * A transaction's view of a list: all of it after a read, otherwise just the suffix it appended.
+ */
 interface Known {
   readonly elements: readonly Name[];
   readonly isWhole: boolean;

@@ -1,4 +1,4 @@
-/** Judges histories of transactions on lists by the isolation levels that they exclude. */
+/** Checks list-append histories for isolation anomalies, in the manner of Elle. */
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { findingsInCycles } from "./circular.ts";
@@ -11,29 +11,29 @@ import { listsOf } from "./lists.ts";
 import { findingsInReads } from "./reads.ts";
 
 export interface TransactionsReport {
-  /** The level that was asked about. */
+  /** The isolation level that was checked. */
   readonly level: Level;
-  /** Whether the history excludes it. */
+  /** Whether the history violates the checked isolation level. */
   readonly isExcluded: boolean;
-  /** All levels from the weakest to the strongest. */
+  /** The isolation levels that the history does not rule out, weakest first. */
   readonly possible: readonly Level[];
   readonly excluded: readonly Level[];
   readonly committed: number;
   readonly aborted: number;
-  /** Transactions of which nobody was told whether they committed. */
+  /** The number of indeterminate transactions, which may or may not have committed. */
   readonly unknown: number;
-  /** One of each kind, the worst first. */
+  /** One example of each kind of anomaly found, most severe first. */
   readonly anomalies: readonly Anomaly[];
 }
 
 export interface Anomaly {
   readonly name: AnomalyName;
   readonly title: string;
-  /** The weakest level that forbids it. All stronger ones do, too. */
+  /** The weakest isolation level that forbids this anomaly. All stronger levels forbid it too. */
   readonly excludes: Level;
-  /** The transactions that `why` calls T1, T2 and so on. */
+  /** The transactions involved in the anomaly, which `why` calls T1, T2 and so on. */
   readonly transactions: readonly {
-    /** The position of the outcome in the history, from 0. */
+    /** The zero-based index of the transaction's completion in the history. */
     readonly operation: number;
     readonly steps: readonly string[];
   }[];
@@ -41,16 +41,16 @@ export interface Anomaly {
 }
 
 export interface TransactionsOptions {
-  /** The level that has to hold. Default: serializable. */
+  /** The isolation level that must hold. Default: serializable. */
   readonly level?: Level;
 }
 
 /**
- * Finds out which isolation levels a history excludes, and why.
- * @param operations as Jepsen records them: `type` is `invoke`, `ok`, `fail` or `info`, `process`
- * tells which outcome belongs to which call, `f` is `txn`, and `value` has the steps, such as
- * `[["append", "x", 1], ["r", "x", [1]]]`.
- * @throws UsageError if it is not such a history
+ * Determines which isolation levels a history violates, with an anomaly as evidence.
+ * @param operations in Jepsen's format: `type` is `invoke`, `ok`, `fail` or `info`, `process` pairs
+ * completions with invocations, `f` is `txn`, and `value` has the steps, such as `[["append", "x",
+ * 1], ["r", "x", [1]]]`.
+ * @throws UsageError if the history is malformed
  */
 export const transactions = (
   operations: readonly unknown[],
@@ -81,7 +81,7 @@ export const transactions = (
   };
 };
 
-/** One finding of each kind, the one that takes the fewest words. */
+/** Keeps the anomaly with the shortest explanation of each kind, most severe kind first. */
 const worstFirst = (findings: readonly Finding[]): readonly Finding[] => {
   const lengthOf = ({ why }: Finding): number => why.join().length;
   const briefest = new Map<AnomalyName, Finding>();

@@ -1,10 +1,10 @@
 /**
- * The graph that a kind of cycle is searched in. Each vertex of the dependencies stands there once
- * in every layer, and edges lead from layer to layer as the kind of cycle allows.
+ * The product of the dependency graph with a cycle pattern's automaton. Each automaton state is a
+ * layer with a copy of every vertex; edges connect layers as the pattern allows.
  */
 import type { Dependencies, Kind } from "./dependencies.ts";
 
-/** Allows dependencies of a kind from one layer to another, or to the same. */
+/** A transition of a cycle pattern's automaton, taken on dependency edges of one kind. */
 export interface Move {
   readonly from: number;
   readonly kind: Exclude<Kind, "junction">;
@@ -12,13 +12,13 @@ export interface Move {
 }
 
 export interface Layers {
-  /** The vertices of one layer; vertex `v` of layer `l` is `l * width + v`. */
+  /** The number of vertices per layer; vertex `v` of layer `l` has index `l * width + v`. */
   readonly width: number;
   readonly size: number;
-  /** The edges that leave vertex `v` are those from `starts[v]` to `starts[v + 1]`. */
+  /** CSR offsets: the edges of vertex `v` run from `starts[v]` up to `starts[v + 1]`. */
   readonly starts: Int32Array;
   readonly targets: Int32Array;
-  /** The position in the dependencies of each edge. */
+  /** For each edge of the product graph, the index of its edge in the dependency graph. */
   readonly origins: Int32Array;
 }
 
@@ -47,12 +47,12 @@ export const layersOf = ({ size: width, edges }: Dependencies, moves: readonly M
 };
 
 /**
- * Numbers the strongly connected components: two vertices have the same number if and only if a
- * cycle passes through both. This is Tarjan's algorithm without recursion.
+ * Labels each vertex with its strongly connected component, by Tarjan's algorithm without
+ * recursion.
  */
 export const componentsOf = ({ size, starts, targets }: Layers): Int32Array => {
   const components = new Int32Array(size).fill(-1);
-  // The order of discovery, from 1; and the least that a vertex reaches.
+  // Tarjan's discovery index (from 1) and low-link of each vertex.
   const found = new Int32Array(size);
   const least = new Int32Array(size);
   const next = starts.slice();

@@ -1,6 +1,6 @@
 /** Isolation levels, and the anomalies that each of them forbids. */
 
-/** From the weakest to the strongest: each forbids what those before it forbid. */
+/** Isolation levels, weakest first. Each forbids all anomalies that the weaker ones forbid. */
 export const LEVELS = [
   "read-uncommitted",
   "read-committed",
@@ -11,22 +11,22 @@ export const LEVELS = [
 export type Level = (typeof LEVELS)[number];
 
 interface Kind {
-  /** The weakest level that forbids it. */
+  /** The weakest isolation level that forbids this anomaly. */
   readonly excludes: Level;
   readonly title: string;
 }
 
 /**
- * All anomalies, the worst first.
+ * All isolation anomalies, most severe first.
  *
  * Adya, Liskov and O'Neil, "Generalized Isolation Level Definitions" (2000), define G0 to G2.
  * Cerone and Gotsman, "Analysing Snapshot Isolation" (2016), show that snapshot isolation allows a
- * cycle only if two anti-dependencies follow each other in it.
+ * cycle only if it has two adjacent anti-dependencies.
  */
 export const ANOMALIES = {
   "garbage-read": {
     excludes: "read-uncommitted",
-    title: "a read of what nobody appended",
+    title: "a read of an element that was never appended",
   },
   "repeated-element": {
     excludes: "read-uncommitted",
@@ -39,11 +39,11 @@ export const ANOMALIES = {
   },
   "future-read": {
     excludes: "read-committed",
-    title: "a read of what the reader had yet to append",
+    title: "a read of the transaction's own later append",
   },
   G1a: { excludes: "read-committed", title: "aborted read" },
   G1b: { excludes: "read-committed", title: "intermediate read" },
-  G1c: { excludes: "read-committed", title: "circular flow of information" },
+  G1c: { excludes: "read-committed", title: "circular information flow" },
   internal: {
     excludes: "snapshot-isolation",
     title: "a read that contradicts the transaction's own reads and appends",
@@ -58,10 +58,10 @@ export const ANOMALIES = {
     excludes: "serializable",
     title: "G2 of two transactions, which overwrite what the other has read",
   },
-  G2: { excludes: "serializable", title: "cycle of reads that were overwritten" },
+  G2: { excludes: "serializable", title: "anti-dependency cycle" },
   "real-time": {
     excludes: "strict-serializable",
-    title: "an order that contradicts the times of the calls",
+    title: "a dependency cycle that violates real-time order",
   },
 } as const satisfies Readonly<Record<string, Kind>>;
 export type AnomalyName = keyof typeof ANOMALIES;

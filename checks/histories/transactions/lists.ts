@@ -1,8 +1,8 @@
-/** Collects what a history tells about each list: who appended and read what, in which order. */
+/** Indexes the appends and reads of each list, and infers its version order. */
 import { UsageError } from "../../base/errors.ts";
 import type { Name, Transaction } from "./history.ts";
 
-/** Transactions are numbers here: their positions in the history. */
+/** The appends and reads of one list. Transactions are identified by their index in the history. */
 export interface List {
   readonly name: Name;
   /** The transaction that appended each element, committed or not. */
@@ -10,11 +10,11 @@ export interface List {
   /** The last element that each transaction appended. */
   readonly lastOf: ReadonlyMap<number, Name>;
   readonly reads: readonly Read[];
-  /** The longest list that anybody read. What others read is its beginning, if all went well. */
+  /** The longest read of the list. In a correct history every other read is a prefix of it. */
   readonly longest: readonly Name[];
-  /** The transaction that read it; -1 if nobody has read the list. */
+  /** The transaction that made the longest read; -1 if no element was ever read. */
   readonly longestBy: number;
-  /** The elements of `longest` in order, without those that are wrong to be there. */
+  /** The version order: the longest read, without garbage, aborted or duplicate elements. */
   readonly versions: readonly Version[];
   /** The position in `versions` of each element. */
   readonly placeOf: ReadonlyMap<Name, number>;
@@ -23,9 +23,9 @@ export interface List {
 export interface Read {
   readonly by: number;
   readonly elements: readonly Name[];
-  /** Whether it is a beginning of the longest read. */
+  /** Whether this read is a prefix of the longest read of the list. */
   readonly isBeginning: boolean;
-  /** Whether its last element is one of the reader: then it tells nothing about others. */
+  /** Whether the reader itself appended the last element; such a read implies no dependency. */
   readonly isOwn: boolean;
 }
 
@@ -42,7 +42,9 @@ interface Collected {
 
 const emptyList = (): Collected => ({ appenders: new Map(), lastOf: new Map(), reads: [] });
 
-/** @throws UsageError if an element is appended twice: nobody could tell whose was read */
+/**
+ * @throws UsageError if an element is appended twice, since reads could not be traced to appends
+ */
 export const listsOf = (transactions: readonly Transaction[]): readonly List[] => {
   const lists = new Map<Name, Collected>();
   for (const [by, { steps, operation }] of transactions.entries())

@@ -1,9 +1,9 @@
-/** Anomalies that one read shows, or two of the same list. */
+/** Finds non-cycle anomalies, which show in a single read or in two reads of the same list. */
 import { type Finding, listText } from "./finding.ts";
 import type { Name, Transaction } from "./history.ts";
 import type { List, Read } from "./lists.ts";
 
-/** The anomalies of each read of a list. */
+/** Finds the non-cycle anomalies in the reads of one list. */
 export const findingsInReads = (
   list: List,
   transactions: readonly Transaction[],
@@ -32,8 +32,8 @@ interface WrongElement {
 }
 
 /**
- * The first element that nobody appended, the first that stands there twice, and the first whose
- * transaction was aborted.
+ * Finds the first garbage element (never appended), the first duplicate, and the first element
+ * appended by an aborted transaction.
  */
 const wrongElements = (
   elements: readonly Name[],
@@ -56,14 +56,14 @@ const wrongElements = (
 const toldOf = ({ name, element }: WrongElement, { by, elements }: Read, list: List): Finding => {
   const read = `T1 read ${listText(elements)} in ${list.name}`;
   if (name === "garbage-read")
-    return { name, transactions: [by], why: [`${read}, but nobody appended ${element}`] };
+    return { name, transactions: [by], why: [`${read}, but ${element} was never appended`] };
   if (name === "repeated-element")
     return { name, transactions: [by], why: [`${read}, but ${element} was appended only once`] };
   const why = [`${read}, although T2, which appended ${element}, was aborted`];
   return { name, transactions: [by, list.appenders.get(element)!], why };
 };
 
-/** G1b: a read that ends in the middle of what one transaction appended. */
+/** G1b (intermediate read): a read ends with an element that was not its writer's final append. */
 const intermediate = (read: Read, list: List): readonly Finding[] => {
   const last = read.elements.at(-1);
   if (last === undefined || read.isOwn) return [];
@@ -72,7 +72,7 @@ const intermediate = (read: Read, list: List): readonly Finding[] => {
   if (by === undefined || final === last) return [];
   const why = [
     `T1 read ${listText(read.elements)} in ${list.name}, although T2, which appended ${last}, ` +
-      `went on to append ${final}`,
+      `later appended ${final}`,
   ];
   return [{ name: "G1b", transactions: [read.by, by], why }];
 };
@@ -80,12 +80,12 @@ const intermediate = (read: Read, list: List): readonly Finding[] => {
 const incompatible = ({ by, elements }: Read, { name, longest, longestBy }: List): Finding => {
   const why = [
     `T1 read ${listText(elements)} in ${name}, and T2 read ${listText(longest)}: ` +
-      "neither is the beginning of the other",
+      "neither is a prefix of the other",
   ];
   return { name: "incompatible-orders", transactions: [by, longestBy], why };
 };
 
-/** Appends of one transaction that were read in another order, or not all up to the last. */
+/** Finds appends of one transaction that were read out of order, or with an earlier one missing. */
 const disordered = ({ name, appenders, placeOf, longest }: List): readonly Finding[] => {
   const before = new Map<number, { readonly element: Name; readonly place: number }>();
   return [...appenders].flatMap(([element, by]): readonly Finding[] => {
@@ -100,7 +100,7 @@ const disordered = ({ name, appenders, placeOf, longest }: List): readonly Findi
   });
 };
 
-/** Two transactions that read the same version of a list, and then both appended to it. */
+/** Lost update: two transactions read the same version of a list, and both appended to it. */
 const lostUpdates = (list: List): readonly Finding[] => {
   const updaters = new Map<number, number>();
   return list.reads.flatMap((read): readonly Finding[] => {

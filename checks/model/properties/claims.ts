@@ -1,4 +1,4 @@
-/** The properties that a check judges, and what settles each. */
+/** Selects the properties to check, and how each affects the verdict. */
 import type { Property } from "../../../models/language/protocol.ts";
 import type { Instance } from "../instance.ts";
 import { judgeable } from "../judgeable.ts";
@@ -8,16 +8,18 @@ import { KINDS, type Asked } from "../kinds.ts";
 export interface Claim {
   readonly name: string;
   readonly property: Property;
-  /** A witness that the scenario says is beyond its bounds: reaching it is a violation. */
+  /** Whether the scenario declares this goal unreachable, so that reaching it is a violation. */
   readonly outOfReach: boolean;
-  /** Whether a violation ends the search. A witness that decides is missed if never met. */
+  /**
+   * Whether the property affects the verdict: by a violation, or as a goal that is never reached.
+   */
   readonly decides: boolean;
 }
 
 /**
- * The claims of a check: the chosen properties, or all. With a bug, only the property that it
- * breaks decides; the others are merely reported if they break earlier.
- * @param replaced whether the parameters differ from the scenario's: then nothing is out of reach.
+ * The properties to check: the selected ones, or all. With an injected bug, only the property that
+ * it should violate decides the verdict; earlier violations of others are only reported.
+ * @param replaced whether parameters were overridden, in which case `outOfReach` is ignored.
  */
 export const claimsOf = (
   { model, scenario, bug }: Instance,
@@ -34,17 +36,19 @@ export const claimsOf = (
   }));
 };
 
-/** The kind of moment at which a claim is judged: any state, a step, a final state, ... */
+/** Where a property is evaluated: on every state, on steps, on quiescent states, and so on. */
 export const askedOf = ({ property }: Claim): Asked => KINDS[property.kind].asked;
 
-/** Whether a claim has to be met within the bounds. All other claims are violated once settled. */
+/** Whether a property is a witness: a goal that must be reached within the bounds. */
 export const isWitness = ({ property, outOfReach }: Claim): boolean =>
   KINDS[property.kind].isWitness && !outOfReach;
 
-/** Whether settling a claim violates it; otherwise it meets it. */
+/** Whether a state that decides this property is a violation, rather than a reached goal. */
 export const isViolation = (claim: Claim): boolean => !isWitness(claim);
 
-/** Whether a claim or the scenario's bound reads the history, which then is part of the state. */
+/**
+ * Whether a property or the state constraint reads the history variable, which must then be stored.
+ */
 export const readsHistory = ({ scenario }: Instance, claims: readonly Claim[]): boolean =>
   [...claims.map(({ property }) => property), scenario.within].some(
     (asked) => asked?.observation["history"] !== undefined,

@@ -1,4 +1,4 @@
-/** Evaluates claims on plain values, without tables or memos, for traces that are replayed. */
+/** Evaluates properties directly on decoded states, without memoization, for trace replay. */
 import type { Observation, Observed } from "../../../models/language/protocol.ts";
 import { guardedContext } from "../guarded.ts";
 import { firstDifference } from "../difference.ts";
@@ -8,24 +8,24 @@ import { askPredicate, type Look } from "../ask.ts";
 import type { Claim } from "./claims.ts";
 import { observedBy } from "../observed.ts";
 
-/** A global state as properties see it, and what decides whether they are judged there. */
+/** A decoded global state, with the queries needed to evaluate properties on it. */
 export interface Snapshot {
   readonly instance: Instance;
   readonly states: readonly object[];
   readonly history: object | undefined;
   readonly isUp: (node: number) => boolean;
-  /** Whether properties see the node: they never see traitors. */
+  /** Whether the node is loyal (not Byzantine). Properties observe only loyal nodes. */
   readonly isLoyal: (node: number) => boolean;
   readonly isInboxEmpty: (node: number) => boolean;
   readonly isQuiescent: () => boolean;
-  /** Whether no action is enabled, except faults. */
+  /** Whether the state is a deadlock: no action is enabled, except faults. */
   readonly isStuck: () => boolean;
 }
 
 /**
- * Whether a snapshot violates a claim; for a witness in reach, whether it meets it. A claim about
- * whole runs is said to be violated wherever its goal is not there.
- * @param before the snapshot before the last action, if there was one.
+ * Whether a state violates a property or, for a witness (reachability goal), satisfies it. For a
+ * property of whole runs, returns true wherever its goal does not hold.
+ * @param before the previous state, if there is one.
  */
 export const settles = (snapshot: Snapshot, claim: Claim, before?: Snapshot): boolean => {
   const { property } = claim;
@@ -45,7 +45,7 @@ export const settles = (snapshot: Snapshot, claim: Claim, before?: Snapshot): bo
   return holds === isWitness;
 };
 
-/** Whether a promise falls due in a snapshot. @param isFirst whether it is the start of a run. */
+/** Whether a state triggers a liveness obligation. `isFirst` marks the initial state. */
 export const isDue = (snapshot: Snapshot, claim: Claim, isFirst: boolean): boolean => {
   const { property, name } = claim;
   if (property.kind !== "leadsTo") return property.kind !== "eventually" || isFirst;
@@ -53,7 +53,7 @@ export const isDue = (snapshot: Snapshot, claim: Claim, isFirst: boolean): boole
   return askPredicate((...it) => property.due(...it), [seen], `property ${name}`);
 };
 
-/** Whether to call the predicate: one for final states may throw in others. */
+/** Whether the predicate applies to this state: one for quiescent states may throw in others. */
 const isAsked = (snapshot: Snapshot, asked: Asked): boolean => {
   switch (asked) {
     case "state":
@@ -70,18 +70,18 @@ const isAsked = (snapshot: Snapshot, asked: Asked): boolean => {
 const observe = (snapshot: Snapshot, { property }: Claim): object =>
   predicateInput(property.observation, observedValues(snapshot, property.observation));
 
-/** The value of an observation for one node, or for the history. */
+/** The value that a property observes of one node, or of the history variable. */
 export interface ObservedValue {
-  /** The role, or `history`. */
+  /** The observed node's role, or `history` for the history variable. */
   readonly name: string;
-  /** The observed node; null for the history. */
+  /** The observed node; null for the history variable. */
   readonly node: Node | null;
   readonly value: Observed;
   /** Whether the observation read `inboxEmpty`. */
   readonly looksAtInbox: boolean;
 }
 
-/** Evaluates an observation: the loyal nodes in their order, then the history. */
+/** Evaluates an observation on each loyal (non-Byzantine) node, then on the history variable. */
 export const observedValues = (
   snapshot: Snapshot,
   observation: Observation,
@@ -114,7 +114,9 @@ export const observedValues = (
   return [...ofNodes, { name: "history", node: null, value, looksAtInbox: false }];
 };
 
-/** Builds the argument of a predicate: a list of values for each role, and the history. */
+/**
+ * Builds a predicate's argument: a list of observed values per role, and the history variable's.
+ */
 export const predicateInput = (
   observation: Observation,
   observed: readonly ObservedValue[],

@@ -1,16 +1,18 @@
-/** Distinguishes the witnesses of a model from its other properties, and refuses the wrong kind. */
+/**
+ * Distinguishes witnesses (reachability goals) from other properties, and rejects the wrong kind.
+ */
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { CheckOptions } from "../../results/report.ts";
 import { named } from "../named.ts";
 import { asksForWitness } from "../kinds.ts";
 
-/** Whether a property is a witness that a scenario has to reach. */
+/** Whether a property is a witness (reachability goal) that the scenario must reach. */
 export const isWitnessIn = (model: Model, property: string, scenario: string): boolean =>
   asksForWitness(model.properties[property]?.kind ?? "") &&
   model.scenarios[scenario]?.outOfReach?.includes(property) !== true;
 
-/** @throws UsageError for a name that is no witness of the model. */
+/** @throws UsageError unless the name is that of a witness (a `sometimes` property). */
 export const refuseOthers = (model: Model, property: string): void => {
   const { kind } = named("property", model.properties, property, model);
   if (asksForWitness(kind)) return;
@@ -18,10 +20,10 @@ export const refuseOthers = (model: Model, property: string): void => {
     asksForWitness(other.kind) ? [name] : [],
   );
   const known = witnesses.length === 0 ? "it has none" : `known: ${witnesses.join(", ")}`;
-  throw new UsageError(`${property} of ${model.name} is ${kind}, and no witness (${known})`);
+  throw new UsageError(`${property} of ${model.name} is ${kind}, not a witness (${known})`);
 };
 
-/** @throws UsageError for a witness, unless the scenario says that it is out of reach. */
+/** @throws UsageError for a witness (`sometimes`), unless the scenario declares it unreachable. */
 export const refuseWitness = (
   model: Model,
   property: string,

@@ -1,9 +1,10 @@
-/** Tells lists, maps and sets apart in a JSON state, where all three are arrays. */
+/** Distinguishes lists, maps and sets in a JSON state, where all three are encoded as arrays. */
 import type { ArrayKinds } from "../../results/trace.ts";
 import type { Shape } from "./shape.ts";
 
 /**
- * The kind of each array that is no set, by path. `*` stands for any index or key: `heard.*.times`.
+ * Marks which JSON arrays are lists or maps, by path; all others are sets. `*` matches any index or
+ * key: `heard.*.times`.
  */
 export const arrayKindsOf = (shape: Shape): ArrayKinds => Object.fromEntries(kindsAt("", shape));
 

@@ -4,7 +4,7 @@ import { BoundsId } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 
-/** A number, the name of a parameter, or a parameter plus or minus a number. */
+/** A range bound: a number, a parameter's name, or a parameter plus or minus a number. */
 type Bound = number | string;
 export interface Bounds {
   readonly min: Bound;
@@ -30,8 +30,8 @@ const isBound = (value: unknown): value is Bound =>
   typeof value === "number" || typeof value === "string";
 
 /**
- * Replaces names of parameters by their values.
- * @throws UsageError for an unknown parameter, or a value that is not a whole number.
+ * Resolves bounds that refer to parameters to numbers.
+ * @throws UsageError for an unknown parameter, or a value that is not an integer.
  */
 export const resolved = (bounds: Bounds, parameters: object, path: string): Range => ({
   min: wholeOf(bounds.min, parameters, path),
@@ -60,10 +60,7 @@ const amountOf = (bound: Bound, parameters: object, path: string): number => {
   throw new UsageError(`${where}${what} is not a whole number but ${JSON.stringify(value)}`);
 };
 
-/**
- * The range that a numeric filter of the schema library stands for. Null for other filters, which
- * remain predicates.
- */
+/** The integer range of a numeric schema filter; null for other filters, which stay predicates. */
 export const rangeOfNumber = (ast: AST.Refinement): Range | null => {
   const { schemaId, json } = annotationsOf(ast);
   if (IMPLIED_BY_WHOLE.has(schemaId)) return ANY;
@@ -73,9 +70,7 @@ export const rangeOfNumber = (ast: AST.Refinement): Range | null => {
   return above === ANY.min && below === ANY.max ? null : { min: above, max: below };
 };
 
-/**
- * The range of lengths that a list filter of the schema library stands for; null for other filters.
- */
+/** The length range of a schema filter on lists; null for other filters. */
 export const rangeOfLength = (ast: AST.Refinement): Range | null => {
   const { schemaId, json } = annotationsOf(ast);
   if (!LENGTHS.has(schemaId)) return null;

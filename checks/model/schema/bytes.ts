@@ -5,7 +5,7 @@
 
 const TWO_TO_32 = 2 ** 32;
 
-/** The bytes needed to tell `count` values apart; 0 for a single value. */
+/** The number of bytes needed to encode `count` distinct values; 0 for a single value. */
 export const widthOf = (count: number): number => {
   let width = 0;
   for (let reach = 1; reach < count; reach *= 256) width++;
@@ -22,7 +22,7 @@ export class Output {
     this.bytes[this.at++] = value;
   }
 
-  /** Big-endian; `width` is at most 7, `value` a whole number from 0. */
+  /** Writes a non-negative integer in big-endian order, in `width` bytes (at most 7). */
   number(value: number, width: number): void {
     if (width === 1) this.byte(value);
     else if (width > 4) {
@@ -31,7 +31,7 @@ export class Output {
     } else for (let shift = 8 * (width - 1); shift >= 0; shift -= 8) this.byte(value >>> shift);
   }
 
-  /** One byte for lengths below 255, otherwise five. */
+  /** Writes a length: one byte below 255, otherwise five. */
   length(value: number): void {
     if (value < 255) this.byte(value);
     else {
@@ -41,8 +41,8 @@ export class Output {
   }
 
   /**
-   * The length in UTF-16 units, then each unit in UTF-8. Surrogates are encoded one by one, since a
-   * JavaScript string may hold a lone one, and different lone surrogates must stay different.
+   * Writes a string: its length in UTF-16 units, then each unit in UTF-8. Surrogates are encoded
+   * separately, since a JavaScript string may hold lone ones, which must stay distinct.
    */
   text(value: string): void {
     this.length(value.length);
@@ -67,7 +67,7 @@ export class Output {
   }
 }
 
-/** Reads what `Output` wrote. */
+/** A read cursor that decodes the primitives written by `Output`. */
 export class Input {
   bytes: Uint8Array = new Uint8Array(0);
   at = 0;

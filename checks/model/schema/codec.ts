@@ -1,6 +1,6 @@
 /**
- * Canonical encoding. Two values are equal exactly if their bytes are, whatever the order of their
- * fields, set members or map entries. State identity rests on this.
+ * Canonical encoding: two values are equal if and only if their bytes are, whatever the order of
+ * their fields, set members or map entries. State identity depends on this.
  */
 import { Input, Output } from "./bytes.ts";
 import { decoderOf } from "./decoder.ts";
@@ -10,11 +10,11 @@ import type { Shape } from "./shape.ts";
 
 export interface Codec {
   /**
-   * The canonical bytes, as a view that the next call overwrites.
+   * Returns a value's canonical bytes, as a view that the next call overwrites.
    * @throws OutsideSchema
    */
   readonly encode: (value: unknown) => Uint8Array;
-  /** The value in canonical form: fields in declared order, sets and maps sorted by bytes. */
+  /** Decodes to canonical form: fields in declaration order, sets and maps sorted by bytes. */
   readonly decode: (bytes: Uint8Array) => unknown;
 }
 
@@ -28,7 +28,7 @@ export const codecOf = (shape: Shape, nodes: readonly string[]): Codec => {
       out.at = 0;
       if (!write(value, out)) {
         assertInside(shape, nodes, value);
-        throw new Error("the encoder refuses a value in which no fault is found");
+        throw new Error("the encoder rejects a value that the validator accepts");
       }
       return out.bytes.subarray(0, out.at);
     },

@@ -1,4 +1,4 @@
-/** Lexicographic order: a prefix comes first. */
+/** Compares byte strings lexicographically; a prefix sorts first. */
 export const compareBytes = (a: Uint8Array, b: Uint8Array): number => {
   const shorter = Math.min(a.length, b.length);
   for (let i = 0; i < shorter; i++) {

@@ -3,7 +3,7 @@ import { isRecord } from "../../base/records.ts";
 import type { Json } from "../../results/report.ts";
 import { print } from "./print.ts";
 
-/** The fewest characters that a long field gets, enough to recognise it. */
+/** The minimum number of characters shown of a truncated field, enough to recognize it. */
 const MIN_FIELD_LENGTH = 40;
 
 export const printShort = (value: Json, most: number): string => {
@@ -46,9 +46,9 @@ const shortRecord = (value: { readonly [field: string]: Json }, most: number): s
 };
 
 /**
- * Binary search for the longest text that is still short enough.
- * @param parts the number of parts that there are. The text has to grow with the number shown.
- * @returns the text without parts, if even that is too long.
+ * Binary search for the largest number of parts whose rendered text still fits.
+ * @param parts the total number of parts. The text must grow with the number shown.
+ * @returns the text with no parts, if even that is too long.
  */
 export const longestWithin = (
   parts: number,

@@ -1,4 +1,4 @@
-/** Enumerates the domain of a finite shape, in the order of canonical bytes. */
+/** Enumerates all values of a finite schema, in the order of their canonical encodings. */
 import { UsageError } from "../../base/errors.ts";
 import { accepts } from "./explain.ts";
 import { chooserOf } from "./members.ts";
@@ -9,7 +9,7 @@ const MAX_VALUES = 1_000_000;
 
 export const HOW_TO_BOUND = "bound it with literals, int(min, max) or list(item, max)";
 
-/** The domain is infinite or too large to enumerate. */
+/** Thrown when a schema's domain is infinite or too large to enumerate. */
 export class NotFinite extends UsageError {
   readonly path: string;
   constructor(path: string, what: string) {
@@ -19,9 +19,9 @@ export class NotFinite extends UsageError {
 }
 
 /**
- * All values of a shape. @throws NotFinite for an infinite domain, or one of more than a million
- * values.
- * @param peers the values of `Peer`. Default: any node, as for a receiver that is not known.
+ * Enumerates all values of a shape.
+ * @param peers the values of `Peer`. Default: all nodes, for when the receiver is unknown.
+ * @throws NotFinite if the domain is infinite or has more than a million values.
  */
 export const domainOf = (
   shape: Shape,
@@ -30,8 +30,8 @@ export const domainOf = (
 ): readonly unknown[] => valuesOf(shape, { nodes, peers }, "");
 
 /**
- * All values of the fields of a timer, a request or a joint step.
- * @throws UsageError that names the rule, if they are not finite.
+ * Enumerates all payloads of a timer, request or joint step.
+ * @throws UsageError that names the rule, if the domain is not finite.
  */
 export const payloadsOf = (
   rule: string,
@@ -45,7 +45,7 @@ export const payloadsOf = (
   }
 };
 
-/** All values of a shape in which only such signed values occur as `sign` returns. */
+/** Enumerates the values of a shape, restricting signed values to those that `sign` returns. */
 export const signedDomainOf = (
   shape: Shape,
   nodes: readonly string[],
@@ -53,15 +53,15 @@ export const signedDomainOf = (
 ): readonly unknown[] => valuesOf(shape, { nodes, peers: nodes, sign }, "");
 
 /**
- * Returns the signed values of a shape that can be made.
- * @param contents all that a node may sign.
+ * Returns the signed values of a shape that can be produced without forgery.
+ * @param contents enumerates the unsigned contents.
  */
 export type Sign = (shape: SignedShape, contents: () => readonly object[]) => readonly unknown[];
 
 interface Ids {
   readonly nodes: readonly string[];
   readonly peers: readonly string[];
-  /** Absent: anybody may have signed. */
+  /** Restricts which signed values are enumerated. By default any node may have signed. */
   readonly sign?: Sign;
 }
 
@@ -75,7 +75,7 @@ const valuesOf = (shape: Shape, ids: Ids, path: string): readonly unknown[] => {
     case "int":
       return wholeNumbers(shape.min, shape.max, path);
     case "string":
-      throw new NotFinite(path, "no finite number of values: it is any string");
+      throw new NotFinite(path, "infinitely many values: it is any string");
     case "struct": {
       if (!hasSignatures(shape) || ids.sign === undefined)
         return structs(shape.fields, path, within);
@@ -98,8 +98,7 @@ const valuesOf = (shape: Shape, ids: Ids, path: string): readonly unknown[] => {
     case "map":
       return maps(shape, path, within);
     case "union": {
-      // A value that fits two members is listed once, under the member that the encoder would
-      // choose.
+      // A value that fits two union members is listed once, under the one the encoder chooses.
       const choose = chooserOf(shape.members, accepts);
       const all = shape.members.flatMap((member, index) =>
         within(member, path).filter((value) => choose(value) === index),
@@ -114,23 +113,20 @@ const valuesOf = (shape: Shape, ids: Ids, path: string): readonly unknown[] => {
 
 type Within = (shape: Shape, path: string) => readonly unknown[];
 
-/**
- * Called with the expected size before the values are built, so that a huge domain cannot exhaust
- * memory.
- */
+/** Rejects an oversized domain before its values are built, so that it cannot exhaust memory. */
 const refuseTooMany = (count: number, path: string): void => {
   if (count > MAX_VALUES) throw new NotFinite(path, "more than 1,000,000 values");
 };
 
 const wholeNumbers = (min: number, max: number, path: string): readonly number[] => {
   if (min <= Number.MIN_SAFE_INTEGER || max >= Number.MAX_SAFE_INTEGER)
-    throw new NotFinite(path, "no finite number of values: it is any whole number");
+    throw new NotFinite(path, "infinitely many values: it is any whole number");
   const length = max - min + 1;
   refuseTooMany(length, path);
   return Array.from({ length }, (_, index) => min + index);
 };
 
-/** The cartesian product in lexicographic order: the last factor changes fastest. */
+/** The Cartesian product in lexicographic order: the last factor varies fastest. */
 const products = (
   factors: readonly (readonly unknown[])[],
   path: string,
@@ -166,7 +162,7 @@ const lists = (
   path: string,
 ): readonly unknown[] => {
   if (max >= Number.MAX_SAFE_INTEGER)
-    throw new NotFinite(path, "no finite number of values: it is a list of any length");
+    throw new NotFinite(path, "infinitely many values: it is a list of any length");
   const all: unknown[] = [];
   for (let length = min; length <= max; length++) {
     refuseTooMany(all.length + items.length ** length, path);
@@ -181,7 +177,7 @@ const subsets = (items: readonly unknown[], path: string): readonly (readonly un
   return subsetsOf(items);
 };
 
-/** Subsets of at most `most` items, by size, then in lexicographic order; the empty one first. */
+/** All subsets of at most `most` items, ordered by size and then lexicographically. */
 export const subsetsOf = <T>(
   items: readonly T[],
   most: number = items.length,
@@ -212,10 +208,7 @@ const maps = (shape: Shape & { kind: "map" }, path: string, within: Within): rea
   );
 };
 
-/**
- * All maps of one size. Keys and values alternate, as in the bytes: first key, its value, second
- * key.
- */
+/** Enumerates all maps of one size, in encoding order: by first key, its value, second key, ... */
 const mapsOf = (
   size: number,
   keys: readonly unknown[],

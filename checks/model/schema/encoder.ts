@@ -7,7 +7,7 @@ import { bareShapes, chooserOf, classesOfValues, isScalar } from "./members.ts";
 import { isPlainObject } from "./plain.ts";
 import type { Field, Shape } from "./shape.ts";
 
-/** The encoder returns false for a value outside the shape; its output is then garbage. */
+/** Compiles an encoder. It returns false, leaving garbage output, for a value outside the shape. */
 export const encoderOf = (shape: Shape, nodes: readonly string[]): Write => {
   const encoder = (inner: Shape): Write => encoderOf(inner, nodes);
   switch (shape.kind) {
@@ -74,8 +74,8 @@ const whole = (min: number, max: number): Write => {
 };
 
 /**
- * For ranges wider than 2^53, where `value - min` would lose precision: encodes the high and the
- * low half.
+ * Encodes integers in a range wider than 2^53 as high and low halves, since `value - min` would
+ * lose precision.
  */
 const wide =
   (min: number, max: number): Write =>
@@ -138,7 +138,7 @@ const map = (shape: Shape & { kind: "map" }, key: Write, item: Write): Write => 
   const write = inOrder(entry(key, item));
   if (classesOfValues(shape.key).every(isScalar))
     return (value, out) => value instanceof Map && write(value, value.size, out) >= 0;
-  // A `Map` tells keys by reference, so it can hold two equal objects. Such a map is refused.
+  // A `Map` compares keys by reference, so it can hold two equal objects. Reject such a map.
   const writeKeys = inOrder(key);
   const scratch = new Output();
   return (value, out) => {
@@ -173,8 +173,8 @@ const union = (
 };
 
 /**
- * @throws UsageError if a node id equals a literal of the same union: renaming nodes could not tell
- * which is meant.
+ * @throws UsageError if a node id equals a literal in the same union, which would make permuting
+ * node ids ambiguous.
  */
 const refuseAmbiguity = (members: readonly Shape[], nodes: readonly string[]): void => {
   const scalars = members.flatMap(bareShapes);
@@ -182,5 +182,7 @@ const refuseAmbiguity = (members: readonly Shape[], nodes: readonly string[]): v
   const literals = new Set(scalars.flatMap((one) => (one.kind === "literal" ? one.values : [])));
   const both = nodes.find((node) => literals.has(node));
   if (both !== undefined)
-    throw new UsageError(`the node ${both} is called like a literal that stands beside node ids`);
+    throw new UsageError(
+      `the node ${both} has the same name as a literal in a union with node ids`,
+    );
 };

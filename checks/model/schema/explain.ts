@@ -1,6 +1,6 @@
 /**
- * Full validation with error messages. Encoders validate faster, and call this only to explain a
- * refusal.
+ * Schema validation with error messages. Encoders validate faster, and call this only to explain
+ * why they rejected a value.
  */
 import { OutsideSchema } from "../../base/errors.ts";
 import { sameJson, toJson } from "./to-json.ts";
@@ -18,10 +18,10 @@ import {
   shortened,
 } from "./wording.ts";
 
-/** Null: the node ids are unknown, and any string is accepted as one. */
+/** The valid node ids; null if they are unknown, in which case any string is accepted. */
 type Nodes = readonly string[] | null;
 
-/** The first fault in declared order; null for a valid value. */
+/** The first schema violation in a value, in declaration order; null if the value is valid. */
 export const faultOf = (
   shape: Shape,
   nodes: Nodes,
@@ -76,8 +76,8 @@ export const faultOf = (
 };
 
 /**
- * Whether a value fits a shape, for unions whose members nothing cheaper tells apart. Ignores node
- * ids, see `members.ts`.
+ * Whether a value matches a shape, ignoring node ids (see `members.ts`). The fallback for union
+ * members that no cheaper test distinguishes.
  */
 export const accepts = (shape: Shape, value: unknown): boolean =>
   faultOf(shape, null, value) === null;
@@ -98,7 +98,7 @@ const wrong = (
   actual = actualOf(value),
 ): OutsideSchema => new OutsideSchema(path, expectedOf(shape, nodes), actual);
 
-/** A predicate runs only on values of the right structure, so the value can be printed in full. */
+/** Prints a value that failed a refinement. Its structure is valid, so it is safe to print. */
 const refinedText = (value: unknown): string =>
   typeof value === "string" ? literalText(value) : print(value);
 
@@ -162,7 +162,7 @@ const faultOfUnion = (
   const chosen = members[chooserOf(members, accepts)(value)];
   if (chosen !== undefined) {
     const fault = faultOf(chosen, nodes, value, path);
-    // A wrong scalar may be meant for any member, so the message lists all of them.
+    // An invalid scalar could be meant for any union member, so the message lists them all.
     return fault?.path === path && typeof value !== "object"
       ? wrong({ kind: "union", members }, nodes, value, path)
       : fault;

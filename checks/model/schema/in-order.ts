@@ -1,13 +1,13 @@
-/** Writes members of sets and entries of maps sorted by their bytes, without duplicates. */
+/** Encodes set members and map entries sorted by their bytes, without duplicates. */
 import type { Output } from "./bytes.ts";
 
 export type Write = (value: unknown, out: Output) => boolean;
-/** Returns the number of distinct items; -1 if one is outside its shape. */
+/** Encodes a collection. Returns the number of distinct items, or -1 if one is invalid. */
 type WriteAll = (items: Iterable<unknown>, size: number, out: Output) => number;
 
 /**
- * Compiles the writer of a collection. Its scratch array is shared between calls, which is safe
- * since no shape contains itself.
+ * Compiles the encoder of a set or map. Its scratch array is shared between calls, which is safe
+ * since schemas are not recursive.
  */
 export const inOrder = (write: Write): WriteAll => {
   const starts: number[] = [0];
@@ -31,7 +31,7 @@ export const inOrder = (write: Write): WriteAll => {
 const precedes = ({ bytes, at }: Output, first: number, second: number): boolean =>
   compareRanges(bytes, first, second, second, at) < 0;
 
-/** Needs no comparison of lengths, since the encoding is prefix-free. */
+/** Compares two encoded items. Lengths can be ignored, since the encoding is prefix-free. */
 const compareRanges = (
   bytes: Uint8Array,
   a: number,

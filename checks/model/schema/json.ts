@@ -1,4 +1,4 @@
-/** Decodes what `toJson` wrote, guided by the shape. */
+/** Decodes the output of `toJson`, using the schema to restore sets and maps. */
 import type { Json } from "../../results/report.ts";
 import { accepts, assertInside } from "./explain.ts";
 import { chooserOf, type Class, classesOfValues } from "./members.ts";
@@ -14,10 +14,7 @@ export const fromJson = (shape: Shape, nodes: readonly string[], json: Json): un
   return value;
 };
 
-/**
- * Restores sets and maps. Values of the wrong form are left as they are, for `assertInside` to
- * report.
- */
+/** Restores sets and maps from JSON. Leaves malformed values for `assertMatches` to report. */
 const revived = (shape: Shape, json: unknown): unknown => {
   switch (shape.kind) {
     case "literal":
@@ -54,7 +51,7 @@ export const memberOf = (
 
 const fits = (shape: Shape, json: unknown): boolean => accepts(shape, revived(shape, json));
 
-/** Sets and maps are lists in JSON. `shapeOf` refuses unions in which this would be ambiguous. */
+/** Sets and maps are arrays in JSON. `shapeOf` rejects unions in which this would be ambiguous. */
 const classesOfJson = (shape: Shape): readonly Class[] =>
   classesOfValues(shape).map((one) => (one === "set" || one === "map" ? "list" : one));
 

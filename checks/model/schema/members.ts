@@ -6,13 +6,13 @@ import { isPlainObject } from "./plain.ts";
 import type { Field, Literal, Shape } from "./shape.ts";
 
 export type Class = "null" | "string" | "number" | "boolean" | "list" | "set" | "map" | "object";
-/** Returns the index of a member; -1 if none fits. */
+/** Returns the index of the union member that a value belongs to; -1 if none matches. */
 export type Choose = (value: unknown) => number;
 export type Fits = (shape: Shape, value: unknown) => boolean;
 
 /**
- * Compiles the choice. It uses the cheapest test that tells the members apart: the class of the
- * value, a literal tag, the field names, and `fits` only if all of these agree.
+ * Compiles a union's discriminator from the cheapest test that distinguishes its members: the
+ * value's runtime type, a literal tag, the field names, and `fits` as a last resort.
  */
 export const chooserOf = (
   members: readonly Shape[],
@@ -63,11 +63,11 @@ export const classesOfValues = (shape: Shape): readonly Class[] => {
   }
 };
 
-/** Whether `===` compares values of this class. */
+/** Whether a runtime type is primitive, so that `===` compares by value. */
 export const isScalar = (one: Class): boolean =>
   one === "null" || one === "string" || one === "number" || one === "boolean";
 
-/** The members of a union, nested ones included, without refinements; any other shape alone. */
+/** Flattens nested unions and strips refinements. Any other shape is returned as a single item. */
 export const bareShapes = (shape: Shape): readonly Shape[] => {
   if (shape.kind === "refined") return bareShapes(shape.of);
   return shape.kind === "union" ? shape.members.flatMap(bareShapes) : [shape];
@@ -102,8 +102,7 @@ const byTag = (tag: string, alike: readonly Shape[], candidates: readonly number
 };
 
 /**
- * The discriminator of a union: the first field with distinct literals in all members; null if
- * there is none.
+ * The discriminant of a union: the first field whose literal values differ in all members; or null.
  */
 export const tagOf = (members: readonly Shape[]): string | null => {
   const names = (members[0] && structOf(members[0]))?.map(({ name }) => name) ?? [];

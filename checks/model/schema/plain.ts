@@ -1,6 +1,5 @@
 /**
- * Whether a value is a plain object. Instances of classes are refused, since decoding would lose
- * their methods.
+ * Whether a value is a plain object. Class instances are not: decoding would lose their methods.
  */
 export const isPlainObject = (value: unknown): value is Record<string, unknown> => {
   if (typeof value !== "object" || value === null) return false;

@@ -18,10 +18,7 @@ import type { Field, Literal, Shape, StructShape } from "./shape.ts";
 import { unionOf } from "./union-shape.ts";
 import { fieldPath, itemPath } from "./wording.ts";
 
-/**
- * @throws UsageError for types that a state cannot contain, and for bounds that are no whole
- * numbers.
- */
+/** @throws UsageError for types that a state cannot contain, and for non-integer bounds. */
 export const shapeOf = (schema: S.Schema.AnyNoContext, parameters: object): Shape =>
   read(AST.typeAST(schema.ast), { path: "", parameters });
 
@@ -45,7 +42,7 @@ const read = (ast: AST.AST, place: ReadContext): Shape => {
     case "StringKeyword":
       return { kind: "string" };
     case "NumberKeyword":
-      return refuse("a number that need not be whole", place);
+      return refuse("a non-integer number type", place);
     case "Refinement":
       return refined(ast, place);
     case "TypeLiteral":
@@ -78,18 +75,18 @@ const read = (ast: AST.AST, place: ReadContext): Shape => {
 const PEER: Shape = { kind: "node", peer: true };
 
 const UNSUPPORTED = {
-  AnyKeyword: "just anything",
+  AnyKeyword: "a value of type any",
   BigIntKeyword: "a bigint",
-  NeverKeyword: "a value that does not exist",
+  NeverKeyword: "a value of type never",
   ObjectKeyword: "an object without a schema",
   Suspend: "a value of a recursive schema",
   SymbolKeyword: "a symbol",
   TemplateLiteral: "a template literal",
   Transformation: "a transformation",
-  UndefinedKeyword: "undefined, but null or an optional field",
+  UndefinedKeyword: "undefined; use null or an optional field",
   UniqueSymbol: "a symbol",
   UnknownKeyword: "an unknown value",
-  VoidKeyword: "undefined, but null or an optional field",
+  VoidKeyword: "undefined; use null or an optional field",
 } as const;
 
 const refuse = (what: string, { path }: ReadContext): never => {
@@ -119,7 +116,7 @@ const signingOf = (
   place: ReadContext,
 ): Pick<StructShape, "signed" | "needed"> => {
   const signed = annotations[SignedId];
-  if (signed === null) refuse("a certificate of what signed(...) has not made", place);
+  if (signed === null) refuse("a certificate of a schema not built with signed(...)", place);
   if (typeof signed !== "symbol") return {};
   const needed = declaredBounds({ annotations });
   if (needed === null) return { signed };
@@ -143,7 +140,7 @@ const field = (signature: AST.PropertySignature, place: ReadContext): Field => {
   };
 };
 
-/** The type of a field, without the undefined that an optional one adds. */
+/** The type of a field, without the `undefined` that being optional adds. */
 export const typeOfField = ({ type, isOptional }: AST.PropertySignature): AST.AST =>
   isOptional ? defined(type) : type;
 
@@ -155,7 +152,7 @@ const defined = (ast: AST.AST): AST.AST =>
 const record = (ast: AST.TypeLiteral, place: ReadContext): Shape => {
   const [entries, another] = ast.indexSignatures;
   if (entries === undefined || another !== undefined || ast.propertySignatures.length > 0)
-    return refuse("a record that has fields of its own too", place);
+    return refuse("a record that also has named fields", place);
   const key = read(entries.parameter, at(place, itemPath(place.path, "key")));
   return {
     kind: "map",
@@ -175,12 +172,12 @@ const tuple = (ast: AST.TupleType, place: ReadContext): Shape => ({
   }),
 });
 
-/** Accepts the tuple form of non-empty lists too: `[T, ...T[]]`. */
+/** Converts a list schema to a shape. Also accepts non-empty lists written as `[T, ...T[]]`. */
 const list = (ast: AST.TupleType, place: ReadContext): Shape => {
   const [rest, another] = ast.rest;
   const alike = ast.elements.every(({ type, isOptional }) => type === rest?.type && !isOptional);
   if (rest === undefined || another !== undefined || !alike)
-    return refuse("a tuple of any length, but a list", place);
+    return refuse("a variable-length tuple; use a list", place);
   const item = read(rest.type, at(place, itemPath(place.path, "")));
   const shape = { kind: "list", item, min: ast.elements.length, max: ANY.max } as const;
   const bounds = declaredBounds(ast);
@@ -229,7 +226,7 @@ const refined = (outermost: AST.Refinement, place: ReadContext): Shape => {
   return steps.filter((step) => rangeOf(step) === null).reduce(filtered, shape);
 };
 
-/** The innermost type, and its refinements from the inside out. */
+/** Unwraps a refined schema into its base type and its refinements, innermost first. */
 const unwound = (ast: AST.AST): readonly [AST.AST, readonly AST.Refinement[]] => {
   if (ast._tag !== "Refinement" || isNode(ast)) return [ast, []];
   const [base, steps] = unwound(ast.from);
@@ -251,7 +248,7 @@ const filtered = (of: Shape, step: AST.Refinement): Shape => ({
   expected: describe(step),
 });
 
-/** Describes one refinement. Its default name would repeat the whole type. */
+/** Describes a refinement for error messages. Its default name would repeat the whole type. */
 const describe = (step: AST.Refinement): string =>
   Option.getOrElse(
     Option.orElse(AST.getDescriptionAnnotation(step), () =>

@@ -1,12 +1,12 @@
 /**
- * A schema independent of the schema library. Codecs, domains, renaming, arbitraries, JSON and
- * printing are all derived from it.
+ * `Shape`: a schema representation independent of the schema library. Codecs, domains, node
+ * renaming, fast-check arbitraries, JSON and printing are all derived from it.
  */
 export type Literal = string | number | boolean | null;
 
 export type Shape =
   | { readonly kind: "literal"; readonly values: readonly Literal[] }
-  /** `peer`: another node of the role that the value is for, where that is known. */
+  /** A node id. `peer` restricts it to the other nodes of the same role, where that is known. */
   | { readonly kind: "node"; readonly peer?: true }
   | { readonly kind: "int"; readonly min: number; readonly max: number }
   | { readonly kind: "string" }
@@ -14,10 +14,10 @@ export type Shape =
   | { readonly kind: "tuple"; readonly items: readonly Shape[] }
   | { readonly kind: "list"; readonly item: Shape; readonly min: number; readonly max: number }
   | SetShape
-  /** `record`: a plain object with keys of the shape `key`; otherwise a `Map`. */
+  /** A dictionary: a plain object if `record` is true, otherwise a `Map`. */
   | { readonly kind: "map"; readonly key: Shape; readonly value: Shape; readonly record: boolean }
   | { readonly kind: "union"; readonly members: readonly Shape[] }
-  /** A shape narrowed by an author's predicate. */
+  /** A shape narrowed by a user-defined predicate. */
   | {
       readonly kind: "refined";
       readonly of: Shape;
@@ -30,16 +30,16 @@ export interface StructShape extends Signing {
   readonly fields: readonly Field[];
 }
 
-/** With signatures, it has the different contents that nodes have signed. */
+/** A set. If signed, it is a certificate whose signers may have signed different contents. */
 interface SetShape extends Signing {
   readonly kind: "set";
   readonly item: Shape;
 }
 
 interface Signing {
-  /** Set if nodes have signed the value. Equal symbols are of one schema. */
+  /** Set if the value is signed. The symbol identifies the `signed(...)` schema. */
   readonly signed?: symbol;
-  /** The number of these nodes, if `by` does not name them. */
+  /** For a certificate that does not list its signers in `by`: the number of signatures needed. */
   readonly needed?: number;
 }
 
@@ -47,21 +47,21 @@ export interface Field {
   readonly name: string;
   readonly shape: Shape;
   readonly optional: boolean;
-  /** Its `documentation`, which pages show in place of its type. */
+  /** The field's `documentation` annotation, which generated pages show instead of its type. */
   readonly documentation?: string;
 }
 
-/** Whether values of a shape have signatures in them. */
+/** Whether values of a shape contain signatures at any depth. */
 export const isSigned = (shape: Shape): boolean =>
   hasSignatures(shape) || partsOf(shape).some(isSigned);
 
 export type SignedShape = (StructShape | SetShape) & { readonly signed: symbol };
 
-/** Whether nodes have signed a value of this shape itself. */
+/** Whether the shape itself is signed, ignoring nested shapes. */
 export const hasSignatures = (shape: Shape): shape is SignedShape =>
   (shape.kind === "struct" || shape.kind === "set") && shape.signed !== undefined;
 
-/** The shapes of which a shape consists. */
+/** The direct child shapes of a shape. */
 export const partsOf = (shape: Shape): readonly Shape[] => {
   switch (shape.kind) {
     case "struct":

@@ -1,7 +1,7 @@
 /** Encodes values as JSON: sets become sorted arrays, maps sorted arrays of pairs. */
 import type { Json } from "../../results/report.ts";
 
-/** Needs no shape. Undefined fields are omitted, like absent optional ones. */
+/** Converts a value to JSON without a schema. Undefined fields are omitted. */
 export const toJson = (value: unknown): Json => {
   if (typeof value === "string" || typeof value === "boolean") return value;
   // Adding 0 turns -0 into 0.
@@ -17,7 +17,7 @@ export const toJson = (value: unknown): Json => {
 
 export const sameJson = (a: Json, b: Json): boolean => compareJson(a, b) === 0;
 
-/** Any total order that ignores the order of fields will do. */
+/** A total order on JSON values that ignores the order of object keys. */
 const compareJson = (a: Json, b: Json): number => {
   if (typeof a === "number" && typeof b === "number") return a - b;
   if (typeof a === "string" && typeof b === "string") return compareTexts(a, b);
@@ -57,6 +57,6 @@ const rankOf = (json: Json): number => {
   return typeof json === "number" ? 3 : 4;
 };
 
-/** Encodes each value of a record, such as parameters. */
+/** Converts each value of a record, such as a model's parameters, to JSON. */
 export const toJsonRecord = (values: object): Readonly<Record<string, Json>> =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [name, toJson(value)]));

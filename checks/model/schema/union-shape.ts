@@ -1,12 +1,12 @@
-/** Normalises unions: flattened, literals merged, and refused if members cannot be told apart. */
+/** Normalizes unions: flattens them, merges literals, and rejects ambiguous members. */
 import { UsageError } from "../../base/errors.ts";
 import { bareShapes } from "./members.ts";
 import type { Shape } from "./shape.ts";
 
 /**
- * The shape of a union. Literals come first, so that a value which is one is never taken for a node
- * or another string.
- * @throws UsageError if members would look the same.
+ * Builds the shape of a union. Literals come first, so that a literal is never mistaken for a node
+ * id or another string.
+ * @throws UsageError if members cannot be distinguished.
  */
 export const unionOf = (members: readonly Shape[], path: string): Shape => {
   const flat = members.flatMap((member) => (member.kind === "union" ? member.members : [member]));
@@ -28,11 +28,11 @@ const refuseAmbiguity = (members: readonly Shape[], path: string): void => {
   const where = path === "" ? "" : ` (field ${path})`;
   if (kinds.includes("node") && kinds.includes("string"))
     throw new UsageError(
-      `a state cannot contain either a node or any string: they look the same${where}`,
+      `a state cannot contain a union of node and string: it is ambiguous${where}`,
     );
   const lists = kinds.filter((kind) => ["tuple", "list", "set", "map"].includes(kind));
   if (lists.length > 1 && lists.some((kind) => kind === "set" || kind === "map"))
     throw new UsageError(
-      `a state cannot contain either of ${lists.join(" and ")}: they look the same in JSON${where}`,
+      `a state cannot contain a union of ${lists.join(" and ")}: it is ambiguous in JSON${where}`,
     );
 };

@@ -1,4 +1,4 @@
-/** Words for errors: what a shape allows, what was found instead, and where. */
+/** Text for schema errors: the expected type, the actual value, and its path. */
 import { print, quote } from "./print.ts";
 import type { Shape } from "./shape.ts";
 
@@ -30,7 +30,7 @@ export const expectedOf = (shape: Shape, nodes: readonly string[] | null): strin
   }
 };
 
-/** Describes a wrong value. Composites are named by kind only, since they may be huge or cyclic. */
+/** Describes an invalid value. Composites are named by type only: they may be huge or cyclic. */
 export const actualOf = (value: unknown): string => {
   if (typeof value === "string") return shortened(quote(value));
   if (typeof value !== "object" || value === null) return print(value);
@@ -46,7 +46,7 @@ export const items = (count: number): string => (count === 1 ? "1 item" : `${cou
 export const literalText = (value: unknown): string =>
   typeof value === "string" ? quote(value) : String(value);
 
-/** Cuts a text to 200 characters. */
+/** Truncates a string to 200 characters. */
 export const shortened = (text: string): string =>
   text.length <= 200 ? text : `${text.slice(0, 199)}…`;
 

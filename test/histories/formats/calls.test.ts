@@ -1,10 +1,10 @@
-/** What users write in the simple form and do not mean: refused before it leads to a verdict. */
+/** Likely user errors in the native history format are rejected before checking starts. */
 import { describe, expect, it } from "vitest";
 import { expectCalls } from "../../../checks/histories/linearizability/calls.ts";
 import { objectOf } from "../../../checks/histories/formats/operations.ts";
 import { readHistory } from "../../../checks/histories/formats/read-history.ts";
 
-/** Reads lines of one client as `linearize` does. */
+/** Parses and validates one client's history lines, as `linearize` does. */
 const read = (...lines: readonly object[]): void => {
   const text = lines.map((line) => JSON.stringify({ client: "ann", ...line })).join("\n");
   const operations = readHistory(text);
@@ -14,7 +14,7 @@ const read = (...lines: readonly object[]): void => {
 const put = { do: "put", key: "x", value: 1 };
 const done = { answer: null };
 
-describe("a key", () => {
+describe("an operation's key", () => {
   it.each([
     ["is missing", { do: "get" }, "get"],
     ["is misspelt", { do: "get", kye: "x" }, "get"],
@@ -24,13 +24,13 @@ describe("a key", () => {
       { do: "compare-and-set", from: 1, to: 2 },
       "compare-and-set",
     ],
-  ])("that %s is an error where other calls have one", (_, call, name) => {
+  ])("that %s is an error if other operations have keys", (_, call, name) => {
     const message = `${name} without a "key", which other calls have`;
     expect(() => read(put, done, call)).toThrow(`line 3: ${message}`);
     expect(() => read(call, { outcome: "unknown" }, put)).toThrow(`line 1: ${message}`);
   });
 
-  it("is needed for the calls that only a store has", () => {
+  it("is required for operations that only a key-value store has", () => {
     for (const call of [{ do: "get" }, { do: "put", value: 1 }, { do: "append", value: "a" }])
       expect(() => read(call)).toThrow(
         `line 1: ${call.do} without a "key": an object of one value`,
@@ -39,32 +39,32 @@ describe("a key", () => {
   });
 });
 
-describe("a line", () => {
+describe("a history line", () => {
   it.each([
     ["answer, outcome", { answer: null, outcome: "failed" }],
     ["do, answer", { ...put, answer: null }],
-  ])("does not say two things at once: %s", (said, line) => {
+  ])("is rejected if it has conflicting fields: %s", (said, line) => {
     expect(() => read(put, line)).toThrow(
       `2: expected only one of do, answer and outcome on a line; actual ${said}`,
     );
   });
 });
 
-describe("an answer", () => {
+describe("a response", () => {
   it.each([
-    [put, "OK", 'put was answered "OK": write "answer": null if it is done'],
-    [{ do: "acquire" }, true, 'acquire was answered true: write "answer": null if it is done'],
+    [put, "OK", 'put returned "OK": write "answer": null if it is done'],
+    [{ do: "acquire" }, true, 'acquire returned true: write "answer": null if it is done'],
     [
       { do: "acquire" },
       false,
-      'acquire was answered false: write "outcome": "failed" if it did not take effect',
+      'acquire returned false: write "outcome": "failed" if it did not take effect',
     ],
     [
       { do: "compare-and-set", from: 1, to: 2 },
       "OK",
-      'compare-and-set was answered "OK": expected a boolean',
+      'compare-and-set returned "OK": expected a boolean',
     ],
-  ])("to %j is not %j, and the message says what to write", (call, answer, message) => {
+  ])("to %j cannot be %j, and the error suggests a fix", (call, answer, message) => {
     expect(() => read(call, { answer })).toThrow(`line 1: ${message}`);
   });
 });

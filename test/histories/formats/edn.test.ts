@@ -20,21 +20,21 @@ describe("an operation of a Jepsen history", () => {
   };
   const map = "{:type :ok, :f :txn, :process 3, :time 1234567, :value [[:append 3 1] [:r 4 nil]]}";
 
-  it("reads as its JSON would", () => {
+  it("parses to the same value as its JSON form", () => {
     expect(one(map)).toEqual(operation);
   });
 
-  it("reads the same with a tag", () => {
+  it("parses the same with an EDN tag", () => {
     expect(one(`#jepsen.history.Op${map}`)).toEqual(operation);
   });
 
-  it("stands beside others, in lines or in one vector", () => {
+  it("can be listed one per line or inside a vector", () => {
     expect(readEdn(`${map}\n${map}\n`)).toEqual([operation, operation]);
     expect(readEdn(`[${map}\n ${map}]`)).toEqual([[operation, operation]]);
   });
 });
 
-describe("a value of EDN", () => {
+describe("an EDN value", () => {
   it.each<[string, Plain]>([
     ["nil", null],
     ["true", true],
@@ -65,15 +65,15 @@ describe("a value of EDN", () => {
     ["#{1, 2}", [1, 2]],
     ['#inst "2026-01-02"', "2026-01-02"],
     ["{1 2 nil 3 [4 5] 6}", { "1": 2, null: 3, "[4 5]": 6 }],
-  ])("is read: %s", (text, value) => {
+  ])("is parsed: %s", (text, value) => {
     expect(one(text)).toEqual(value);
   });
 
-  it("may be a key that has a meaning in JavaScript", () => {
+  it("may have the map key __proto__", () => {
     expect(one("{:__proto__ {:type :ok}}")).toEqual(JSON.parse('{"__proto__":{"type":"ok"}}'));
   });
 
-  it("may be nested more deeply than functions can call each other", () => {
+  it("may be nested deeper than the call stack allows", () => {
     const depth = 200_000;
     let [value, found] = [one("[".repeat(depth) + "]".repeat(depth)), 0];
     for (; Array.isArray(value); value = value[0]) found++;
@@ -81,7 +81,7 @@ describe("a value of EDN", () => {
   });
 });
 
-describe("what is skipped", () => {
+describe("EDN comments, discards and whitespace", () => {
   it.each([
     ["; first\n1 ;last", [1]],
     ["#_ :a 1", [1]],
@@ -89,12 +89,12 @@ describe("what is skipped", () => {
     ["[1 #_ #tag {:a 1} 2 #_3]", [[1, 2]]],
     ["#tag #_ :a 1", [1]],
     [" ,\r\n", []],
-  ])("leaves the rest: %j", (text, values) => {
+  ])("are skipped: %j", (text, values) => {
     expect(readEdn(text)).toEqual(values);
   });
 });
 
-describe("a fault", () => {
+describe("an EDN syntax error", () => {
   it.each([
     ["{:a 1}\n {:b [2 3", "2:6: [ is never closed"],
     ["{:a\n [1 2}", "2:6: }, but the [ of 2:2 needs ]"],
@@ -112,7 +112,7 @@ describe("a fault", () => {
     ["007", "1:1: 007 is not a value of EDN"],
     ["##Infinite", "1:1: ##Infinite is not a value of EDN"],
     ["a :", "1:3: : is not a value of EDN"],
-  ])("is located: %j", (text, message) => {
+  ])("is reported with its line and column: %j", (text, message) => {
     expect(() => readEdn(text)).toThrow(message);
   });
 });

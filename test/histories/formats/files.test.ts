@@ -1,4 +1,4 @@
-/** Histories in the formats of their files: each says the same. */
+/** Tests that every supported history file format parses to the same operations. */
 import { describe, expect, it } from "vitest";
 import { objectOf } from "../../../checks/histories/formats/operations.ts";
 import { readHistory } from "../../../checks/histories/formats/read-history.ts";
@@ -22,7 +22,7 @@ const edn = [
   "{:process 0, :type :fail, :f :cas, :value [1 2]}",
 ];
 
-/** The same as Jepsen logs it. */
+/** The example history, in the format of a Jepsen log. */
 const log = edn.map((map) => {
   const [, process, type, f, value] =
     /:process (\d), :type (\S+), :f (\S+), :value (.*)\}/.exec(map) ?? [];
@@ -55,7 +55,7 @@ const failed = {
 
 describe("the same history", () => {
   it.each([
-    ["in our own form", own],
+    ["in the native format", own],
     ["in JSON with Jepsen's names", json],
     ["in a JSON array", ["[", json.join(",\n"), "]"]],
     ["in EDN", edn],
@@ -65,7 +65,7 @@ describe("the same history", () => {
     ],
     ["in capital letters", edn.map((map) => map.toUpperCase().replace("NIL", "nil"))],
     ["in a timeline", timeline],
-  ])("is read %s", (_, lines) => {
+  ])("is parsed %s", (_, lines) => {
     for (const end of ["\n", "\r\n", "\r"]) {
       const operations = readHistory(lines.join(end));
       expect(operations).toMatchObject([write, read]);
@@ -76,7 +76,7 @@ describe("the same history", () => {
     }
   });
 
-  it("has an observation more in a log, where a failed compare-and-set is an answer", () => {
+  it("keeps a failed compare-and-set by default only in a Jepsen log", () => {
     expect(readHistory(["started", ...log, "ended"].join("\n"))).toMatchObject([
       { ...write, line: 2 },
       { ...read, line: 3 },
@@ -96,14 +96,14 @@ describe("a read of nil", () => {
     `{:process 0, :type ${type}, :f ${f}, :value ${value}}`;
   const nothing = [event(":invoke", ":read", "nil"), event(":ok", ":read", "nil")];
 
-  it("says nothing in a file of Jepsen, unless it is asked for", () => {
+  it("is skipped by default in a Jepsen history file", () => {
     const written = [event(":invoke", ":write", "1"), event(":ok", ":write", "1"), ...nothing];
     expect(readHistory(written.join("\n"))).toMatchObject([{ call: { do: "write" } }]);
     const all = readHistory(written.join("\n"), { readsOfNil: "observed" });
     expect(all).toMatchObject([{ call: { do: "write" } }, { call: { do: "read" }, answer: null }]);
   });
 
-  it("is an answer in JSON with names of its own", () => {
+  it("is kept in the native JSON format", () => {
     const lines = ['{"client": "ann", "do": "read"}', '{"client": "ann", "answer": null}'];
     expect(readHistory(lines.join("\n"), { failedCas: "skipped" })).toMatchObject([
       { answer: null },
@@ -114,7 +114,7 @@ describe("a read of nil", () => {
 describe("the order of events", () => {
   const indexed = edn.map((map, index) => map.replace("{", `{:index ${index}, :time 7, `));
 
-  it("is that of their indexes, if each has its own", () => {
+  it("follows their indices if these are distinct", () => {
     const joined = [...indexed.slice(3), ...indexed.slice(0, 3)];
     expect(readHistory(joined.join("\n"))).toMatchObject([
       { ...write, start: 0, end: 2, line: 4 },
@@ -122,14 +122,14 @@ describe("the order of events", () => {
     ]);
   });
 
-  it("is that of the lines where two have one index", () => {
+  it("follows the lines if an index is duplicated", () => {
     const twice = [...indexed, ...indexed].join("\n");
     expect(readHistory(twice).map(({ line }) => line)).toEqual([1, 2, 7, 8]);
   });
 });
 
-describe("a call without an answer", () => {
-  it("lasts for ever, and its client may go on after it", () => {
+describe("a pending operation", () => {
+  it("never completes, and its client may invoke again", () => {
     const lines = [own[0]!, '{"client": "0", "outcome": "unknown"}', own[0]!, own[1]!];
     const operations = readHistory(lines.join("\n"));
     expect(operations.map(({ answer, end }) => [answer, end])).toEqual([
@@ -139,7 +139,7 @@ describe("a call without an answer", () => {
     ]);
   });
 
-  it("is not made up for what happens to the network", () => {
+  it("is not created for nemesis events", () => {
     const nemesis = "{:process :nemesis, :type :info, :f :partition, :value nil}";
     expect(readHistory(`[${nemesis} ${nemesis}]`)).toEqual([]);
     const invoked = nemesis.replace(":info", ":invoke");
@@ -148,7 +148,7 @@ describe("a call without an answer", () => {
 });
 
 describe("keys", () => {
-  it("are in a field of their own, or before each value", () => {
+  it("are read from a key field, or from Jepsen's [key value] tuples", () => {
     const put = { key: "7", call: { do: "put", value: 1 } };
     const get = { key: "7", call: { do: "get" }, answer: 1 };
     const event = (type: string, f: string, rest: string): string =>
@@ -167,7 +167,7 @@ describe("keys", () => {
     ];
     for (const lines of [independent, beside])
       expect(readHistory(lines.join("\n"))).toMatchObject([put, get]);
-    // Without a read, too, a compare-and-set tells that its value is a key with FROM and TO.
+    // Even without a read, a compare-and-set of `[KEY [FROM TO]]` reveals that values have keys.
     const set = [
       event("invoke", "cas", ":value [7 [1 2]]"),
       event("ok", "cas", ":value [7 [1 2]]"),
@@ -180,7 +180,7 @@ describe("keys", () => {
 });
 
 describe("values", () => {
-  it("are told apart beyond the numbers that a computer counts exactly", () => {
+  it("stay distinct beyond the range of safe integers", () => {
     const valueIn = (value: string): unknown =>
       readHistory(`{"client": 1, "do": "write", "value": ${value}}`)[0]?.call["value"];
     expect(valueIn("9007199254740993")).toBe("9007199254740993");
@@ -193,25 +193,25 @@ describe("values", () => {
   });
 });
 
-describe("the object", () => {
+describe("the inferred object type", () => {
   it.each([
     ["register", ["read", "write"]],
     ["store", ["get", "append"]],
     ["queue", ["enqueue", "dequeue"]],
     ["lock", ["acquire", "release"]],
     ["counter", ["read", "add"]],
-  ])("is a %s if it has the calls %j", (object, calls) => {
+  ])("is %s for the operations %j", (object, calls) => {
     const lines = calls.map((name, client) => JSON.stringify({ client, do: name }));
     expect(objectOf(readHistory(lines.join("\n")))).toBe(object);
   });
 
-  it("is a store if a call that nobody knows has a key", () => {
+  it("is store for an unknown operation with a key, otherwise register", () => {
     expect(objectOf(readHistory('{"client": 1, "do": "set", "key": "x"}'))).toBe("store");
     expect(objectOf(readHistory('{"client": 1, "do": "set"}'))).toBe("register");
   });
 });
 
-describe("a text that is no history is refused with the line and what was expected", () => {
+describe("a malformed history is rejected with the line number and the expected input", () => {
   it.each([
     ["", "1: expected a history of calls: Jepsen's EDN, log or timeline, or JSON; actual nothing"],
     ["name,value\n1,2", "actual name,value 1,2"],
@@ -236,9 +236,9 @@ describe("a text that is no history is refused with the line and what was expect
     [
       `${own[0]}\n${own[0]}`,
       "2: client 0 calls again, but its write of line 1 has no outcome: " +
-        'if nobody knows it, say so before ("outcome": "unknown"; for Jepsen, type info)',
+        'if it is unknown, record that first ("outcome": "unknown"; for Jepsen, type info)',
     ],
-    [own[2]!, "1: client 0 has an answer, but has called nothing"],
+    [own[2]!, "1: client 0 has a response without an invocation"],
     [edn[0]!.replace(":write", ":scan"), "1: expected one of the calls read, write, cas"],
     [`[\n${edn[0]}\n${edn[1]!.replace(":read", ":scan")}]`, "3: expected one of the calls read"],
     [edn[4]!.replace("[1 2]", "5"), "1: expected [FROM, TO] of a compare-and-set; actual 5"],
@@ -255,12 +255,12 @@ describe("a history in EDN", () => {
   it.each([
     ["; 3 :info :read timed out"],
     ['{:process 2, :type :info, :f :kill, :error "0 :info :write timed out"}'],
-  ])("is no log, whatever a text or comment looks like: %s", (line) => {
+  ])("is not mistaken for a log because of a string or comment: %s", (line) => {
     expect(readHistory([line, call, read].join("\n"))).toMatchObject([{ answer: 7 }]);
   });
 });
 
-it("keys differ by a space, and a counter may have some", () => {
+it("keys that differ by a space are distinct, and counters may have keys", () => {
   const add = (key: string) => [
     JSON.stringify({ client: "a", do: "add", key, amount: 1 }),
     '{"client": "a", "answer": null}',

@@ -1,4 +1,4 @@
-/** Every history of a few calls: each way to overlap, with each call and answer of a small set. */
+/** Exhaustive test over all short histories: every interleaving of a few calls and responses. */
 import { describe, expect, it } from "vitest";
 import {
   type Call,
@@ -35,7 +35,7 @@ const CALLS: Record<ObjectKind, readonly (readonly [Call, answers: readonly Json
 
 const CLIENTS = 3;
 
-/** A history and all that go on from it. Clients make their first calls in one order. */
+/** Yields a history and all its extensions. By symmetry, clients first invoke in a fixed order. */
 function* historiesFrom(
   all: readonly Operation[],
   object: ObjectKind,
@@ -57,7 +57,7 @@ function* historiesFrom(
 }
 
 describe.each(OBJECTS)("every small history of a %s", (object) => {
-  it.each(ORDERS)("is %s just if one of all its orders is", (guarantee) => {
+  it.each(ORDERS)("is %s if and only if brute force finds a valid order", (guarantee) => {
     const question = questionOf(object, guarantee);
     const verdicts = { true: 0, false: 0 };
     for (const all of historiesFrom([], object, sized(3, 4))) {

@@ -16,8 +16,8 @@ import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
 import { isKeptByDefinition } from "./sessions.ts";
 import { simulated, withEqualValues } from "./simulated.ts";
 
-describe("a register whose values are written once", () => {
-  it("is judged by zones as by all orders", () => {
+describe("a register history with distinct written values", () => {
+  it("gets the same verdict from the zone test as from brute force", () => {
     const verdicts = { true: 0, false: 0 };
     fc.assert(
       fc.property(historyOf("register", { most: 8, clients: 4, isDistinct: true }), (all) => {
@@ -32,8 +32,8 @@ describe("a register whose values are written once", () => {
   });
 });
 
-describe("a queue whose values are put in once", () => {
-  it("is judged by its elements as by all orders", () => {
+describe("a queue history with distinct enqueued values", () => {
+  it("gets the same verdict from the fast path as from brute force", () => {
     const verdicts = { true: 0, false: 0 };
     fc.assert(
       fc.property(historyOf("queue", { most: 8, clients: 4, isDistinct: true }), (all) => {
@@ -47,7 +47,7 @@ describe("a queue whose values are put in once", () => {
   });
 });
 
-describe("a real queue of which two answers are exchanged", () => {
+describe("a linearizable queue history with two responses swapped", () => {
   const question = questionOf("queue", "linearizable");
   const exchanged = (seed: number, calls: number): readonly Operation[] => {
     const all = simulated(seed, { object: "queue", clients: 4, calls });
@@ -59,7 +59,7 @@ describe("a real queue of which two answers are exchanged", () => {
   };
   const seeds = Array.from({ length: sized(600, 30_000) }, (_, seed) => 7_919 * seed);
 
-  it("is judged by its elements as by the search, with some answers lost", () => {
+  it("gets the same verdict from the fast path as from the search, with pending operations", () => {
     const verdicts = seeds.map((seed) => {
       const all = exchanged(seed, 16).map((one, at) =>
         (at + seed) % 7 === 0 ? { ...one, answer: undefined, end: null } : one,
@@ -71,7 +71,7 @@ describe("a real queue of which two answers are exchanged", () => {
     expect(new Set(verdicts)).toEqual(new Set([true, false]));
   });
 
-  it("is judged by the search as by all orders, with values that repeat", () => {
+  it("gets the same verdict from the search as from brute force, with duplicate values", () => {
     const verdicts = seeds.map((seed) => {
       const all = withEqualValues(exchanged(seed, 11), 3);
       const isOrdered = orderSearch(all, question).goOn(1e8);
@@ -82,7 +82,7 @@ describe("a real queue of which two answers are exchanged", () => {
   });
 });
 
-/** The calls of one client after another. */
+/** Builds a completed operation. Operations with different `line` values do not overlap. */
 const told = (client: string, call: Call, answer: Json, line: number): Operation => ({
   client,
   key: null,
@@ -93,8 +93,8 @@ const told = (client: string, call: Call, answer: Json, line: number): Operation
   line,
 });
 
-describe("a guarantee for each client", () => {
-  it.each(GUARANTEES.slice(2))("is judged as its definition says: %s", async (guarantee) => {
+describe("a session guarantee", () => {
+  it.each(GUARANTEES.slice(2))("is checked according to its definition: %s", async (guarantee) => {
     const verdicts = { yes: 0, no: 0, unknown: 0 };
     await fc.assert(
       fc.asyncProperty(
@@ -112,12 +112,12 @@ describe("a guarantee for each client", () => {
   });
 
   it.each(GUARANTEES.slice(2))(
-    "takes a client's writes to a key as ordered: %s",
+    "treats a client's writes to a key as ordered: %s",
     async (guarantee) => {
       const operations = [
         told("a", { do: "write", value: 1 }, null, 1),
         told("a", { do: "write", value: 2 }, null, 2),
-        // Who has to see only its own writes may read an older version than before.
+        // Read-your-writes constrains only the writer; other clients may read older versions.
         told(guarantee === "read-your-writes" ? "a" : "b", { do: "read" }, 2, 3),
         told(guarantee === "read-your-writes" ? "a" : "b", { do: "read" }, 1, 4),
       ];
@@ -126,7 +126,7 @@ describe("a guarantee for each client", () => {
     },
   );
 
-  it("is judged in good time if a client writes often", async () => {
+  it("is checked quickly for a client with many writes", async () => {
     const operations = Array.from({ length: 40_000 }, (_, index): Operation => {
       const value = index >> 1;
       return index % 2 === 0
@@ -137,8 +137,8 @@ describe("a guarantee for each client", () => {
     expect(await judge(operations, asked)).toMatchObject({ verdict: "yes" });
   });
 
-  it("is unknown once the time is over", async () => {
-    // Each write comes after those to all other keys, so that there are millions of pairs.
+  it("is reported as unknown after a timeout", async () => {
+    // Each write depends on those to all other keys, which gives millions of ordering edges.
     const operations = Array.from({ length: 10_000 }, (_, value) => ({
       ...told("a", { do: "put", value }, null, value),
       key: `k${value}`,
@@ -152,7 +152,7 @@ describe("a guarantee for each client", () => {
 
   const write = { key: null, answer: null, call: { do: "write", value: 1 } };
 
-  it("is unknown if nobody can tell which write was read", async () => {
+  it("is reported as unknown if reads cannot be matched to writes", async () => {
     const twice = [
       { ...write, client: "a", start: 0, end: 1, line: 1 },
       { ...write, client: "b", start: 2, end: 3, line: 2 },
@@ -162,7 +162,7 @@ describe("a guarantee for each client", () => {
       verdict: "unknown",
       conflict: null,
       initial: null,
-      reason: expect.stringMatching(/^line 2: .*nobody can tell which write was read$/),
+      reason: expect.stringMatching(/^line 2: .*reads cannot be matched to writes$/),
     });
   });
 });

@@ -14,7 +14,7 @@ import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
 
 type Operations = readonly Operation[];
 
-/** The subsets that show their sources, and of which no superset keeps the guarantee. */
+/** Brute force: the subsets that include their reads' source writes and have no valid superset. */
 const conflictsOf = (all: Operations, question: Question): readonly Operations[] => {
   const kept = subsetsOf(all).filter((some) => isKept(some, question));
   const subsets = new Subsets(all, question);
@@ -48,7 +48,7 @@ const expectFewest = async (histories: fc.Arbitrary<Operations>, question: Quest
   expect(ofSeveral).toBeGreaterThan(0);
 };
 
-describe("the conflict of a history is the smallest of all, whatever their keys", () => {
+describe("the reported conflict has minimum size across all keys", () => {
   describe.each(ORDERS)("%s", (guarantee) => {
     it.each(OBJECTS)("%s", (object) =>
       expectFewest(historyOf(object, { most: 6, clients: 3 }), questionOf(object, guarantee)),

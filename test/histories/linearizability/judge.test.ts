@@ -6,8 +6,8 @@ import { sized } from "../../support/night.ts";
 import { INITIAL, isLinearizable, isSequential, stepOfKeys, STEPS } from "./orders.ts";
 import { historyOf, onTwoKeys } from "./random.ts";
 
-describe("the search for an order", () => {
-  it.each(OBJECTS)("finds the same as all orders of random histories: %s", async (object) => {
+describe("the search for a valid order", () => {
+  it.each(OBJECTS)("agrees with brute force on random histories: %s", async (object) => {
     const verdicts = { yes: 0, no: 0, unknown: 0 };
     await fc.assert(
       fc.asyncProperty(historyOf(object, { most: 7, clients: 3 }), async (operations) => {
@@ -25,12 +25,12 @@ describe("the search for an order", () => {
       }),
       { numRuns: sized(500, 50_000) },
     );
-    // Otherwise the comparison says little.
+    // Require both verdicts to occur often, or the comparison would be vacuous.
     expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(100);
   });
 
   it.each(OBJECTS.filter((object) => object !== "store"))(
-    "has a state for each key: %s",
+    "keeps a separate state for each key: %s",
     async (object) => {
       const verdicts = { yes: 0, no: 0, unknown: 0 };
       const step = stepOfKeys(INITIAL[object], STEPS[object]!);
@@ -53,7 +53,7 @@ describe("the search for an order", () => {
   );
 
   it.each([[[]], [[{ ...called("read", 5, [2, 3]), key: "k", call: { do: "get" } }]]])(
-    "appends nothing to a number, whether it was read or not",
+    "rejects an append to a number, whether or not the number was read",
     async (reads) => {
       const operations = [
         { ...called("write", null, [0, 1]), key: "k", call: { do: "put", value: 5 } },
@@ -64,7 +64,7 @@ describe("the search for an order", () => {
     },
   );
 
-  it("takes nothing out of a queue that was put into another", async () => {
+  it("rejects dequeuing an element that was enqueued under another key", async () => {
     const operations = [
       { ...called("enqueue", 1, [0, 1]), key: "k1" },
       { ...called("dequeue", 1, [2, 3]), key: "k2" },
@@ -74,7 +74,7 @@ describe("the search for an order", () => {
   });
 });
 
-/** Calls and answers at the given positions; without an end nobody knows the answer. */
+/** Builds an operation with the given interval; without an end it is pending. */
 const called = (
   name: string,
   value: number | null,
@@ -94,8 +94,8 @@ const called = (
 };
 
 /**
- * Values that are put into a queue at the same time, and one that comes out too early. With a value
- * that repeats and a dequeue without an answer, it takes the general search.
+ * A hard history: many concurrent enqueues, and a value dequeued before its enqueue. A duplicate
+ * value and a pending dequeue force the general search.
  */
 const hard: readonly Operation[] = [
   ...Array.from({ length: 14 }, (_, index) => called("enqueue", index % 13, [index, 100 + index])),
@@ -104,8 +104,8 @@ const hard: readonly Operation[] = [
   called("enqueue", 99, [210, 211]),
 ];
 
-describe("a judgement", () => {
-  it("names only the operations that cannot be ordered", async () => {
+describe("checkHistory", () => {
+  it("reports only the conflicting operations", async () => {
     const noise = Array.from({ length: 30 }, (_, index) =>
       called(index % 2 === 0 ? "write" : "read", 1 + (index >> 1), [2 * index, 2 * index + 1]),
     );
@@ -116,7 +116,7 @@ describe("a judgement", () => {
     expect(conflict).toEqual(expect.arrayContaining([noise[4], stale]));
   });
 
-  it("says which initial value it took, for the conflict alone", async () => {
+  it("returns the initial value it assumed, for rechecking the conflict alone", async () => {
     const read = { ...called("read", null, [0, 1]), key: "k1", call: { do: "get" } };
     const get = { ...read, answer: "y" };
     const append = {
@@ -131,19 +131,19 @@ describe("a judgement", () => {
     expect(fromNull).toMatchObject({ verdict: "yes", initial: null });
   });
 
-  it("is soon no where a value was read that nobody has written", async () => {
+  it("quickly rejects a read of a value that was never written", async () => {
     const open = Array.from({ length: 60 }, (_, index) => called("write", index, [index]));
     const [known, invented] = [called("read", 7, [70, 71]), called("read", 77, [72, 73])];
     const judged = await judge([...open, known, invented], { object: "register", seconds: 5 });
     expect(judged).toMatchObject({ verdict: "no", conflict: [invented], isFewest: true });
   });
 
-  it("is yes for a counter that is read as 0 and never added to", async () => {
+  it("accepts a counter that is read as 0 and never incremented", async () => {
     const judged = await judge([called("read", 0, [0, 1])], { object: "counter" });
     expect(judged).toMatchObject({ verdict: "yes" });
   });
 
-  it("keeps the order of a client's calls that touch in time", async () => {
+  it("preserves program order when a client's operations share a timestamp", async () => {
     const operations = [
       called("write", 1, [0, 1]),
       { ...called("read", null, [1, 2]), client: "c0" },
@@ -152,8 +152,8 @@ describe("a judgement", () => {
     expect(judged).toMatchObject({ verdict: "no", conflict: operations });
   });
 
-  it("is soon sequential if it is linearizable", async () => {
-    // Each client reads what another has written, so that none can go ahead alone.
+  it("quickly accepts a linearizable history as sequentially consistent", async () => {
+    // Each client reads another's write, so no client's operations can be ordered in isolation.
     const operations = Array.from({ length: 2_000 }, (_, index) => ({
       ...called(index % 2 === 0 ? "write" : "read", (index >> 1) % 9, [2 * index, 2 * index + 1]),
       client: `c${(index * 7 + (index >> 3)) % 10}`,
@@ -162,7 +162,7 @@ describe("a judgement", () => {
     expect(await judge(operations, asked)).toMatchObject({ verdict: "yes" });
   });
 
-  it("comes in spite of twenty writes without an answer", async () => {
+  it("reaches a verdict despite twenty pending writes", async () => {
     const open = Array.from({ length: 20 }, (_, index) => called("write", index % 10, [index]));
     const reads = [3, 5, 3].map((value, index) =>
       called("read", value, [30 + 2 * index, 31 + 2 * index]),
@@ -178,12 +178,12 @@ describe("a judgement", () => {
     [{ memory: 1 }, "1 MiB were not enough"],
     [{ seconds: 0.01 }, "0.01 seconds were not enough"],
     [{ signal: AbortSignal.abort() }, "interrupted"],
-  ])("is unknown within %j", async (limits, reason) => {
+  ])("returns unknown at the limit %j", async (limits, reason) => {
     const judged = await judge(hard, { object: "queue", ...limits });
     expect(judged).toEqual({ verdict: "unknown", conflict: null, reason });
   });
 
-  it("lets nobody but its holder release a lock", async () => {
+  it("allows only the holder to release a lock", async () => {
     const judgedWith = (thief: string) => {
       const calls = [
         ["ann", "acquire"],
@@ -204,7 +204,7 @@ describe("a judgement", () => {
     });
   });
 
-  it("refuses calls that the object does not have", async () => {
+  it("rejects operations that the object does not support", async () => {
     const asked = judge([called("write", 1, [0, 1])], { object: "queue" });
     await expect(asked).rejects.toThrow(
       'line 1: a queue has no "write": expected enqueue, dequeue',

@@ -1,4 +1,6 @@
-/** How much it takes to judge a long history, in steps and bytes: a clock would tell less. */
+/**
+ * Bounds the cost of checking long histories in steps and bytes, which are more stable than time.
+ */
 import { describe, expect, it } from "vitest";
 import { OBJECTS, type Operation } from "../../../checks/histories/linearizability/history.ts";
 import { judge } from "../../../checks/histories/linearizability/judge.ts";
@@ -8,27 +10,30 @@ import { inTurn, simulated, withEqualValues } from "./simulated.ts";
 
 const size = { clients: 8, calls: 10_000 };
 
-describe("10,000 calls of 8 clients", () => {
+describe("10,000 operations by 8 clients", () => {
   it.each([
     ["register", 1, 0.5],
     ["store", 1, 0.5],
     ["queue", 4, 32],
     ["lock", 2, 2],
     ["counter", 2, 2],
-  ] as const)("of a %s take less than %d steps each, and %d MiB", (object, steps, memory) => {
-    for (const seed of [1, 2, 3]) {
-      const searches = byKey(simulated(seed, { object, ...size })).map((part) =>
-        orderSearch(part, { object, guarantee: "linearizable", initial: null }),
-      );
-      expect(searches.map((search) => search.goOn(100_000))).toEqual(searches.map(() => true));
-      const sum = (of: "steps" | "bytes") => searches.reduce((all, one) => all + one[of], 0);
-      expect(sum("steps")).toBeLessThan(steps * size.calls);
-      expect(sum("bytes")).toBeLessThan(memory * 2 ** 20);
-    }
-  });
+  ] as const)(
+    "on a %s take fewer than %d steps each, and less than %d MiB",
+    (object, steps, memory) => {
+      for (const seed of [1, 2, 3]) {
+        const searches = byKey(simulated(seed, { object, ...size })).map((part) =>
+          orderSearch(part, { object, guarantee: "linearizable", initial: null }),
+        );
+        expect(searches.map((search) => search.goOn(100_000))).toEqual(searches.map(() => true));
+        const sum = (of: "steps" | "bytes") => searches.reduce((all, one) => all + one[of], 0);
+        expect(sum("steps")).toBeLessThan(steps * size.calls);
+        expect(sum("bytes")).toBeLessThan(memory * 2 ** 20);
+      }
+    },
+  );
 });
 
-describe("a mistake after thousands of right answers", () => {
+describe("a violation after thousands of correct operations", () => {
   const MISTAKES = {
     register: [[{ do: "write", value: 1 }], [{ do: "read" }, null]],
     store: [[{ do: "put", value: 8 }], [{ do: "put", value: 9 }], [{ do: "get" }, 8]],
@@ -37,7 +42,7 @@ describe("a mistake after thousands of right answers", () => {
     counter: [[{ do: "add", amount: 1 }], [{ do: "read" }, 0]],
   } as const;
 
-  it.each(OBJECTS)("is shown with the fewest calls: %s", async (object) => {
+  it.each(OBJECTS)("is reported with a minimum number of operations: %s", async (object) => {
     const right = simulated(1, { object, clients: 8, calls: 3_000 });
     const wrong = inTurn(MISTAKES[object], { key: right[0]!.key, since: 1e6 });
     const { conflict, isFewest } = await judge([...right, ...wrong], { object });
@@ -45,7 +50,7 @@ describe("a mistake after thousands of right answers", () => {
     expect(conflict).toContain(wrong.at(-1));
   });
 
-  it("is shown alone in a queue with equal values", async () => {
+  it("is isolated in a queue history with duplicate values", async () => {
     const right = withEqualValues(simulated(1, { object: "queue", clients: 8, calls: 1_000 }), 5);
     const wrong = inTurn([[{ do: "enqueue", value: 0 }], [{ do: "dequeue" }]], {
       key: null,
@@ -55,17 +60,17 @@ describe("a mistake after thousands of right answers", () => {
   });
 });
 
-describe("twenty calls without an answer", () => {
+describe("twenty pending operations", () => {
   const lost = (operations: readonly Operation[]): readonly Operation[] =>
     operations.map((one, at) => (at % 500 === 0 ? { ...one, answer: undefined, end: null } : one));
 
-  it.each(OBJECTS)("do not keep back the yes of a %s", async (object) => {
+  it.each(OBJECTS)("do not prevent accepting a linearizable %s history", async (object) => {
     const operations = lost(simulated(1, { object, ...size }));
     expect(await judge(operations, { object, memory: 16 })).toMatchObject({ verdict: "yes" });
   });
 });
 
-it("keeps nothing of the keys that are judged, however many there are", async () => {
+it("frees the search state of each finished key, however many keys there are", async () => {
   const operations = Array.from({ length: 10_000 }, (_, at) =>
     inTurn([[{ do: "add", amount: 1 }]], { key: `k${at}`, since: 2 * at }),
   ).flat();

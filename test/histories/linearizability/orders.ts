@@ -1,4 +1,4 @@
-/** Tries all orders of a small history: slow, and simple enough to be believed. */
+/** Brute-force reference checker: tries every order of a small history. */
 import type {
   Guarantee,
   ObjectKind,
@@ -15,7 +15,7 @@ const precedesInTime = (one: Operation, other: Operation): boolean =>
 const precedesAtClient = (one: Operation, other: Operation): boolean =>
   one.client === other.client && precedesInTime(one, other);
 
-/** Whether some order of all answered operations, and of any others, is allowed. */
+/** Whether a valid order exists of all completed operations and any subset of the pending ones. */
 const isOrdered = (
   left: readonly Operation[],
   state: unknown,
@@ -43,7 +43,7 @@ export const isSequential = (operations: readonly Operation[], initial: unknown,
 
 export const ORDERS = ["linearizable", "sequential"] as const;
 
-/** Asks about an object that begins as `INITIAL` has it. */
+/** The specification for an object whose initial state is the one in `INITIAL`. */
 export const questionOf = (object: ObjectKind, guarantee: Guarantee): Question => ({
   object,
   guarantee,
@@ -61,7 +61,7 @@ export const subsetsOf = (all: readonly Operation[]): readonly (readonly Operati
     all.filter((_, at) => (bits >> at) % 2 === 1),
   );
 
-/** Several objects, each with a key, of which a single one takes the given steps. */
+/** Lifts a single object's step function to a map of independent objects, one per key. */
 export const stepOfKeys =
   (initial: unknown, step: Step): Step =>
   (state, operation) => {
@@ -76,7 +76,7 @@ const agrees = ({ answer }: Operation, given: unknown): boolean =>
 
 export const INITIAL = { register: 0, store: {}, queue: [], lock: "free", counter: 0 };
 
-/** What each object does, written again without the code that it is compared with. */
+/** Sequential specifications of the objects, written independently of the code under test. */
 export const STEPS: Readonly<Record<string, Step>> = {
   register: (state, operation) => {
     const { do: name, value, from, to } = operation.call;

@@ -1,4 +1,4 @@
-/** Random small histories of an object: the right ones are about as frequent as the wrong ones. */
+/** Generates small random histories, about half of which are consistent. */
 import * as fc from "fast-check";
 import type {
   Call,
@@ -16,7 +16,7 @@ interface Choice {
   readonly isLost: boolean;
 }
 
-/** @param isDistinct whether no value is written twice. */
+/** The size of a random history. With `isDistinct`, no value is written twice. */
 interface Shape {
   readonly most: number;
   readonly clients: number;
@@ -28,8 +28,10 @@ type Told = readonly [call: Call, answer: Json];
 const VALUES = 3;
 
 /**
- * @param before how often the client has called.
- * @param value differs from that of all other calls if they have to be distinct. */
+ * Generates a call and its response for each type of object.
+ * @param value the value to write; unique if values must be distinct.
+ * @param before the number of earlier calls by the same client.
+ */
 const TOLD: Readonly<
   Record<
     ObjectKind,
@@ -50,7 +52,7 @@ const TOLD: Readonly<
       return [{ do: "get" }, text(written[answer % written.length]!) + more];
     }
     if (call < 4) return [{ do: "append", value: text(value) }, null];
-    // Nothing can be appended to a number.
+    // Sometimes put a number, which makes a later append illegal.
     return [{ do: "put", value: answer > 7 ? value : text(value) }, null];
   },
   queue: ({ call, answer }, value, written) =>
@@ -65,7 +67,7 @@ const TOLD: Readonly<
     call < 3 ? [{ do: "add", amount: value - 1 }, null] : [{ do: "read" }, answer % 3],
 };
 
-/** Values begin with 1; 0 stands for what is there before the first write. */
+/** A fast-check arbitrary of histories. Written values start at 1; 0 is the initial value. */
 export const historyOf = (
   object: ObjectKind,
   { most, clients, isDistinct = false }: Shape,
@@ -84,14 +86,14 @@ export const historyOf = (
     )
     .map((choices) => played(object, choices, isDistinct));
 
-/** Lets clients turn to another key after every two calls, so that they release what they hold. */
+/** Switches each client's key after every two calls, so that lock acquires and releases pair up. */
 export const onTwoKeys = (operations: readonly Operation[]): readonly Operation[] =>
   operations.map((operation, index) => {
     const own = operations.slice(0, index).filter(({ client }) => client === operation.client);
     return { ...operation, key: `k${(own.length >> 1) % 2}` };
   });
 
-/** Each choice lets a client call, or tells it the answer if it waits for one. */
+/** Builds a history: each choice invokes an operation, or completes the client's pending one. */
 const played = (
   object: ObjectKind,
   choices: readonly Choice[],
@@ -131,7 +133,7 @@ const played = (
 export const onlyReadsAndWrites = (operations: readonly Operation[]): readonly Operation[] =>
   operations.filter(({ call }) => call.do !== "compare-and-set");
 
-/** Two keys: each value belongs to one of them. */
+/** Converts a register history to a two-key store history, assigning each value to one key. */
 export const inStore = (operations: readonly Operation[]): readonly Operation[] =>
   operations.map((operation) => {
     const { call, answer, line } = operation;

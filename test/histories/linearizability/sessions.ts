@@ -1,4 +1,4 @@
-/** Session guarantees by their definitions: tries all orders of the writes. */
+/** Brute-force reference checker for session guarantees: tries every order of the writes. */
 import type { Guarantee, Operation } from "../../../checks/histories/linearizability/history.ts";
 
 const isWrite = ({ call }: Operation): boolean => call.do === "put";
@@ -12,7 +12,7 @@ const sourceOf = ({ answer }: Operation, all: readonly Operation[]): Operation |
 const readsBefore = (operation: Operation, all: readonly Operation[]): readonly Operation[] =>
   all.filter((one) => !isWrite(one) && isBefore(one, operation));
 
-/** All writes that a read has to see. */
+/** All writes that must be visible to a read under a session guarantee. */
 const seenBy = (
   read: Operation,
   all: readonly Operation[],

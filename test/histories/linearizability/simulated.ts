@@ -1,4 +1,4 @@
-/** Histories of clients that really share an object, so that they are linearizable. */
+/** Generates linearizable histories by simulating clients of an atomic object. */
 import type {
   Call,
   ObjectKind,
@@ -6,7 +6,7 @@ import type {
 } from "../../../checks/histories/linearizability/history.ts";
 import type { Json } from "../../../checks/results/trace.ts";
 
-/** Returns whole numbers below a limit, the same ones for each seed. */
+/** A seeded linear congruential generator of integers below a limit. */
 const diceOf = (seed: number) => {
   let state = seed;
   return (limit: number): number => {
@@ -15,7 +15,7 @@ const diceOf = (seed: number) => {
   };
 };
 
-/** A call that is under way: it takes effect at some moment before its end. */
+/** An operation in progress; `isDone` is set at its linearization point. */
 interface Underway {
   readonly at: number;
   isDone: boolean;
@@ -28,7 +28,7 @@ const KEYS = 10;
 interface Size {
   readonly object: ObjectKind;
   readonly clients: number;
-  /** Of all clients together. Those who hold a lock in the end still release it. */
+  /** The total number of calls. A lock that is held at the end is still released. */
   readonly calls: number;
 }
 
@@ -81,7 +81,7 @@ const callOf = (dice: (limit: number) => number, object: ObjectKind, moment: num
   return { do: "compare-and-set", from: dice(VALUES), to: dice(VALUES) };
 };
 
-/** Returns the answer to a call, and the value after it. */
+/** Applies a call to the object's value; returns the response and the new value. */
 const effectOf = (call: Call, value: Json): readonly [answer: Json, value: Json] => {
   if (call.do === "get" || call.do === "read") return [value, value];
   if (call.do === "add") return [null, Number(value) + Number(call["amount"])];
@@ -92,7 +92,7 @@ const effectOf = (call: Call, value: Json): readonly [answer: Json, value: Json]
   return call["from"] === value ? [true, call["to"]!] : [false, value];
 };
 
-/** The history of a queue with only so many different values. */
+/** Maps a queue history's values onto a small range, to create duplicates. */
 export const withEqualValues = (all: readonly Operation[], values: number): readonly Operation[] =>
   all.map(({ call, answer, ...rest }) => ({
     ...rest,
@@ -100,7 +100,7 @@ export const withEqualValues = (all: readonly Operation[], values: number): read
     answer: answer === null ? null : Number(answer) % values,
   }));
 
-/** Calls of different clients, each after the answer to the one before. */
+/** Builds a sequential history: non-overlapping calls, each by a different client. */
 export const inTurn = (
   calls: readonly (readonly [call: Call, answer?: Json])[],
   { key, since }: { readonly key: string | null; readonly since: number },
@@ -110,7 +110,7 @@ export const inTurn = (
     return { client: `c${at}`, key, call, answer, start, end: start + 1, line: start + 1 };
   });
 
-/** A history in which all calls have answers, as the text of a file. */
+/** Serializes a history without pending operations as JSON Lines. */
 export const jsonLinesOf = (operations: readonly Operation[]): string =>
   operations
     .flatMap(({ client, key, call, answer, start, end }) => [

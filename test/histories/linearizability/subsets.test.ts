@@ -1,4 +1,4 @@
-/** The shortcuts by which subsets of a history are judged, against all orders of all supersets. */
+/** Tests the shortcuts for checking subsets of a history against brute force over all supersets. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { withoutLongGaps } from "../../../checks/histories/linearizability/conflicts/gaps.ts";
@@ -18,7 +18,7 @@ import { inTurn } from "./simulated.ts";
 
 type Operations = readonly Operation[];
 
-/** Tries a claim on histories of one key, each with a subset that has all unanswered calls. */
+/** Tests a property on random single-key histories and subsets that keep all pending operations. */
 const forSubsets = (object: ObjectKind, claim: (all: Operations, some: Operations) => void) =>
   fc.assert(
     fc.property(
@@ -35,20 +35,25 @@ const forSubsets = (object: ObjectKind, claim: (all: Operations, some: Operation
     { numRuns: sized(2_000, 50_000) },
   );
 
-describe.each(OBJECTS)("a subset of the history of a %s", (object) => {
-  it.each(ORDERS)("is %s with its helpers if the history is", (guarantee) => {
-    const question = questionOf(object, guarantee);
-    let smaller = 0;
-    forSubsets(object, (all, some) => {
-      if (!isKept(all, question)) return;
-      const helped = new Subsets(all, question).withHelpers(some.filter(({ end }) => end !== null));
-      if (helped.length > 0 && helped.length < all.length) smaller++;
-      expect(isKept(helped, question)).toBe(true);
-    });
-    expect(smaller).toBeGreaterThan(100);
-  });
+describe.each(OBJECTS)("a subset of a %s history", (object) => {
+  it.each(ORDERS)(
+    "is %s together with its supporting operations if the whole history is",
+    (guarantee) => {
+      const question = questionOf(object, guarantee);
+      let smaller = 0;
+      forSubsets(object, (all, some) => {
+        if (!isKept(all, question)) return;
+        const helped = new Subsets(all, question).withHelpers(
+          some.filter(({ end }) => end !== null),
+        );
+        if (helped.length > 0 && helped.length < all.length) smaller++;
+        expect(isKept(helped, question)).toBe(true);
+      });
+      expect(smaller).toBeGreaterThan(100);
+    },
+  );
 
-  it.each(ORDERS)("is %s with optional operations just if a superset is", (guarantee) => {
+  it.each(ORDERS)("is %s with optional operations if and only if some superset is", (guarantee) => {
     const question = questionOf(object, guarantee);
     forSubsets(object, (all, some) => {
       const isOptional = (one: Operation) => !some.includes(one);
@@ -58,7 +63,7 @@ describe.each(OBJECTS)("a subset of the history of a %s", (object) => {
     });
   });
 
-  it("stays linearizable if anything may happen in its gaps", () => {
+  it("stays linearizable when its gaps are replaced by havoc operations", () => {
     const question = questionOf(object, "linearizable");
     let gaps = 0;
     forSubsets(object, (all, some) => {
@@ -72,7 +77,7 @@ describe.each(OBJECTS)("a subset of the history of a %s", (object) => {
   });
 });
 
-it("finds the appends of all texts that occur in a read, whatever was read before", () => {
+it("finds the appends of all substrings of a read, regardless of earlier reads", () => {
   const texts = fc.array(fc.stringMatching(/^[ab]{1,3}$/), { minLength: 1 });
   fc.assert(
     fc.property(texts, texts, (appended, parts) => {

@@ -1,9 +1,12 @@
-/** Facts about small histories, most of which the tests of jepsen-io/elle state, too. */
+/**
+ * Expected anomalies of small histories, most of which also appear in Elle's tests
+ * (jepsen-io/elle).
+ */
 import { describe, expect, it } from "vitest";
 import { transactions } from "../../../checks/index.ts";
 import { committed, inTurn, operation, type Operation } from "./notation.ts";
 
-/** The weakest level that a history excludes, and the anomalies of that and all other levels. */
+/** The weakest isolation level that a history violates, followed by the names of all anomalies. */
 const foundIn = (history: readonly Operation[]): readonly unknown[] => {
   const { excluded, anomalies } = transactions(history);
   return [excluded[0] ?? null, ...anomalies.map(({ name }) => name)];
@@ -32,15 +35,11 @@ describe("a history", () => {
       ["read-committed", "G1b", "G-single"],
     ],
     [
-      "in which information flows in a circle",
+      "with circular information flow",
       committed("x+1 y=1", "x+2 y+1", "x=12 y=1"),
       ["read-committed", "G1c"],
     ],
-    [
-      "with a read that is too old for what was appended then",
-      committed("x+1 y+1", "x+2 y=", "x=12"),
-      ["snapshot-isolation", "G-single"],
-    ],
+    ["with read skew", committed("x+1 y+1", "x+2 y=", "x=12"), ["snapshot-isolation", "G-single"]],
     [
       "in which two readers see two writers in different orders",
       committed("x+1", "x=1 y=", "y+1", "y=1 x="),
@@ -57,17 +56,17 @@ describe("a history", () => {
       ["serializable", "write-skew"],
     ],
     [
-      "in which three transactions do so in a circle",
+      "with an anti-dependency cycle of three transactions",
       committed("x= y+1", "y= z+1", "z= x+1"),
       ["serializable", "G2"],
     ],
     [
-      "with two reads that began differently",
+      "with two reads of which neither is a prefix of the other",
       committed("x+1 y=1", "x+2", "x+3 y+1", "x=13", "x=123"),
       ["read-committed", "incompatible-orders", "G1c"],
     ],
     [
-      "with an element that stands there twice",
+      "with a duplicate element",
       committed("x+1", "x+2", "x=121"),
       ["read-uncommitted", "repeated-element"],
     ],
@@ -76,7 +75,11 @@ describe("a history", () => {
       committed("x+1 x+2", "x=21"),
       ["read-committed", "incompatible-orders", "G1b"],
     ],
-    ["with an element of nobody", committed("x=1"), ["read-uncommitted", "garbage-read"]],
+    [
+      "with an element that was never appended",
+      committed("x=1"),
+      ["read-uncommitted", "garbage-read"],
+    ],
     [
       "with a read of what the transaction appends later",
       committed("x=1 x+1"),
@@ -93,33 +96,33 @@ describe("a history", () => {
       ["snapshot-isolation", "internal", "G-single"],
     ],
     [
-      "with a read of what had been overwritten before",
+      "with a stale read",
       inTurn("x+1", "x+2", "x=1", "x=12"),
       ["strict-serializable", "real-time"],
     ],
-  ])("%s shows it", (_, history, found) => {
+  ])("%s has the expected anomalies", (_, history, found) => {
     expect(foundIn(history)).toEqual(found);
   });
 
   it.each<[string, readonly Operation[]]>([
     ["with appends of one transaction on what it read", committed("x= x+1 x+2", "x=12")],
     ["whose transactions see their own appends", committed("x+1 x=1 x+2 x=12", "x=12")],
-    ["with reads that are too old, without times", committed("x+1", "x+2", "x=1", "x=12")],
+    ["with stale reads but no real-time order", committed("x+1", "x+2", "x=1", "x=12")],
     [
-      "with a transaction without an answer, which may have read anything",
+      "with an indeterminate transaction, which may have read anything",
       [operation("x+2 y=", "info"), ...committed("x+1 y+1", "x=12 y=1")],
     ],
     [
-      "with an append without an answer, which may come later",
+      "with a pending append, which may take effect later",
       [operation("x+1", "invoke", 1), operation("x=", "invoke"), operation("x=")],
     ],
-  ])("%s excludes nothing", (_, history) => {
+  ])("%s violates no isolation level", (_, history) => {
     expect(foundIn(history)).toEqual([null]);
   });
 });
 
 describe("an anomaly", () => {
-  it("is told by its transactions, and the reason for each step of the cycle", () => {
+  it("is reported with its transactions and a reason for each edge of the cycle", () => {
     const [anomaly] = transactions(inTurn("x+1 y+1", "x+2 y=", "x=12")).anomalies;
     expect(anomaly).toEqual({
       name: "G-single",
@@ -136,7 +139,7 @@ describe("an anomaly", () => {
     });
   });
 
-  it("is shown by the shortest cycle, however many longer ones there are", () => {
+  it("is reported with the shortest cycle, even if there are longer ones", () => {
     const history = [5, 3, 4].flatMap((length) =>
       Array.from({ length }, (_, at) => ({
         type: "ok",

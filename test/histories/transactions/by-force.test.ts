@@ -1,4 +1,4 @@
-/** Random histories, judged by cycles and by trying all orders. */
+/** Compares cycle detection with brute force on random transaction histories. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { transactions } from "../../../checks/index.ts";
@@ -7,7 +7,7 @@ import { isSerializable, isSnapshotIsolated, type Tried } from "./by-force.ts";
 
 const LISTS = ["x", "y", "z"];
 
-/** A transaction before it is known what others append. */
+/** A random transaction skeleton, before its appended and read values are assigned. */
 const drawn = fc.record({
   outcome: fc.oneof(
     { weight: 8, arbitrary: fc.constant("ok" as const) },
@@ -20,7 +20,7 @@ const drawn = fc.record({
   ),
 });
 
-/** Reads return beginnings of one list, so that many histories are possible at some level. */
+/** Random histories whose reads are prefixes of one order, so many satisfy some isolation level. */
 const histories = fc
   .tuple(fc.array(drawn, { minLength: 2, maxLength: 4 }), fc.infiniteStream(fc.nat(100)))
   .map(([all, ranks]): readonly Tried[] => {
@@ -48,7 +48,7 @@ const histories = fc
     }));
   });
 
-/** The same, and in the end somebody reads all committed appends in some order. */
+/** Random histories with a final transaction that reads all committed appends. */
 const readHistories = histories.map((history): readonly Tried[] => {
   const readIn = (list: string): readonly number[] => {
     const steps = history.flatMap(({ outcome, steps }) => (outcome === "ok" ? steps : []));
@@ -71,7 +71,7 @@ const excludedBy = (history: readonly Tried[]): readonly string[] =>
     })),
   ).excluded;
 
-/** Compares the answers for random histories, which have to be of both kinds. */
+/** Compares the checker with brute force on random histories; both verdicts must occur. */
 const compare = (
   all: fc.Arbitrary<readonly Tried[]>,
   agrees: (history: readonly Tried[], isPossible: boolean) => boolean,
@@ -93,19 +93,19 @@ describe("a history", () => {
   const excludes = (history: readonly Tried[], level: string): boolean =>
     excludedBy(history).includes(level);
 
-  it("excludes serializable if and only if no order explains it", () => {
+  it("is reported as not serializable if and only if brute force finds no order", () => {
     const agrees = (history: readonly Tried[], isPossible: boolean): boolean =>
       excludes(history, "serializable") !== isPossible;
     compare(histories, agrees, (history) => isSerializable(history));
   });
 
-  it("excludes snapshot isolation only if no order explains it", () => {
+  it("is reported as violating snapshot isolation only if brute force finds no order", () => {
     const agrees = (history: readonly Tried[], isPossible: boolean): boolean =>
       !(excludes(history, "snapshot-isolation") && isPossible);
     compare(histories, agrees, (history) => isSnapshotIsolated(history));
   });
 
-  it("excludes it whenever no order explains it, if all appends have been read", () => {
+  it("gets the brute-force verdict on snapshot isolation if all appends were read", () => {
     const agrees = (history: readonly Tried[], isPossible: boolean): boolean =>
       excludes(history, "snapshot-isolation") !== isPossible;
     compare(readHistories, agrees, (history) => isSnapshotIsolated(history));

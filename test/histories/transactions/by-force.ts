@@ -1,8 +1,8 @@
-/** Whether a history can have come about at a level, by trying all orders of its transactions. */
+/** Brute-force reference checker for isolation levels: tries every order of the transactions. */
 
 interface Step {
   readonly list: string;
-  /** What is appended; null for a read. */
+  /** The appended element; null for a read. */
   readonly appended: number | null;
   readonly read: readonly number[];
 }
@@ -14,7 +14,7 @@ export interface Tried {
 
 type State = ReadonlyMap<string, readonly number[]>;
 
-/** The state after a transaction; null if it would have read something else. */
+/** The database state after a transaction; null if its recorded reads do not match. */
 const after = ({ outcome, steps }: Tried, state: State): State | null => {
   const next = new Map(state);
   for (const { list, appended, read } of steps) {
@@ -27,7 +27,7 @@ const after = ({ outcome, steps }: Tried, state: State): State | null => {
 
 const canBeLeftOut = ({ outcome }: Tried): boolean => outcome !== "ok";
 
-/** One transaction after the other. */
+/** Whether some serial order of the transactions explains the history. */
 export const isSerializable = (left: readonly Tried[], state: State = new Map()): boolean =>
   left.every(canBeLeftOut) ||
   left.some((one, at) => {
@@ -38,13 +38,13 @@ export const isSerializable = (left: readonly Tried[], state: State = new Map())
 interface Running {
   readonly one: Tried;
   readonly result: State;
-  /** Lists that others have changed since it began. */
+  /** The lists that other transactions have written since this one took its snapshot. */
   readonly changed: ReadonlySet<string>;
 }
 
 /**
- * Each transaction works on the state at its beginning, and commits only if nobody has changed the
- * same lists since.
+ * Whether snapshot isolation explains the history: each transaction reads from a snapshot, and the
+ * first committer wins on a write conflict.
  */
 export const isSnapshotIsolated = (
   left: readonly Tried[],

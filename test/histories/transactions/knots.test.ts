@@ -1,4 +1,4 @@
-/** Histories in which thousands of transactions are before each other: few cycles are short. */
+/** Stress tests: dependency graphs with SCCs of thousands of transactions and few short cycles. */
 import { expect, it } from "vitest";
 import { transactions, type TransactionsReport } from "../../../checks/index.ts";
 import { sized } from "../../support/night.ts";
@@ -11,7 +11,7 @@ const committed = (value: readonly Step[], process = 0) => ({ type: "ok", proces
 const found = ({ anomalies }: TransactionsReport): readonly (readonly [string, number])[] =>
   anomalies.map(({ name, transactions: { length } }) => [name, length]);
 
-it("one cycle of all transactions is found", () => {
+it("finds a single cycle through all transactions", () => {
   const length = sized(2_000, 5_000);
   const history = upTo(length).map((at) =>
     committed([
@@ -22,9 +22,9 @@ it("one cycle of all transactions is found", () => {
   expect(found(transactions(history))).toEqual([["G2", length]]);
 });
 
-it("transactions that take effect against the order of their calls exclude only real time", () => {
+it("a serial order opposite to real time violates only strict serializability", () => {
   const length = sized(3_000, 20_000);
-  // Each has missed what the one before it appended, and only these two overlap.
+  // Each transaction misses its predecessor's append, and overlaps only its neighbours.
   const stepsOf = (at: number): readonly Step[] => [
     ["append", `list ${at}`, 1],
     ["r", `list ${at - 1}`, []],
@@ -38,8 +38,8 @@ it("transactions that take effect against the order of their calls exclude only 
   expect(found(report)).toEqual([["real-time", 3]]);
 });
 
-/** After the test `unfindable-g-single` of jepsen-io/elle, which that checker gives up. */
-it("a long cycle with one read that missed something is found among many others", () => {
+/** Based on the test `unfindable-g-single` of jepsen-io/elle, on which Elle gives up. */
+it("finds a long G-single cycle among many other cycles", () => {
   const [length, others] = [sized(200, 1_000), 30];
   const ring = upTo(length).map((at) =>
     committed([

@@ -5,7 +5,7 @@ import { sized } from "../../support/night.ts";
 const CLIENTS = 10;
 const LONGEST = 50;
 
-/** Calls of clients that overlap; each transaction takes effect at its end. */
+/** Generates overlapping transactions, each of which takes effect at its completion. */
 const historyOf = (length: number, isStale: (at: number) => boolean): readonly unknown[] => {
   const lists = new Map<number, number[]>();
   const listAt = (at: number): number => Math.floor(at / LONGEST);
@@ -29,12 +29,12 @@ const historyOf = (length: number, isStale: (at: number) => boolean): readonly u
 describe("a long history", () => {
   const length = sized(20_000, 200_000);
 
-  it("is possible at all levels if transactions take effect one after the other", () => {
+  it("satisfies all isolation levels if its transactions take effect serially", () => {
     const { committed, excluded } = transactions(historyOf(length, () => false));
     expect([committed, excluded]).toEqual([length, []]);
   });
 
-  it("shows one stale read by a cycle of two transactions", () => {
+  it("with one stale read has a G-single cycle of two transactions", () => {
     const stale = length / 2 + 7;
     const { anomalies } = transactions(historyOf(length, (at) => at === stale));
     const found = anomalies.map(({ name, transactions: { length: size } }) => [name, size]);

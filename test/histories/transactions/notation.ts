@@ -1,6 +1,6 @@
 /**
- * Histories in few characters: `x+1` appends 1 to the list x, `x=12` reads [1, 2] in it, and `x=`
- * finds it empty.
+ * Compact notation for transactions: `x+1` appends 1 to the list x, `x=12` reads [1, 2] from it,
+ * and `x=` reads it as empty.
  */
 export interface Operation {
   readonly type: "invoke" | "ok" | "fail" | "info";
@@ -24,11 +24,11 @@ export const operation = (
   }),
 });
 
-/** Transactions that committed, without the times of their calls. */
+/** Committed transactions without invocations, and so without real-time order. */
 export const committed = (...texts: readonly string[]): readonly Operation[] =>
   texts.map((text) => operation(text));
 
-/** Transactions that were called and committed one after the other. */
+/** Transactions that are invoked and committed sequentially. */
 export const inTurn = (...texts: readonly string[]): readonly Operation[] =>
   texts.flatMap((text, process) => [
     operation(text, "invoke", process),

@@ -1,6 +1,6 @@
 /**
- * Whatever a module hands over in place of a part of a model, it is answered with a verdict or with
- * one line that says where it is wrong: never as a mistake of the program, and never with a stack.
+ * Robustness tests: replacing any part of a model by a malformed value gives a verdict or a
+ * one-line error, never an internal error or a stack trace.
  */
 import { describe, expect, it } from "vitest";
 import type { Adapter } from "../../../impl/adapter.ts";
@@ -14,7 +14,7 @@ import { oddities } from "./replaced.ts";
 import { whole } from "./whole.ts";
 
 const folder = temporaryFolder();
-write(folder, "odd.ts", "export default globalThis.handedOver;");
+write(folder, "odd.ts", "export default globalThis.malformedModel;");
 
 const SOME = ["--max-states", "1000"];
 const COMMANDS = {
@@ -35,7 +35,7 @@ const COMMANDS = {
   ],
 };
 
-/** Of what a command says where it is not one line, or speaks of our own code. */
+/** Runs a command; returns its stderr if it is a multi-line or internal error, otherwise null. */
 const faultOf = async (command: readonly string[]): Promise<string | null> => {
   const { status, err } = await strategosHere(command, { cwd: folder });
   const isTold = status !== 2 || /^strategos: [^\n]+\n$/.test(err);
@@ -43,7 +43,7 @@ const faultOf = async (command: readonly string[]): Promise<string | null> => {
   return isTold && !isOurs ? null : `${command.join(" ")}: ${err.slice(0, 300)}`;
 };
 
-/** Whoever calls the library gets a report, or an error that is meant for them. */
+/** Calls `check`; returns the error if it throws anything but a `UsageError`, otherwise null. */
 const errorOf = (model: unknown): Promise<string | null> =>
   check(model as Model, { maxStates: 10 }).then(
     () => null,
@@ -51,15 +51,15 @@ const errorOf = (model: unknown): Promise<string | null> =>
   );
 
 it.each([
-  ["all that a model can have outside of rounds", whole, COMMANDS.whole],
-  ["all that a model can have in rounds", oralMessages, COMMANDS.rounds],
-] as const)("%s may be something else", async (_, model, commands) => {
+  ["any part of an asynchronous model", whole, COMMANDS.whole],
+  ["any part of a synchronous model", oralMessages, COMMANDS.rounds],
+] as const)("malformed values give clean errors in %s", async (_, model, commands) => {
   const faults: string[] = [];
-  // Each with one of the commands in turn; by day one in 23.
+  // Commands are used round-robin. The default test run samples 1 case in 23; nightly runs all.
   const some = oddities(model).filter((__, at) => at % sized(23, 1) === 0);
   for (const [at, { what, odd }] of some.entries()) {
     const given = odd();
-    Reflect.set(globalThis, "handedOver", given);
+    Reflect.set(globalThis, "malformedModel", given);
     const found = [await errorOf(given), await faultOf(commands[at % commands.length]!)];
     faults.push(...found.flatMap((fault) => (fault === null ? [] : [`${what}: ${fault}`])));
   }
@@ -67,8 +67,8 @@ it.each([
   expect(faults).toEqual([]);
 });
 
-describe("an adapter", () => {
-  it("may be something else, whichever part of it", async () => {
+describe("an implementation adapter", () => {
+  it("gives a result or a one-line usage error when any part is malformed", async () => {
     const model = questions(1, 1, 1);
     const faults: string[] = [];
     for (const { what, odd } of oddities(askers))
@@ -90,7 +90,7 @@ describe("an adapter", () => {
       { roles: { asker: async () => Promise.reject(new Error("no")), answerer: "model" } },
       "role asker starts no node with take() and state(), but gives a promise",
     ],
-  ])("is told in one sentence what is wrong with it, %#", async (odd, message) => {
+  ])("is rejected with a one-sentence explanation, %#", async (odd, message) => {
     await expect(conform(questions(1), odd as unknown as Adapter)).rejects.toThrow(message);
   });
 });

@@ -1,13 +1,13 @@
-/** All ways to put something else in the place of one part of a value, at every depth. */
+/** Generates malformed variants of a value by replacing one part at a time, at every depth. */
 import { Schema as S } from "@effect/schema";
 
-/** A place in a value, from its root down. */
+/** The path of property names from the root of a value to one of its parts. */
 export type Path = readonly string[];
 
 const isParted = (value: unknown): value is object =>
   typeof value === "object" && value !== null && !S.isSchema(value);
 
-/** Every part of a value that has a name, the outermost first. Schemas have none. */
+/** The paths of all parts of a value, outermost first. Schemas are treated as leaves. */
 const pathsIn = (value: unknown): readonly Path[] =>
   isParted(value)
     ? Object.entries(value).flatMap(([name, part]) => [
@@ -16,7 +16,7 @@ const pathsIn = (value: unknown): readonly Path[] =>
       ])
     : [];
 
-/** The same value with another part in one place. */
+/** Copies a value, replacing the part at the given path. */
 const replaced = (value: unknown, [name, ...rest]: Path, part: unknown): unknown => {
   if (name === undefined) return part;
   const inner = replaced((value as Record<string, unknown>)[name], rest, part);
@@ -47,12 +47,12 @@ const REPLACEMENTS: Readonly<Record<string, unknown>> = {
   ),
 };
 
-/** Parts of what a function answers that are replaced, one at a time. */
+/** The number of parts of a function's return value to corrupt, one at a time. */
 const ANSWERED = 6;
 
 type Call = (...given: readonly unknown[]) => unknown;
 
-/** A function in whose answers one part is another; the number of it is taken in turn. */
+/** Wraps a function so that part number `at` of its return value is replaced. */
 const answering =
   (call: Call, at: number, part: unknown): Call =>
   (...given) => {
@@ -61,7 +61,7 @@ const answering =
     return path === undefined ? answer : replaced(answer, path, part);
   };
 
-/** The same value with one odd part in it, at every place, and what that part is. */
+/** All variants of a value with exactly one malformed part, each with a description. */
 export const oddities = (
   whole: object,
 ): readonly { readonly what: string; readonly odd: () => unknown }[] =>
@@ -75,7 +75,7 @@ export const oddities = (
     if (typeof own !== "function" || S.isSchema(own)) return others;
     const answers = Array.from({ length: ANSWERED }, (_, at) =>
       Object.entries(VALUES).map(([name, part]) =>
-        instead(`${name} in part ${at} of its answer`, answering(own as Call, at, part)),
+        instead(`${name} in part ${at} of its result`, answering(own as Call, at, part)),
       ),
     );
     return [...others, ...answers.flat()];

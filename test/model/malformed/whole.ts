@@ -1,4 +1,4 @@
-/** A small model in which every part is used that a model may have outside of rounds. */
+/** A small model that uses every feature of asynchronous models. */
 import { Schema as S } from "@effect/schema";
 import {
   always,

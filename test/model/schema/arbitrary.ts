@@ -39,7 +39,7 @@ const structs = (fields: readonly Field[], arbitrary: Arbitrary): fc.Arbitrary<u
     noNullPrototype: true,
   });
 
-/** Unbounded lists get no `maxLength`: then fast-check grows them in the course of a run. */
+/** Unbounded lists get no `maxLength`, so that fast-check chooses their size. */
 const lengths = (min: number, max: number): fc.ArrayConstraints =>
   max >= 2 ** 31 ? { minLength: min } : { minLength: min, maxLength: max };
 

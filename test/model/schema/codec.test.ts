@@ -81,7 +81,7 @@ describe("canonical bytes", () => {
     );
   });
 
-  test("tell hostile strings apart, lone surrogates included", () => {
+  test("distinguish adversarial strings, including lone surrogates", () => {
     const shape = read(S.Array(S.String));
     const texts = fc.array(
       fc.string({
@@ -105,7 +105,7 @@ describe("canonical bytes", () => {
     expect(JSON.stringify(decode(encode(value)))).toBe('{"__proto__":1,"constructor":2}');
   });
 
-  test("keep whole numbers exact and in order", () => {
+  test("represent integers exactly and preserve their order", () => {
     const whole = fc.oneof(
       fc.integer({ min: Number.MIN_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER }),
       fc.constantFrom(0, -1, 1, 2 ** 32, -(2 ** 32), 2 ** 53 - 1, 2 ** 53 - 2, 1 - 2 ** 53),
@@ -153,7 +153,7 @@ describe("canonical bytes", () => {
     expect(decode(encode("node299"))).toBe("node299");
   });
 
-  test("contain equal members of a set once", () => {
+  test("omit duplicate members of a set", () => {
     const shape = read(S.ReadonlySet(S.Struct({ by: NodeId })));
     const twice = new Set([{ by: "acceptor2" }, { by: "acceptor1" }, { by: "acceptor2" }]);
     const once = new Set([{ by: "acceptor1" }, { by: "acceptor2" }]);
@@ -162,7 +162,7 @@ describe("canonical bytes", () => {
     expect(bytesOf(shape, many)).toEqual(bytesOf(shape, once));
   });
 
-  test("are a view of a buffer that grows", () => {
+  test("are a view of a growable buffer", () => {
     const shape = read(S.Array(S.Int));
     const value = Array.from({ length: 1000 }, (_, index) => index);
     const { encode, decode } = codecOf(shape, nodes);
@@ -171,7 +171,7 @@ describe("canonical bytes", () => {
     expect(encode([]).length).toBe(1);
   });
 
-  test("exist exactly for values in which no fault is found", () => {
+  test("exist exactly for the values that pass validation", () => {
     const anything = fc.oneof(
       fc.anything({ withSet: true, withMap: true, withSparseArray: true, withDate: true }),
       values.chain((value) =>
@@ -206,6 +206,6 @@ test("byte strings are compared lexicographically", () => {
 test("a node id must differ from literals of the same union", () => {
   const shape = read(S.Union(NodeId, S.Literal("acceptor2")));
   expect(complaint(() => codecOf(shape, nodes))).toBe(
-    "UsageError: the node acceptor2 is called like a literal that stands beside node ids",
+    "UsageError: the node acceptor2 has the same name as a literal in a union with node ids",
   );
 });

@@ -53,27 +53,27 @@ describe("a domain lists every value once, in the order of canonical bytes", () 
   });
 });
 
-describe("an infinite or huge domain is refused with its path", () => {
+describe("an infinite or huge domain is rejected with its path", () => {
   const cases: readonly [string, S.Schema.AnyNoContext, string][] = [
     [
       "where it has strings",
       S.Struct({ a: S.String }),
-      "a has no finite number of values: it is any string",
+      "a has infinitely many values: it is any string",
     ],
     [
       "where a number has no bound",
       S.Struct({ a: S.Tuple(S.Int) }),
-      "a[0] has no finite number of values: it is any whole number",
+      "a[0] has infinitely many values: it is any whole number",
     ],
     [
       "where a number has one bound",
       S.Int.pipe(S.positive()),
-      "the value has no finite number of values: it is any whole number",
+      "the value has infinitely many values: it is any whole number",
     ],
     [
-      "where a list has no end",
+      "where a list is unbounded",
       S.Struct({ a: S.Array(S.Struct({ b: S.Array(NodeId) })) }),
-      "a[].b has no finite number of values: it is a list of any length",
+      "a[].b has infinitely many values: it is a list of any length",
     ],
     [
       "where a product is large",

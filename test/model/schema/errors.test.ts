@@ -173,7 +173,7 @@ describe("a value outside its schema is reported with its path", () => {
     expect(said(schema, value)).toBe(`OutsideSchema: ${message}`);
   });
 
-  test("and shortened if it is long or cyclic", () => {
+  test("and is abbreviated if it is long or cyclic", () => {
     expect(said(S.Int, "x".repeat(10_000)).length).toBeLessThan(300);
     const endless: unknown[] = [];
     endless.push(endless);

@@ -15,8 +15,8 @@ import {
   vocabulary,
 } from "../../../models/language/protocol.ts";
 
-describe("maps of the language", () => {
-  it("are new ones, whose other entries stay", () => {
+describe("map helpers of the model language", () => {
+  it("return a new map and leave the original unchanged", () => {
     const counts = each(["a", "b"], 0);
     expect([...put(counts, "b", 2)]).toEqual([
       ["a", 0],
@@ -26,21 +26,21 @@ describe("maps of the language", () => {
   });
 });
 
-describe("a log", () => {
+describe("a Raft log", () => {
   const log = [1, 1, 3];
 
-  it("has the term 0 before its first entry and after its last", () => {
+  it("has term 0 before its first entry and after its last", () => {
     expect([0, 1, 3, 4].map((index) => termAt(log, index))).toEqual([0, 1, 3, 0]);
     expect([lastTerm(log), lastTerm([])]).toEqual([3, 0]);
   });
 
-  it("shares the entries before the first different one with another", () => {
+  it("shares a common prefix with another log up to the first difference", () => {
     expect(commonLength(log, [1, 1, 2, 3])).toBe(2);
     expect(commonLength(log, [1, 1, 3, 3])).toBe(3);
     expect(commonLength([{ term: 2 }], [{ term: 2 }, { term: 2 }])).toBe(1);
   });
 
-  it("is judged by its last term, then by its length", () => {
+  it("is compared for up-to-dateness by last term, then by length", () => {
     const candidates = [
       { lastIndex: 1, lastTerm: 4 },
       { lastIndex: 3, lastTerm: 3 },
@@ -50,7 +50,7 @@ describe("a log", () => {
     expect(candidates.map((last) => isUpToDate(last, log))).toEqual([true, true, false, false]);
   });
 
-  it("is truncated at a conflict, and not by entries that it has", () => {
+  it("is truncated by conflicting entries, but not by entries that it already has", () => {
     expect(appendAfter(log, 1, [1])).toBe(log);
     expect(appendAfter(log, 3, [])).toBe(log);
     expect(appendAfter(log, 1, [2])).toEqual([1, 2]);
@@ -84,9 +84,9 @@ describe("a field of type Peer", () => {
     scenarios: { only: { parameters: {} } },
   });
 
-  it("stands for every other node of the role, and no more", async () => {
+  it("ranges over exactly the other nodes of the same role", async () => {
     const { verdict, states } = await check(asking);
-    // Each of three nodes has asked nobody, or one of two.
+    // Each of the three nodes has chosen no peer yet, or one of its two peers.
     expect([verdict, states]).toEqual(["holds-within-bounds", 3 ** 3]);
   });
 });

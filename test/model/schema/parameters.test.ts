@@ -45,7 +45,7 @@ describe("parameters", () => {
     });
   });
 
-  test("have defaults that may read the defaults before them", () => {
+  test("have defaults that may depend on earlier defaults", () => {
     const Sizes = S.Struct({ nodes: int(1, 9), quorum: int(1, 9), commit: int(1, 9) });
     const quorum = (from: object) => Math.ceil((from as { nodes: number }).nodes / 2);
     const commit = (from: object) => (from as { quorum: number }).quorum;
@@ -57,7 +57,7 @@ describe("parameters", () => {
     ).toBe("InvalidModel: it throws: the default of quorum comes later");
   });
 
-  test("give bounds, also with a number added or taken away", () => {
+  test("can be used as range bounds, with an optional offset", () => {
     const shapeFor = (min: string, max: string): unknown =>
       shapeOf(int(min, max), { nodes: 4, "a-b": 2 });
     expect(shapeFor("nodes - 3", "nodes+1")).toEqual({ kind: "int", min: 1, max: 5 });
@@ -89,11 +89,11 @@ describe("parameters", () => {
       "nodes 4, traitors 1, order attack, signed false, m 3: m is too large for so few nodes",
     ],
   ];
-  test.each(wrong)("%j are refused in one sentence", (replaced, message) => {
+  test.each(wrong)("%j are rejected in one sentence", (replaced, message) => {
     expect(complaint(() => parametersOf(model, given, replaced))).toBe(`UsageError: ${message}`);
   });
 
-  test("that are wrong in the scenario are named, too", () => {
+  test("that are invalid in the scenario are also reported by name", () => {
     expect(complaint(() => parametersOf(model, { ...given, nodes: 9 }, {}))).toBe(
       "UsageError: parameter nodes: expected a whole number from 3 to 7, actual 9",
     );
@@ -107,7 +107,7 @@ describe("parameters", () => {
       S.Struct({ a: int(0, 3), b: int(0, 3) }).pipe(S.filter(({ a, b }) => a < b)),
     );
     expect(complaint(() => parametersOf(silent, { a: 2, b: 1 }, {}))).toBe(
-      "UsageError: a 2, b 1: these do not go together",
+      "UsageError: a 2, b 1: these values are incompatible",
     );
     const blaming = modelOf(
       S.Struct({ a: int(0, 3) }).pipe(
@@ -120,7 +120,7 @@ describe("parameters", () => {
   });
 });
 
-test("ranges are listed as people type them", () => {
+test("parameter ranges are listed in command-line syntax", () => {
   expect(rangesOf(model).map(({ name, range }) => `${name} ${range}`)).toEqual([
     "nodes 3..7",
     "traitors 0..nodes",
@@ -171,7 +171,10 @@ describe("a parameter on the command line", () => {
       `unknown parameter "singed" of oral-messages; did you mean "signed"? (known: ${names})`,
     ],
   ];
-  test.each(refused)("is refused with the valid values: %s=%s", (name, text, message) => {
-    expect(complaint(() => textToParameter(model, name, text))).toBe(`UsageError: ${message}`);
-  });
+  test.each(refused)(
+    "is rejected with a list of the valid values: %s=%s",
+    (name, text, message) => {
+      expect(complaint(() => textToParameter(model, name, text))).toBe(`UsageError: ${message}`);
+    },
+  );
 });

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { print, quote } from "../../../checks/model/schema/print.ts";
 
-test("values are printed as people write them", () => {
+test("values are printed in a compact, readable form", () => {
   const cases: readonly [unknown, string][] = [
     [
       { phase: "prepared", votes: new Set(["participant1", "participant2"]) },
@@ -47,7 +47,7 @@ test("control, bidirectional and invisible characters are escaped", () => {
   );
 });
 
-test("different texts are printed differently", () => {
+test("different strings are printed differently", () => {
   const texts = fc.string({
     unit: fc.constantFrom("a", "\\", "u", "{", "9", "b", "}", "\u009b", '"'),
   });

@@ -8,7 +8,7 @@ const ANY = { min: Number.MIN_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER };
 const node = { kind: "node" };
 const whole = (min: number, max: number): object => ({ kind: "int", min, max });
 
-describe("a schema is read as", () => {
+describe("a schema is converted to a shape", () => {
   const cases: readonly [string, S.Schema.AnyNoContext, object][] = [
     ["a node", NodeId, node],
     [
@@ -115,7 +115,7 @@ describe("a schema is read as", () => {
     expect(shapeOf(schema, { least: 1, ballots: 5 })).toEqual(shape);
   });
 
-  test("fields are read as a struct", () => {
+  test("a record of fields becomes a struct", () => {
     expect(shapeOfFields({ by: NodeId }, {})).toEqual(shapeOf(S.Struct({ by: NodeId }), {}));
   });
 
@@ -138,17 +138,17 @@ describe("a schema is read as", () => {
   });
 });
 
-describe("a schema is refused", () => {
+describe("a schema is rejected", () => {
   interface Endless {
     readonly next: Endless | null;
   }
   const endless: S.Schema<Endless> = S.Struct({ next: S.NullOr(S.suspend(() => endless)) });
   class Point extends S.Class<Point>("Point")({ x: S.Int }) {}
   const cases: readonly [S.Schema.AnyNoContext, string][] = [
-    [S.Number, "a state cannot contain a number that need not be whole (field a.b)"],
+    [S.Number, "a state cannot contain a non-integer number type (field a.b)"],
     [
       S.Number.pipe(S.between(0, 1)),
-      "a state cannot contain a number that need not be whole (field a.b)",
+      "a state cannot contain a non-integer number type (field a.b)",
     ],
     [S.BigIntFromSelf, "a state cannot contain a bigint (field a.b)"],
     [S.Date, "a state cannot contain a value of Date (field a.b)"],
@@ -157,15 +157,15 @@ describe("a schema is refused", () => {
     [Point, "a state cannot contain a value of Point (field a.b)"],
     [
       S.UndefinedOr(NodeId),
-      "a state cannot contain undefined, but null or an optional field (field a.b)",
+      "a state cannot contain undefined; use null or an optional field (field a.b)",
     ],
     [S.Unknown, "a state cannot contain an unknown value (field a.b)"],
     [S.Literal(NaN), "a state cannot contain the number NaN (field a.b)"],
     [endless, "a state cannot contain a value of a recursive schema (field a.b.next)"],
-    [S.Array(S.Number), "a state cannot contain a number that need not be whole (field a.b[])"],
+    [S.Array(S.Number), "a state cannot contain a non-integer number type (field a.b[])"],
     [
       S.ReadonlyMap({ key: S.Number, value: NodeId }),
-      "a state cannot contain a number that need not be whole (field a.b[key])",
+      "a state cannot contain a non-integer number type (field a.b[key])",
     ],
     [
       S.Struct({ toString: NodeId }),
@@ -173,7 +173,7 @@ describe("a schema is refused", () => {
     ],
     [
       S.Struct({ a: S.Int }, S.Record({ key: S.String, value: S.Int })),
-      "a state cannot contain a record that has fields of its own too (field a.b)",
+      "a state cannot contain a record that also has named fields (field a.b)",
     ],
     [
       S.Tuple(S.Int, S.optionalElement(S.Int)),
@@ -181,15 +181,15 @@ describe("a schema is refused", () => {
     ],
     [
       S.Tuple([S.Int], NodeId),
-      "a state cannot contain a tuple of any length, but a list (field a.b)",
+      "a state cannot contain a variable-length tuple; use a list (field a.b)",
     ],
     [
       S.Union(NodeId, S.String),
-      "a state cannot contain either a node or any string: they look the same (field a.b)",
+      "a state cannot contain a union of node and string: it is ambiguous (field a.b)",
     ],
     [
       S.Union(S.Array(NodeId), S.ReadonlySet(NodeId)),
-      "a state cannot contain either of list and set: they look the same in JSON (field a.b)",
+      "a state cannot contain a union of list and set: it is ambiguous in JSON (field a.b)",
     ],
     [
       int(0, "balots"),
@@ -206,9 +206,9 @@ describe("a schema is refused", () => {
     );
   });
 
-  test("without a path if the whole schema is at fault", () => {
+  test("without a path if the top-level schema is unsupported", () => {
     expect(complaint(() => shapeOf(S.Number, {}))).toBe(
-      "UsageError: a state cannot contain a number that need not be whole",
+      "UsageError: a state cannot contain a non-integer number type",
     );
   });
 });

@@ -16,7 +16,7 @@ const along =
   (id: string): string =>
     to[from.indexOf(id)] ?? `${id} is not a node`;
 
-test("renaming there and back changes nothing", () => {
+test("a permutation of node ids followed by its inverse is the identity", () => {
   fc.assert(
     fc.property(values, permutations, (value, permuted) => {
       const there = rename(value, along(nodes, permuted));
@@ -25,7 +25,7 @@ test("renaming there and back changes nothing", () => {
   );
 });
 
-test("renaming finds every node id: other names in the same order give the same bytes", () => {
+test("renaming reaches every node id: new names in the same order encode identically", () => {
   const others = ["first", "second", "third"];
   fc.assert(
     fc.property(values, (value) => {
@@ -51,7 +51,7 @@ test("a value without node ids is returned, not copied", () => {
   expect(renamerOf(shape)(value, () => "other")).toBe(value);
 });
 
-test("keys of maps and records are renamed, and literals beside nodes are not", () => {
+test("keys of maps and records are renamed, but literals in a union with nodes are not", () => {
   const shape = shapeOf(
     S.Struct({
       map: S.ReadonlyMap({ key: NodeId, value: S.String }),

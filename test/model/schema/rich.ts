@@ -1,4 +1,4 @@
-/** A shape with everything in it, and what the tests of several derivations need. */
+/** A test schema that uses every supported construct, and helpers shared by the schema tests. */
 import { Schema as S } from "@effect/schema";
 import { int, list, NodeId } from "../../../models/language/protocol.ts";
 import { codecOf } from "../../../checks/model/schema/codec.ts";
@@ -41,14 +41,14 @@ const Rich = S.Struct({
 
 export const rich = shapeOf(Rich, {});
 
-/** The bytes of one value, which stay. */
+/** A value's canonical encoding as a hex string, which later calls do not overwrite. */
 export const encoded = (
   shape: typeof rich,
   value: unknown,
   of: readonly string[] = nodes,
 ): string => Buffer.from(codecOf(shape, of).encode(value)).toString("hex");
 
-/** The same value with its fields and members in the opposite order. */
+/** Deep-copies a value, reversing the order of its fields, set members and map entries. */
 export const reversed = (value: unknown): unknown => {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(reversed);
@@ -59,7 +59,7 @@ export const reversed = (value: unknown): unknown => {
   return Object.fromEntries(entries.map(([name, item]) => [name, reversed(item)]));
 };
 
-/** The message of what a function throws. */
+/** The name and message of the error that a function throws. */
 export const complaint = (run: () => unknown): string => {
   try {
     run();

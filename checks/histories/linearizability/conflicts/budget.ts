@@ -1,16 +1,16 @@
-/** Limits the search for a conflict by steps, so that every machine finds the same one. */
+/** Bounds counterexample minimization by steps rather than time, so that it is deterministic. */
 import { type Limits, type Search, takeTurn } from "../decide.ts";
 
-/** Setting up a search takes as long as so many steps, and one more for each operation. */
+/** Fixed cost of setting up a search, in steps. Each operation adds one more step. */
 const SETTING_UP = 16;
-/** Steps with large states, such as long queues, take longer: one more for so many bytes. */
+/** Large states, such as long queues, are slower: charge one extra step per this many bytes. */
 const BYTES_A_STEP = 128;
 
 export class Budget {
   readonly #limits: Limits;
   #left: number;
 
-  /** @param limits of the user: they end the work even if steps are left. */
+  /** @param limits the user's time and memory limits, which apply even if steps remain. */
   constructor(limits: Limits, steps: number) {
     this.#limits = limits;
     this.#left = steps;
@@ -25,9 +25,9 @@ export class Budget {
   }
 
   /**
-   * Whether a search finds an order; null if it takes too much.
-   * @param size the number of its operations.
-   * @param most steps. By default a hard search leaves most of the budget for others.
+   * Runs a search and charges its cost. Returns whether a valid order exists; null at a limit.
+   * @param size the number of operations in the search.
+   * @param maxSteps defaults to an eighth of the remaining budget, leaving most for other searches.
    */
   async run(search: Search, size: number, most = this.#left / 8): Promise<boolean | null> {
     const { pacer, bytes } = this.#limits;

@@ -1,33 +1,33 @@
 /**
- * Looks for a conflict of a given size. After Ignatiev et al., "Smallest MUS Extraction with
- * Minimal Hitting Set Dualization" (2015): if some operations can be ordered, then each conflict
- * has one of those left out, which are called a correction set.
+ * Searches for a conflict (a set of operations with no valid order) of a given size. After Ignatiev
+ * et al., "Smallest MUS Extraction with Minimal Hitting Set Dualization" (2015): the complement of
+ * an orderable subset is a correction set, and every conflict intersects it.
  */
 import { inOrder, type Operation } from "../history.ts";
 import type { Budget } from "./budget.ts";
 import { hittingSets } from "./hitting.ts";
 import type { Subsets } from "./subsets.ts";
 
-/** The steps to find an order, and more for each operation. Refuting one takes far more. */
+/** Step limit (base, and per operation) for finding a valid order. Refuting takes far more. */
 const STEPS = 256;
 const STEPS_EACH = 4;
 
 export class ConflictsBySize {
-  /** Whether every candidate so far could be judged. */
+  /** Whether every candidate subset so far was decided within the step budget. */
   isExact = true;
   readonly #subsets: Subsets;
   readonly #known: ReadonlySet<Operation>;
   readonly #budget: Budget;
   readonly #corrections: (readonly Operation[])[] = [];
 
-  /** @param known a conflict: often all the rest can be ordered. */
+  /** @param known a set of operations with no valid order; the rest of the history often has one. */
   constructor(subsets: Subsets, known: ReadonlySet<Operation>, budget: Budget) {
     this.#subsets = subsets;
     this.#known = known;
     this.#budget = budget;
   }
 
-  /** A conflict of at most so many operations, its sources included; null if none was found. */
+  /** Finds at most `maxSize` operations, source writes included, with no valid order; or null. */
   async find(most: number): Promise<readonly Operation[] | null> {
     const candidates = hittingSets({
       sets: this.#corrections,
@@ -44,7 +44,7 @@ export class ConflictsBySize {
     return null;
   }
 
-  /** Adds a correction set for each operation that may follow. Disjoint ones exclude the most. */
+  /** Adds a correction set for each operation that still fits. Disjoint sets prune the most. */
   async #addCorrections(ordered: readonly Operation[], most: number): Promise<void> {
     const kept = [...ordered];
     for (let size = ordered.length + 1; size <= most; size++) {
@@ -55,7 +55,7 @@ export class ConflictsBySize {
     }
   }
 
-  /** Adds to some operations what can be ordered with them. Returns what is left out. */
+  /** Greedily grows an orderable subset, and returns its complement: a correction set. */
   async #correctionOf(ordered: readonly Operation[], most: number): Promise<readonly Operation[]> {
     let kept = ordered;
     const restOf = async (
@@ -74,7 +74,7 @@ export class ConflictsBySize {
     };
     const taken = new Set(ordered);
     const others = this.#subsets.all.filter((one) => !taken.has(one));
-    // An answer with too many sources is in no conflict of this size, and not worth a search.
+    // Skip reads that depend on too many writes to fit in a conflict of this size.
     const fitting = new Set(
       others.filter((one) => !this.#budget.isSpent && this.#subsets.countSources(one) <= most),
     );
@@ -85,7 +85,7 @@ export class ConflictsBySize {
     ];
   }
 
-  /** A wrong "no" only makes a correction set larger than it has to be. */
+  /** Quick test for a valid order. A false negative only makes a correction set non-minimal. */
   async #isSoonOrdered(some: readonly Operation[]): Promise<boolean> {
     if (some.filter((one) => this.#known.has(one)).length === this.#known.size) return false;
     const steps = STEPS + STEPS_EACH * some.length;

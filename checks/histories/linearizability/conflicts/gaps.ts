@@ -1,15 +1,16 @@
 /**
- * Replaces the many helpers between required operations by one operation that may do anything.
- * What cannot be ordered even so is a conflict, and the search for it is short however long the
- * history is.
+ * Over-approximates a long stretch of optional operations by one havoc operation, which may leave
+ * any state. If there is still no linearization, the required operations conflict, and the search
+ * is short however long the history is.
  */
 import type { Operation } from "../history.ts";
 import { ANYTHING } from "../anything.ts";
 
 /**
- * The helpers, with one operation for those of each long gap: a time in which no required operation
- * waits for its answer. Both lists are in the order of their calls; helpers have answers.
- * @param most helpers that are kept in one gap.
+ * Replaces the optional operations in each long gap (an interval in which no required operation is
+ * in progress) by one havoc operation. Both lists are in invocation order.
+ * @param support the optional operations, all completed.
+ * @param maxPerGap a gap with at most this many operations is kept as it is.
  */
 export const withoutLongGaps = (
   required: readonly Operation[],

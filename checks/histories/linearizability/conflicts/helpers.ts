@@ -1,6 +1,7 @@
 /**
- * Tells which operations can help to order others, as a write helps a read of its value. If some
- * operations can be ordered together with any others, they can with helpers and their helpers.
+ * Indexes each operation's support: the operations that can make it legal, as a write does for a
+ * read of its value. If any superset of a set of operations has a valid order, then one within the
+ * transitive closure of its support does.
  */
 import { groupedBy } from "../../../base/grouped.ts";
 import type { Json } from "../../../results/trace.ts";
@@ -24,20 +25,20 @@ export const helpersIn = (
 const byValue = (part: readonly Operation[], initial: Json, writersOf: GroupsOf): GroupsOf => {
   const changes = part.filter((operation) => !isObservation(operation));
   const isAllText = [initial, ...changes.map(writtenBy)].every(isAppendable);
-  // Any text may have grown from an empty one.
+  // With appends, any string may have been built up from a write of the empty string.
   const emptying = changes.some(({ call }) => call.do === "append")
     ? changes.filter((change) => (writtenBy(change) ?? "") === "")
     : [];
   return (operation) => {
     const { call, answer } = operation;
-    // Any change may have replaced a value that takes no append, or that was not to be found.
+    // Any write may have replaced a value that blocks an append, or made a compare-and-set fail.
     if (call.do === "append") return isAllText ? [] : [changes];
     if (call.do === "compare-and-set" && answer === false) return [changes];
     return observedBy(operation) === undefined ? [] : [...writersOf(operation), emptying];
   };
 };
 
-/** An element is helped by all that happened to equal ones, and by all that may have taken it. */
+/** A queue operation's support: all operations on equal elements, and all pending dequeues. */
 const byElement = (part: readonly Operation[]): GroupsOf => {
   const elementOf = (one: Operation): Json => writtenBy(one) ?? one.answer ?? null;
   const elements = groupedBy(part, (one) => textOf(elementOf(one)));
@@ -45,7 +46,7 @@ const byElement = (part: readonly Operation[]): GroupsOf => {
   return (one) => (elementOf(one) === null ? [] : [elements.get(textOf(elementOf(one)))!, takers]);
 };
 
-/** Calls of other clients never help, since they free only what they hold. */
+/** A lock operation's support is its own client's operations: others release only their holds. */
 const byHolder = (part: readonly Operation[]): GroupsOf => {
   const byClient = groupedBy(part, ({ client }) => client);
   return ({ client }) => [byClient.get(client)!];

@@ -1,24 +1,24 @@
-/** Lists small sets that have an element of each of some others. */
+/** Enumerates small hitting sets. */
 import type { Budget } from "./budget.ts";
 
 type Sets<T> = readonly (readonly T[])[];
 
 interface Hitting<T> {
-  /** One of each of these has to be in the set. More may be added after each set that is listed. */
+  /** The sets to hit. The caller may add more after each hitting set that is yielded. */
   readonly sets: Sets<T>;
-  /** Sets of which one has to be there as well if an element is. */
+  /** Additional sets that must be hit once the given element is chosen. */
   readonly withEach: (element: T) => Sets<T>;
-  /** The most elements that a set may have. */
+  /** The maximum size of a hitting set. */
   readonly most: number;
   readonly budget: Budget;
 }
 
-/** Elements that can be looked at in the time of one step of a search, about. */
+/** Cost model: scanning this many set elements takes about as long as one search step. */
 const ELEMENTS_A_STEP = 32;
-/** A set itself takes as long as so many elements. */
+/** Cost model: the fixed overhead of a set equals scanning this many elements. */
 const SET_ELEMENTS = 12;
 
-/** Yields all minimal hitting sets, unless the budget is spent. Each is valid until the next. */
+/** Yields all minimal hitting sets until the budget runs out. The yielded Set is reused. */
 export const hittingSets = <T>(hitting: Hitting<T>): Iterable<ReadonlySet<T>> => {
   const { sets, withEach, most, budget } = hitting;
   const chosen = new Set<T>();
@@ -53,7 +53,7 @@ export const hittingSets = <T>(hitting: Hitting<T>): Iterable<ReadonlySet<T>> =>
   return completed([]);
 };
 
-/** Counts sets that have no element in common, each of which needs one of its own. */
+/** Greedily counts pairwise disjoint sets: a lower bound on the size of a hitting set. */
 const apartIn = (sets: Sets<unknown>): number => {
   const taken = new Set<unknown>();
   let count = 0;

@@ -1,13 +1,13 @@
-/** Shrinks a conflict by leaving out operations, as delta debugging does. */
+/** Shrinks a conflict (a set of operations with no valid order) by delta debugging. */
 import type { Operation } from "../history.ts";
 import type { Budget } from "./budget.ts";
 
-/** Whether operations are a conflict; null if nobody can tell. */
+/** Tests whether a set of operations has no valid order; null if undecided. */
 type IsConflict = (some: readonly Operation[]) => Promise<boolean | null>;
 
 /**
- * A part of a conflict from which no operation can be left out, as far as the budget tells.
- * @param conflict the operations that are most likely to matter come last.
+ * Removes operations from a conflict until none can be removed or the budget runs out.
+ * @param conflict ordered so that the operations most likely to matter come last.
  */
 export const shrunk = async (
   conflict: readonly Operation[],

@@ -1,4 +1,4 @@
-/** Looks for the fewest operations that cannot be ordered, once a search has found no order. */
+/** Minimizes a counterexample: finds a smallest set of operations that has no valid order. */
 import type { Limits, Refuted } from "../decide.ts";
 import { inOrder, type Operation, type Question } from "../history.ts";
 import { isOrderedAtOnce, searchFor } from "../question.ts";
@@ -7,7 +7,7 @@ import { ConflictsBySize } from "./by-size.ts";
 import { shrunk } from "./shrink.ts";
 import { Subsets } from "./subsets.ts";
 
-/** The steps to shrink a conflict, and again to look for a smaller one; more for each operation. */
+/** Step budget (base, and per operation) for each phase: shrinking, then exact minimization. */
 const STEPS = 2 ** 20;
 const STEPS_EACH = 16;
 
@@ -16,7 +16,7 @@ interface Smallest {
   readonly isFewest: boolean;
 }
 
-/** @param parts of the history that are judged each by itself. */
+/** @param parts the independently checked partitions of the history. */
 export const smallestConflict = async (
   parts: readonly (readonly Operation[])[],
   refuted: Refuted,
@@ -31,7 +31,7 @@ export const smallestConflict = async (
   return fewestOf(subsets, new Set(shown), new Budget(limits, steps));
 };
 
-/** Begins with what happened last before no order was left: the reason is often near. */
+/** Finds a first counterexample, starting with the operations just before the search failed. */
 const firstConflict = async (
   subsets: Subsets,
   { reached }: Refuted,
@@ -42,7 +42,7 @@ const firstConflict = async (
     .filter(({ end }) => (end === null ? reached === Infinity : end <= reached))
     .toSorted((one, other) => (one.end ?? one.start) - (other.end ?? other.start));
   if (isOrderedAtOnce(subsets.all, question) === false) {
-    // With all their helpers, subsets are judged without a search as well.
+    // The fast path also decides subsets that include all operations they may depend on.
     const isConflict = async (some: readonly Operation[]): Promise<boolean> => {
       const helped = subsets.withHelpers(some);
       return (await budget.run(searchFor(helped, question), helped.length)) === false;
@@ -52,7 +52,7 @@ const firstConflict = async (
   return shrunk(conflict, (some) => subsets.isConflict(some, budget, { isRough: true }), budget);
 };
 
-/** Adds a source for each answer, and leaves out what these make needless. */
+/** Adds a source write for each read in a conflict, then drops operations made redundant. */
 const explained = (
   conflict: readonly Operation[],
   subsets: Subsets,
@@ -61,11 +61,11 @@ const explained = (
   const isConflict = async (some: readonly Operation[]): Promise<boolean | null> =>
     (await subsets.isConflict(some, budget, { isRough: true })) &&
     subsets.withSources(some).length === some.length;
-  // Answers come first, since their sources can only be left out after them.
+  // Put reads first, since a write can be removed only after the reads that observe it.
   return shrunk(subsets.withSources(conflict).toReversed(), isConflict, budget);
 };
 
-/** Tries each size below that of a known conflict, in every part. */
+/** Searches every partition for a smaller set of operations with no valid order, size by size. */
 const fewestOf = async (
   subsets: readonly Subsets[],
   known: ReadonlySet<Operation>,

@@ -1,6 +1,6 @@
 /**
- * Tells what a reader looks for beside an answer: the operation that it may come from. Without it a
- * conflict would name a read alone, although its value was written.
+ * Finds the sources of a response: the writes it may have read from. Without them a counterexample
+ * would show a lone read, although its value was written.
  */
 import { groupedBy } from "../../../base/grouped.ts";
 import type { Json } from "../../../results/trace.ts";
@@ -11,14 +11,14 @@ import { byKey, observedBy, textOf, writtenBy } from "../values.ts";
 export type Groups = readonly (readonly Operation[])[];
 export type GroupsOf = (operation: Operation) => Groups;
 
-/** Returns a group of operations for each part of an answer: any of a group may have caused it. */
+/** Indexes sources: for each part of a response, the group of writes that may have produced it. */
 export const sourcesIn = (
   all: readonly Operation[],
   { object, initial }: Question,
   writersOf: GroupsOf,
 ): GroupsOf => {
   if (object === "lock") return forEachKey(all, acquiresIn);
-  // A value that was observed was written, unless it was there from the start.
+  // Every observed value other than the initial one needs a source write.
   return (operation) => {
     const observed = observedBy(operation);
     return observed === undefined || textOf(observed) === textOf(initial)
@@ -28,8 +28,8 @@ export const sourcesIn = (
 };
 
 /**
- * The sources of which a conflict shows one for each group, the latest first. Those that came too
- * late count only if there are no others.
+ * The candidate source writes to show with a read, in groups, latest first. Writes invoked after
+ * the read completed are used only if there are no others.
  */
 export const shownBeside = (operation: Operation, sourcesOf: GroupsOf): Groups =>
   sourcesOf(operation).flatMap((group) => {
@@ -38,7 +38,7 @@ export const shownBeside = (operation: Operation, sourcesOf: GroupsOf): Groups =
     return others.length === 0 ? [] : [(early.length > 0 ? early : others).toReversed()];
   });
 
-/** Builds an index for each key, and asks the one of an operation's key. */
+/** Builds one index per key, and dispatches each lookup on the operation's key. */
 export const forEachKey = (
   all: readonly Operation[],
   indexOf: (part: readonly Operation[]) => GroupsOf,
@@ -47,11 +47,11 @@ export const forEachKey = (
   return (operation) => indexes.get(operation.key)!(operation);
 };
 
-/** Some operations with their groups, those of the operations in these groups, and so on. */
+/** The transitive closure of a set of operations under `groupsOf`. */
 export const closureOf = (some: Iterable<Operation>, groupsOf: GroupsOf): Set<Operation> => {
   const all = new Set(some);
   const added = new Set<readonly Operation[]>();
-  // A set also returns what is added to it meanwhile.
+  // Worklist: iterating over a Set also visits the elements added during the loop.
   for (const operation of all)
     for (const group of groupsOf(operation)) {
       if (!added.has(group)) for (const other of group) all.add(other);
@@ -60,21 +60,21 @@ export const closureOf = (some: Iterable<Operation>, groupsOf: GroupsOf): Set<Op
   return all;
 };
 
-/** A client has acquired the lock that it releases. */
+/** The sources of a lock release are the acquires by the same client. */
 const acquiresIn = (part: readonly Operation[]): GroupsOf => {
   const acquires = part.filter(({ call }) => call.do === "acquire");
   const byClient = groupedBy(acquires, ({ client }) => client);
   return ({ client, call }) => (call.do === "release" ? [byClient.get(client) ?? []] : []);
 };
 
-/** Returns the writes of the value that an operation has observed. It must have observed one. */
+/** Indexes the writes of the value that an operation observed. It must have observed a value. */
 export const writersIn = (all: readonly Operation[]): GroupsOf =>
   forEachKey(all, (part) => {
     const writesOf = writesIn(part);
     return (operation) => writesOf(observedBy(operation)!);
   });
 
-/** Returns the writes of a value; where clients append, those of each part of a text. */
+/** Indexes writes by value. With appends, a string maps to the writes of each of its substrings. */
 export const writesIn = (part: readonly Operation[]): ((value: Json) => Groups) => {
   const writes = part.filter((one) => writtenBy(one) !== undefined && !isObservation(one));
   const byValue = groupedBy(writes, (write) => textOf(writtenBy(write)!));
@@ -85,7 +85,7 @@ export const writesIn = (part: readonly Operation[]): ((value: Json) => Groups) 
       : [byValue.get(textOf(value)) ?? []];
 };
 
-/** Returns the writes of each text that occurs in another, in one pass over that. */
+/** Returns a function that finds, in one pass over a string, the writes of its substrings. */
 const textsInside = (writes: readonly Operation[]): ((text: string) => Groups) => {
   const ofTexts = writes.filter((write) => typeof writtenBy(write) === "string");
   const byText = groupedBy(ofTexts, (write) => writtenBy(write) as string);
@@ -95,7 +95,7 @@ const textsInside = (writes: readonly Operation[]): ((text: string) => Groups) =
   let last = "";
   return (text) => {
     if (known.has(text)) return known.get(text)!;
-    // A text that was read has mostly grown from the one before.
+    // A string that is read usually extends the previous one, so scan only the new suffix.
     const begun = text.startsWith(last) ? last : "";
     const found = new Set(known.get(begun));
     for (let at = Math.max(0, begun.length - longest); at < text.length; at++)

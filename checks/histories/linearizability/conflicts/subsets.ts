@@ -1,6 +1,6 @@
 /**
- * Judges subsets of a history. One is a conflict if it cannot be ordered, whichever other
- * operations of the history are added. So each superset of a conflict is one, too.
+ * Tests subsets of a history for conflicts. A subset is a conflict if it has no valid order,
+ * whichever other operations of the history are added. Conflicts are thus closed under supersets.
  */
 import { inOrder, type Operation, type Question } from "../history.ts";
 import { isOrderedAtOnce, orderSearch, searchFor } from "../question.ts";
@@ -16,16 +16,16 @@ import {
   writersIn,
 } from "./sources.ts";
 
-/** The most helpers between two operations that a rough answer looks at. */
+/** An approximate check abstracts away gaps with more than this many optional operations. */
 const GAP = 32;
-/** Helpers that can be collected in the time of one step of a search, about. */
+/** Cost model: collecting this many related operations takes about as long as one search step. */
 const HELPERS_A_STEP = 8;
 
-/** Ways to answer sooner, and more often with null. */
+/** Options that make a conflict test faster, but more often inconclusive. */
 interface Effort {
-  /** Gives up where the answer depends on what happened in a long gap. */
+  /** Return null if the result depends on a long run of operations outside the subset. */
   readonly isRough?: boolean;
-  /** The most steps for one search. */
+  /** The step limit for a single search. */
   readonly steps?: number;
 }
 
@@ -35,7 +35,7 @@ export class Subsets {
   readonly #sourcesOf: GroupsOf;
   readonly #helpersOf: GroupsOf;
 
-  /** @param all in real time, the operations of one key. */
+  /** @param all the operations to draw subsets from; for linearizability, those of one key. */
   constructor(all: readonly Operation[], question: Question) {
     this.all = inOrder(all);
     this.#question = question;
@@ -44,20 +44,20 @@ export class Subsets {
     this.#helpersOf = helpersIn(this.all, question, writersOf);
   }
 
-  /** Groups of operations. A conflict that has the given operation shows one of each. */
+  /** The groups of writes that an operation may have read. A conflict includes one from each. */
   sourcesOf(operation: Operation): Groups {
     return shownBeside(operation, this.#sourcesOf);
   }
 
-  /** Counts the groups of sources of an operation, without listing them. */
+  /** Counts an operation's groups of source writes without copying them. */
   countSources(operation: Operation): number {
     return this.#sourcesOf(operation).length;
   }
 
-  /** Adds the latest source of each group of which none is there. */
+  /** Completes a set of operations with the latest possible write for each unexplained read. */
   withSources(some: Iterable<Operation>): readonly Operation[] {
     const all = new Set(some);
-    // A set also returns what is added to it meanwhile.
+    // Worklist: iterating over a Set also visits the elements added during the loop.
     for (const operation of all)
       for (const group of this.sourcesOf(operation))
         if (!group.some((source) => all.has(source))) all.add(group[0]!);
@@ -69,8 +69,8 @@ export class Subsets {
   }
 
   /**
-   * Whether some operations are a conflict, with each source that is the only one; null if the
-   * budget did not tell.
+   * Whether the operations, plus the writes that are their only possible sources, form a conflict;
+   * null if undecided within the budget.
    */
   async isConflict(
     some: Iterable<Operation>,
@@ -94,7 +94,7 @@ export class Subsets {
     return isOrdered === null ? null : !isOrdered;
   }
 
-  /** Sources that no other can stand for. A long text has thousands, so they cost steps too. */
+  /** The writes that an operation must have read. Costs budget: a long string has thousands. */
   #onlySourcesOf(operation: Operation, budget: Budget): Groups {
     const groups = budget.isSpent ? [] : this.#sourcesOf(operation);
     budget.spend(groups.length / HELPERS_A_STEP);
