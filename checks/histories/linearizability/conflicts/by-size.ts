@@ -20,7 +20,7 @@ export class ConflictsBySize {
   readonly #budget: Budget;
   readonly #corrections: (readonly Operation[])[] = [];
 
-  /** @param known a set of operations with no valid order; the rest of the history often has one. */
+  /** @param known operations with no valid order; the rest of the history often has one. */
   constructor(subsets: Subsets, known: ReadonlySet<Operation>, budget: Budget) {
     this.#subsets = subsets;
     this.#known = known;
