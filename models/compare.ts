@@ -1,6 +1,6 @@
 /**
- * The protocols of the catalogue that decide something, each with what its nodes have decided:
- * `strategos compare` asks all of them what a decision takes, and what faults take from it.
+ * The protocols that `strategos compare` compares by message cost and fault tolerance, each with
+ * functions that read a node's decisions from its state.
  */
 import type { Agreement } from "./language/protocol.ts";
 
@@ -9,7 +9,7 @@ const outcome = ({ phase }: { readonly phase: string }): readonly string[] => {
   return phase === "aborted" ? ["abort"] : [];
 };
 
-/** For nodes that decide once: null until then. */
+/** Converts a node's single decision (null while undecided) to a list of decisions. */
 const once =
   <Node>(decisionOf: (node: Node) => string | number | null) =>
   (node: Node): readonly (string | number)[] => {
@@ -20,19 +20,20 @@ const once =
 export const agreements: readonly Agreement[] = [
   {
     model: "two-phase-commit",
-    because: "Whoever has voted yes can only wait for the coordinator.",
+    because:
+      "A participant that has voted yes blocks until the coordinator announces its decision.",
     decided: { coordinator: outcome, participant: outcome },
     scenario: { parameters: { participants: 2 } },
   },
   {
     model: "presumed-abort",
-    because: "Participants ask each other, which does not help if all have voted yes.",
+    because: "Participants query each other, but still block if all have voted yes.",
     decided: { coordinator: outcome, participant: outcome },
     scenario: { parameters: { participants: 2 }, limits: { DecisionTimeout: 1 } },
   },
   {
     model: "three-phase-commit",
-    because: "Survivors decide alone, and so does each part of a network that is cut.",
+    because: "Survivors decide without the coordinator, and so does each side of a partition.",
     decided: { coordinator: outcome, participant: outcome },
     scenario: {
       parameters: { participants: 2 },
@@ -41,7 +42,7 @@ export const agreements: readonly Agreement[] = [
   },
   {
     model: "try-confirm-cancel",
-    because: "Whoever has reserved its part can only wait for the manager.",
+    because: "A branch that holds a reservation blocks until the manager confirms or cancels it.",
     decided: {
       manager: ({ phase }: { readonly phase: string }) => {
         if (phase.startsWith("confirm")) return ["commit"];
@@ -56,7 +57,7 @@ export const agreements: readonly Agreement[] = [
   },
   {
     model: "majority-write",
-    because: "A node keeps the first value that it hears, even if its client is gone.",
+    because: "A node keeps the first value that it receives, even if the writer has crashed.",
     decided: {
       client: ({ phase }: { readonly phase: string }, { self }) =>
         phase === "stored" ? [self] : [],
@@ -66,7 +67,7 @@ export const agreements: readonly Agreement[] = [
   },
   {
     model: "quorum-register",
-    because: "Any two of three copies are enough, and any server can write.",
+    because: "Any two of three replicas are a quorum, and any server can write.",
     decided: {
       coordinator: ({ phase, does }: { readonly phase: string; readonly does: string }) =>
         phase === "idle" && does === "write" ? ["stored"] : [],
@@ -79,7 +80,7 @@ export const agreements: readonly Agreement[] = [
   },
   {
     model: "paxos",
-    because: "Any majority of the acceptors is enough, and any proposer can go on.",
+    because: "Any majority of the acceptors is a quorum, and any proposer can take over.",
     decided: { learner: once(({ learned }) => learned) },
     scenario: {
       parameters: { proposers: 3, nodes: 3, learners: 3, distinguished: 3, ballots: 6 },
@@ -89,7 +90,7 @@ export const agreements: readonly Agreement[] = [
   },
   {
     model: "multi-paxos",
-    because: "Any majority of the servers is enough, and elects the next leader.",
+    because: "Any majority of the servers is a quorum, and can elect a new leader.",
     decided: { server: ({ applied }: { readonly applied: readonly number[] }) => applied },
     scenario: {
       parameters: { servers: 3, commands: 1, told: false },
@@ -99,7 +100,7 @@ export const agreements: readonly Agreement[] = [
   },
   {
     model: "raft",
-    because: "Any majority of the servers is enough, and elects the next leader.",
+    because: "Any majority of the servers is a quorum, and can elect a new leader.",
     decided: {
       server: ({ log, commit }: { readonly log: readonly number[]; readonly commit: number }) =>
         log.slice(0, commit),
@@ -113,8 +114,8 @@ export const agreements: readonly Agreement[] = [
   {
     model: "zab",
     because:
-      "Any majority of the servers is enough, and follows the next leader. How it is elected is " +
-      "not in this model: the messages bring the others up to date with it.",
+      "Any majority of the servers is a quorum, and can follow a new leader. The election is " +
+      "not modelled: the messages counted are those of discovery, synchronization and broadcast.",
     decided: {
       server: (node: { readonly log: readonly number[]; readonly delivered: number }) =>
         node.log.slice(0, node.delivered),
@@ -128,7 +129,7 @@ export const agreements: readonly Agreement[] = [
   },
   {
     model: "reliable-broadcast",
-    because: "Three of four nodes are enough to repeat a value, but only its source can send it.",
+    because: "Three of four nodes suffice to echo a value, but only the source can broadcast it.",
     decided: {
       source: once(({ delivered }) => delivered),
       relay: once(({ delivered }) => delivered),
@@ -140,7 +141,7 @@ export const agreements: readonly Agreement[] = [
   },
   {
     model: "pbft",
-    because: "Three of four replicas are enough, and the next primary goes on.",
+    because: "Three of four replicas are a quorum, and a view change replaces the primary.",
     decided: { replica: ({ executed }: { readonly executed: readonly string[] }) => executed },
     scenario: {
       parameters: { nodes: 4, traitors: 0, views: 2, slots: 1, requests: 1 },
@@ -153,8 +154,8 @@ export const agreements: readonly Agreement[] = [
   {
     model: "hotstuff",
     because:
-      "Three of four replicas are enough, and the next leader goes on. This is HotStuff-2, with " +
-      "two phases in place of three.",
+      "Three of four replicas are a quorum, and the next leader takes over. This is HotStuff-2, " +
+      "with two phases instead of three.",
     decided: { replica: once(({ decided }) => decided) },
     scenario: {
       parameters: { nodes: 4, traitors: 0, views: 2 },
@@ -165,7 +166,7 @@ export const agreements: readonly Agreement[] = [
   },
   {
     model: "tendermint",
-    because: "Three of four validators are enough, and the next one proposes.",
+    because: "Three of four validators are a quorum, and the proposer rotates every round.",
     decided: { replica: once(({ decided }) => decided) },
     scenario: {
       parameters: { nodes: 4, traitors: 0, rounds: 3 },
@@ -176,19 +177,19 @@ export const agreements: readonly Agreement[] = [
   },
 ];
 
-/** Protocols that are not compared. */
+/** Models that `strategos compare` leaves out, with the reason. */
 export const leftOut: readonly {
-  /** Models, or the purpose of a whole group of the catalogue. */
+  /** Model names, or the title of a whole group of the catalogue. */
   readonly names: readonly string[];
   readonly because: string;
 }[] = [
   {
-    names: ["Electing a leader"],
-    because: "[another page](SPLIT-BRAIN.md) compares what these do in a network that is cut.",
+    names: ["Leader election"],
+    because: "[another page](SPLIT-BRAIN.md) compares their behaviour in a network partition.",
   },
   {
-    names: ["Famous bugs of products, in small models"],
-    because: "they have only as much of a protocol as its bug needs.",
+    names: ["Known bugs of real systems, in small models"],
+    because: "they model only the part of a protocol that the bug needs.",
   },
   {
     names: [
@@ -203,7 +204,7 @@ export const leftOut: readonly {
       "zab-observers",
       "zab-reads",
     ],
-    because: "they are about one part of a protocol that is in the table.",
+    because: "they model one aspect of a protocol that is in the table.",
   },
   {
     names: [
@@ -214,11 +215,11 @@ export const leftOut: readonly {
       "sloppy-quorum",
       "kafka-durability",
     ],
-    because: "their models have no messages: several nodes take a step together.",
+    because: "their models have no messages, only atomic steps of several nodes.",
   },
   {
     names: ["oral-messages", "signed-messages", "ten-generals", "modular-redundancy"],
-    because: "they run in rounds, all nodes in step, for which the checker has no faults but lies.",
+    because: "they run in synchronous rounds, where the checker models only Byzantine faults.",
   },
   {
     names: [
@@ -229,35 +230,38 @@ export const leftOut: readonly {
       "eureka",
       "eureka-replication",
     ],
-    because: "nobody waits for the others, so that no node ever knows that all have heard it.",
+    because: "they are eventually consistent: no node ever knows that all have an update.",
   },
   {
     names: ["message-table", "transactional-messages"],
-    because: "one database decides alone, and the others only follow.",
+    because: "one database decides alone, and the other services only apply its decision.",
   },
-  { names: ["proof-of-work"], because: "no decision is final, since a longer chain undoes it." },
+  {
+    names: ["proof-of-work"],
+    because: "no decision is final, since a longer chain can revert it.",
+  },
   {
     names: ["fast-paxos"],
-    because: "its model ends once a value is chosen, and has nobody who learns that.",
+    because: "its model ends once a value is chosen, and has no learners.",
   },
   {
     names: ["kafka-isr"],
-    because: "where its controller stops, another one takes over, but not in the model.",
+    because: "its model leaves out the failover of the controller.",
   },
 ];
 
-/** The two configurations of one register, which `strategos compare cap-register` shows. */
+/** The CP and BASE configurations of a register, as `strategos compare cap-register` shows them. */
 export const capAndBase = {
   model: "cap-register",
   about:
-    "One register on two nodes. If they cannot reach each other, CP lets clients wait. BASE " +
-    "(basically available, soft state, eventually consistent) answers from one copy. The cut may " +
-    "last for ever; once it heals, the copies of BASE converge too (scenario cut-heals).",
+    "One register on two nodes. In a partition, CP blocks clients. BASE (basically available, " +
+    "soft state, eventually consistent) responds from one replica. The partition may last " +
+    "forever; once it heals, the BASE replicas converge too (scenario cut-heals).",
   properties: ["consistent", "available", "converges"],
   sides: [
-    { scenario: "no-cut", title: "CP, no cut" },
-    { scenario: "no-cut-either", title: "BASE, no cut" },
-    { scenario: "cut-keeps-consistency", title: "CP in a cut" },
-    { scenario: "cut-keeps-availability", title: "BASE in a cut" },
+    { scenario: "no-cut", title: "CP, connected" },
+    { scenario: "no-cut-either", title: "BASE, connected" },
+    { scenario: "cut-keeps-consistency", title: "CP, partitioned" },
+    { scenario: "cut-keeps-availability", title: "BASE, partitioned" },
   ],
 } as const;

@@ -1,6 +1,6 @@
 /**
- * The gallery: famous bugs that models of the catalogue reproduce, with the reports on them. Small
- * models that were written for it are in the folder `gallery`.
+ * The gallery: well-known bugs that built-in models reproduce, with their published reports. Small
+ * models written only for the gallery are in the folder `gallery`.
  */
 import type { FamousBug } from "./gallery/shared/famous-bug.ts";
 import { ofProducts } from "./gallery/shared/products.ts";
@@ -8,7 +8,7 @@ import { ofProtocols } from "./gallery/shared/protocols.ts";
 
 export type { FamousBug };
 
-/** In the order of their years. */
+/** All bugs of the gallery, sorted by year. */
 export const gallery: readonly FamousBug[] = [...ofProtocols, ...ofProducts].toSorted(
   (one, other) => one.year - other.year,
 );

@@ -1,4 +1,4 @@
-/** The catalogue of models, by what their protocols are for. */
+/** The catalogue of built-in models, grouped by the problem that they solve. */
 import type { Model } from "./language/protocol.ts";
 import messageTable from "./commit/message-table.ts";
 import presumedAbort from "./commit/presumed-abort.ts";
@@ -75,14 +75,14 @@ import tenGenerals from "./traitors/ten-generals.ts";
 import tendermint from "./traitors/tendermint.ts";
 
 export interface Group {
-  /** The use of its protocols, as a title. */
+  /** The title of the group: the problem that its protocols solve. */
   readonly purpose: string;
   readonly models: readonly Model[];
 }
 
 export const groups: readonly Group[] = [
   {
-    purpose: "Electing a leader",
+    purpose: "Leader election",
     models: [
       leLann,
       changRoberts,
@@ -98,7 +98,7 @@ export const groups: readonly Group[] = [
     ],
   },
   {
-    purpose: "Agreeing although some lie",
+    purpose: "Byzantine fault tolerance",
     models: [
       oralMessages,
       signedMessages,
@@ -112,7 +112,7 @@ export const groups: readonly Group[] = [
     ],
   },
   {
-    purpose: "Committing everywhere or nowhere",
+    purpose: "Atomic commit",
     models: [
       twoPhaseCommit,
       presumedAbort,
@@ -123,7 +123,7 @@ export const groups: readonly Group[] = [
     ],
   },
   {
-    purpose: "Agreeing on one value, or on one order",
+    purpose: "Consensus and atomic broadcast",
     models: [
       majorityWrite,
       paxos,
@@ -146,7 +146,7 @@ export const groups: readonly Group[] = [
     ],
   },
   {
-    purpose: "Copying data",
+    purpose: "Replication",
     models: [
       quorumRegister,
       sloppyQuorum,
@@ -163,7 +163,7 @@ export const groups: readonly Group[] = [
     ],
   },
   {
-    purpose: "Famous bugs of products, in small models",
+    purpose: "Known bugs of real systems, in small models",
     models: [
       ccfRollback,
       cockroachdbLease,
@@ -186,5 +186,5 @@ export const groups: readonly Group[] = [
   },
 ];
 
-/** Every model by which `strategos` can be asked for by name, in reading order. */
+/** All built-in models, in reading order. The command line accepts each by name. */
 export const catalogue: readonly Model[] = groups.flatMap(({ models }) => models);

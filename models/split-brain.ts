@@ -1,6 +1,6 @@
 /**
- * The elections of the catalogue, each with the nodes that lead in it: `strategos split-brain` asks
- * all of them who leads in a network that is cut in two.
+ * The elections that `strategos split-brain` checks for multiple leaders in a network partition,
+ * each with a predicate that identifies its leaders.
  */
 import type { Election } from "./language/protocol.ts";
 
@@ -15,25 +15,25 @@ const isIn =
 export const elections: readonly Election[] = [
   {
     model: "le-lann",
-    because: "An id has to come back to its node, and none does if the ring is cut.",
+    because: "A node wins only if its id travels the whole ring, which a partition prevents.",
     leads: { node: isIn("leader") },
     among: (nodes) => ({ parameters: { nodes }, network: "fifo" }),
   },
   {
     model: "chang-roberts",
-    because: "As in Le Lann's ring, no id comes back to its node.",
+    because: "As in Le Lann's algorithm, no id can travel the whole ring.",
     leads: { node: isIn("leader") },
     among: (nodes) => ({ parameters: { nodes } }),
   },
   {
     model: "token-ring-election",
-    because: "Nodes skip those they do not hear, so that each part closes a ring of its own.",
+    because: "Nodes skip unresponsive successors, so each side forms a separate ring.",
     leads: { node: followsItself },
     among: (nodes) => ({ parameters: { nodes }, silence: ["Silence"] }),
   },
   {
     model: "bully",
-    because: "Whoever hears no greater node leads, however few are left.",
+    because: "A node becomes leader if no node with a higher id responds; no quorum is needed.",
     leads: { node: followsItself },
     among: (nodes) => ({
       parameters: { nodes },
@@ -53,8 +53,8 @@ export const elections: readonly Election[] = [
   {
     model: "zen-discovery",
     because:
-      "With `minimum_master_nodes` = 1, the default, a node may lead alone. If the setting says " +
-      "a majority, nobody leads without one.",
+      "With `minimum_master_nodes` = 1, the default, a node can elect itself. If it is set to " +
+      "a majority, a minority cannot elect a master.",
     setting: "minimum_master_nodes = 1",
     leads: {
       node: ({ master }: { readonly master: string | null }, { self }: { readonly self: string }) =>
@@ -71,7 +71,7 @@ export const elections: readonly Election[] = [
     because: "A master needs the joins of a majority of all nodes.",
     leads: { node: isIn("master") },
     among: (nodes) => ({
-      // Five nodes have too many states in two terms.
+      // With five nodes, the state space of two terms is too large.
       parameters: { nodes, terms: nodes < 5 ? 2 : 1, values: 1 },
       network: "set",
       symmetric: true,

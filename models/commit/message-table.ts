@@ -1,22 +1,22 @@
 /**
- * A message table, or outbox, lets a service change its database and tell others of it without a
- * commit protocol. The message is written in the same transaction as the change, and a relay sends
- * it until the broker has it. The consumer remembers which messages have had their effect. Choose
- * it if others only have to follow, and the service has one database and can run a relay: any
- * broker will do, while `transactional-messages` needs one that asks back.
+ * Transactional outbox (message table): a service updates its database and notifies others without
+ * an atomic commit protocol. The message is written in the same transaction as the update, and a
+ * relay resends it until the broker has stored it. The consumer deduplicates messages by id. Use it
+ * if other services cannot reject the update, and the producer has one database and can run a
+ * relay. It works with any broker, whereas `transactional-messages` needs one that queries the
+ * producer.
  *
- * Source    Pritchett, "BASE: An Acid Alternative" (ACM Queue, 2008): a queue in the database of
- *           the sender (figure 5), and a table of applied updates (figures 6 and 7). The relay and
- *           the broker are those of Microsoft's guide ".NET Microservices", chapter "Subscribing to
+ * Source    Pritchett, "BASE: An Acid Alternative" (ACM Queue, 2008): a queue in the sender's
+ *           database (figure 5), and a table of applied updates (figures 6 and 7). The relay and
+ *           the broker follow Microsoft's guide ".NET Microservices", chapter "Subscribing to
  *           events", cited as "MS".
- * Network   delivers messages at any time, any number of times, and may lose some. A node may stop
- *           between two steps, or before all that a step sends has left, and starts again with its
- *           database.
- * Left out  A relay that is a process of its own. The acknowledgement of the consumer: the broker
- *           keeps its messages. The order in which messages arrive.
- * Claims    Articles often end with the relay, as if the table made a message arrive once. It makes
- *           it arrive at least once. Without the memory of the consumer, an order is shipped twice:
- *           `consumer-without-memory`.
+ * Network   may delay, duplicate and lose messages. A node may crash between two steps or partway
+ *           through the sends of a step, and restarts from its database.
+ * Left out  The relay as a separate process. Consumer acknowledgements: the broker retains its
+ *           messages. Message ordering.
+ * Claims    Articles often stop at the relay, as if the outbox gave exactly-once delivery. It gives
+ *           at-least-once delivery. Without deduplication in the consumer, an order is shipped
+ *           twice: `consumer-without-memory`.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -33,23 +33,23 @@ import {
   vocabulary,
 } from "../language/protocol.ts";
 
-/** The number of an order is also the id of the message about it. */
+/** An order number, which is also the id of the order's message. */
 const Order = int(1, "orders");
 const Orders = S.ReadonlySet(Order);
 type Orders = typeof Orders.Type;
 
 const Producer = S.Struct({
-  /** Whether a transaction runs that writes the next order and the message about it. */
+  /** Whether the transaction that writes the next order and its message is open. */
   open: S.Boolean,
-  /** The number of orders that are committed. */
+  /** The number of committed orders. */
   orders: int(0, "orders"),
-  /** The rows of the message table. */
+  /** The rows of the outbox table: messages that the broker has not acknowledged yet. */
   outbox: Orders,
 });
 
 const Consumer = S.Struct({
   seen: Orders,
-  /** The effect of a message is a parcel. For each order, one has left, or several. */
+  /** The number of parcels shipped for each order; 2 stands for two or more. */
   parcels: S.ReadonlyMap({ key: Order, value: int(1, 2) }),
 });
 
@@ -89,7 +89,7 @@ const producer = rules.producer({
   Begin: cite("figure 5", (node, _, { parameters }) =>
     !node.open && node.orders < parameters.orders ? become({ ...node, open: true }) : null,
   ),
-  // Both rows, or neither: this is one transaction of one database.
+  // The order row and the outbox row are written atomically, in one local transaction.
   Commit: cite("figure 5", ({ open, orders, outbox }) =>
     open ? become({ open: false, orders: orders + 1, outbox: add(outbox, orders + 1) }) : null,
   ),
@@ -97,7 +97,7 @@ const producer = rules.producer({
   Relay: cite("MS, figure 6-23", (node, _, { nodes }) =>
     node.outbox.size > 0 ? become(node, ...publish(node.outbox, nodes.broker)) : null,
   ),
-  // Until now the message may be nowhere else.
+  // The outbox row is deleted only after the broker's acknowledgement: it may be the only copy.
   Stored: cite("MS, figure 6-23", (node, { order }) =>
     node.outbox.has(order) ? become({ ...node, outbox: without(node.outbox, order) }) : null,
   ),
@@ -118,7 +118,7 @@ const ship = (parcels: (typeof Consumer.Type)["parcels"], order: number) =>
   put(parcels, order, parcels.has(order) ? 2 : 1);
 
 const consumer = rules.consumer({
-  // The effect and the memory of it are one transaction, too.
+  // The consumer ships the order and records the message id in one local transaction.
   Placed: cite("figure 7", ({ seen, parcels }, { order }) =>
     seen.has(order) ? null : become({ seen: add(seen, order), parcels: ship(parcels, order) }),
   ),
@@ -143,21 +143,21 @@ export default model({
   },
   rules: { producer, broker, consumer },
   properties: {
-    /** Every order that is committed has its effect in the end. */
+    /** Every committed order is eventually shipped. */
     "nothing-lost": leadsTo(
       world,
       ({ producer: [orders], consumer: [parcels] }) => parcels!.size < orders!,
       ({ producer: [orders], consumer: [parcels] }) => parcels!.size >= orders!,
     ),
-    /** Nobody hears of an order that is not committed. */
+    /** The broker never stores a message about an uncommitted order. */
     "no-ghosts": always(world, ({ producer: [orders], broker: [stored] }) =>
       [...stored!].every((order) => order <= orders!),
     ),
-    /** No order has its effect twice. */
+    /** No order is shipped twice. */
     "at-most-once": always(world, ({ consumer: [parcels] }) =>
       [...parcels!.values()].every((count) => count === 1),
     ),
-    /** There are orders, and all have had their effect. */
+    /** At least one order is committed, and all committed orders are shipped. */
     "all-delivered": sometimes(
       world,
       ({ producer: [orders], consumer: [parcels] }) => orders! > 0 && parcels!.size === orders,
@@ -173,7 +173,7 @@ export default model({
     },
   },
   bugs: {
-    /** The service commits the order, and then tells the broker itself: once, and from memory. */
+    /** The service commits the order, then publishes the message once, without an outbox. */
     "dual-write": {
       breaks: "nothing-lost",
       in: "two-orders",
@@ -192,7 +192,7 @@ export default model({
         },
       },
     },
-    /** The message leaves within the transaction, which may still be rolled back. */
+    /** The message is published inside the transaction, which may still be rolled back. */
     "publishes-before-the-commit": {
       breaks: "no-ghosts",
       in: "two-orders",
@@ -208,7 +208,9 @@ export default model({
         },
       },
     },
-    /** The relay deletes a row as soon as it has sent it, so that nobody can send it again. */
+    /**
+     * The relay deletes an outbox row right after sending it, so a lost message is never resent.
+     */
     "deletes-before-the-acknowledgement": {
       breaks: "nothing-lost",
       in: "two-orders",
@@ -222,7 +224,7 @@ export default model({
         },
       },
     },
-    /** A message that arrives again has its effect again. */
+    /** The consumer does not deduplicate: it processes a redelivered message again. */
     "consumer-without-memory": {
       breaks: "at-most-once",
       in: "two-orders",
@@ -233,7 +235,7 @@ export default model({
         },
       },
     },
-    /** An old message may arrive again after a new one, so that the last id is not enough. */
+    /** The consumer stores only the last message id, but an older message can be redelivered. */
     "remembers-the-last-message": {
       breaks: "at-most-once",
       in: "two-orders",
@@ -247,7 +249,7 @@ export default model({
         },
       },
     },
-    /** The ids are in a cache, and the effects in the database. */
+    /** The consumer keeps the ids of processed messages in a cache, which a restart clears. */
     "memory-ends-with-a-restart": {
       breaks: "at-most-once",
       in: "two-orders",

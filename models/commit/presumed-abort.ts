@@ -1,26 +1,26 @@
 /**
- * Presumed abort: two-phase commit as databases run it, with nodes that restart, with peers that
- * are asked, and with a coordinator that writes down nothing but its commits. It presumes that a
- * transaction of which the coordinator has no record was aborted. So one that forgets its commit at
- * the first acknowledgement lets another participant abort.
+ * Presumed abort: two-phase commit as databases implement it, with crash recovery, cooperative
+ * termination, and a coordinator that logs only commits. A transaction of which the coordinator has
+ * no record is presumed aborted. A coordinator that forgets a commit after the first
+ * acknowledgement therefore lets another participant abort.
  *
- * Source    Bernstein, Hadzilacos & Goodman, "Concurrency Control and Recovery in Database
- *           Systems" (1987), section 7.4: what is logged when, recovery, and the cooperative
- *           termination protocol; the conditions AC1 to AC5 are those of section 7.3. The
- *           presumption is that of Mohan, Lindsay & Obermarck, "Transaction Management in the R*
- *           Distributed Database Management System" (1986), cited as "R*".
- * Network   delivers every message in any order, after any time, any number of times: that covers
- *           whoever asks or tells again. A node may stop between two steps or in the middle of a
- *           broadcast, and start again with its log alone. A timer may expire at any moment.
- * Left out  Loss: a message that never arrives is as good as one that is late for ever. The answer
- *           of a peer that is uncertain itself, since nothing follows from it. Each record is
- *           forced in the step that needs it, before anything leaves; where the paper writes a
- *           record without forcing it, that saves time, and changes no outcome.
+ * Source    Bernstein, Hadzilacos & Goodman, "Concurrency Control and Recovery in Database Systems"
+ *           (1987), section 7.4: logging, recovery, and the cooperative termination protocol;
+ *           conditions AC1 to AC5 are from section 7.3. Presumed abort is from Mohan, Lindsay &
+ *           Obermarck, "Transaction Management in the R* Distributed Database Management System"
+ *           (1986), cited as "R*".
+ * Network   may delay, reorder and duplicate messages, which also covers retransmission. A node may
+ *           crash between two steps or in the middle of a broadcast, and restarts with only its
+ *           log. A timer may expire at any time.
+ * Left out  Message loss, which is equivalent to unbounded delay. The reply of a peer that is
+ *           itself uncertain, since it has no effect. Asynchronous log writes: every record is
+ *           synced in the step that needs it, before any message is sent. The paper's unforced
+ *           writes save time and change no outcome.
  *
- * It is often said that a coordinator that stops between two of its commits leaves the data
- * inconsistent. It does not: all that decide agree, and who is uncertain waits, until the
- * coordinator is back or a peer knows. Nor does any failure at all undo the transaction: once the
- * commit is in the log, it will happen.
+ * It is often said that a coordinator that crashes between two of its commit messages leaves the
+ * data inconsistent. It does not: all nodes that decide agree, and uncertain participants block
+ * until the coordinator recovers or a peer knows the decision. Nor does every failure abort the
+ * transaction: once the commit record is in the log, the transaction will commit.
  */
 import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
@@ -39,7 +39,7 @@ import {
 } from "../language/protocol.ts";
 
 const Coordinator = S.Struct({
-  /** `forgotten` is also the phase after a restart without a record: it presumes an abort. */
+  /** A coordinator that restarts without a log record is also in `forgotten`: it presumes abort. */
   phase: S.Literal("idle", "collecting", "committed", "aborted", "forgotten"),
   log: S.Literal("empty", "commit"),
   yes: S.ReadonlySet(NodeId),
@@ -47,7 +47,9 @@ const Coordinator = S.Struct({
 });
 
 const Participant = S.Struct({
-  /** `ready` is the uncertainty period: the log has its yes, and no decision. */
+  /**
+   * `ready` is the uncertainty period: the participant has logged its yes vote, but no decision.
+   */
   phase: S.Literal("working", "ready", "committed", "aborted"),
   log: S.Literal("empty", "yes", "commit", "abort"),
 });
@@ -83,7 +85,7 @@ const coordinator = rules.coordinator({
       ? become({ ...node, phase: "collecting" }, to(nodes.participant, "Prepare"))
       : null,
   ),
-  // The record is forced before the first commit is sent: this is the commit point.
+  // The commit point: the commit record is synced before the first `Commit` is sent.
   Yes: cite("7.4, step 3", (node, { from }, { nodes, quorum }) => {
     if (node.phase !== "collecting") return null;
     const yes = add(node.yes, from);
@@ -101,7 +103,7 @@ const coordinator = rules.coordinator({
       ? become({ ...blank, phase: "aborted" }, to(nodes.participant, "Abort"))
       : null,
   ),
-  // Once all have logged the commit, nobody will ask for the decision again.
+  // The coordinator may forget the transaction once all participants have logged the commit.
   Ack: cite("R*, presumed abort", (node, { from }, { nodes }) => {
     if (node.phase !== "committed") return null;
     const acknowledged = add(node.acknowledged, from);
@@ -124,7 +126,7 @@ const coordinator = rules.coordinator({
 });
 
 const participant = rules.participant({
-  // The yes is logged before it is sent. A participant that has aborted votes no.
+  // A yes vote is logged before it is sent. A participant that has aborted votes no.
   Prepare: cite("7.4, step 2", (node, { from }) =>
     match(node.phase)
       .with("working", () => become({ phase: "ready", log: "yes" }, to(from, "Yes")))
@@ -145,7 +147,7 @@ const participant = rules.participant({
       .with("committed", "aborted", () => null)
       .exhaustive(),
   ),
-  // An uncertain peer cannot help; one that has not voted aborts, and will never vote yes.
+  // An uncertain peer does not reply. A peer that has not voted aborts, and never votes yes.
   DecisionRequest: cite("7.4, cooperative termination", (node, { from }) =>
     match(node.phase)
       .with("ready", () => null)
@@ -161,7 +163,7 @@ const participant = rules.participant({
   GiveUp: cite("7.4, timeout in step 2", (node) =>
     node.phase === "working" ? become({ ...node, phase: "aborted" }) : null,
   ),
-  // Without a logged promise it aborts: its work is lost.
+  // Recovery: a participant that has logged neither a yes vote nor a commit aborts.
   Restart: cite("7.4, recovery", ({ log }, _, { nodes, peers }) =>
     match(log)
       .with("yes", () =>
@@ -216,7 +218,7 @@ export default model({
     },
   },
   properties: {
-    /** AC1: all decisions are equal, also the coordinator's and those of nodes that stop later. */
+    /** AC1: all nodes that decide reach the same decision, including nodes that crash later. */
     atomicity: always(phases, ({ coordinator, participant }) => {
       const reached = new Set([...coordinator, ...participant]);
       return !(reached.has("committed") && reached.has("aborted"));
@@ -240,9 +242,11 @@ export default model({
       ({ coordinator, participant, history: { unanimous, excused } }) =>
         !unanimous || excused || ![...coordinator, ...participant].includes("aborted"),
     ),
-    /** AC5: in the end, no live node is uncertain. */
+    /** AC5: at quiescence, no live participant is still uncertain. */
     "nobody-blocked": atQuiescence(standing, ({ participant }) => !participant.includes("ready")),
-    /** Cooperative termination: a node stays uncertain only if every live node is. */
+    /**
+     * Cooperative termination: a participant blocks only if all live participants are uncertain.
+     */
     "blocked-together": atQuiescence(
       standing,
       ({ participant }) =>
@@ -273,7 +277,7 @@ export default model({
       faults: { crash: 2, crashMidStep: 1, restart: 3 },
       expect: { verdict: "holds-within-bounds", states: 23_857, generated: 159_499, depth: 19 },
     },
-    /** With three participants, a coordinator may stop after one or two of its commits. */
+    /** With three participants, the coordinator can crash after one or two `Commit` messages. */
     "coordinator-restarts": {
       parameters: { participants: 3 },
       network: "set",

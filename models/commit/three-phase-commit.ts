@@ -1,21 +1,23 @@
 /**
- * Three-phase commit: between the votes and the commit, all are told that all have voted yes. So
- * those who survive the coordinator can end the transaction without it. That holds while a timeout
- * means a crash: where the network falls apart, one side commits, and the other aborts.
+ * Three-phase commit: a pre-commit phase informs all participants that all have voted yes, so the
+ * survivors can terminate the transaction if the coordinator crashes. This needs a perfect failure
+ * detector: in a network partition, one side commits and the other aborts.
  *
- * Source    Skeen, "Nonblocking Commit Protocols" (1981): the three-phase commit with a central
- *           site, cited as "3PC", and the termination protocol with a backup coordinator.
- * Network   delivers every message once, in any order; nodes may stop for ever. Each message of a
- *           broadcast leaves in a step of its own, so that a sender may stop between any two. As in
- *           the paper, failures are detected: a timeout tells that its peer has stopped, and that
- *           nothing from it is on its way. Three scenarios show what is lost without that.
- * Left out  Loss; recovery, where who comes back asks and may not decide alone; the election, as
- *           the survivors take over in their order, each watching the one who leads now.
+ * Source    Skeen, "Nonblocking Commit Protocols" (1981): central-site three-phase commit, cited as
+ *           "3PC", and the termination protocol with a backup coordinator.
+ * Network   delivers every message once, in any order; nodes may crash permanently. Each message of
+ *           a broadcast is sent in a separate step, so the sender may crash between any two. As in
+ *           the paper, failure detection is perfect: a timeout means that the peer has crashed and
+ *           that no message from it is in flight. Three scenarios drop this assumption.
+ * Left out  Message loss. Recovery, in which a restarted site must query the others and cannot
+ *           decide alone. The election of the backup: survivors take over in a fixed order, and
+ *           each monitors the current leader.
  *
- * It is often said that a participant that hears nothing commits if prepared, else aborts, and that
- * this fails only where an abort is lost. It also fails with perfect detectors and no loss, if the
- * coordinator stops in the middle of its PreCommit: in 12 actions, where the start, each send, each
- * receipt, the crash and both timeouts are one each; in 8, if a broadcast is one, crash included.
+ * It is often said that a participant that times out commits if it is prepared and otherwise
+ * aborts, and that this fails only if an abort is lost. It also fails with perfect failure
+ * detectors and no loss, if the coordinator crashes in the middle of its PreCommit broadcast. That
+ * takes 12 actions, counting the start, each send, each receipt, the crash and both timeouts; or 8,
+ * if a broadcast counts as one action, including a crash during it.
  */
 import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
@@ -35,22 +37,26 @@ import {
   type Outcome,
 } from "../language/protocol.ts";
 
-/** The states q, w, p, c and a of the paper. */
+/** The site states that Skeen calls q, w, p, c and a. */
 const Phase = S.Literal("initial", "waiting", "prepared", "committed", "aborted");
 
 const Coordinator = S.Struct({
   phase: Phase,
   /** Participants to which the message of this phase has not been sent yet. */
   untold: S.ReadonlySet(NodeId),
-  /** In `waiting`: voted yes. In `prepared`: acknowledged, or stopped. */
+  /**
+   * Participants that have voted yes (in `waiting`), or acknowledged or crashed (in `prepared`).
+   */
   heard: S.ReadonlySet(NodeId),
 });
 
 const Participant = S.Struct({
   phase: Phase,
-  /** The node that it obeys and monitors: the coordinator, then one backup after the other. */
+  /** The node that this participant follows and monitors: the coordinator, then each backup. */
   leader: NodeId,
-  /** Kept by a backup that leads: nodes still to be told, and nodes that have moved or stopped. */
+  /**
+   * Backup coordinator only: sites still to be notified, and sites that have replied or crashed.
+   */
   untold: S.ReadonlySet(NodeId),
   heard: S.ReadonlySet(NodeId),
 });
@@ -73,7 +79,7 @@ const { model, observe, rules, to } = vocabulary({
     },
     participant: {
       state: Participant,
-      ordered: "they take over in turn",
+      ordered: "participants become backup coordinator in a fixed order",
       receives: { CanCommit: {}, PreCommit: {}, Commit: {}, Abort: {}, Move, Moved: {} },
       timers: { PeerTimeout: { peer: NodeId } },
       requests: { Refuse: {}, Tell: { receiver: NodeId } },
@@ -101,7 +107,7 @@ type Site = Context<"coordinator" | "participant">;
 const enter = (phase: Phase, { nodes }: Site) =>
   become({ phase, untold: new Set(nodes.participant), heard: empty });
 
-/** Enters the next phase once all participants have been heard. */
+/** Records a participant's reply, and enters the next phase once all have replied. */
 const hear = (node: Coordinator, from: NodeId, context: Site): Outcome<Coordinator> => {
   const heard = add(node.heard, from);
   return heard.size < context.nodes.participant.length
@@ -127,7 +133,7 @@ const coordinator = rules.coordinator({
   Ack: cite("3PC, phase 3", (node, { from }, context) =>
     node.phase === "prepared" ? hear(node, from, context) : become(node),
   ),
-  // A missing vote counts as a no; a missing acknowledgement is not needed.
+  // A crashed participant counts as a no vote; its acknowledgement of PreCommit is not needed.
   ParticipantTimeout: cite("3PC, failures", (node, { peer }, context) => {
     if (!context.nodes.participant.includes(peer) || node.heard.has(peer)) return null;
     return match(node.phase)
@@ -138,7 +144,7 @@ const coordinator = rules.coordinator({
   }),
 });
 
-/** The nodes that would take over after a node, in order. */
+/** The sites that follow a site in the order of succession of backup coordinators. */
 const after = (one: NodeId, { nodes }: Site): readonly NodeId[] => {
   const line = [...nodes.coordinator, ...nodes.participant];
   return line.slice(line.indexOf(one) + 1);
@@ -146,13 +152,13 @@ const after = (one: NodeId, { nodes }: Site): readonly NodeId[] => {
 
 const successors = (site: Site): ReadonlySet<NodeId> => new Set(after(site.self, site));
 
-/** Adopts a decision; a leader announces it to its successors. */
+/** Adopts a decision. A backup coordinator also schedules its broadcast to its successors. */
 const decide = (node: Participant, phase: "committed" | "aborted", site: Site) => {
   const untold = node.leader === site.self ? successors(site) : empty;
   return become({ ...node, phase, untold, heard: empty });
 };
 
-/** The backup's second phase: decides once all survivors are in its phase. */
+/** Phase 2 of the backup coordinator: decides once all survivors have moved to its state. */
 const conclude = (node: Participant, site: Site): Outcome<Participant> => {
   const allMoved = after(site.self, site).every((id) => node.heard.has(id));
   return match(node.phase)
@@ -162,12 +168,12 @@ const conclude = (node: Participant, site: Site): Outcome<Participant> => {
     .exhaustive();
 };
 
-/** The backup's first phase: it asks all successors to move to its own phase. */
+/** Phase 1 of the backup coordinator: requests that all its successors move to its state. */
 const lead = (node: Participant, site: Site): Outcome<Participant> =>
   conclude({ ...node, leader: site.self, untold: successors(site), heard: empty }, site);
 
 const participant = rules.participant({
-  // A participant that has aborted, or obeys a backup, does not vote yes.
+  // A participant votes no if it has aborted or already follows a backup coordinator.
   CanCommit: cite("3PC, phase 1", (node, { from }) =>
     node.phase === "initial" && node.leader === from
       ? become({ ...node, phase: "waiting" }, to(from, "Yes"))
@@ -187,7 +193,7 @@ const participant = rules.participant({
   Refuse: cite("3PC, phase 1", (node) =>
     node.phase === "initial" ? become({ ...node, phase: "aborted" }) : null,
   ),
-  // A leader moves its successors to its own phase, or announces the decision to them.
+  // A backup coordinator sends a successor either its state to move to, or its decision.
   Tell: cite("termination, phase 1", (node, { receiver }) => {
     if (!node.untold.has(receiver)) return null;
     const next = { ...node, untold: without(node.untold, receiver) };
@@ -197,7 +203,7 @@ const participant = rules.participant({
       .with("committed", "aborted", (phase) => become(next, to(receiver, WORD[phase])))
       .exhaustive();
   }),
-  // The backup adopts the decision of a participant. A former leader is not obeyed.
+  // A site that has decided replies with its decision. A former backup coordinator is ignored.
   Move: cite("termination, phase 1", (node, { from, phase }, context) => {
     if (isFinal(node.phase)) return become(node, to(from, WORD[node.phase]));
     if (after(from, context).includes(node.leader)) return become(node);
@@ -244,7 +250,7 @@ const everyone = <T>(all: Readonly<Record<"coordinator" | "participant", readonl
 const start = { phase: "initial", untold: empty, heard: empty } as const;
 const perfect = ["ParticipantTimeout", "PeerTimeout"] as const;
 
-/** The folklore rule for sites that time out: commit if prepared, else abort. */
+/** The folklore timeout rule of three-phase commit: commit if prepared, otherwise abort. */
 const bareTimeouts = {
   breaks: "atomicity",
   rules: {
@@ -282,7 +288,7 @@ export default model({
     },
   },
   properties: {
-    /** All decisions are equal, also those of the coordinator and of nodes that stopped later. */
+    /** All nodes that decide reach the same decision, including nodes that crash later. */
     atomicity: always(phases, (seen) => {
       const reached = new Set(everyone(seen));
       return !(reached.has("committed") && reached.has("aborted"));
@@ -294,13 +300,13 @@ export default model({
     }),
     /** No node commits unless all have voted yes. */
     "validity-commit": always(phases, (all) => all.history || !everyone(all).includes("committed")),
-    /** The purpose of the third phase: in the end, every live node has decided. */
+    /** Nonblocking: at quiescence, every live node has decided. */
     "nobody-blocked": atQuiescence(standing, (seen) =>
       everyone(seen).every(({ phase, up }) => isFinal(phase) || !up),
     ),
     commits: sometimes(phases, (seen) => everyone(seen).every((phase) => phase === "committed")),
     aborts: sometimes(phases, (seen) => everyone(seen).every((phase) => phase === "aborted")),
-    /** The coordinator stops before anybody has decided. Two-phase commit blocks here. */
+    /** The participants commit after the coordinator crashed undecided. 2PC would block here. */
     "survivors-commit": sometimes(standing, ({ coordinator, participant }) => {
       const stopped = coordinator.some(({ phase, up }) => phase === "prepared" && !up);
       return stopped && participant.every(({ phase }) => phase === "committed");
@@ -325,28 +331,30 @@ export default model({
       faults: { crash: 2 },
       expect: { verdict: "holds-within-bounds", states: 472_903, generated: 1_376_776, depth: 42 },
     },
-    /** A partition is no crash: a perfect failure detector waits until it heals. */
+    /** A perfect failure detector does not fire in a partition, so sites wait until it heals. */
     "network-is-cut": {
       parameters: { participants: 2 },
       perfect,
       faults: { crash: { coordinator: 1 }, partition: 1 },
       expect: { verdict: "holds-within-bounds", states: 5_280, generated: 14_549, depth: 25 },
     },
-    /** Timeouts take a partition for a crash: the prepared side commits, the other aborts. */
+    /** Timeouts mistake a partition for a crash: the prepared side commits, the other aborts. */
     "network-falls-apart": {
       parameters: { participants: 2 },
       silence: perfect,
       faults: { partition: 1 },
       expect: { verdict: "violated", property: "atomicity", length: 14 },
     },
-    /** No node stops. False suspicions of participants alone keep agreement, but block others. */
+    /**
+     * No crashes. False suspicions by participants alone preserve atomicity, but cause blocking.
+     */
     "participants-suspect": {
       parameters: { participants: 2 },
       perfect,
       faults: { suspect: { PeerTimeout: 2 } },
       expect: { verdict: "violated", property: "nobody-blocked", length: 13 },
     },
-    /** No node stops. Both sides suspect each other falsely, as in a partition. */
+    /** No crashes. Coordinator and participants falsely suspect each other, as in a partition. */
     "both-sides-suspect": {
       parameters: { participants: 2 },
       perfect,

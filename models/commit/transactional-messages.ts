@@ -1,42 +1,43 @@
 /**
- * RocketMQ's transactional messages tell others of a change if, and only if, it is committed. The
- * broker first stores the message where no consumer sees it, as a half message. Once the database
- * has decided, the producer has it delivered or dropped; if the broker hears nothing, it asks.
- * Choose it if others only have to follow, and the broker can ask back: then the service needs
- * neither the table nor the relay of `message-table`.
+ * RocketMQ's transactional messages: a message is delivered if and only if the producer's local
+ * transaction commits. The broker first stores it as a half message, invisible to consumers. When
+ * the transaction ends, the producer commits or rolls back the message; if no outcome arrives, the
+ * broker checks back with the producer. Use it if other services cannot reject the update and the
+ * broker supports such checks: the producer then needs neither the outbox nor the relay of
+ * `message-table`.
  *
- * Source    Apache RocketMQ, docs/en/Design_Transaction.md, for the steps, cited by section. What
- *           becomes of a message that was checked too often is in its class
- *           `DefaultTransactionalMessageCheckListener`, and what a late commit does is in
- *           `EndTransactionProcessor`.
- * Network   delivers messages at any time, any number of times, and may lose some. A check arrives
- *           once at most. A node may stop between two steps, or before all that a step sends has
- *           left, and starts again with what is on its disk.
- * Left out  The answer that the outcome is not known yet, which changes nothing. Other producers of
- *           the group: the broker may ask them, too, and they know only what is in the database.
- *           Messages with a check immunity time of their own: after that time, the broker accepts
- *           an outcome only as the answer to a check.
- * Claims    Articles advise to answer a check with a rollback if the change is not in the database.
- *           It may not be there yet. Then the broker asks no more, and if the `End` of the commit
- *           is lost, so is the message (`rolls-back-what-is-not-there-yet`). The example
- *           in docs/en/Example_Transaction.md keeps outcomes in memory, and answers with a commit
- *           if it does not know one. So consumers hear of what was never committed
- *           (`commits-what-it-does-not-know`).
+ * Source    Apache RocketMQ, docs/en/Design_Transaction.md, cited by section. The class
+ *           `DefaultTransactionalMessageCheckListener` handles a message that exceeds the check
+ *           limit, and `EndTransactionProcessor` handles a late commit.
+ * Network   may delay, duplicate and lose messages. A check is delivered at most once. A node may
+ *           crash between two steps or partway through the sends of a step, and restarts from its
+ *           disk.
+ * Left out  The check response "unknown", which has no effect. Other producers of the group: the
+ *           broker may check with them too, and they know only what is in the database. Per-message
+ *           check immunity times, after which the broker accepts an outcome only in response to a
+ *           check.
+ * Claims    Articles advise responding to a check with a rollback if the update is not in the
+ *           database. But the transaction may still be running. The broker then stops checking, and
+ *           if the `End` of the commit is lost, so is the message
+ *           (`rolls-back-what-is-not-there-yet`). The example in docs/en/Example_Transaction.md
+ *           keeps outcomes in memory, and responds with a commit if it has none. Consumers then
+ *           receive messages of uncommitted transactions (`commits-what-it-does-not-know`).
  * Figures   By default a half message is checked when it is 6 seconds old, then every 30 seconds.
  *           After 15 checks it is discarded, that is, moved to the topic
- *           `TRANS_CHECK_MAXTIME_TOPIC`. BrokerConfig.java has these figures as
- *           `transactionTimeOut`, `transactionCheckInterval` and `transactionCheckMax`. So after 8
- *           minutes the broker asks no more. A transaction that commits later still has its message
- *           delivered, unless its `End` is lost: `slow-transaction` shows that with two checks.
- *           Without faults, a search written for this protocol alone found 66 states with two
- *           checks. `nothing-fails` has 67, since it begins before the half message is sent.
+ *           `TRANS_CHECK_MAXTIME_TOPIC`. These settings are `transactionTimeOut`,
+ *           `transactionCheckInterval` and `transactionCheckMax` in BrokerConfig.java. The broker
+ *           thus stops checking after 8 minutes. The message of a transaction that commits later is
+ *           still delivered, unless its `End` is lost: `slow-transaction` shows this with two
+ *           checks. Without faults, a separate search written for this protocol found 66 states
+ *           with two checks. `nothing-fails` has 67, since it starts before the half message is
+ *           sent.
  */
 import { Schema as S } from "@effect/schema";
 import { always, become, cite, int, leadsTo, sometimes, vocabulary } from "../language/protocol.ts";
 
 const Producer = S.Struct({
   phase: S.Literal("idle", "preparing", "running", "ended"),
-  /** Whether the change is in the database. */
+  /** Whether the producer's local transaction has committed. */
   committed: S.Boolean,
 });
 
@@ -64,7 +65,7 @@ const { model, observe, rules, to } = vocabulary({
       timers: { CheckInterval: {}, GiveUp: {}, Deliver: {} },
     },
     consumer: {
-      /** Counts the effects of the message: none, one, or several. */
+      /** The number of times the consumer has processed the message; 2 stands for two or more. */
       state: S.Struct({ effects: int(0, 2) }),
       durable: ["effects"],
       receives: { Message: {} },
@@ -80,7 +81,7 @@ const producer = rules.producer({
       ? become({ ...node, phase: "preparing" }, to(nodes.broker, "Half"))
       : null,
   ),
-  // The local transaction starts only now: from here on the broker will ask for its outcome.
+  // The local transaction starts only once the broker has stored the half message and can check it.
   Stored: cite("1.1, step 1.3", (node) =>
     node.phase === "preparing" ? become({ ...node, phase: "running" }) : null,
   ),
@@ -99,7 +100,7 @@ const producer = rules.producer({
       ? become(node, to(from, "End", { outcome: node.committed ? "commit" : "rollback" }))
       : become(node),
   ),
-  // The database has rolled back what was running.
+  // After a crash, the database has rolled back any transaction that was running.
   Restart: cite("1.1, step 2.2", (node) => become({ ...node, phase: "ended" })),
 });
 
@@ -131,7 +132,7 @@ const broker = rules.broker({
 });
 
 const consumer = rules.consumer({
-  // The message may arrive again, so that the consumer remembers it.
+  // The consumer is idempotent, since the message may be redelivered.
   Message: cite("Example_Transaction.md, 3.4", () => become({ effects: 1 })),
 });
 
@@ -159,9 +160,9 @@ export default model({
       outcome,
       ({ producer: [committed], broker: [message] }) => committed! || message !== "visible",
     ),
-    /** The message has its effect once, although it may arrive again. */
+    /** The consumer processes the message at most once, even if it is redelivered. */
     "at-most-once": always(outcome, ({ consumer: [effects] }) => effects! <= 1),
-    /** The message of a committed transaction has its effect in the end. */
+    /** The message of a committed transaction is eventually processed. */
     "nothing-lost": leadsTo(
       outcome,
       ({ producer: [committed] }) => committed!,
@@ -171,7 +172,7 @@ export default model({
     "rolls-back": sometimes(outcome, ({ broker: [message] }) => message === "rolled-back"),
   },
   scenarios: {
-    /** The local transaction ends before the broker has asked too often. */
+    /** The local transaction ends before the broker reaches its check limit. */
     "in-time": {
       parameters: { checks: 1 },
       network: { "*": "set", Check: "latest" },
@@ -179,7 +180,7 @@ export default model({
       limits: { GiveUp: 0 },
       expect: { verdict: "holds-within-bounds", states: 504, generated: 1_875, depth: 12 },
     },
-    /** Nobody stops, and nothing is lost: the broker asks only since the producer takes long. */
+    /** No crashes and no message loss: the broker checks only because the producer is slow. */
     "nothing-fails": {
       parameters: { checks: 2 },
       network: "latest",
@@ -197,8 +198,8 @@ export default model({
   },
   bugs: {
     /**
-     * The row is not there yet, and is taken for one that will never be. The broker asks no more,
-     * and the network loses the `End` that says commit.
+     * The producer responds to a check with a rollback while its transaction is still running. The
+     * broker stops checking, and the network loses the later `End` that reports the commit.
      */
     "rolls-back-what-is-not-there-yet": {
       breaks: "nothing-lost",
@@ -211,7 +212,7 @@ export default model({
         },
       },
     },
-    /** An outcome that is not in its memory is taken for a commit. */
+    /** The producer responds to a check with a commit if it has no record of the outcome. */
     "commits-what-it-does-not-know": {
       breaks: "no-ghosts",
       in: "in-time",
@@ -222,7 +223,7 @@ export default model({
         },
       },
     },
-    /** The change comes first. If the half message is lost, the broker has nothing to check. */
+    /** The producer commits first. If the half message is lost, the broker has nothing to check. */
     "commits-before-the-half-message": {
       breaks: "nothing-lost",
       in: "in-time",
@@ -236,7 +237,7 @@ export default model({
         },
       },
     },
-    /** A message that arrives again has its effect again. */
+    /** The consumer does not deduplicate: it processes a redelivered message again. */
     "consumer-without-memory": {
       breaks: "at-most-once",
       in: "in-time",

@@ -1,30 +1,32 @@
 /**
- * Try, confirm, cancel: services that share no database all pay, or none does. Each first reserves
- * its part, and commits that at once. Then a manager has all of them spend what they have reserved,
- * or give it back. A row in each database, the fence, keeps out calls that come late or twice. An
- * account begins with money for one payment, or without any: then its service refuses. Choose it
- * if any service may refuse, and all can reserve their part and give it back. Where others only
- * have to follow, a message is enough: `message-table` or `transactional-messages`.
+ * Try-Confirm-Cancel (TCC): an atomic payment across services that share no database. Each branch
+ * first reserves its amount in a local transaction. The transaction manager then confirms all
+ * reservations or cancels all of them. A fence row in each branch's database rejects late and
+ * duplicate calls. An account starts with funds for one payment, or with none, in which case its
+ * try fails. Use TCC if any service may reject the transaction and all can reserve and release
+ * resources. If other services cannot reject it, a message is enough: `message-table` or
+ * `transactional-messages`.
  *
  * Source    Zhu Jinjun, "Alibaba Seata Resolves Idempotence, Dangling, and Empty Rollback Issues in
  *           TCC Mode" (2022), and SpringFenceHandler.java of Apache Seata. Rules cite a section of
  *           the article, or a method of the code.
- * Network   delivers every call in any order, after any time, any number of times. One scenario
- *           loses calls instead, so that the manager has to repeat them.
- * Left out  Other transactions on the same accounts. Branches that crash: all they know is in their
- *           database, so that a crash only delays them. The deletion of old rows of the fence: it
- *           is safe once no try can be on its way any more.
+ * Network   may delay, reorder and duplicate calls. One scenario loses calls instead, so the
+ *           manager has to retry.
+ * Left out  Other transactions on the same accounts. Branch crashes: all state of a branch is in
+ *           its database, so a crash is only a delay. Garbage collection of fence rows, which is
+ *           safe once no try can still be in flight.
  * Claims    The article says that the fence solves its three problems "perfectly". But Seata
- *           deletes the row after it has refused a try. If a try arrives twice, nobody gives back
- *           what it has reserved: `refused-try-deletes-the-row`. The article also says that nobody
- *           is blocked, since there are no locks. But what is reserved stays so until the manager
- *           is back: `manager-stays-down`. Another article calls this a two-phase commit of
- *           applications. It decides like one, but a payment that is half done can be seen:
- *           `half-paid`.
- * Figures   A search written for this protocol alone found 85 states with one branch and one copy
- *           of a call, and 307 with two copies; test/reference/try-confirm-cancel.ts has them, too.
- *           It numbers copies, so that what is left of a call and its copy are two states. Here
- *           equal calls are one, and `one-branch` has 21 states with any number of copies.
+ *           deletes the fence row after rejecting a try. If a try is delivered twice, its
+ *           reservation is never released: `refused-try-deletes-the-row`. The article also says
+ *           that TCC does not block, since it takes no locks. But reservations are held until the
+ *           manager recovers: `manager-stays-down`. Another article calls TCC an application-level
+ *           two-phase commit. It decides like one, but has no isolation, so a partial payment is
+ *           visible: `half-paid`.
+ * Figures   A separate search written for this protocol found 85 states with one branch and one
+ *           duplicate of a call, and 307 with two; test/reference/try-confirm-cancel.ts reproduces
+ *           both. That search numbers duplicates, so states differ in whether a call or its
+ *           duplicate is still in flight. Here equal calls are identical, and `one-branch` has 21
+ *           states with any number of duplicates.
  */
 import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
@@ -45,11 +47,11 @@ import {
 
 const Manager = S.Struct({
   phase: S.Literal("idle", "trying", "confirming", "cancelling", "confirmed", "cancelled"),
-  /** Branches that have done what this phase asks of them. */
+  /** Branches that have acknowledged the try, confirm or cancel of the current phase. */
   done: S.ReadonlySet(NodeId),
 });
 
-/** An account, and the row of the transaction in the fence: one database commits both together. */
+/** A TCC branch: an account and the transaction's fence row, which are updated atomically. */
 const Branch = S.Struct({
   available: int(0, 3),
   reserved: int(0, 1),
@@ -142,8 +144,8 @@ const release = (node: Branch): Branch => ({
 });
 
 const branch = rules.branch({
-  // The key of the row is unique, so a try fails if the fence has one. A try that finds no money
-  // leaves no row, since its local transaction is undone.
+  // The fence row has a unique key, so a try fails if the row exists. A try with insufficient funds
+  // leaves no row, since its local transaction is rolled back.
   Try: cite("prepareFence", (node, { from }) =>
     node.fence === "none" ? reserve(node, from) : null,
   ),
@@ -154,7 +156,7 @@ const branch = rules.branch({
       .with("none", "rollbacked", "suspended", () => null)
       .exhaustive(),
   ),
-  // There may be nothing to cancel yet. The row keeps out a try that comes later.
+  // Empty rollback: a cancel may overtake its try. The `suspended` row rejects the late try.
   Cancel: cite("rollbackFence", (node, { from }) =>
     match(node.fence)
       .with("none", () => become({ ...node, fence: "suspended" }, to(from, "Done")))
@@ -189,7 +191,7 @@ export default model({
   },
   rules: { manager, branch },
   properties: {
-    /** In each account, what is available, reserved and spent always adds up to the same. */
+    /** In each account, the sum of available, reserved and spent money never changes. */
     conserved: alwaysStep(totals, (before, after) =>
       before.branch.every((total, at) => total === after.branch[at]),
     ),
@@ -200,25 +202,28 @@ export default model({
         !branch.includes("committed") ||
         !(branch.includes("rollbacked") || branch.includes("suspended")),
     ),
-    /** A transaction ends when all have paid, or when nothing is spent or reserved any more. */
+    /**
+     * All branches have paid in a confirmed transaction; a cancelled one leaves no money spent or
+     * reserved.
+     */
     final: always(accounts, ({ manager: [phase], branch }) => {
       if (phase === "confirmed") return branch.every(({ spent }) => spent === 1);
       return phase !== "cancelled" || branch.every(({ reserved, spent }) => reserved + spent === 0);
     }),
-    /** Money does not stay reserved: it is spent or given back. */
+    /** Reserved money is eventually spent or released. */
     "nothing-stays-reserved": infinitelyOften(accounts, ({ branch }) =>
       branch.every(({ reserved }) => reserved === 0),
     ),
-    /** Every transaction that has begun is confirmed or cancelled by all. */
+    /** Every transaction that starts is eventually confirmed or cancelled by all branches. */
     ends: leadsTo(
       accounts,
       ({ manager }) => manager.includes("trying"),
       ({ manager: [phase] }) => phase === "confirmed" || phase === "cancelled",
     ),
     confirms: sometimes(accounts, ({ manager: [phase] }) => phase === "confirmed"),
-    /** A branch has cancelled what it had never reserved. */
+    /** Empty rollback: a branch cancels without having reserved anything. */
     "cancels-nothing": sometimes(fences, ({ branch }) => branch.includes("suspended")),
-    /** Somebody who reads both accounts may find that one has paid, and the other has not yet. */
+    /** No isolation: a reader of both accounts can see that one has paid and the other has not. */
     "half-paid": sometimes(
       accounts,
       ({ branch }) =>
@@ -226,7 +231,7 @@ export default model({
     ),
   },
   scenarios: {
-    /** The manager may stop in the middle of its calls, and start again with its phase alone. */
+    /** The manager may crash in the middle of a broadcast, and restarts with only its phase. */
     "two-branches": {
       parameters: { branches: 2 },
       network: "set",
@@ -246,7 +251,9 @@ export default model({
       outOfReach: ["half-paid"],
       expect: { verdict: "holds-within-bounds", states: 183, generated: 411, depth: 12 },
     },
-    /** No branch may decide alone, since another one may have been told to confirm. */
+    /**
+     * Branches block while the manager is down, since another branch may have received a confirm.
+     */
     "manager-stays-down": {
       parameters: { branches: 2 },
       network: "set",
@@ -255,14 +262,16 @@ export default model({
     },
   },
   bugs: {
-    /** A cancel that overtakes its try gives back what was never reserved. */
+    /** A cancel that overtakes its try releases money that was never reserved. */
     "no-fence": {
       breaks: "conserved",
       in: "one-branch",
       length: 3,
       rules: { branch: { Cancel: (node, { from }) => become(release(node), to(from, "Done")) } },
     },
-    /** Nothing keeps out the try that comes after its cancel, and nobody cancels it again. */
+    /**
+     * An empty rollback writes no fence row, so a late try reserves money that is never released.
+     */
     "empty-cancel-leaves-no-row": {
       breaks: "final",
       in: "one-branch",
@@ -298,7 +307,7 @@ export default model({
         },
       },
     },
-    /** Seata does so whatever the row says. Here it was the row of what the first try reserved. */
+    /** Like Seata, a rejected try deletes the fence row in any status, here the first try's row. */
     "refused-try-deletes-the-row": {
       breaks: "final",
       in: "one-branch",
@@ -316,7 +325,9 @@ export default model({
       length: 4,
       rules: { manager: { Retry: () => null } },
     },
-    /** It begins anew after a crash, and calls of both attempts are on their way. */
+    /**
+     * The manager starts over after a crash, while calls of its first attempt are still in flight.
+     */
     "manager-forgets": {
       breaks: "atomic",
       in: "two-branches",

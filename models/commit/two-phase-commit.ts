@@ -1,18 +1,18 @@
 /**
- * Two-phase commit: every participant commits, or none does; and if the coordinator stops at the
- * wrong moment, those that voted yes can only wait. The coordinator asks all for their votes, and
- * commits if everybody has said yes. The scenario `coordinator-crashes` finds a wait without end
- * after five steps.
+ * Two-phase commit: all participants commit or none does, but those that voted yes block if the
+ * coordinator crashes before announcing its decision. The coordinator collects a vote from every
+ * participant, and commits if all are yes. The scenario `coordinator-crashes` reaches a blocked
+ * state in five steps.
  *
- * Source    Bernstein, Hadzilacos & Goodman, "Concurrency Control and Recovery in Database
- *           Systems" (1987), section 7.4; its conditions AC1 to AC5 are those of section 7.3.
- * Network   delivers every message once, in any order, after any time; nodes may stop for ever. A
- *           timer may expire at any moment, whether or not the peer it waits for is alive.
- * Left out  Loss, and a crash between two sends of one broadcast: for agreement, a message that was
- *           never sent is as good as one that is late for ever. Recovery and the cooperative
- *           termination protocol: who is uncertain waits. A vote of the coordinator's own. An
- *           abort goes to all participants, and not only to those whose yes has arrived: another
- *           yes may be on its way.
+ * Source    Bernstein, Hadzilacos & Goodman, "Concurrency Control and Recovery in Database Systems"
+ *           (1987), section 7.4; conditions AC1 to AC5 are from section 7.3.
+ * Network   delivers every message once, in any order, with any delay; nodes may crash permanently.
+ *           A timer may expire at any time, whether or not the awaited peer is alive.
+ * Left out  Message loss, and crashes in the middle of a broadcast: for agreement, an unsent
+ *           message is equivalent to one that is delayed forever. Recovery and the cooperative
+ *           termination protocol: an uncertain participant blocks. The coordinator's own vote. An
+ *           abort goes to all participants, not only to those whose yes vote has arrived, since
+ *           another yes vote may be in flight.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -36,7 +36,9 @@ const Coordinator = S.Struct({
 });
 
 const Participant = S.Struct({
-  /** `prepared` is the uncertainty period: it has voted yes, and must obey either decision. */
+  /**
+   * `prepared` is the uncertainty period: the participant has voted yes and awaits the decision.
+   */
   phase: S.Literal("working", "asked", "prepared", "committed", "aborted"),
   vote: S.Literal("none", "yes", "no"),
 });
@@ -111,7 +113,7 @@ const participant = rules.participant({
   Abort: cite("7.4, step 4", (node, { from }) =>
     node.phase === "committed" ? null : become({ ...node, phase: "aborted" }, to(from, "Ack")),
   ),
-  // A prepared participant must wait: the others may have committed, and it cannot ask them.
+  // A prepared participant cannot abort on a timeout: the others may have committed.
   CoordinatorTimeout: cite("7.4, timeout in step 2", (node) =>
     node.phase === "working" ? become({ ...node, phase: "aborted" }) : null,
   ),
@@ -145,7 +147,7 @@ export default model({
   rules: { coordinator, participant },
   quorum: (yes, participants) => yes.size === participants.length,
   properties: {
-    /** AC1: all decisions are equal, also the coordinator's and those of nodes that stop later. */
+    /** AC1: all nodes that decide reach the same decision, including nodes that crash later. */
     atomicity: always(phases, ({ coordinator, participant }) => {
       const reached = new Set([...coordinator, ...participant]);
       return !(reached.has("committed") && reached.has("aborted"));
@@ -167,11 +169,11 @@ export default model({
     aborts: sometimes(phases, ({ coordinator, participant }) =>
       [...coordinator, ...participant].every((phase) => phase === "aborted"),
     ),
-    /** In the end, no live node waits for a decision after its yes (AC5 without recovery). */
+    /** At quiescence, no live participant is still uncertain (AC5 without recovery). */
     "nobody-blocked": atQuiescence(waiting, ({ participant }) =>
       participant.every(({ phase, up }) => phase !== "prepared" || !up),
     ),
-    /** A participant that has voted yes hears of a decision, unless it stops. */
+    /** A participant that has voted yes eventually learns the decision, unless it crashes. */
     "learns-the-decision": leadsTo(
       waiting,
       ({ participant }) => participant.some(({ phase, up }) => phase === "prepared" && up),
@@ -193,7 +195,7 @@ export default model({
       faults: { crash: { coordinator: 1 } },
       expect: { verdict: "violated", property: "nobody-blocked", length: 5 },
     },
-    /** Every message may arrive again: a vote must not be counted twice. */
+    /** Messages may be duplicated, so the coordinator must not count a vote twice. */
     "messages-repeat": {
       parameters: { participants: 2 },
       network: "set",

@@ -1,13 +1,13 @@
 /**
- * Paxos without a leader: two proposers overtake each other, and nothing is ever chosen. Before it
- * proposes, each has the acceptors promise to ignore lower numbers, and so stops the other, again
- * and again. It ends where the others leave it to one of them.
+ * Dueling proposers: Paxos without a leader can livelock, so that no value is ever chosen. Each
+ * proposer's phase 1 makes the acceptors promise to ignore lower proposal numbers, which preempts
+ * the other proposer, indefinitely. A single distinguished proposer restores progress.
  *
  * Source    Lamport, "Paxos Made Simple" (2001), section 2.4.
- * Network   delivers the newest message on each link; an older one on its way may be lost.
- * Left out  Numbers: each attempt takes a greater one than any before, so that the acceptors follow
- *           the proposer that came last. A majority of acceptors acts as one. What is proposed
- *           makes no difference here; `paxos` has all of that.
+ * Network   delivers the newest message on each link; an older one in flight may be lost.
+ * Left out  Proposal numbers: each attempt uses a higher one than any before, so the acceptors
+ *           follow the latest proposer. Individual acceptors: one node represents a majority.
+ *           Values, which do not affect progress. The model `paxos` has all of these.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -23,7 +23,7 @@ import {
 
 const Proposer = S.Struct({ phase: S.Literal("idle", "preparing", "proposing", "done") });
 const Acceptors = S.Struct({
-  /** The proposer with the greatest number so far. */
+  /** The proposer with the highest proposal number so far. */
   promised: S.NullOr(NodeId),
   chosen: S.NullOr(NodeId),
 });
@@ -51,7 +51,7 @@ const proposer = rules.proposer({
   ),
   Answer: cite("2.2 and 2.4", ({ phase }, { is }, { nodes }) => {
     if (is === "acceptance") return become({ phase: "done" });
-    // Who is refused tries again, with a greater number.
+    // A rejected proposer retries with a higher proposal number.
     if (is === "refusal")
       return become({ phase: "preparing" }, to(nodes.acceptors, "Ask", { for: "promise" }));
     return phase === "preparing"
@@ -83,17 +83,17 @@ export default model({
   },
   rules: { proposer, acceptors },
   properties: {
-    /** Nobody takes for done what is not chosen. */
+    /** A proposer finishes only after a value is chosen. */
     honest: always(
       phases,
       ({ proposer, acceptors }) => !proposer.includes("done") || !acceptors.includes(null),
     ),
-    /** In the end something is chosen. */
+    /** A value is eventually chosen. */
     chooses: eventually(chosen, ({ acceptors }) => !acceptors.includes(null)),
     "somebody-is-done": sometimes(phases, ({ proposer }) => proposer.includes("done")),
   },
   scenarios: {
-    /** The others leave it to one of them. */
+    /** Only one of the proposers issues proposals. */
     "a-distinguished-proposer": {
       parameters: { proposers: 2 },
       network: "latest",
@@ -109,7 +109,7 @@ export default model({
     },
   },
   bugs: {
-    /** It waits for an answer that never comes. */
+    /** The acceptors do not respond to an accept request, so the proposer waits forever. */
     "does-not-refuse": {
       breaks: "chooses",
       in: "a-distinguished-proposer",

@@ -1,12 +1,12 @@
 /**
- * Fast Paxos: clients write to the acceptors themselves, and a value is chosen one message earlier.
- * If two clients collide, a coordinator asks the acceptors, and settles it. That takes larger
- * quorums than Paxos: with majorities, two values can be chosen.
+ * Fast Paxos: clients send values directly to the acceptors, which saves one message delay. If two
+ * clients collide, a coordinator recovers with a classic round. Fast rounds need larger quorums
+ * than Paxos: with majorities, two values can be chosen.
  *
  * Source    Lamport, "Fast Paxos" (2006).
- * Network   may deliver any message again and again, in any order, or never.
- * Left out  Crashes, and learners: acceptors write and tell as in `paxos`. The first message of the
- *           fast ballot, by which a coordinator allows any value: it was sent long ago.
+ * Network   may lose, duplicate and reorder messages.
+ * Left out  Crashes and learners, which work as in `paxos`. The coordinator's "any" message that
+ *           opens the fast round: it is assumed to have been delivered.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -23,18 +23,20 @@ import {
 import { holds } from "./shared/expected.ts";
 import { chosenBy, isSame, latest, Proposal, rank, Vote } from "./shared/proposals.ts";
 
-/** The fast ballot, in which acceptors take the first value that any client sends. */
+/**
+ * The ballot of the fast round, in which an acceptor accepts the first client value it receives.
+ */
 const FAST = 1;
 const Ballot = int(2, "ballots");
-/** The rank of the client that asks for it. */
+/** A proposed value: the 1-based index of the client that proposes it. */
 const Value = int(1, "clients");
 const Promised = S.Struct({ by: NodeId, accepted: S.NullOr(Proposal) });
 
 const Coordinator = S.Struct({
   phase: S.Literal("idle", "preparing", "proposing"),
-  /** The last one that it has used; 0: none. */
+  /** The last ballot that this coordinator has used; 0 if none. */
   ballot: int(0, "ballots"),
-  /** The first that a client has asked for; 0: none. */
+  /** The first value that this coordinator has received from a client; 0 if none. */
   value: int(0, "clients"),
   promises: S.ReadonlySet(Promised),
 });
@@ -43,13 +45,13 @@ type Coordinator = typeof Coordinator.Type;
 const Parameters = S.Struct({
   clients: int(1, 3),
   coordinators: int(1, 2),
-  /** The acceptors. */
+  /** The number of acceptors. */
   nodes: int(1, 5),
-  /** The first one is fast; coordinators take turns with the others. */
+  /** The number of ballots. The first is fast; the coordinators use the others in rotation. */
   ballots: int(1, 5),
-  /** Acceptors that choose a value in the fast ballot. */
+  /** The size of a fast quorum: the acceptors needed to choose a value in the fast round. */
   fast: int(1, "nodes"),
-  /** Acceptors that choose a value in another ballot, and that a coordinator asks first. */
+  /** The size of a classic quorum, for both phases of a classic round. */
   classic: int(1, "nodes"),
 });
 type Parameters = typeof Parameters.Type;
@@ -60,12 +62,12 @@ const { model, observe, rules, to } = vocabulary({
   roles: {
     client: {
       state: S.Struct({}),
-      ordered: "the rank of a client decides its value",
+      ordered: "a client's index determines its value",
       requests: { Ask: {} },
     },
     coordinator: {
       state: Coordinator,
-      ordered: "the rank of a coordinator decides its ballots",
+      ordered: "a coordinator's index determines its ballots",
       receives: {
         Request: { value: Value },
         Promise: { ballot: Ballot, accepted: S.NullOr(Proposal) },
@@ -86,8 +88,8 @@ const { model, observe, rules, to } = vocabulary({
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * The value that a coordinator has to propose, since no other one can have been chosen. In the fast
- * ballot, the acceptors that it does not hear may have voted like any that it hears.
+ * The value that a coordinator must propose because it may have been chosen; undefined if any value
+ * is safe. In the fast round, acceptors outside the phase 1 quorum may have voted for any value.
  */
 const bound = (promises: Coordinator["promises"], { clients, nodes, fast }: Parameters) => {
   const accepted = [...promises].flatMap((promise) => promise.accepted ?? []);
@@ -183,7 +185,7 @@ const takesAnyVote: (typeof coordinator)["Promise"] = (node, event, context) => 
       )
     : outcome;
 };
-/** Compares with a quorum what the promises tell, as if nobody else had voted. */
+/** Bug: the coordinator assumes that acceptors outside its phase 1 quorum have not voted. */
 const forgetsTheSilent: (typeof coordinator)["Promise"] = (node, event, context) =>
   coordinator.Promise(node, event, {
     ...context,
@@ -201,7 +203,7 @@ export default model({
     coordinator: coordinators,
     acceptor: nodes,
   }),
-  /** A classic quorum has to meet what two fast ones share, and any other classic one. */
+  /** A classic quorum must intersect any two fast quorums jointly, and any other classic quorum. */
   predicts: ({ nodes, ballots, fast, classic }) => {
     const [isFirst, isOnly] = [ballots === FAST, ballots <= FAST + 1];
     const meets = 2 * fast + classic > 2 * nodes && (isOnly || 2 * classic > nodes);
@@ -261,7 +263,9 @@ export default model({
       parameters: { ...two, coordinators: 2 },
       expect: holds(31_725),
     },
-    /** Two majorities may share one acceptor only, and a coordinator need not hear of it. */
+    /**
+     * Fast quorums are majorities: two may share only one acceptor, which the coordinator misses.
+     */
     majorities: {
       ...three,
       parameters: { ...two, fast: 2 },

@@ -1,12 +1,12 @@
 /**
  * Majority write: a value counts as stored once a majority of nodes has acknowledged it. Several
- * clients try to agree in this way. What each variant lacks leads to the next one, and in the end
- * to the model `paxos`.
+ * clients try to reach consensus this way. The flaw of each variant motivates the next one, and
+ * finally the model `paxos`.
  *
- * Source    Lamport, "Paxos Made Simple" (2001), section 2.2, which begins with such tries.
- * Network   delivers every message at most once, in any order. Nobody crashes.
- * Left out  Rounds: a client tries once. With numbered rounds, and nodes that promise to ignore
- *           older ones, this is Paxos.
+ * Source    Lamport, "Paxos Made Simple" (2001), section 2.2, which starts from such attempts.
+ * Network   delivers every message at most once, in any order. No node crashes.
+ * Left out  Retries: a client makes one attempt. With numbered rounds, and nodes that promise to
+ *           ignore older ones, this becomes Paxos.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -23,12 +23,12 @@ import {
 } from "../language/protocol.ts";
 import { rank } from "./shared/proposals.ts";
 
-/** The rank of the client that proposes it. */
+/** A proposed value: the 1-based index of the client that proposes it. */
 const Value = int(1, "clients");
 
 const Client = S.Struct({
   phase: S.Literal("idle", "reading", "writing", "stored", "yielded"),
-  /** Nodes that have answered in this phase. */
+  /** Nodes that have replied in the client's current phase. */
   answers: S.ReadonlySet(NodeId),
 });
 
@@ -36,9 +36,9 @@ const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
     clients: int(1, 3),
     nodes: int(1, 5),
-    /** Whether a node keeps the first value that it hears, or takes each new one. */
+    /** Whether a node keeps the first value that it receives, instead of overwriting it. */
     keeps: S.Boolean,
-    /** Whether a client asks a majority first, and writes only if that knows no value. */
+    /** Whether a client first reads from a majority, and writes only if it finds no value. */
     asks: S.Boolean,
   }),
   roles: {
@@ -46,7 +46,7 @@ const { model, observe, rules, to } = vocabulary({
       state: Client,
       receives: { Holds: { value: S.NullOr(Value) }, Written: {} },
       requests: { Propose: {} },
-      ordered: "the value of a client is its rank",
+      ordered: "a client's index determines its value",
     },
     node: {
       state: S.Struct({ value: S.NullOr(Value) }),
@@ -105,29 +105,31 @@ export default model({
   },
   rules: { client, node },
   properties: {
-    /** No two clients are both told that their value is the one. */
+    /** At most one client has its value acknowledged by a majority. */
     agreement: always(phases, ({ client }) => client.filter(isStored).length <= 1),
-    /** One of the clients gets its value stored in the end. */
+    /** At quiescence, some client's value is stored. */
     decides: atQuiescence(phases, ({ client }) => client.some(isStored)),
     stores: sometimes(phases, ({ client }) => client.some(isStored)),
   },
   scenarios: {
-    /** Both clients are told that their value is stored. So nodes have to refuse. */
+    /** Nodes overwrite their value, so both clients get a majority of acknowledgements. */
     "nodes-overwrite": {
       parameters: { clients: 2, nodes: 3, keeps: false, asks: false },
       expect: { verdict: "violated", property: "agreement", length: 10 },
     },
-    /** Safe, since two majorities share a node. Two clients cannot block three nodes. */
+    /** Safe, since any two majorities intersect. Two clients cannot split three nodes evenly. */
     "nodes-keep": {
       parameters: { clients: 2, nodes: 3, keeps: true, asks: false },
       expect: { verdict: "holds-within-bounds", states: 176 },
     },
-    /** Each of three clients has one node, and nobody will ever have more. */
+    /** A split vote: each of three clients gets one node, so none ever gets a majority. */
     "three-ways": {
       parameters: { clients: 3, nodes: 3, keeps: true, asks: false },
       expect: { verdict: "violated", property: "decides", length: 9 },
     },
-    /** Both see that nothing is stored, and then both write: a read keeps nobody from writing. */
+    /**
+     * Both clients read that no value is stored, then both write: a read does not block writers.
+     */
     "read-before-write": {
       parameters: { clients: 2, nodes: 3, keeps: false, asks: true },
       expect: { verdict: "violated", property: "agreement", length: 18 },
@@ -137,8 +139,8 @@ export default model({
       expect: { verdict: "holds-within-bounds", states: 35_505 },
     },
     /**
-     * Three clients still block each other. Paxos numbers the tries: a later one may replace what
-     * an earlier one has written, unless a majority has it.
+     * Reading first does not prevent a split vote among three clients. Paxos numbers the attempts,
+     * so that a later one can overwrite an earlier value unless a majority has accepted it.
      */
     "three-ways-again": {
       parameters: { clients: 3, nodes: 3, keeps: true, asks: true },

@@ -1,19 +1,21 @@
 /**
- * Replication of MongoDB since version 3.2, which calls it protocol version 1. It is Raft, but
- * servers fetch the log themselves, from any other server, and tell each other how much of it is
- * committed. An entry that a majority has may still be lost if its term is not that of the leader.
+ * MongoDB replication since version 3.2, called protocol version 1. It is a pull-based Raft: a
+ * server fetches the log from any other server, and servers gossip the commit point. An entry on a
+ * majority can still be rolled back if it is not from the leader's term.
  *
- * Source    MongoDB, "RaftMongo.tla" (2019), the specification of its developers; sections are the
- *           names of its actions.
- * Network   none. Each step is taken by the servers that it needs, and nobody else hears of it.
- * Left out  The inside of a step, as in `raft-atomic`. Priorities, which `mongodb-takeover` has.
- *           Crashes: a server that hears nothing for a while is as good as one that is down.
- * Claims    All servers learn what is committed. That needs more than that each goes on: two of
- *           them may hand an old entry to and fro for ever, as in `in-circles`. The specification
- *           rules it out by strong fairness; here it is gone if followers fetch from leaders only.
- * Figures   The specification has 371,368 distinct states with three servers, and terms and logs
- *           up to 3. So has `published-bounds`. There it writes, fetches and commits several
- *           entries in one step, too; here that takes several steps, which lead to the same states.
+ * Source    MongoDB, "RaftMongo.tla" (2019), the developers' specification; rules cite its actions.
+ * Network   none. Each step is atomic across the servers involved, and invisible to the others.
+ * Left out  Interleavings within a step, as in `raft-atomic`. Priorities, which are in
+ *           `mongodb-takeover`. Crashes: a server that takes no steps for a while is equivalent to
+ *           one that is down.
+ * Claims    All servers eventually learn the commit point. Weak fairness does not ensure this: two
+ *           servers can fetch and roll back a stale entry forever, as in `in-circles`. The
+ *           specification excludes that by strong fairness; here it disappears if followers fetch
+ *           only from leaders.
+ * Figures   The specification has 371,368 distinct states with three servers, and terms and log
+ *           lengths up to 3. So does `published-bounds`. The specification can also write, fetch
+ *           and commit several entries in one step; here that takes several steps, which reach the
+ *           same states.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -35,16 +37,16 @@ import { areQuorum, elect, isElectable, together } from "./shared/atomic.ts";
 import { holds } from "./shared/expected.ts";
 import { isDistinct } from "./shared/promises.ts";
 
-/** The place of an entry in the logs. */
+/** An optime: the term and index that identify a log entry. */
 const Point = S.Struct({ term: int(0, 9), index: int(0, 9) });
 type Point = typeof Point.Type;
 
 const Server = S.Struct({
   phase: S.Literal("follower", "leader"),
   term: int(0, 9),
-  /** The terms of the entries, the first entry first. */
+  /** The log, with each entry represented by its term. */
   log: list(int(1, 9), 9),
-  /** The last entry of which the server knows that it is committed. It may not have it yet. */
+  /** The commit point known to this server. It may be ahead of the server's own log. */
   commit: Point,
 });
 type Server = typeof Server.Type;
@@ -53,7 +55,7 @@ type Log = Server["log"];
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({
     servers: int(2, 5),
-    /** Whether followers fetch the log from any server, or from a leader only. */
+    /** Chained replication: whether followers fetch from any server, or only from a leader. */
     chaining: S.Boolean,
   }),
   history: S.Struct({ committed: S.ReadonlySet(Point) }),
@@ -71,7 +73,7 @@ const write = (node: Server) =>
 
 const server = rules.server({
   Write: cite("ClientWrite", write),
-  /** Without an entry of its own, a leader can commit nothing, nor make others roll back. */
+  /** A leader needs an entry of its own term to commit anything, or to cause a rollback. */
   FirstWrite: cite("ClientWrite, in Liveness", (node) =>
     lastTerm(node.log) < node.term ? write(node) : null,
   ),
@@ -85,22 +87,24 @@ const isBefore = (one: Point, other: Point): boolean =>
 
 const endOf = (log: Log): Point => ({ term: lastTerm(log), index: log.length });
 
-/** Whether a log goes on where another one ends. */
+/** Whether `log` is longer than `other` and contains the last entry of `other`. */
 const continues = (log: Log, other: Log): boolean =>
   log.length > other.length && termAt(log, other.length) === lastTerm(other);
 
-/** Whether the end of a log has to go, since another one is newer and does not have it. */
+/**
+ * Whether the last entry of `log` must be rolled back: `other` is newer and does not contain it.
+ */
 const isOutdated = (log: Log, other: Log): boolean =>
   lastTerm(log) < lastTerm(other) && lastTerm(log) !== termAt(other, log.length);
 
 const isSame = (log: Log, other: Log): boolean =>
   log.length === other.length && commonLength(log, other) === log.length;
 
-/** Learns from another server how much is committed, unless it knows as much. */
+/** Adopts a commit point from another server; null unless that server's commit point is newer. */
 const learn = (node: Server, other: Server, commit: Point = other.commit) =>
   isBefore(node.commit, other.commit) ? together<Server>({ ...node, commit }, [other]) : null;
 
-/** Commits what a leader and these servers all have. */
+/** Advances the leader's commit point to the end of the log prefix that all `holders` share. */
 const commitShared = (
   leader: Server,
   holders: readonly Server[],
@@ -124,12 +128,12 @@ const logs = observe({
   history: ({ committed }) => [...committed],
 });
 
-/** The logs that may lose their last entry. */
+/** The servers whose last log entry can be rolled back. */
 const endangered = <One extends { readonly log: Log }>(servers: readonly One[]): readonly One[] =>
   servers.filter(({ log }) => servers.some((other) => isOutdated(log, other.log)));
 
 const lengths = observe({ server: ({ log }) => log.length });
-/** Each election begins a term, so that terms have the same bound as logs. */
+/** Bounds both terms (one per election) and log lengths by the same number. */
 const upTo = (most: number) => ({
   limits: { Elect: most },
   within: within(lengths, ({ server }) => Math.max(...server) <= most),
@@ -138,7 +142,7 @@ const upTo = (most: number) => ({
 
 const pair = { role: "server", with: "server", partners: 1 } as const;
 const chained = { servers: 3, chaining: true } as const;
-/** Only the first entry of each leader is written. */
+/** Bounds of three terms, in which each leader writes only one entry. */
 const threeTerms = {
   symmetric: true,
   limits: { Elect: 3, Write: 0, StepDown: 0 },
@@ -198,14 +202,14 @@ export default model({
           : null,
       ),
     },
-    /** By heartbeat, from any server: it may be one with another log. */
+    /** Learns the commit point from the heartbeat of any server, whose log may have diverged. */
     HearCommit: {
       ...pair,
       rule: cite("LearnCommitPointWithTermCheck", (node, [other]) =>
         lastTerm(node.log) === other!.commit.term ? learn(node, other!) : null,
       ),
     },
-    /** From the server whose log it fetches. */
+    /** Learns the commit point from the sync source: the server from which the log is fetched. */
     FetchCommit: {
       ...pair,
       rule: cite("LearnCommitPointFromSyncSourceNeverBeyondLastApplied", (node, [other]) => {
@@ -229,17 +233,17 @@ export default model({
     "one-leader-a-term": always(leading, ({ server }) =>
       isDistinct(server.filter((term) => term !== null)),
     ),
-    /** No server has to roll back an entry that was committed. */
+    /** No server rolls back a committed entry. */
     "keeps-what-is-committed": always(logs, ({ server, history }) =>
       endangered(server).every(({ log }) =>
         history.every(({ term, index }) => term !== lastTerm(log) || index !== log.length),
       ),
     ),
-    /** No server has to roll back an entry that it takes for committed. */
+    /** No server rolls back an entry at or before its own commit point. */
     "keeps-what-it-takes-for-committed": always(logs, ({ server }) =>
       endangered(server).every(({ log, commit }) => isBefore(commit, endOf(log))),
     ),
-    /** All servers learn what is committed. */
+    /** All servers eventually learn the same commit point. */
     spreads: infinitelyOften(logs, ({ server: [first, ...others] }) =>
       others.every(({ commit }) => commit.index === first!.commit.index),
     ),
@@ -259,13 +263,13 @@ export default model({
       ...upTo(2),
       expect: holds(2_210),
     },
-    /** Two followers fetch an outdated entry from each other, and roll it back, for ever. */
+    /** Livelock: two followers fetch a stale entry from each other and roll it back, forever. */
     "in-circles": {
       ...threeTerms,
       parameters: chained,
       expect: { verdict: "violated", property: "spreads", length: 14 },
     },
-    /** Followers fetch from leaders only. */
+    /** Followers fetch the log only from leaders. */
     "three-terms": {
       ...threeTerms,
       parameters: { servers: 3, chaining: false },
@@ -273,14 +277,16 @@ export default model({
     },
   },
   bugs: {
-    /** The entry that a server hears of may be in another log, and not in its own. */
+    /**
+     * A server adopts a commit point without the term check, although its log may have diverged.
+     */
     "hears-without-a-check": {
       breaks: "keeps-what-it-takes-for-committed",
       in: "three-terms",
       length: 7,
       joint: { HearCommit: { rule: (node, [other]) => learn(node, other!) } },
     },
-    /** The entries that it has yet to fetch may never arrive. */
+    /** A server adopts a commit point beyond its log, and may then fetch different entries. */
     "learns-beyond-its-log": {
       breaks: "keeps-what-it-takes-for-committed",
       in: "three-terms",
@@ -291,7 +297,7 @@ export default model({
         },
       },
     },
-    /** Figure 8 of the paper on Raft: an entry of an earlier term may still be rolled back. */
+    /** Figure 8 of the Raft paper: an entry of an earlier term can still be rolled back. */
     "commits-an-earlier-term": {
       breaks: "keeps-what-is-committed",
       in: "three-terms",
@@ -305,7 +311,7 @@ export default model({
         },
       },
     },
-    /** A server that has voted in a later term still counts for the old leader. */
+    /** A server that has voted in a later term still counts toward the old leader's quorum. */
     "counts-who-has-left": {
       breaks: "keeps-what-is-committed",
       in: "three-terms",

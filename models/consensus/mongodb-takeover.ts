@@ -1,15 +1,16 @@
 /**
- * Priorities in MongoDB since version 3.2: an operator says which server should lead. Whoever is
- * elected leads only until a server of higher priority has its log, and takes over. In the end the
- * best server that is up leads, and one without priority never does.
+ * Priority takeover in MongoDB since version 3.2: the operator configures which server should be
+ * primary. An elected primary stays only until a server of higher priority has caught up and takes
+ * over. Eventually the live server of highest priority is primary, and a server of priority 0 never
+ * is.
  *
- * Source    MongoDB 6, `src/mongo/db/repl/README.md`; sections are its headings.
- * Network   none, as in `mongodb-pv1`. A silence is perfect: it is noticed only of a server that is
- *           down.
- * Left out  Delays, by which the server of the highest priority mostly stands first. The entries of
- *           the log, and so all that is rolled back.
- * Claims    Articles let the server of the highest priority win the election. Any server may win
- *           whose priority is above 0, and the best one leads in the end.
+ * Source    MongoDB 6, `src/mongo/db/repl/README.md`; rules cite its headings.
+ * Network   none, as in `mongodb-pv1`. Failure detection is perfect: the election timeout fires
+ *           only if the primary is down.
+ * Left out  The delays that usually let the server of highest priority call an election first. The
+ *           contents of the log, and therefore rollback.
+ * Claims    Articles say that the server of highest priority wins the election. Any server with a
+ *           priority above 0 can win; the one of highest priority only becomes primary eventually.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -31,12 +32,12 @@ import { holds } from "./shared/expected.ts";
 const Priority = int(0, 9);
 
 const Server = S.Struct({
-  /** With priority 0 it never leads. */
+  /** The election priority. A server of priority 0 never becomes primary. */
   priority: Priority,
-  /** The primary that it hears of, or itself. */
+  /** The primary known to this server, which may be the server itself. */
   primary: S.NullOr(S.Struct({ id: NodeId, priority: Priority })),
   term: int(0, 9),
-  /** The number of operations in its log. */
+  /** The number of operations in the server's log. */
   length: int(0, 9),
 });
 type Server = typeof Server.Type;
@@ -46,7 +47,7 @@ const { model, observe, rules } = vocabulary({
   roles: {
     server: {
       state: Server,
-      ordered: "each has its own priority",
+      ordered: "a server's index determines its priority",
       durable: ["priority", "term", "length"],
       timers: { Silence: { peer: NodeId } },
       requests: { Write: {} },
@@ -65,7 +66,7 @@ const server = rules.server({
   ),
 });
 
-/** Whether a server hears of no primary, or only of one with a lower priority. */
+/** Whether a server should call an election: it knows no primary, or one of lower priority. */
 const isNeeded = ({ priority, primary }: Server): boolean =>
   primary === null || primary.priority < priority;
 
@@ -101,14 +102,14 @@ export default model({
   },
   rules: { server },
   joint: {
-    /** Asks for votes if it hears of no primary, or of one with a lower priority. */
+    /** A server calls an election if it knows no primary, or only one of lower priority. */
     Elect: {
       role: "server",
       with: "server",
       when: (node) => node.priority > 0 && isNeeded(node),
       rule: cite("Step Up and Voter Perspective", elect),
     },
-    /** Heartbeats tell the term, and who leads in it. */
+    /** A heartbeat propagates the current term and its primary. */
     Hear: {
       ...pair,
       rule: cite("Unconditional Stepdown", (node, [other], { partners: [id] }) => {
@@ -131,7 +132,7 @@ export default model({
     "never-without-priority": always(seen, ({ server }) =>
       server.every(({ leads, priority }) => !leads || priority > 0),
     ),
-    /** In the end all follow the one of the highest priority among those that are up. */
+    /** Eventually the live server of highest priority is primary, and no server follows another. */
     "the-best-leads": infinitelyOften(seen, ({ server }) => {
       const best = Math.max(...server.map(({ priority }) => priority));
       return (
@@ -154,14 +155,14 @@ export default model({
     },
   },
   bugs: {
-    /** The first primary stays. */
+    /** No priority takeover: the first elected primary stays primary. */
     "never-takes-over": {
       breaks: "the-best-leads",
       in: "one-crashes",
       length: 1,
       joint: { Elect: { when: ({ priority, primary }) => priority > 0 && primary === null } },
     },
-    /** Nobody else is elected while the best server is down. */
+    /** Only the server of highest priority can win, so there is no primary while it is down. */
     "waits-for-the-best": {
       breaks: "the-best-leads",
       in: "one-crashes",

@@ -1,19 +1,18 @@
 /**
- * Reads of Multi-Paxos: a read takes a slot of the log, as a write does, or a leader answers alone
- * while it has a lease. As long as it lasts, the others promise nothing to anybody else, so that
- * nobody can write behind its back. That rests on clocks: if one stands still while the others run,
- * a client reads old data.
+ * Reads in Multi-Paxos: a read either takes a log slot like a write, or is served locally by a
+ * leader that holds a lease. During the lease the other servers reject prepare requests, so no
+ * other leader can write. This depends on clocks: if one stops while the others run, a client reads
+ * stale data.
  *
  * Source    Chandra, Griesemer & Redstone, "Paxos Made Live" (2007), section 5.2.
- * Network   may deliver any message again and again, in any order, or never. Clocks run alike: a
- *           tick is one step of all servers.
- * Left out  The log. A proposal stands for all slots up to its own, and has the value that a
- *           register has after them: a write writes the ballot of its leader. The model
- *           `multi-paxos` has the slots. Crashes, and leases that are renewed without a call. Each
- *           server has one client with one call at a time, which the client gives up when the
- *           server follows another leader.
- * Claims    "Clients read from the leader" is not enough for fresh reads: in `from-any-leader` one
- *           that was replaced returns an old value.
+ * Network   may lose, duplicate and reorder messages. Clocks do not drift: a tick is one atomic
+ *           step of all servers.
+ * Left out  The log, which is in `multi-paxos`. A proposal represents all slots up to its own, and
+ *           carries the resulting value of a register; a write stores the leader's ballot. Crashes,
+ *           and lease renewal without a client request. Each server has one client with one pending
+ *           request at most, which is abandoned when the server follows another leader.
+ * Claims    "Clients read from the leader" does not make reads linearizable: in `from-any-leader`,
+ *           a deposed leader returns a stale value.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -34,30 +33,36 @@ const Ballot = int(0, 9);
 const Proposal = S.Struct({
   ballot: Ballot,
   slot: int(0, 9),
-  /** That of the register: the ballot of the last write, or 0. */
+  /** The value of the register: the ballot of the last write, or 0. */
   value: Ballot,
 });
 type Proposal = typeof Proposal.Type;
-/** The ticks that are left. */
+/** The remaining duration of a timer, in clock ticks. */
 const Left = int(0, "ticks");
 
 const Server = S.Struct({
   phase: S.Literal("follower", "preparing", "leading"),
   promised: Ballot,
   accepted: Proposal,
-  /** The latest proposal that the promises tell of. */
+  /** The most recent accepted proposal reported in phase 1. */
   found: Proposal,
-  /** Servers that have promised this ballot, or accepted the last proposal. */
+  /** Servers that have promised this ballot, or accepted the leader's last proposal. */
   votes: S.ReadonlySet(NodeId),
-  /** The value that a leader knows to be chosen; null until its first proposal is. */
+  /**
+   * The register value that the leader knows is chosen; null until its first proposal is chosen.
+   */
   chosen: S.NullOr(Ballot),
-  /** The open call of its client. */
+  /** The pending request of this server's client. */
   call: S.NullOr(S.Literal("write", "read")),
-  /** Counts from the time when a leader has sent its last proposal. */
+  /**
+   * Ticks left of the lease that the leader's last proposal will grant, counted from sending it.
+   */
   sent: Left,
-  /** Lets a leader answer alone. */
+  /** Ticks left during which the leader may serve reads locally. */
   lease: Left,
-  /** Keeps a server that has accepted a proposal from helping another leader. */
+  /**
+   * Ticks left during which an acceptor honours the leader's lease, and supports no other leader.
+   */
   bound: Left,
 });
 type Server = typeof Server.Type;
@@ -105,7 +110,7 @@ const isLater = (one: Proposal, other: Proposal): boolean =>
 
 type Place = Context<"server", { readonly ticks: number }>;
 
-/** A leader accepts what it proposes, and counts the time of its lease from now on. */
+/** Phase 2a: the leader accepts its own proposal, broadcasts it, and starts the lease timer. */
 const propose = (node: Server, next: Omit<Proposal, "ballot">, { peers, parameters }: Place) => {
   const accepted = { ...next, ballot: node.promised };
   return become<Server>(
@@ -114,7 +119,7 @@ const propose = (node: Server, next: Omit<Proposal, "ballot">, { peers, paramete
   );
 };
 
-/** A leader proposes the call of its client for the next slot. */
+/** The leader proposes its client's request for the next slot. */
 const proposeCall = (node: Server, call: "write" | "read", context: Place) => {
   if (node.phase !== "leading" || node.call !== null) return null;
   const { slot, value } = node.accepted;
@@ -173,7 +178,7 @@ const server = rules.server({
 
 const oneLess = (left: number): number => Math.max(0, left - 1);
 
-/** A server after a tick. */
+/** Applies one clock tick to a server's lease timers. */
 const aged = (node: Server) => {
   const { sent, lease, bound } = node;
   return become({ ...node, sent: oneLess(sent), lease: oneLess(lease), bound: oneLess(bound) });
@@ -240,17 +245,17 @@ export default model({
     },
   },
   properties: {
-    /** All answers are those of a single register, in an order that agrees with real time. */
+    /** Reads and writes of the register are linearizable. */
     "reads-are-fresh": clients.property,
-    /** A client reads what a client has written. */
+    /** Some read returns a written value, rather than the initial one. */
     reads: sometimes(read, ({ history }) => history),
   },
   scenarios: {
-    /** A leader answers at once while it has a lease. */
+    /** A leader serves reads locally while it holds a lease. */
     "two-leaders": { ...three, limits: { ...limits, Read: 1 }, expect: holds(7_665) },
     /** A read takes a slot of the log, as a write does. */
     "confirmed-reads": { ...three, limits: { ...limits, ReadInLog: 1 }, expect: holds(16_037) },
-    /** Each server that takes itself for the leader answers at once. */
+    /** Any server that believes it is the leader serves reads locally, without a lease. */
     "from-any-leader": {
       ...three,
       limits: { ...limits, ReadAlone: 1 },
@@ -269,28 +274,30 @@ export default model({
     },
   },
   bugs: {
-    /** A leader that was deposed does not know it. */
+    /** A deposed leader serves a stale read, since it does not check its lease. */
     "reads-without-a-lease": {
       breaks: "reads-are-fresh",
       in: "two-leaders",
       length: 13,
       rules: { server: { Read: server.ReadAlone } },
     },
-    /** A server that has accepted a proposal helps another leader at once. */
+    /** An acceptor promises a new leader's ballot while the old leader's lease is still valid. */
     "promises-in-spite-of-a-lease": {
       breaks: "reads-are-fresh",
       in: "two-leaders",
       length: 12,
       rules: { server: { Prepare: ignoresLeases } },
     },
-    /** The others have counted since they answered, and are free earlier. */
+    /**
+     * The leader starts its lease when the replies arrive, so the acceptors' timers expire first.
+     */
     "counts-from-the-answer": {
       breaks: "reads-are-fresh",
       in: "two-leaders",
       length: 13,
       rules: { server: { Accepted: countsFromAnswer } },
     },
-    /** One clock stands still while the others run. */
+    /** One server's clock stops while the others keep running. */
     "has-clocks-that-drift": {
       breaks: "reads-are-fresh",
       in: "two-leaders",

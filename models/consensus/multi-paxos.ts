@@ -1,13 +1,13 @@
 /**
- * Multi-Paxos: servers agree on a command for each slot of a log, and apply them in order. A leader
- * prepares all slots at once. A new one first fills the holes that were left.
+ * Multi-Paxos: servers agree on a command for each slot of a log, and apply the commands in order.
+ * A leader runs phase 1 once for all slots. A new leader first fills the gaps in the log.
  *
  * Source    Lamport, "Paxos Made Simple" (2001), section 3.
- * Network   may deliver any message again and again, in any order, or never; servers crash, and
- *           start again with what they have written. Any timer may expire at any moment.
- * Left out  Owners of ballots: several servers may try the same one, and since an acceptor promises
- *           each ballot once, at most one of them gets a majority. Refusals, which only progress
- *           needs. Reads, and answers to clients: a command is a number, and may be repeated.
+ * Network   may lose, duplicate and reorder messages; servers crash, and restart from stable
+ *           storage. Any timer may expire at any time.
+ * Left out  Ballot ownership: several servers may try the same ballot, but an acceptor promises
+ *           each ballot once, so at most one gets a majority. Rejections, which only liveness
+ *           needs. Reads and client responses: a command is a number, and may be submitted again.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -47,18 +47,18 @@ import {
 
 const Server = S.Struct({
   phase: S.Literal("follower", "preparing", "leading"),
-  /** One promise for all slots. Servers that lead, or try to, have promised their own ballot. */
+  /** The highest ballot promised, for all slots. A proposer has promised its own ballot. */
   promised: Ballot,
   accepted: Proposals,
-  /** The commands that are known to be chosen, of which those before a hole are applied. */
+  /** The commands known to be chosen, by slot. Those before the first gap are applied. */
   chosen: Commands,
   applied: list(int(1, "commands"), 9),
   promises: S.ReadonlySet(NodeId),
-  /** The latest proposals that the promises tell of. */
+  /** For each slot, the highest-ballot proposal reported in phase 1. */
   found: Proposals,
-  /** The slot in which a leader proposes next. */
+  /** The slot of the leader's next proposal. */
   next: Slot,
-  /** Slots that are not chosen yet, and who has accepted the proposal of the leader. */
+  /** The acceptors that have accepted the leader's proposal, for each slot not yet chosen. */
   votes: S.ReadonlySet(S.Struct({ slot: Slot, by: NodeId })),
 });
 type Server = typeof Server.Type;
@@ -68,11 +68,11 @@ const { model, observe, rules, to } = vocabulary({
     servers: int(2, 5),
     /** The number of different commands that clients submit. */
     commands: int(1, 3),
-    /** Whether a leader tells others what is chosen. Where it does not, there are fewer states. */
+    /** Whether the leader broadcasts chosen commands. Disabling this shrinks the state space. */
     told: S.Boolean,
   }),
   history: S.Struct({
-    /** With the ballot of the first leader that has learnt it. */
+    /** Every chosen command, with its slot and the ballot of the first leader that learned it. */
     chosen: S.ReadonlySet(S.Struct({ slot: Slot, command: Command, ballot: Ballot })),
   }),
   roles: {
@@ -103,7 +103,7 @@ const follower = {
   votes: empty,
 } as const;
 
-/** A leader accepts what it proposes, and asks the others to. */
+/** Phase 2a: the leader accepts its own proposals, and sends `Accept` to the other servers. */
 const propose = (
   node: Server,
   commands: readonly (readonly [slot: number, command: number])[],
@@ -117,7 +117,7 @@ const propose = (
   );
 };
 
-/** A command that was chosen for two slots is applied in the first one only. */
+/** Learns a chosen command. A command chosen for two slots is applied only in the first. */
 const learn = (node: Server, slot: number, command: number): Server => {
   const chosen = put(node.chosen, slot, command);
   const applied = [...new Set(inOrder(chosen))];
@@ -125,7 +125,7 @@ const learn = (node: Server, slot: number, command: number): Server => {
   return { ...node, chosen, applied, votes };
 };
 
-/** Proposes again whatever may be chosen, and a no-op for each slot that was skipped. */
+/** A new leader re-proposes every command that may have been chosen, and fills gaps with no-ops. */
 const lead = (node: Server, found: Proposals, peers: readonly NodeId[]) => {
   const last = Math.max(0, ...found.keys(), ...node.chosen.keys());
   const open = slotsUpTo(last).filter((slot) => !node.chosen.has(slot));
@@ -245,7 +245,7 @@ const leavesHoles: Rules["Promise"] = (node, event, context) => {
     context.peers,
   );
 };
-/** Keeps a promise in slots only for which it has accepted something. */
+/** Bug: an acceptor honours its promise only for slots in which it has accepted a proposal. */
 const promisesUsedSlots: Rules["Accept"] = (node, event, context) => {
   if (node.accepted.has(event.slot)) return server.Accept(node, event, context);
   const promised = Math.max(node.promised, event.ballot);
@@ -299,18 +299,20 @@ export default model({
   properties: {
     /** No two commands are ever chosen for one slot. */
     agreement: always(chosen, ({ history }) => isDistinct(history.map(({ slot }) => slot))),
-    /** The command that a server knows for a slot never becomes another one. */
+    /** The command that a server has learned for a slot never changes. */
     "chosen-for-good": alwaysStep(chosen, (before, after) =>
       before.server.every((known, at) =>
         [...known].every(([slot, command]) => (after.server[at]!.get(slot) ?? command) === command),
       ),
     ),
-    /** All servers apply the same commands in the same order, some more of them than others. */
+    /** All servers apply the same sequence of commands, though some may lag behind. */
     "same-order": always(applied, ({ server }) =>
       server.every((one) => server.every((other) => logsAgree(one, other))),
     ),
     "exactly-once": always(applied, ({ server }) => server.every(isDistinct)),
-    /** In the end, the latest leader knows the commands of all slots that it has reached. */
+    /**
+     * At quiescence, the latest leader's log has no gaps: every slot that it has used is chosen.
+     */
     "no-hole-stays": atQuiescence(leading, ({ server }) => {
       const latestBallot = Math.max(...server.map(({ promised }) => promised));
       return server.every(
@@ -325,20 +327,20 @@ export default model({
     "chooses-twice": sometimes(chosen, ({ server }) =>
       server.some((known) => !isDistinct([...known.values()])),
     ),
-    /** A leader commits what an earlier one has proposed, but not committed. */
+    /** A leader commits a command that an earlier leader proposed but did not commit. */
     "commits-for-another": sometimes(logs, ({ server, history }) =>
       history.some(({ ballot, slot, command }) =>
         proposedBefore(ballot, server).some((one) => one.slot === slot && one.command === command),
       ),
     ),
-    /** A leader does not have what an earlier one has proposed. */
+    /** A leader lacks a command that an earlier leader proposed. */
     drops: sometimes(logs, ({ server }) => drop(server)),
   },
   scenarios: {
     "two-ballots": { ...three, expect: holds(6_394) },
     "three-ballots": { ...three, nightly: true, limits: upTo(3, 2), expect: holds(111_527) },
     "three-commands": { ...three, nightly: true, limits: upTo(2, 3), expect: holds(234_042) },
-    /** Others than leaders apply commands, too. */
+    /** The leader broadcasts chosen commands, so followers apply them too. */
     told: { ...three, ...told, expect: holds(47_648) },
     restarts: { ...three, faults: restart, expect: holds(41_348) },
     "told-restarts": { ...three, ...told, nightly: true, faults: restart, expect: holds(375_212) },
@@ -351,21 +353,21 @@ export default model({
     },
   },
   bugs: {
-    /** The new leader fills all slots before the last one with no-ops. */
+    /** A new leader re-proposes only the last slot, and fills all earlier slots with no-ops. */
     "repeats-only-the-last-slot": {
       breaks: "agreement",
       in: "two-ballots",
       length: 12,
       rules: { server: { Promise: seesLastSlots } },
     },
-    /** Without no-ops, what is chosen behind a hole is never applied. */
+    /** A new leader proposes no no-ops, so commands chosen after a gap are never applied. */
     "leaves-holes": {
       breaks: "no-hole-stays",
       in: "two-ballots",
       length: 12,
       rules: { server: { Promise: leavesHoles } },
     },
-    /** It goes on with its ballot, and begins with the first slot again. */
+    /** A restarted leader keeps its ballot, and proposes from the first slot again. */
     "leads-on-after-a-restart": {
       breaks: "agreement",
       in: "restarts",
@@ -373,7 +375,7 @@ export default model({
       durable: { server: ["promised", "accepted", "phase"] },
       obsolete: { server: {} },
     },
-    /** Its own ballots are among its promises, so that one of them may get a second leader. */
+    /** A restarted server forgets its promised ballot, so that ballot can get a second leader. */
     "uses-a-ballot-again": {
       breaks: "agreement",
       in: "restarts",
@@ -381,7 +383,7 @@ export default model({
       durable: { server: ["accepted"] },
       obsolete: { server: {} },
     },
-    /** The leader before goes on in later slots. */
+    /** Promises cover only used slots, so the previous leader can still commit in later ones. */
     "promises-only-used-slots": {
       breaks: "agreement",
       in: "two-ballots",
@@ -389,7 +391,7 @@ export default model({
       rules: { server: { Accept: promisesUsedSlots } },
       obsolete: { server: {} },
     },
-    /** There is no table that tells which commands of clients were applied. */
+    /** There is no deduplication table, so a command chosen for two slots is applied twice. */
     "applies-repeats": {
       breaks: "exactly-once",
       in: "two-ballots",

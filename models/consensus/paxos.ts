@@ -1,12 +1,13 @@
 /**
- * Paxos: at most one value is chosen, whoever proposes, whoever crashes, and whatever is lost. A
- * proposer first asks a majority what it has accepted, and proposes that again, if there is any. An
- * acceptor that forgets its promise in a restart lets a second value be chosen.
+ * Single-decree Paxos: at most one value is chosen, despite competing proposers, crashes and
+ * message loss. A proposer first collects promises from a majority of acceptors, and adopts the
+ * highest-numbered proposal that they have accepted, if any. An acceptor that forgets its promise
+ * in a restart lets a second value be chosen.
  *
  * Source    Lamport, "Paxos Made Simple" (2001).
- * Network   may deliver any message again and again, in any order, or never; proposers, acceptors
- *           and learners crash, and start again with what they have written.
- * Left out  Refusals, which only progress needs.
+ * Network   may lose, duplicate and reorder messages; proposers, acceptors and learners crash, and
+ *           restart from stable storage.
+ * Left out  Rejections, which only liveness needs.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -25,14 +26,16 @@ import { holds } from "./shared/expected.ts";
 import { chosenBy, isSame, latest, Proposal, rank, Vote } from "./shared/proposals.ts";
 
 const Ballot = int(1, "ballots");
-/** The rank of the client that asks for it; without clients, of the proposer. */
+/** A proposed value: the 1-based index of its client or, without clients, of its proposer. */
 const Value = int(1, 3);
 const Promised = S.Struct({ by: NodeId, accepted: S.NullOr(Proposal) });
 const Proposer = S.Struct({
   phase: S.Literal("idle", "preparing", "proposing"),
-  /** The last one that it has used; 0: none. */
+  /** The last ballot that this proposer has used; 0 if none. */
   ballot: int(0, "ballots"),
-  /** Proposed if it is free to choose; 0: nobody has asked it for anything. */
+  /**
+   * The value to propose if phase 1 reports no accepted proposal; 0 until a client requests one.
+   */
   value: int(0, 3),
   promises: S.ReadonlySet(Promised),
 });
@@ -40,18 +43,20 @@ type Proposer = typeof Proposer.Type;
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
-    /** Without clients each proposer has a value of its own. */
+    /** The number of clients. With none, each proposer starts with a distinct value. */
     clients: int(0, 3),
     proposers: int(1, 3),
     nodes: int(1, 5),
-    /** Proposer i uses ballot i, then i + proposers, and so on up to this one. */
+    /** The highest ballot. Proposer i uses ballots i, i + proposers, and so on. */
     ballots: int(1, 9),
-    /** Acceptors whose promises allow a proposal. */
+    /** The size of a phase 1 quorum: the promises needed before a proposal. */
     prepare: int(1, "nodes"),
-    /** Acceptors that choose a value together. */
+    /** The size of a phase 2 quorum: the acceptors needed to choose a value. */
     accept: int(1, "nodes"),
     learners: int(0, 3),
-    /** The first learners hear of the acceptors, and tell the others. */
+    /**
+     * The number of distinguished learners, which hear from the acceptors and notify the others.
+     */
     distinguished: int(0, "learners"),
   }),
   history: S.Struct({ votes: S.ReadonlySet(Vote) }),
@@ -59,14 +64,14 @@ const { model, observe, rules, to } = vocabulary({
     client: {
       state: S.Struct({ answer: S.NullOr(Value) }),
       durable: [],
-      ordered: "the rank of a client decides its value",
+      ordered: "a client's index determines its value",
       receives: { Learned: { value: Value } },
       requests: { Ask: {} },
     },
     proposer: {
       state: Proposer,
       durable: ["ballot"],
-      ordered: "the rank of a proposer decides its ballots and its value",
+      ordered: "a proposer's index determines its ballots and its value",
       receives: {
         Request: { value: Value },
         Promise: { ballot: Ballot, accepted: S.NullOr(Proposal) },
@@ -89,7 +94,7 @@ const { model, observe, rules, to } = vocabulary({
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
-/** Phase 2 (a): the only value that is ever proposed with this ballot. */
+/** Phase 2 (a): sends the accept request. A ballot is only ever used with one value. */
 const propose = (node: Proposer, value: number, acceptors: readonly NodeId[]) =>
   become<Proposer>(
     { ...node, phase: "proposing", promises: empty },
@@ -240,7 +245,7 @@ export default model({
     acceptor: nodes,
     learner: learners,
   }),
-  /** A proposer has to hear of whatever may be chosen, so two such quorums have to meet. */
+  /** Paxos is safe exactly if every phase 1 quorum intersects every phase 2 quorum. */
   predicts: ({ nodes, prepare, accept }) => (prepare + accept > nodes ? "holds" : "violated"),
   defaults: {
     clients: () => 0,
@@ -288,7 +293,7 @@ export default model({
     "learns-what-is-chosen": always(chosen, ({ history, learner, client }) =>
       [...learner, ...client].every((value) => value === null || history.includes(value)),
     ),
-    /** An acceptor never goes back to a lower ballot. */
+    /** An acceptor's promised ballot never decreases. */
     "promises-last": alwaysStep(ballots, (before, after) =>
       before.acceptor.every((ballot, at) => ballot <= after.acceptor[at]!),
     ),
@@ -298,21 +303,23 @@ export default model({
   scenarios: {
     "three-ballots": { ...three, parameters: { proposers: 3, nodes: 3 }, expect: holds(8_156) },
     "two-ballots": { ...three, expect: holds(315) },
-    /** Each proposer tries twice. */
+    /** Each proposer may start two ballots. */
     duel: { ...three, parameters: { ...two, ballots: 4 }, expect: holds(32_809) },
     restarts: { ...three, faults: { crash: 1, restart: 1 }, expect: holds(2_391) },
-    /** Clients ask any proposer, and a learner tells them the answer. */
+    /** Clients send requests to any proposer, and a learner responds with the chosen value. */
     "clients-ask": { ...learning(1, 1, 2), expect: holds(4_380) },
     "all-learn": { ...learning(2, 2), expect: holds(3_013) },
     "one-learns-first": { ...learning(2, 1), expect: holds(849) },
     "some-learn-first": { ...learning(3, 2), expect: holds(3_795) },
-    /** Two halves of four acceptors need not share one. `bounds` shows all sizes of quorums. */
+    /**
+     * Quorums of two out of four acceptors need not intersect. `bounds` checks all quorum sizes.
+     */
     halves: {
       ...three,
       parameters: { proposers: 2, nodes: 4, prepare: 2, accept: 2 },
       expect: { verdict: "violated", property: "agreement", length: 14 },
     },
-    /** Fewer acceptors choose a value, since a proposer hears of all of them first. */
+    /** Flexible quorums: phase 1 needs all acceptors, so a single one suffices in phase 2. */
     "prepares-with-all": {
       ...three,
       parameters: { proposers: 2, nodes: 4, prepare: 4, accept: 1 },
@@ -320,7 +327,7 @@ export default model({
     },
   },
   bugs: {
-    /** A majority write, in which nodes take each new value. */
+    /** Without phase 1, Paxos is a majority write in which acceptors overwrite their value. */
     "skips-phase-1": {
       breaks: "agreement",
       in: "two-ballots",
@@ -345,7 +352,9 @@ export default model({
       length: 14,
       rules: { acceptor: { Prepare: notesNothing } },
     },
-    /** The number that a proposal has to reach is that of the promise, not of the last proposal. */
+    /**
+     * An acceptor compares a proposal with its last accepted ballot instead of its promised one.
+     */
     "compares-with-what-it-accepted": {
       breaks: "agreement",
       in: "two-ballots",
@@ -367,7 +376,7 @@ export default model({
       durable: { acceptor: ["promised"] },
       obsolete: { acceptor: {} },
     },
-    /** Each proposer alone is careful, but both count promises that were made to the other. */
+    /** Two proposers use the same ballot, and acceptors promise it to both. */
     "shares-a-ballot": {
       breaks: "agreement",
       in: "two-ballots",
@@ -375,7 +384,9 @@ export default model({
       rules: { proposer: { Propose: usesBallotOne }, acceptor: { Prepare: promisesAgain } },
       obsolete: { acceptor: {} },
     },
-    /** Two ballots hide this mistake, and the next one. */
+    /**
+     * A proposer adopts the lowest-ballot accepted value. This bug and the next need three ballots.
+     */
     "takes-the-earliest-value": {
       breaks: "agreement",
       in: "three-ballots",

@@ -1,15 +1,16 @@
 /**
- * Raft without messages: an election, the copy of a log and a commit are one step each. A search
- * reaches the many terms that mistakes about logs need. The bug `figure-8` takes eight of them: a
- * leader commits an old entry since a majority has it, and the entry is lost.
+ * Raft without messages: an election, log replication and a commit are one atomic step each. The
+ * smaller state space lets a search reach the many terms that log bugs need. The bug `figure-8`
+ * takes eight steps: a leader commits an entry of an earlier term because a majority stores it, and
+ * the entry is lost.
  *
  * Source    Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", extended
  *           version (2014).
- * Network   none. A step is taken by any set of servers together, and nobody else hears of it.
- *           Servers crash, and start again with what they have written.
- * Left out  What happens inside a step: votes that are split, and messages that are late, arrive
- *           again, or bring a part of the log. The model `raft` has all of it, and can do whatever
- *           this one can.
+ * Network   none. A step is atomic across any set of servers, and invisible to the others. Servers
+ *           crash, and restart from stable storage.
+ * Left out  Interleavings within a step: split votes, and messages that are delayed, duplicated, or
+ *           carry only part of the log. The model `raft` has all of these, and can simulate every
+ *           run of this one.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -31,7 +32,7 @@ import { holds } from "./shared/expected.ts";
 const Server = S.Struct({
   phase: S.Literal("follower", "leader"),
   term: int(0, 9),
-  /** The terms of the entries, the first entry first. */
+  /** The log, with each entry represented by its term. */
   log: list(int(1, 9), 9),
   commit: int(0, 9),
 });
@@ -112,7 +113,7 @@ export default model({
   properties: {
     /** At most one leader is ever elected in a term. */
     "election-safety": always(elected, ({ history }) => isDistinct(history)),
-    /** Where two logs have an entry of the same index and term, all before it are the same. */
+    /** If two logs have an entry with the same index and term, they are identical up to it. */
     "log-matching": always(logs, ({ server }) =>
       server.every((one) => server.every((other) => logsMatch(one, other))),
     ),

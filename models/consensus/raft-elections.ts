@@ -1,16 +1,16 @@
 /**
- * Elections of Raft, and whether they ever end: candidates that split the votes, and a server that
- * cannot hear the leader and deposes it again and again. A server that hears no leader stands for
- * election in a new term, and leads with the votes of a majority. One broken link is enough for a
- * Raft that never gets anything done; if servers first ask whether they would win, it does.
+ * Liveness of Raft's leader election, under split votes and with a server that cannot reach the
+ * leader and repeatedly deposes it. A server that does not hear from a leader starts an election in
+ * a new term, and wins with a majority of votes. One broken link can keep Raft from ever
+ * committing; Pre-Vote fixes this.
  *
  * Source    Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014),
- *           section 5.2. The broken link is that of Howard & Abraham, "Raft does not Guarantee
- *           Liveness in the face of Network Faults" (2020), with three servers. Pre-votes are those
- *           of Ongaro's dissertation, section 9.6.
- * Network   none. A server asks another one, or tells it of a term, in one step.
- * Left out  Numbers of terms: a server is in the newest one, or behind. Logs: nobody is refused for
- *           an old one, and a leader commits one entry in its term.
+ *           section 5.2. The broken link is from Howard & Abraham, "Raft does not Guarantee
+ *           Liveness in the face of Network Faults" (2020), here with three servers. Pre-Vote is
+ *           from Ongaro's dissertation, section 9.6.
+ * Network   none. Requesting a vote or propagating a term is one atomic step of two servers.
+ * Left out  Term numbers: a server is either in the newest term or behind. Logs: no vote is denied
+ *           for an outdated log, and a leader commits one entry in its term.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -30,7 +30,7 @@ import {
 const Server = S.Struct({
   phase: S.Literal("follower", "candidate", "leader"),
   isInNewestTerm: S.Boolean,
-  /** These say what it has done in the newest term. */
+  /** This field and the next two describe the server in the newest term only. */
   hasVoted: S.Boolean,
   voters: S.ReadonlySet(NodeId),
   hasCommitted: S.Boolean,
@@ -40,11 +40,11 @@ type Server = typeof Server.Type;
 const { model, observe } = vocabulary({
   parameters: S.Struct({
     servers: int(3, 5),
-    /** In a chain, a server can talk to the next one and to the one before it only. */
+    /** The network topology. In a chain, a server is connected only to its two neighbours. */
     links: S.Literal("all", "chain"),
-    /** Whether servers wait as long as somebody else is a candidate. */
+    /** Whether election timeouts are suspended while any server is a candidate. */
     patient: S.Boolean,
-    /** Whether a server asks first if others would vote for it. */
+    /** Pre-Vote: whether a server starts an election only if a majority would vote for it. */
     preVote: S.Boolean,
   }),
   roles: { server: { state: Server } },
@@ -70,11 +70,11 @@ const canTalk = (one: NodeId, other: NodeId, { everyone, parameters }: Place): b
 
 const leads = ({ phase, isInNewestTerm }: Server): boolean => phase === "leader" && isInNewestTerm;
 
-/** Whether a server is the leader, or hears of one. */
+/** Whether a server is the current leader, or is connected to it. */
 const hasLeader = (server: NodeId, all: All, place: Place): boolean =>
   [...all].some(([id, one]) => leads(one) && (id === server || canTalk(id, server, place)));
 
-/** Whether a server that hears of no leader may stand for election. */
+/** Whether a server without a leader may start an election, given `patient` and `preVote`. */
 const mayStand = (all: All, place: Place): boolean => {
   const { self, everyone, parameters, quorum } = place;
   const rivals = [...all.values()].filter((one) => one.phase === "candidate" && one.isInNewestTerm);
@@ -92,7 +92,7 @@ const allOf = (
   others: readonly Server[],
 ): All => new Map([[self, node], ...partners.map((id, at) => [id, others[at]!] as const)]);
 
-/** The server begins a new term, so that all others are behind. */
+/** Starts an election in a new term, which leaves all other servers in an older term. */
 const stand = (self: NodeId, others: readonly Server[]) => ({
   node: become<Server>({
     ...follower,
@@ -121,7 +121,7 @@ export default model({
   initial: { server: () => [become(follower)] },
   rules: { server: {} },
   joint: {
-    /** A server that hears of no leader loses patience. */
+    /** The election timeout of a server that is not connected to a leader. */
     Timeout: {
       role: "server",
       with: "server",
@@ -148,7 +148,7 @@ export default model({
         };
       }),
     },
-    /** A server that meets a newer term enters it, a leader too. */
+    /** A server that sees a newer term becomes a follower in it, even if it was a leader. */
     Hear: {
       role: "server",
       with: "server",
@@ -180,7 +180,7 @@ export default model({
       servers,
       ({ server }) => server.filter(({ phase }) => phase === "leader").length <= 1,
     ),
-    /** If anybody stands for election, somebody commits in the end. */
+    /** Once any server starts an election, some leader eventually commits an entry. */
     "elections-end": leadsTo(
       servers,
       ({ server }) => server.some(({ phase }) => phase === "candidate"),
@@ -199,19 +199,19 @@ export default model({
       parameters: three,
       expect: { verdict: "holds-within-bounds", states: 37 },
     },
-    /** Servers lose patience at the same time, and each votes for itself. */
+    /** Servers keep timing out at the same time, and each votes for itself. */
     "split-votes": {
       parameters: { ...three, patient: false },
       expect: { verdict: "violated", property: "elections-end", length: 4 },
     },
-    /** They do so up to three times, and then no longer. */
+    /** At most three election timeouts occur, so split votes cannot repeat forever. */
     "timeouts-end": {
       parameters: { ...three, patient: false },
       limits: { Timeout: 3 },
       unfair: ["Timeout"],
       expect: { verdict: "holds-within-bounds", states: 109 },
     },
-    /** The first server and the third cannot hear each other, and depose each other in turn. */
+    /** The first and third servers are not connected, and depose each other in turn. */
     "one-link-is-broken": {
       parameters: { ...three, links: "chain" },
       expect: { verdict: "violated", property: "elections-end", length: 5 },
@@ -222,7 +222,7 @@ export default model({
     },
   },
   bugs: {
-    /** Its timeout is shorter than the time between two messages of the leader. */
+    /** The election timeout is shorter than the leader's heartbeat interval. */
     "is-too-hasty": {
       breaks: "elections-end",
       in: "patient-servers",

@@ -1,13 +1,14 @@
 /**
- * Raft while its members change: one at a time, or all at once by way of a joint consensus. The
- * majorities before and after a change have to share a server, or what one of them commits is lost
- * to the other. The bug `changes-too-early` is the mistake in the rule as it was first published.
+ * Raft membership changes: one server at a time, or arbitrary changes through joint consensus.
+ * Majorities of the old and the new configuration must intersect, or an entry committed by one is
+ * lost to the other. The bug `changes-too-early` is the flaw in the single-server algorithm as
+ * first published.
  *
  * Source    Ongaro, "Consensus: Bridging Theory and Practice" (2014), chapter 4, with the
- *           correction of 2015: a leader changes one member only after it has committed an entry
- *           of its own term.
- * Network   none. Elections, copies and commits are one step each of all servers that take part,
- *           as in the model `raft-atomic`.
+ *           correction of 2015: a leader starts a single-server change only after it has committed
+ *           an entry of its own term.
+ * Network   none. An election, log replication and a commit are each one atomic step of the servers
+ *           involved, as in the model `raft-atomic`.
  * Left out  How a new member catches up, and how a leader that has removed itself steps down:
  *           neither is needed for safety.
  */
@@ -37,8 +38,8 @@ const Members = S.ReadonlySet(NodeId);
 const Entry = S.Struct({
   term: int(1, 9),
   /**
-   * The configuration from this entry on: the members, or in a joint consensus the old and the new
-   * ones, of which each group needs a majority. `null`: the entry is a command.
+   * The configuration that this entry introduces: one set of members or, in joint consensus, the
+   * old and the new set, each of which needs a majority. `null` if the entry is a command.
    */
   groups: S.NullOr(list(Members, 2)),
 });
@@ -53,7 +54,7 @@ type Server = typeof Server.Type;
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({
     servers: int(2, 6),
-    /** The number of servers that are members at first. */
+    /** The number of servers in the initial configuration. */
     members: int(2, "servers"),
   }),
   history: History,
@@ -62,7 +63,7 @@ const { model, observe, rules } = vocabulary({
       state: Server,
       requests: {
         Command: {},
-        /** Removes a member, or adds a server that is none. */
+        /** A single-server change: removes the server if it is a member, and otherwise adds it. */
         ChangeOne: { member: NodeId },
         EnterJoint: { members: Members },
         LeaveJoint: {},
@@ -82,7 +83,7 @@ const groupsOf = ({ log }: Server): Groups =>
 const append = (node: Server, groups: Groups | null) =>
   become({ ...node, log: [...node.log, { term: node.term, groups }] });
 
-/** Whether a leader has committed its configuration. */
+/** Whether the server is a leader whose latest configuration is committed. */
 const isSettled = ({ phase, log, commit }: Server): boolean =>
   phase === "leader" && log.slice(commit).every(({ groups }) => groups === null);
 
@@ -98,7 +99,7 @@ const changeOne = (node: Server, member: NodeId) => {
   return append(node, [new Set(members.has(member) ? rest : [...members, member])]);
 };
 
-/** Goes over to the new members of a joint consensus. */
+/** Ends joint consensus by appending the new configuration alone. */
 const leaveJoint = (node: Server) => {
   const [, members] = groupsOf(node);
   return members === undefined ? null : append(node, [members]);
@@ -116,11 +117,13 @@ const server = rules.server({
   LeaveJoint: cite("4.3", (node) => (isSettled(node) ? leaveJoint(node) : null)),
 });
 
-/** Whether these are servers that a leader or a candidate asks: members of its configuration. */
+/** Whether all other servers in a step are in the leader's or candidate's configuration. */
 const areMembers = (node: Server, { partners }: Together): boolean =>
   partners.every((id) => groupsOf(node).some((group) => group.has(id)));
 
-/** Whether a server and these members are a majority of each group. Outsiders do not count. */
+/**
+ * Whether the servers in a step are a majority of each member set. Non-members do not count.
+ */
 const areQuorum = (node: Server, together: Together, { self, quorum }: Context): boolean =>
   areMembers(node, together) &&
   groupsOf(node).every((group) => quorum([self, ...together.partners], group));
@@ -133,7 +136,7 @@ const leading = observe({
     phase === "leader" ? { term, log: log.map((entry) => entry.term) } : null,
   history: ({ committed }) => [...committed],
 });
-/** Whether a server knows of a change that is complete. The first entry is no change. */
+/** Whether a server has committed a membership change, not counting the initial configuration. */
 const changed = observe({
   server: ({ log, commit: last }) => log.slice(1, last).some(({ groups }) => groups?.length === 1),
 });

@@ -1,18 +1,18 @@
 /**
- * Raft with pre-votes and check-quorum: a server that comes back does not depose a leader that a
- * majority hears. Before it begins a new term, a server asks whether it would win, and whoever
- * still hears the leader says no. If servers then ignored messages of lower terms, one that comes
- * back in a higher term would be left behind.
+ * Raft with Pre-Vote and CheckQuorum: a rejoining server cannot depose a leader that is in contact
+ * with a majority. Before incrementing its term, a server checks whether it would win, and servers
+ * that still hear from the leader refuse. If servers then ignored messages of lower terms, one that
+ * rejoins with a higher term would never catch up.
  *
  * Source    Ongaro, "Consensus: Bridging Theory and Practice" (2014). Where it leaves a choice, as
- *           for messages of a lower term, the rules are those of etcd.
- * Network   may deliver any message again and again, in any order, or never, and may split in two.
- *           Time is that of timers: `LeaseTimeout` says that a server has not heard its leader for
- *           the shortest election timeout. It may expire at any moment, or, in scenarios with
- *           `silence`, only while the leader cannot reach the server.
- * Left out  The first election: a run begins with a leader that all hear. A leader sends its whole
- *           log, and tells nobody what is committed. Crashes, and commands that wait while a leader
- *           hands over: the model `raft` has the former, and the latter only cost time.
+ *           for messages of a lower term, the rules follow etcd.
+ * Network   may lose, duplicate and reorder messages, and may partition. Time is modelled by
+ *           timers: `LeaseTimeout` means that a server has not heard from its leader for the
+ *           minimum election timeout. It may expire at any time or, in scenarios with `silence`,
+ *           only while the leader cannot reach the server.
+ * Left out  The first election: a run starts with an established leader. A leader sends its whole
+ *           log, and never its commit index. Crashes, which are in the model `raft`. Holding back
+ *           commands during a leadership transfer, which only affects latency.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -48,21 +48,21 @@ import { holds } from "./shared/expected.ts";
 
 const Term = int(0, 9);
 const Index = int(0, 9);
-/** The terms of the entries, the first entry first. */
+/** The log, with each entry represented by its term. */
 const Log = list(int(1, 9), 9);
 
 const Server = S.Struct({
   phase: S.Literal("follower", "pre-candidate", "candidate", "leader"),
   term: Term,
   votedFor: S.NullOr(NodeId),
-  /** The leader that this server hears: itself, if it leads. */
+  /** The leader from which this server has recently heard; a leader stores its own id. */
   leader: S.NullOr(NodeId),
   log: Log,
-  /** The servers that vote for this one, or would. */
+  /** The servers that have granted this server a vote or a pre-vote. */
   votes: S.ReadonlySet(NodeId),
-  /** The last entry of each peer from which the leader has heard since it last checked. */
+  /** The match index of each peer that has replied to the leader since the last quorum check. */
   heard: S.ReadonlyMap({ key: NodeId, value: Index }),
-  /** The last entry that it has committed as a leader. */
+  /** The commit index, which only a leader tracks in this model. */
   commit: Index,
 });
 type Server = typeof Server.Type;
@@ -73,21 +73,25 @@ const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({ servers: int(2, 5) }),
   history: S.Struct({
     ...History.fields,
-    /** The servers that have ceased to hear the first leader; all, if it has given up itself. */
+    /**
+     * Servers that have lost contact with the first leader; all, if it stepped down voluntarily.
+     */
     lost: S.ReadonlySet(NodeId),
   }),
   roles: {
     server: {
       state: Server,
       receives: {
-        /** `term` is the one that the election would have. */
+        /**
+         * A pre-vote request carries the term that the election would have, not the current one.
+         */
         PreVote: Ballot,
         PreVoted: { term: Term },
         RequestVote: { ...Ballot, isHandOver: S.Boolean },
         Vote: { term: Term },
         AppendEntries: { term: Term, log: Log },
         Appended: { term: Term, index: Index },
-        /** Tells the sender of a message that its term is over. */
+        /** Rejects a message of a stale term, and carries the current term. */
         Outdated: { term: Term },
         TimeoutNow: { term: Term },
       },
@@ -112,7 +116,7 @@ const idle = {
   commit: 0,
 } as const;
 
-/** The server in this term, in which it has not voted, unless its own is as high. */
+/** Becomes a follower with no vote cast if `term` is higher than the server's current term. */
 const enter = (node: Server, term: number): Server =>
   term > node.term ? { ...node, ...idle, term, votedFor: null } : node;
 
@@ -122,11 +126,11 @@ const initLeader = (node: Server, { self, peers }: Context): Server => ({
   heard: each(peers, 0),
 });
 
-/** Stands for election in the next term. */
+/** Starts an election in the next term. `isHandOver` marks a leadership transfer. */
 const stand = (node: Server, isHandOver: boolean, context: Context) =>
   startElection<Server>({ ...node, ...idle }, context, initLeader, { isHandOver });
 
-/** Commits what a quorum has, up to the last entry of the leader's term. */
+/** Advances the commit index to the last entry of the leader's term that a quorum stores. */
 const advanced = (node: Server, context: Context): Server => {
   const match = put(node.heard, context.self, node.log.length);
   return { ...node, commit: committable(node, match, context) };
@@ -136,7 +140,7 @@ const server = rules.server({
   LeaseTimeout: cite("4.2.3", (node, { leader }) =>
     node.leader === leader ? become({ ...node, leader: null }) : null,
   ),
-  /** A pre-vote leaves the term as it is, so that a server that cannot win disturbs nobody. */
+  /** A pre-vote does not increment the term, so a server that cannot win disrupts no leader. */
   ElectionTimeout: cite("9.6", (node, _, { self, peers }) =>
     node.leader === null
       ? become(
@@ -158,7 +162,7 @@ const server = rules.server({
       ? stand(node, false, context)
       : become({ ...node, votes });
   }),
-  /** A server that hears a leader elects no other, unless the leader wants it. */
+  /** A server in contact with a leader ignores vote requests, except in a leadership transfer. */
   RequestVote: cite("4.2.3 and 3.6.1", (node, { isHandOver, ...request }) => {
     if (request.term < node.term || (node.leader !== null && !isHandOver)) return null;
     const voter = enter(node, request.term);
@@ -173,7 +177,9 @@ const server = rules.server({
       ? become(node, to(peer, "AppendEntries", { term: node.term, log: node.log }))
       : null,
   ),
-  /** A leader of an older term has to know, or it would never reach this server again. */
+  /**
+   * A leader of an older term is sent the newer term, or it could never replicate to this server.
+   */
   AppendEntries: cite("3.5", (node, { from, term, log }) => {
     if (term < node.term) return become(node, to(from, "Outdated", { term: node.term }));
     return become(
@@ -295,14 +301,14 @@ export default model({
     /** A committed entry is in the logs of the leaders of all later terms. */
     "leader-completeness": always(leading, ({ server, history }) => areComplete(server, history)),
     /**
-     * The first leader leads as long as a majority has heard it without a break, unless it gives up
-     * itself.
+     * The first leader stays leader as long as a majority never loses contact with it, unless it
+     * steps down voluntarily.
      */
     "stays-in-office": always(
       office,
       ({ server, history: lost }) => 2 * lost >= server.length || server.includes(true),
     ),
-    /** At rest, a leader that a majority hears is heard by all. */
+    /** At quiescence, a leader that is followed by a majority is followed by all servers. */
     "leaves-nobody-behind": atQuiescence(followed, ({ server }) =>
       server
         .filter(({ isLeader }) => isLeader)
@@ -313,14 +319,14 @@ export default model({
     commits: sometimes(leading, ({ history }) => history.length > 0),
   },
   scenarios: {
-    /** A server comes back from a partition. */
+    /** A server rejoins the cluster after a partition. */
     returns: {
       ...three,
       ...cut,
       limits: { ...upTo(1, 1), CheckQuorum: 1 },
       expect: holds(46_399),
     },
-    /** A server may come back with a higher term than the leader has. */
+    /** A server may rejoin with a higher term than the leader's. */
     rejoins: { ...three, ...cut, limits: upTo(1, 0), outOfReach: ["commits"], expect: holds(513) },
     rivals: {
       ...three,
@@ -329,7 +335,7 @@ export default model({
       outOfReach: ["commits"],
       expect: holds(11_706),
     },
-    /** Leases may run out although the leader is heard. */
+    /** A follower's lease may expire even while the leader is reachable. */
     "any-timing": { ...three, limits: { ...upTo(1, 1), CheckQuorum: 1 }, expect: holds(72_104) },
     "hands-over": { ...three, limits: { ...upTo(0, 1), HandOver: 1 }, expect: holds(16_335) },
     "two-elections": {

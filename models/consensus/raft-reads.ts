@@ -1,19 +1,20 @@
 /**
- * Reads of Raft: a leader answers once a majority has confirmed it, or alone while it has a lease.
- * A leader that has been replaced may not know it, and would return old data. A lease prevents that
- * only while clocks run alike, and if a leader that hands over gives it up.
+ * Linearizable reads in Raft: a leader serves a read after a majority confirms its leadership
+ * (ReadIndex), or locally while it holds a lease. A deposed leader may not know that it was
+ * replaced, and would return stale data. A lease prevents this only if clocks do not drift, and if
+ * a leader gives it up when transferring leadership.
  *
- * Source    Ongaro, "Consensus: Bridging Theory and Practice" (2014), section 6.4; for hand-overs
- *           section 3.10.
- * Network   none. An election is one step of all that vote, as in the model `raft-atomic`. A round
- *           of heartbeats is one step of the leader and all that answer: it copies the log, commits
- *           it, confirms the leader, renews its lease and answers its client. Clocks run alike, so
- *           that the leases of all servers end in one step.
- * Left out  Rounds that no majority answers, and reads by way of a follower. A command writes the
- *           term of its leader into a register. Each server has one client with one call at a time,
- *           which the client gives up when the server enters a new term.
- * Claims    "Clients read from the leader" is not enough for fresh reads: in `from-any-leader` one
- *           that was replaced returns an old value.
+ * Source    Ongaro, "Consensus: Bridging Theory and Practice" (2014), section 6.4; section 3.10 for
+ *           leadership transfer.
+ * Network   none. An election is one atomic step of all voters, as in the model `raft-atomic`. A
+ *           heartbeat round is one atomic step of the leader and the followers that reply: it
+ *           replicates and commits the log, confirms leadership, renews the lease and responds to
+ *           the client. Clocks do not drift, so the leases of all servers expire in one step.
+ * Left out  Heartbeat rounds without a majority, and follower reads. A command writes the leader's
+ *           term to a register. Each server has one client with one pending request at most, which
+ *           is abandoned when the server enters a new term.
+ * Claims    "Clients read from the leader" does not make reads linearizable: in `from-any-leader`,
+ *           a deposed leader returns a stale value.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -35,16 +36,16 @@ const Index = int(0, 9);
 const Server = S.Struct({
   phase: S.Literal("follower", "leader"),
   term: Term,
-  /** The terms of the entries, the first entry first. */
+  /** The log, with each entry represented by its term. */
   log: list(int(1, 9), 9),
   commit: Index,
-  /** The open call of its client: a write, or a read of the entry at this index. */
+  /** The pending request of this server's client: a write, or the read index of a read. */
   call: S.NullOr(S.Union(S.Literal("write"), Index)),
-  /** Lets a leader answer alone, and keeps a follower from electing anybody. */
+  /** While the lease is valid, a leader serves reads locally and a follower does not vote. */
   hasLease: S.Boolean,
   /**
-   * True of a leader that has called its successor, and has no lease any more, and of the
-   * successor, who is elected in spite of leases.
+   * Set during a leadership transfer: on the old leader, which has given up its lease, and on the
+   * target, which can be elected despite leases.
    */
   isHandingOver: S.Boolean,
 });
@@ -65,12 +66,12 @@ const { model, observe, rules } = vocabulary({
 
 const idle = { call: null, hasLease: false, isHandingOver: false } as const;
 
-/** Whether a leader can take a call: its client has no other. */
+/** Whether the server is a leader whose client has no pending request. */
 const isReady = ({ phase, call }: Server): boolean => phase === "leader" && call === null;
 
 /**
- * Whether a leader has committed an entry of its own term. Until then it may not know what its
- * predecessors have committed.
+ * Whether a leader has committed an entry of its own term. Until then, its commit index may lag
+ * behind those of earlier leaders.
  */
 const isInformed = ({ term, log, commit }: Server): boolean => termAt(log, commit) === term;
 
@@ -87,12 +88,12 @@ const server = rules.server({
   ReadAlone: cite("6.4", (node) => (isReady(node) ? become(node) : null)),
 });
 
-/** Whether no lease keeps these servers from an election, or the leader has called for it. */
+/** Whether an election is allowed: no voter holds a lease, or it is a leadership transfer. */
 const isFree = (node: Server, voters: readonly Server[]): boolean =>
   (node.phase === "follower" && node.isHandingOver) ||
   [node, ...voters].every(({ hasLease }) => !hasLease);
 
-/** A round of heartbeats, which these followers answer. Then the leader answers its client. */
+/** A heartbeat round that these followers acknowledge. It completes the pending client request. */
 const beat = (leader: Server, others: readonly Server[]) => {
   const { term, log } = leader;
   const followers = others.map((other) => (other.term < term ? { ...other, ...idle } : other));
@@ -105,7 +106,7 @@ const beat = (leader: Server, others: readonly Server[]) => {
   };
 };
 
-/** A leader calls its successor. From then on it has no lease in its term. */
+/** Starts a leadership transfer. The leader gives up its lease for the rest of its term. */
 const handOver = (leader: Server, others: readonly Server[]) =>
   others.every(({ term }) => term === leader.term)
     ? {
@@ -123,7 +124,7 @@ const read = observe({ history: ({ hasRead }) => hasRead });
 const three = { parameters: { servers: 3 }, symmetric: true } as const;
 const limits = { Elect: 3, Command: 2, Read: 0, ReadLocally: 0, ReadAlone: 0, HandOver: 0 };
 
-/** The rule of a hand-over that leaves the leader in another state than it should. */
+/** Builds a faulty leadership transfer, in which `stateOf` computes the old leader's next state. */
 const handsOverAs =
   (stateOf: (leader: Server) => Server) => (leader: Server, others: readonly Server[]) => {
     const outcome = handOver(leader, others);
@@ -193,23 +194,23 @@ export default model({
     },
   },
   properties: {
-    /** All answers are those of a single register, in an order that agrees with real time. */
+    /** Reads and writes of the register are linearizable. */
     "reads-are-fresh": clients.property,
-    /** A client reads what a client has written. */
+    /** Some read returns a written value, rather than the initial one. */
     reads: sometimes(read, ({ history }) => history),
   },
   scenarios: {
-    /** A leader answers after a round of heartbeats that a majority takes part in. */
+    /** ReadIndex: a leader serves a read after a majority acknowledges a heartbeat round. */
     "confirmed-reads": { ...three, limits: { ...limits, Read: 1 }, expect: holds(4_659) },
-    /** A leader answers at once while it has a lease. */
+    /** A leader serves reads locally while it holds a lease. */
     "local-reads": { ...three, limits: { ...limits, ReadLocally: 1 }, expect: holds(3_128) },
-    /** A successor that the leader has called does not wait until leases end. */
+    /** The target of a leadership transfer is elected without waiting for leases to expire. */
     "hands-over": {
       ...three,
       limits: { ...limits, ReadLocally: 1, HandOver: 1 },
       expect: holds(12_729),
     },
-    /** Each server that takes itself for the leader answers at once. */
+    /** Any server that believes it is the leader serves reads locally, without a lease. */
     "from-any-leader": {
       ...three,
       limits: { ...limits, ReadAlone: 1 },
@@ -223,14 +224,14 @@ export default model({
     },
   },
   bugs: {
-    /** A leader that was replaced does not know it, and answers without a lease. */
+    /** A deposed leader serves a stale read, since it does not check its lease. */
     "answers-alone": {
       breaks: "reads-are-fresh",
       in: "local-reads",
       length: 5,
       rules: { server: { ReadLocally: server.ReadAlone } },
     },
-    /** A new leader does not know yet what others have committed before. */
+    /** A new leader serves a read before its commit index covers the entries of earlier terms. */
     "reads-before-it-commits": {
       breaks: "reads-are-fresh",
       in: "confirmed-reads",
@@ -239,7 +240,7 @@ export default model({
         server: { Read: (node) => (isReady(node) ? become({ ...node, call: node.commit }) : null) },
       },
     },
-    /** The lease of one server ends before those of the others. */
+    /** One server's lease expires before those of the others. */
     "has-clocks-that-drift": {
       breaks: "reads-are-fresh",
       in: "local-reads",
@@ -253,14 +254,14 @@ export default model({
         },
       },
     },
-    /** The successor is elected in spite of leases, and the old leader still counts on its own. */
+    /** The old leader keeps its lease in a leadership transfer, and serves stale reads. */
     "hands-over-with-its-lease": {
       breaks: "reads-are-fresh",
       in: "hands-over",
       length: 8,
       joint: { HandOver: { rule: handsOverAs((leader) => leader) } },
     },
-    /** The old leader gives its lease up, and the next round of heartbeats brings it back. */
+    /** The old leader gives up its lease in a transfer, but the next heartbeat round renews it. */
     "renews-its-lease": {
       breaks: "reads-are-fresh",
       in: "hands-over",

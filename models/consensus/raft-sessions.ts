@@ -1,13 +1,12 @@
 /**
- * Clients of Raft that repeat a command until they get an answer: servers apply it once, since each
- * remembers what it has applied for a client. Without that, a client that has lost an answer would
- * change the data twice. The log may well have a command several times: only the first one counts.
+ * Client sessions in Raft: a client retries a command until it gets a response, and servers
+ * deduplicate by serial number. Without that, a lost response would cause the command to be applied
+ * twice. The log may contain a command several times; only the first occurrence is applied.
  *
  * Source    Ongaro, "Consensus: Bridging Theory and Practice" (2014), section 6.3.
- * Network   none. An election, the copy of a log and a commit are one step each, as in the model
- *           `raft-atomic`. Any command may be repeated at any time, at whoever leads.
- * Left out  Answers, so that a client never knows whether it has to repeat a command; and how a
- *           session ends.
+ * Network   none. An election, log replication and a commit are one atomic step each, as in the
+ *           model `raft-atomic`. Any command may be retried at any time, at any leader.
+ * Left out  Responses, so a client never knows whether it has to retry. Session expiry.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -24,7 +23,7 @@ import { areQuorum, commit, copy, elect, isElectable } from "./shared/atomic.ts"
 import { isDistinct } from "./shared/promises.ts";
 import { holds } from "./shared/expected.ts";
 
-/** Counts the commands of the client. */
+/** The serial number that the client assigns to a command. */
 const Serial = int(1, "commands");
 
 const Server = S.Struct({
@@ -32,9 +31,9 @@ const Server = S.Struct({
   term: int(0, 9),
   log: list(S.Struct({ term: int(1, 9), serial: Serial }), 9),
   commit: int(0, 9),
-  /** The last entry that it has applied. */
+  /** The index of the last log entry applied (`lastApplied` in the Raft paper). */
   applied: int(0, 9),
-  /** The commands that have changed its state machine, in their order. */
+  /** The serial numbers of the commands that the state machine has executed, in order. */
   done: list(Serial, 9),
 });
 type Server = typeof Server.Type;
@@ -42,7 +41,7 @@ type Server = typeof Server.Type;
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({
     servers: int(2, 5),
-    /** The number of different commands of the client, each of which it may repeat. */
+    /** The number of distinct client commands, each of which may be retried. */
     commands: int(1, 3),
   }),
   roles: {

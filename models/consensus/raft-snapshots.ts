@@ -1,15 +1,14 @@
 /**
- * Raft with snapshots and real disks: servers compact their logs, and a loss of power takes what
- * was not synced. A snapshot takes the place of the entries before it, and brings servers up to
- * date that lack them. The bugs show how a server that says too early what it has stored loses what
- * was committed.
+ * Raft with snapshots and fsync: servers compact their logs, and a power loss discards unsynced
+ * writes. A snapshot replaces a prefix of the log, and is sent to followers that lack those
+ * entries. The bugs show how acknowledging an entry before it is durable loses committed data.
  *
  * Source    Ongaro, "Consensus: Bridging Theory and Practice" (2014).
- * Network   may deliver any message again and again, in any order, or never. Servers lose power,
- *           and start again with what they have synced. Any timer may expire at any moment.
- * Left out  What a command says, and the search for the last entry that a leader and a follower
- *           have in common: the leader sends all that a server is not known to have. The model
- *           `raft` has that search. A snapshot is sent and written as a whole.
+ * Network   may lose, duplicate and reorder messages. Servers lose power, and restart with only
+ *           their synced state. Any timer may expire at any time.
+ * Left out  The contents of commands. Backtracking of `nextIndex`, which is in the model `raft`:
+ *           the leader sends everything that a follower is not known to have. A snapshot is sent
+ *           and written atomically.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -37,23 +36,23 @@ import { applyAlike, areComplete, History, recorded } from "./shared/promises.ts
 import { holds } from "./shared/expected.ts";
 
 const Term = int(0, 9);
-/** 0 is the place before the first entry. */
+/** A 1-based log index; 0 is the position before the first entry. */
 const Index = int(0, 9);
-/** The terms of the entries, the first entry first. */
+/** The log, with each entry represented by its term. */
 const Log = list(int(1, 9), 9);
 
 const Server = S.Struct({
   phase: S.Literal("follower", "candidate", "leader"),
   term: Term,
   votedFor: S.NullOr(NodeId),
-  /** Up to `snapshot`, the terms stand for the state that the snapshot holds. */
+  /** Entries up to index `snapshot` are compacted: they represent the contents of the snapshot. */
   log: Log,
-  /** The part of the log that is synced. */
+  /** The log as last synced to disk. */
   disk: Log,
   snapshot: Index,
   commit: Index,
   votes: S.ReadonlySet(NodeId),
-  /** The last entry up to which the disk of each peer is known to have the leader's log. */
+  /** `matchIndex`: for each peer, the last entry of the leader's log known to be on its disk. */
   match: S.ReadonlyMap({ key: NodeId, value: Index }),
 });
 type Server = typeof Server.Type;
@@ -69,7 +68,7 @@ const { model, observe, rules, to } = vocabulary({
       receives: {
         RequestVote: { term: Term, lastIndex: Index, lastTerm: Term },
         Vote: { term: Term },
-        /** The entries that follow `index`, where the snapshot of the leader ends. */
+        /** Carries the entries after `index`, the last index of the leader's snapshot. */
         AppendEntries: { term: Term, index: Index, entries: Log },
         InstallSnapshot: { term: Term, state: Log },
         Appended: { term: Term, index: Index },
@@ -89,7 +88,7 @@ const initLeader = (node: Server, { peers }: Context): Server => ({
   match: each(peers, 0),
 });
 
-/** Commits what the disks of a quorum have, up to the last entry of the leader's term. */
+/** Advances the commit index to the last entry of the leader's term that a quorum has on disk. */
 const advanced = (node: Server, context: Context): Server => {
   const match = put(node.match, context.self, node.disk.length);
   return { ...node, commit: committable(node, match, context) };
@@ -104,7 +103,7 @@ const server = rules.server({
   ),
   RequestVote: cite("3.4 and 3.6.1", (node, request) => grantVote(node, request)),
   Vote: cite("3.4", (node, vote, context) => countVote(node, vote, context, initLeader)),
-  /** A leader may send an entry, and even commit it, before the entry is on its own disk. */
+  /** A leader may replicate an entry, and even commit it, before syncing it to its own disk. */
   Command: cite("10.2.1", (node) =>
     node.phase === "leader" ? become({ ...node, log: [...node.log, node.term] }) : null,
   ),
@@ -127,7 +126,7 @@ const server = rules.server({
         : to(peer, "AppendEntries", { term, index, entries: log.slice(index) }),
     );
   }),
-  /** A follower syncs before it answers. */
+  /** A follower syncs its log to disk before it acknowledges entries. */
   AppendEntries: cite("3.5", (node, { from, term, index, entries }) => {
     if (term !== node.term) return null;
     const log = appendAfter(node.log, index, entries);
@@ -136,7 +135,9 @@ const server = rules.server({
       to(from, "Appended", { term, index: index + entries.length }),
     );
   }),
-  /** A snapshot may cover less than the log has: then what follows it stays. */
+  /**
+   * If a snapshot covers only a prefix of the follower's log, the entries after it are retained.
+   */
   InstallSnapshot: cite("5.1", (node, { from, term, state }) => {
     if (term !== node.term) return null;
     const index = state.length;
@@ -236,13 +237,13 @@ export default model({
           2 * server.filter((disk) => termAt(disk, index) === term).length > server.length,
       ),
     ),
-    /** While a server runs, it never takes back what it has applied. */
+    /** A server's commit index never decreases, except across a restart. */
     "commits-for-good": alwaysStep(commits, (before, after) =>
       before.server.every((commit, at) => (after.server[at] ?? 9) >= (commit ?? 0)),
     ),
     commits: sometimes(applied, ({ history }) => history.length > 0),
     "elects-again": sometimes(elections, ({ history }) => history > 1),
-    /** All servers have a snapshot, of which at most two have made one. */
+    /** All servers have a snapshot. At most two took one, so another received `InstallSnapshot`. */
     installs: sometimes(snapshots, ({ server }) => server.every((index) => index > 0)),
   },
   scenarios: {

@@ -1,16 +1,17 @@
 /**
- * Raft: servers elect a leader, which copies its log to them and commits what a majority has. So
- * all apply the same commands in the same order, though some of them crash. The bug `figure-8` is
- * the trap of the paper: an old entry that a majority has can still be lost.
+ * Raft: servers elect a leader, which replicates its log and commits the entries that a majority
+ * stores. All servers thus apply the same commands in the same order, despite crashes. The bug
+ * `figure-8` is the pitfall from the paper: an entry of an earlier term can be lost even though a
+ * majority stores it.
  *
  * Source    Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", extended
  *           version (2014).
- * Network   may deliver any message again and again, in any order, or never; servers crash, and
- *           start again with what they have written. Any timer may expire at any moment.
- * Left out  What a command says: of an entry only its term is kept, since a leader makes at most
- *           one entry for an index in its term. Refused votes, and refusals that tell of a higher
- *           term: a server would give up earlier, which a safe protocol does not need. Snapshots,
- *           changes of membership and reads have models of their own.
+ * Network   may lose, duplicate and reorder messages; servers crash, and restart from stable
+ *           storage. Any timer may expire at any time.
+ * Left out  The contents of commands: an entry is only its term, since a leader creates at most one
+ *           entry per index in its term. Denied votes, and rejections that carry a higher term:
+ *           they make a server step down earlier, which safety does not need. Snapshots, membership
+ *           changes and reads have separate models.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -39,9 +40,9 @@ import { committable } from "./shared/progress.ts";
 import { holds } from "./shared/expected.ts";
 
 const Term = int(0, 9);
-/** 0 is the place before the first entry. */
+/** A 1-based log index; 0 is the position before the first entry. */
 const Index = int(0, 9);
-/** The terms of the entries, the first entry first. */
+/** The log, with each entry represented by its term. */
 const Log = list(int(1, 9), 9);
 
 const Server = S.Struct({
@@ -51,20 +52,20 @@ const Server = S.Struct({
   log: Log,
   commit: Index,
   votes: S.ReadonlySet(NodeId),
-  /** The entry that the leader sends next to each peer. */
+  /** `nextIndex`: for each peer, the index of the next entry that the leader sends. */
   next: S.ReadonlyMap({ key: NodeId, value: int(1, 10) }),
-  /** The last entry up to which the log of each peer is known to be the leader's. */
+  /** `matchIndex`: for each peer, the highest index known to match the leader's log. */
   match: S.ReadonlyMap({ key: NodeId, value: Index }),
 });
 type Server = typeof Server.Type;
 
-/** The entry before those that a leader sends. */
+/** The index and term of the entry that precedes the new ones in `AppendEntries`. */
 const Previous = { prevIndex: Index, prevTerm: Term };
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
     servers: int(2, 5),
-    /** Whether followers are told what is committed. Where they are not, there are fewer states. */
+    /** Whether followers learn the commit index. Disabling this shrinks the state space. */
     told: S.Boolean,
   }),
   history: History,
@@ -95,7 +96,7 @@ const initLeader = (node: Server, { peers }: Context): Server => ({
   match: each(peers, 0),
 });
 
-/** Commits what a quorum has, up to the last entry of the leader's term. */
+/** Advances the commit index to the last entry of the leader's term that a quorum stores. */
 const advanced = (node: Server, context: Context): Server => {
   const match = put(node.match, context.self, node.log.length);
   return { ...node, commit: committable(node, match, context) };
@@ -113,7 +114,7 @@ const append = (node: Server, peer: NodeId, entries: readonly number[], isTold: 
 };
 
 const server = rules.server({
-  /** A higher term makes anyone a follower who has not voted yet. */
+  /** A message with a higher term makes any server a follower in that term, with no vote cast. */
   BeforeMessage: cite("5.1", (node, { term }) =>
     term > node.term ? become({ ...node, ...idle, term, votedFor: null, phase: "follower" }) : null,
   ),
@@ -184,7 +185,7 @@ const upTo = (elections: number, commands: number) => ({
   Command: commands,
   Heartbeat: 0,
 });
-/** With one command, no leader can commit that of another. */
+/** Bounds with one command, so no leader can commit an entry of an earlier term. */
 const one = { ...three, limits: upTo(2, 1), outOfReach: ["commits-for-another"] } as const;
 
 type Rules = typeof server;
@@ -209,7 +210,7 @@ const commitsAsTold: Rules["AppendEntries"] = (node, event, context) => {
   const commit = Math.max(node.commit, Math.min(event.commit, outcome.state.log.length));
   return become({ ...outcome.state, commit }, ...outcome.sends);
 };
-/** Commits an entry of an older term as soon as a majority has it. */
+/** Bug: commits an entry of an earlier term as soon as a majority stores it. */
 const commitsOlderTerms: Rules["Appended"] = (node, event, context) => {
   const asOfOwnTerm = node.log.map(() => node.term);
   const outcome = server.Appended({ ...node, log: asOfOwnTerm }, event, context);
@@ -245,7 +246,7 @@ export default model({
   properties: {
     /** At most one leader is ever elected in a term. */
     "election-safety": always(elected, ({ history }) => isDistinct(history)),
-    /** Where two logs have an entry of the same index and term, all before it are the same. */
+    /** If two logs have an entry with the same index and term, they are identical up to it. */
     "log-matching": always(logs, ({ server }) =>
       server.every((one) => server.every((other) => logsMatch(one, other))),
     ),
@@ -264,19 +265,21 @@ export default model({
     commits: sometimes(applied, ({ history }) => history.length > 0),
     elects: sometimes(elected, ({ history }) => history.length > 0),
     "elects-again": sometimes(elected, ({ history }) => history.length > 1),
-    /** A leader commits what an earlier one has proposed, but not committed. */
+    /** A leader commits an entry that an earlier leader appended but did not commit. */
     "commits-for-another": sometimes(applied, ({ history }) =>
       history.some(({ term, committedIn }) => term < committedIn),
     ),
-    /** A leader does not have what an earlier one has proposed. */
+    /** A leader lacks an entry that an earlier leader appended. */
     drops: sometimes(followed, ({ server }) => drop(server)),
   },
   scenarios: {
     "three-terms": { ...three, nightly: true, limits: upTo(3, 2), expect: holds(2_806_081) },
     "two-terms": { ...one, expect: holds(5_670) },
-    /** The second leader has to commit a command of its own before one of the first leader. */
+    /**
+     * The second leader can commit the first leader's entry only along with one of its own term.
+     */
     "two-commands": { ...three, limits: { ...upTo(2, 2), Replicate: 2 }, expect: holds(3_388) },
-    /** Large enough for most bugs. */
+    /** Three terms, and followers do not learn the commit index. Large enough for most bugs. */
     "untold-commits": {
       ...three,
       ...untold,
@@ -363,7 +366,7 @@ export default model({
       length: 18,
       rules: { server: { AppendEntries: skipsCheck } },
     },
-    /** In the model `raft-atomic`, the same mistake takes 8 steps. */
+    /** The bug of figure 8 in the Raft paper. In the model `raft-atomic` it takes only 8 steps. */
     "figure-8": {
       nightly: true,
       breaks: "leader-completeness",

@@ -1,13 +1,13 @@
 /**
- * ZooKeeper while its members change: a new configuration is a transaction that a quorum of the old
- * and one of the new members have to write. So no later leader lacks what was committed, even if
- * all members are replaced. If only the new members are asked, it can be lost.
+ * Dynamic reconfiguration in ZooKeeper: a new configuration is a transaction that needs a quorum of
+ * both the old and the new members. No later leader then lacks a committed transaction, even if all
+ * members are replaced. With a quorum of only the new members, a committed transaction can be lost.
  *
  * Source    Shraer, Reed, Malkhi & Junqueira, "Dynamic Reconfiguration of Primary/Backup Clusters"
- *           (2012), section 3, as ZooKeeper 3.5 has it. Rules cite sections, and methods of
+ *           (2012), section 3, as implemented in ZooKeeper 3.5. Rules cite sections, and methods of
  *           ZooKeeper.
- * Network   none. Elections, copies and commits are one step each of all servers that take part,
- *           as in the model `raft-atomic`.
+ * Network   none. An election, log replication and a commit are each one atomic step of the servers
+ *           involved, as in the model `raft-atomic`.
  * Left out  How a new member catches up.
  */
 import { Schema as S } from "@effect/schema";
@@ -32,10 +32,10 @@ import { holds } from "./shared/expected.ts";
 import { among, setsOf } from "./shared/members.ts";
 import { areComplete, History, isDistinct, recorded } from "./shared/promises.ts";
 
-/** A transaction, and the members from then on if it changes them. `term` is its epoch. */
+/** A transaction: its epoch (`term`) and, for a reconfiguration, the new members. */
 const Entry = S.Struct({ term: int(0, 9), members: S.NullOr(S.ReadonlySet(NodeId)) });
 const Server = S.Struct({
-  /** `successor`: a leader that is no member any more has named it. */
+  /** `successor`: the server was designated as the next leader by a leader that was removed. */
   phase: S.Literal("follower", "successor", "leader"),
   term: int(0, 9),
   log: list(Entry, 9),
@@ -46,7 +46,7 @@ type Server = typeof Server.Type;
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({
     servers: int(2, 6),
-    /** The number of servers that are members at first. */
+    /** The number of servers in the initial configuration. */
     members: int(2, "servers"),
   }),
   history: History,
@@ -64,13 +64,13 @@ type Groups = readonly ReadonlySet<NodeId>[];
 const groupsIn = (log: Server["log"]): Groups =>
   log.flatMap(({ members }) => (members === null ? [] : [members]));
 
-/** The members as far as a server knows them: the last ones that are committed, and later ones. */
+/** A server's active configurations: the last committed one, and any pending ones. */
 const groupsOf = ({ log, commit: last }: Server): Groups => [
   ...groupsIn(log.slice(0, last)).slice(-1),
   ...groupsIn(log.slice(last)),
 ];
 
-/** Whether a server leads, and its last committed configuration still has it. */
+/** Whether a server is a leader and a member of its last committed configuration. */
 const leads = (node: Server, self: NodeId): boolean =>
   node.phase === "leader" && groupsOf(node)[0]?.has(self) === true;
 
@@ -86,11 +86,11 @@ const server = rules.server({
   ),
 });
 
-/** Whether these servers are a quorum of each group. */
+/** Whether the servers in a joint (atomic) step are a quorum of each of these configurations. */
 const areQuorum = (groups: Groups, { partners }: Together, { self, quorum }: Context): boolean =>
   groups.every((group) => quorum([self, ...partners], group));
 
-/** Whether a leader has committed, in its epoch, a configuration without itself. */
+/** Whether a leader has committed, in its own epoch, a configuration that removes it. */
 const hasLeft = (node: Server, self: NodeId): boolean =>
   node.phase === "leader" && !leads(node, self) && termAt(node.log, node.commit) === node.term;
 const isMember = (leader: Server, [id]: readonly NodeId[]): boolean =>
@@ -145,7 +145,9 @@ export default model({
           : null,
       ),
     },
-    /** A leader that is no member any more names one that has all that is committed. */
+    /**
+     * A removed leader designates as its successor a member that has all committed transactions.
+     */
     HandOver: {
       role: "server",
       with: "server",
@@ -156,7 +158,9 @@ export default model({
           : null,
       ),
     },
-    /** No election is needed where a quorum has followed nobody else since. */
+    /**
+     * The designated successor needs no election if a quorum is still in the old leader's epoch.
+     */
     TakeOver: {
       role: "server",
       with: "server",
@@ -207,7 +211,7 @@ export default model({
       limits: { Elect: 2, Write: 0, Reconfig: 1, HandOver: 0 },
       expect: holds(2_672),
     },
-    /** There is one election, and a second leader without one. */
+    /** One election, followed by a handover to a designated successor. */
     "leader-leaves": {
       ...among(4, 2),
       limits: { Elect: 1, Write: 0, Reconfig: 1, HandOver: 1, TakeOver: 1 },
@@ -240,7 +244,7 @@ export default model({
         },
       },
     },
-    /** The successor lacks the change that makes it one. */
+    /** The designated successor may lack the reconfiguration that removed the old leader. */
     "names-anybody": {
       breaks: "committed-survives",
       in: "leader-leaves",
@@ -252,7 +256,9 @@ export default model({
         },
       },
     },
-    /** Others have elected another leader since, who has committed something. */
+    /**
+     * The successor takes over although another leader has since been elected and has committed.
+     */
     "takes-over-too-late": {
       breaks: "committed-survives",
       in: "writes-while-a-leader-leaves",
@@ -265,7 +271,7 @@ export default model({
         },
       },
     },
-    /** A leader has to win the members of a change that it has seen, too. */
+    /** A candidate ignores a pending reconfiguration, and gets a quorum of the old members only. */
     "elects-with-the-old-members": {
       breaks: "committed-survives",
       in: "writes-meanwhile",

@@ -1,12 +1,12 @@
 /**
- * Observers of ZooKeeper: servers that get what is committed and answer reads, but never vote. So
- * no write waits for one. A leader that counted one for its quorum could commit what the next
- * leader does not have.
+ * ZooKeeper observers: non-voting servers that receive committed transactions and serve reads. No
+ * write waits for an observer. A leader that counted one toward its quorum could commit a
+ * transaction that the next leader lacks.
  *
  * Source    ZooKeeper 3.5, the guide "ZooKeeper Observers", and the methods that rules cite.
- * Network   none. Elections, copies and commits are one step each of all servers that take part,
- *           as in the model `raft-atomic`.
- * Left out  How observers find out who leads, which is in the model `fast-leader-election`.
+ * Network   none. An election, log replication and a commit are each one atomic step of the servers
+ *           involved, as in the model `raft-atomic`.
+ * Left out  How observers discover the leader, which is in the model `fast-leader-election`.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -27,7 +27,7 @@ import { applyAlike, areComplete, History, isDistinct, recorded } from "./shared
 
 const Server = S.Struct({
   phase: S.Literal("follower", "leader"),
-  /** The epoch. A transaction is the number of its epoch. */
+  /** The server's epoch. The log represents each transaction by its epoch. */
   term: int(0, 9),
   log: list(int(1, 9), 9),
   commit: int(0, 9),
@@ -36,7 +36,7 @@ type Server = typeof Server.Type;
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({
-    /** The servers that vote. */
+    /** The number of voting servers. */
     servers: int(1, 5),
     observers: int(0, 3),
   }),
@@ -55,13 +55,13 @@ const server = rules.server({
   ),
 });
 
-/** The part of a leader's log that observers get: earlier epochs, and what is committed. */
+/** The part of the leader's log that observers receive: earlier epochs, and committed entries. */
 const shown = ({ term, log, commit: last }: Server): Server["log"] =>
   log.filter((epoch, at) => epoch < term || at < last);
 
 type Place = Context<"server" | "observer">;
 
-/** Whether a leader and its partners are a quorum of those who vote. */
+/** Whether the servers in a joint (atomic) step include a quorum of the voting servers. */
 const haveQuorum = ({ partners }: Together, { self, nodes, quorum }: Place): boolean =>
   quorum([self, ...partners], nodes.server);
 
@@ -124,11 +124,11 @@ export default model({
     "one-leader": always(elected, ({ history }) => isDistinct(history)),
     /** A committed transaction is in the logs of all later leaders. */
     "committed-survives": always(leading, ({ server, history }) => areComplete(server, history)),
-    /** Observers deliver what the others deliver, in the same order. */
+    /** Observers and voting servers deliver the same transactions in the same order. */
     "delivers-alike": always(delivered, ({ server, observer, history }) =>
       applyAlike([...server, ...observer], history),
     ),
-    /** An observer has something to show. */
+    /** An observer delivers at least one transaction. */
     observes: sometimes(delivered, ({ observer }) => observer.some((log) => log.length > 0)),
   },
   scenarios: {
@@ -140,7 +140,7 @@ export default model({
     },
   },
   bugs: {
-    /** A new leader commits what only it and an observer have. */
+    /** A new leader commits a transaction that only it and an observer store. */
     "counts-an-observer": {
       breaks: "committed-survives",
       in: "one-observer",

@@ -1,15 +1,18 @@
 /**
- * Reads of ZooKeeper: every server answers alone from what it has delivered, and a `sync` before
- * brings it to its leader. That is fast, but a read may return old data. The scenario `two-leaders`
- * finds an old value even after a `sync`.
+ * Reads in ZooKeeper: every server serves reads from its local state, and a preceding `sync` makes
+ * it catch up with its leader. This is fast, but a read can return stale data. The scenario
+ * `two-leaders` finds a stale read even after a `sync`.
  *
  * Source    ZooKeeper 3.5, "Consistency Guarantees" in the Programmer's Guide, and
  *           `Leader.processSync`. Rules cite them.
- * Network   none. A new leader and all who follow it are one step, and so is a transaction with all
- *           who write it. Others deliver it in a later step, as does whoever sends a `sync`.
- * Left out  What transactions say: a read returns how many of them the server has delivered.
- * Claims    An article says that a read after a `sync` returns the latest value. That is so only as
- *           long as nobody else leads: the old leader answers, too, without asking a quorum.
+ * Network   none. Establishing a leader with its followers is one atomic step, and so is logging a
+ *           transaction on a quorum. A follower delivers it in a later step, for example on a
+ *           `sync`.
+ * Left out  The contents of transactions: a read returns the number of transactions that the server
+ *           has delivered.
+ * Claims    An article says that a read after a `sync` returns the latest value. That holds only
+ *           while there is no newer leader: a deposed leader also completes a `sync`, without
+ *           contacting a quorum.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -29,9 +32,9 @@ import { holds } from "./shared/expected.ts";
 
 const Server = S.Struct({
   epoch: int(0, 9),
-  /** The leader of that epoch; the server itself if it leads. */
+  /** The leader of the server's epoch; a leader stores its own id. */
   leader: S.NullOr(NodeId),
-  /** The numbers of transactions that are in its log, and delivered. */
+  /** The number of transactions in the server's log, of which `delivered` have been applied. */
   logged: int(0, 9),
   delivered: int(0, 9),
 });
@@ -39,7 +42,7 @@ type Server = typeof Server.Type;
 
 const Answer = S.Struct({
   isSynced: S.Boolean,
-  /** The number of transactions that were committed when the server was asked, and that it saw. */
+  /** The number of transactions committed at the time of the read, of which it saw `read`. */
   committed: int(0, 9),
   read: int(0, 9),
 });
@@ -56,7 +59,7 @@ const server = rules.server({
   Read: cite("Consistency Guarantees", (node) => (node.leader === null ? null : become(node))),
 });
 
-/** A server delivers all that its leader has committed. */
+/** A server delivers all transactions that its leader has committed. */
 const deliver = (node: Server, leader: Server, { partners }: Together) => {
   const { logged, delivered } = leader;
   return node.leader === partners[0] && leader.epoch === node.epoch
@@ -134,11 +137,11 @@ export default model({
     },
   },
   properties: {
-    /** A read after a `sync` returns at least what was committed before. */
+    /** A read after a `sync` sees every transaction that was committed before the `sync`. */
     "synced-reads-are-fresh": always(answers, ({ history }) =>
       history.every(({ isSynced, committed, read }) => !isSynced || read >= committed),
     ),
-    /** A read without a `sync` returns less than what is committed. */
+    /** Stale read: without a `sync`, a read misses a committed transaction. */
     "reads-old-data": sometimes(answers, ({ history }) =>
       history.some(({ isSynced, committed, read }) => !isSynced && read < committed),
     ),

@@ -1,28 +1,30 @@
 /**
- * ZAB: the leader of a new epoch brings a quorum to its own history, and then broadcasts further
- * transactions. So all servers of ZooKeeper deliver the same transactions in the same order. Three
- * of the bugs were found in ZooKeeper: each time, what a server had stored was not what others took
- * it to have.
+ * ZAB: the leader of a new epoch synchronizes a quorum with its history, and then broadcasts new
+ * transactions. All ZooKeeper servers thus deliver the same transactions in the same order. Three
+ * of the bugs were found in ZooKeeper: in each, a server's stored state differed from what it had
+ * reported to others.
  *
  * Source    Junqueira, Reed & Serafini, "Zab: High-performance broadcast for primary-backup
- *           systems" (2011), as ZooKeeper 3.5 has it in `Leader`, `LearnerHandler` and `Learner`.
- *           Rules cite the phases of the paper.
- * Network   delivers what one server sends to another in order. A server that has given up ignores
- *           what was sent to it before. When a link breaks, the follower gives up, and the leader
- *           forgets it, each as soon as it notices. Any server may lose its power.
- * Left out  How servers agree on a leader. Any server may try to lead; it gives up as soon as a
- *           follower is ahead of it, so that only one with a history as new as a quorum's leads.
- *           What transactions say. What a leader has proposed comes after the history of the
- *           epochs before, and not with it.
+ *           systems" (2011), as implemented by `Leader`, `LearnerHandler` and `Learner` in
+ *           ZooKeeper 3.5. Rules cite the phases of the paper.
+ * Network   is FIFO between each pair of servers. A server that has returned to leader election
+ *           ignores messages sent to it before. When a link breaks, the follower returns to
+ *           election and the leader drops it, each when it detects the break. Any server may lose
+ *           power.
+ * Left out  Leader election. Any server may try to lead, and gives up if a follower is ahead of it,
+ *           so a leader's history is at least as recent as a quorum's. The contents of
+ *           transactions. In synchronization, proposals of the current epoch are sent after the
+ *           history of earlier epochs, not with it.
  * Figures   `Zab.tla` in the repository `zookeeper-tla-spec` has 19,980 states with two servers,
  *           two transactions and two timeouts; the scenario `published-bounds` has 5,587. States of
- *           `Zab.tla` also hold the last action, all proposals that were ever sent, and what a
- *           leader had heard before it gave up. To connect and to send a proposal are steps of
- *           their own there, and a timeout ends a connection at both ends.
- * Claims    An article calls the second phase redundant, since the newest history wins. But
- *           followers may have less, or other transactions: `skips-synchronization`. Another
- *           article lets a new leader drop what a dead one had committed. Such a transaction always
- *           survives, and one that only the dead leader had may survive, too.
+ *           `Zab.tla` also record the last action, all proposals ever sent, and the replies that a
+ *           leader had received before it stepped down. There, connecting and sending a proposal
+ *           are separate steps, and a timeout closes a connection at both ends.
+ * Claims    An article calls the synchronization phase redundant, since the newest history wins the
+ *           election. But followers may have fewer or different transactions:
+ *           `skips-synchronization`. Another article says that a new leader may drop transactions
+ *           that a crashed leader had committed. Committed transactions always survive, and one
+ *           that only the crashed leader had may survive too.
  */
 import {
   add,
@@ -43,7 +45,7 @@ const servers = observe({
   server: ({ phase, stage, currentEpoch, log, delivered }, { up }) => ({
     log,
     delivered: log.slice(0, delivered),
-    /** The epoch that it leads, or null. */
+    /** The epoch in which this server is the established leader, or null. */
     leads: up && phase === "leading" && stage === "broadcast" ? currentEpoch : null,
   }),
   history: ({ committed }) => [...committed],
@@ -52,7 +54,7 @@ const established = observe({ history: (history) => [...history.established] });
 const stopped = observe({ server: ({ phase }) => phase === "stopped" });
 
 type Seen = { readonly leads: number | null; readonly log: Log };
-/** Whether each leader has all of these transactions that are of earlier epochs. */
+/** Whether every leader's log contains those of the transactions that are from earlier epochs. */
 const leadersHave = (transactions: Log, seen: readonly Seen[]): boolean =>
   seen.every(
     ({ leads, log }) =>
@@ -66,7 +68,7 @@ type Answer = Outcome<Server> | null;
 const changed = (answer: Answer, change: Partial<Server>): Answer =>
   answer && { ...answer, state: { ...answer.state, ...change } };
 
-/** Shows only what it has delivered, although its log has more. */
+/** Bug: a follower reports its last delivered zxid, although its log has later transactions. */
 const hidesItsLog: Rules["LeaderInfo"] = (node, event, place) =>
   changed(server.LeaderInfo({ ...node, log: node.log.slice(0, node.delivered) }, event, place), {
     log: node.log,
@@ -99,10 +101,12 @@ const tellsOldCommits: Rules["Ack"] = (node, event, place) => {
 const deliversAtOnce: Rules["Proposal"] = (node, event, place) =>
   changed(server.Proposal(node, event, place), { delivered: node.log.length + 1 });
 
-/** Servers can find a leader at any time, so that `Leading` can be heard again and again. */
+/** FIFO links, except that `Leading` can be redelivered: a server can find a leader at any time. */
 const network = { "*": "fifo", Leading: "set" } as const;
 const three = { parameters: { servers: 3 }, network, symmetric: true } as const;
-/** Links do not break, unless a scenario says so. */
+/**
+ * Limits on leaders, timeouts and writes. Links break only if a scenario overrides `LinkBroken`.
+ */
 const upTo = (leaders: number, timeouts: number, writes: number) => ({
   Lead: leaders,
   Timeout: timeouts,
@@ -136,16 +140,16 @@ export default model({
     },
   },
   properties: {
-    /** No two servers deliver different transactions in one place. */
+    /** No two servers deliver different transactions at the same position. */
     agreement: always(delivered, ({ server }) =>
       server.every((one) => server.every((other) => logsAgree(one, other))),
     ),
-    /** Nobody delivers what no leader has committed. */
+    /** A server delivers only transactions that a leader has committed. */
     integrity: always(servers, ({ server, history }) => {
       const committed = new Map(history);
       return server.every((one) => one.delivered.every((zxid) => committed.has(zxid)));
     }),
-    /** Transactions are delivered in the order of leaders, and of each leader without a gap. */
+    /** Transactions are delivered in epoch order, and without gaps within an epoch. */
     "primary-order": always(delivered, ({ server }) =>
       server.every((log) =>
         log.every(
@@ -154,12 +158,14 @@ export default model({
         ),
       ),
     ),
-    /** A leader begins with all that anybody has delivered in earlier epochs. */
+    /**
+     * An established leader has every transaction of earlier epochs that any server has delivered.
+     */
     "primary-integrity": always(servers, ({ server }) => {
       const all = server.flatMap((one) => one.delivered);
       return leadersHave(all, server);
     }),
-    /** No later leader lacks what was ever committed. */
+    /** A committed transaction is in the logs of all later leaders. */
     "committed-survives": always(servers, ({ server, history }) => {
       const committed = history.map(([zxid]) => zxid);
       return leadersHave(committed, server);
@@ -168,14 +174,14 @@ export default model({
       established,
       ({ history }) => new Set(history.map(({ epoch }) => epoch)).size === history.length,
     ),
-    /** Nobody is told to commit what it does not have. */
+    /** No server receives a commit for a transaction that it lacks or that is out of order. */
     "commits-in-order": always(stopped, ({ server }) => !server.includes(true)),
     "all-commit": sometimes(delivered, ({ server }) => server.every((log) => log.length > 0)),
-    /** A leader commits what an earlier one has proposed, but not committed. */
+    /** A leader commits a transaction that an earlier leader proposed but did not commit. */
     "commits-for-another": sometimes(servers, ({ history }) =>
       history.some(([zxid, epoch]) => epochOf(zxid) < epoch),
     ),
-    /** A leader does not have what an earlier one has proposed. */
+    /** A leader lacks a transaction that an earlier leader proposed. */
     drops: sometimes(servers, ({ server }) => {
       const all = server.flatMap(({ log }) => log);
       return !leadersHave(all, server);
@@ -195,7 +201,9 @@ export default model({
       outOfReach: ["drops"],
       expect: holds(24_543),
     },
-    /** The smallest bounds for which a specification in TLA+ has published its states. */
+    /**
+     * The smallest bounds for which the TLA+ specification `Zab.tla` has a published state count.
+     */
     "published-bounds": {
       parameters: { servers: 2 },
       network,
@@ -203,14 +211,14 @@ export default model({
       outOfReach: ["drops"],
       expect: { ...holds(5_587), depth: 29 },
     },
-    /** A follower whose link breaks comes back to the same leader. */
+    /** A follower whose link breaks reconnects to the same leader. */
     "broken-link": {
       ...three,
       limits: { ...upTo(1, 1, 2), LinkBroken: 1 },
       outOfReach: ["drops", "commits-for-another"],
       expect: holds(42_504),
     },
-    /** The second leader may need a follower of the first one. */
+    /** Allows enough timeouts for a follower of the first leader to join the second leader. */
     "two-epochs": {
       ...three,
       nightly: true,
@@ -232,7 +240,7 @@ export default model({
     },
   },
   bugs: {
-    /** ZOOKEEPER-2845: its database is older than its log. */
+    /** ZOOKEEPER-2845: a follower reports the zxid of its database, which lags behind its log. */
     "hides-its-log": {
       breaks: "commits-in-order",
       in: "two-epochs",
@@ -240,7 +248,7 @@ export default model({
       length: 26,
       rules: { server: { LeaderInfo: hidesItsLog } },
     },
-    /** ZOOKEEPER-4643: the epoch is on the disk before the history. */
+    /** ZOOKEEPER-4643: a follower persists the new epoch before the synchronized history. */
     "enters-before-it-writes": {
       breaks: "committed-survives",
       in: "power-loss",
@@ -248,7 +256,10 @@ export default model({
       length: 30,
       rules: { server: { Sync: entersBeforeItWrites } },
     },
-    /** ZOOKEEPER-3911 and ZOOKEEPER-4646: the history is written later than it says. */
+    /**
+     * ZOOKEEPER-3911 and ZOOKEEPER-4646: a follower acknowledges `NewLeader` before it syncs its
+     * log.
+     */
     "acknowledges-before-it-writes": {
       breaks: "committed-survives",
       in: "power-loss",
@@ -256,7 +267,7 @@ export default model({
       length: 29,
       rules: { server: { NewLeader: acknowledgesBeforeItWrites } },
     },
-    /** The difference begins one transaction too late. */
+    /** Synchronization omits the first transaction that the follower is missing. */
     "sends-one-too-few": {
       breaks: "primary-order",
       in: "three-servers",
@@ -270,7 +281,9 @@ export default model({
       length: 34,
       rules: { server: { Sync: neverTruncates } },
     },
-    /** Takes the second phase for redundant, since the leader has the newest history. */
+    /**
+     * Followers skip synchronization, on the assumption that electing the newest history suffices.
+     */
     "skips-synchronization": {
       breaks: "primary-integrity",
       in: "two-epochs",

@@ -1,12 +1,12 @@
-/** A protocol whose nodes decide something, as `strategos compare` asks about it. */
+/** Describes a consensus or commit protocol for `strategos compare`. */
 import type { Scenario } from "./protocol-scenarios.ts";
 
 export interface Agreement {
-  /** The name of its model. */
+  /** The name of the protocol's model. */
   readonly model: string;
   /**
-   * Observes what a node has decided, in order, for each role that decides. To `abort` is a
-   * decision, too, but not the one for which there is a protocol.
+   * For each role that decides, returns a node's decisions in order. `abort` counts as a decision,
+   * but not as the successful one whose cost is measured.
    */
   readonly decided: Readonly<
     Record<
@@ -14,14 +14,16 @@ export interface Agreement {
       (node: never, context: { readonly self: string }) => readonly (string | number)[]
     >
   >;
-  /** One sentence on why it bears no more faults. */
+  /** One sentence that explains the limit of the protocol's fault tolerance. */
   readonly because: string;
-  /** Bounds that allow one decision. After a fault they are allowed once more. */
+  /** Bounds that allow one decision. Their limits are reset after a fault. */
   readonly scenario: Scenario;
-  /** Whether nodes with the same number are one server: `acceptor1` and `learner1`. */
+  /** Whether nodes with the same index, such as `acceptor1` and `learner1`, are on one server. */
   readonly shared?: true;
-  /** Parameters for a second decision under the same leader. Without them, it takes a new run. */
+  /**
+   * Parameters for a second decision under the same leader. Default: it costs as much as the first.
+   */
   readonly again?: Scenario["parameters"];
-  /** Parameters that keep the search small in which servers lie. */
+  /** Parameter overrides that keep the search with Byzantine servers small. */
   readonly lies?: Scenario["parameters"];
 }

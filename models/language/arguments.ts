@@ -1,18 +1,18 @@
 /**
- * Checks arguments of the functions that make schemas, for models that no compiler has seen. They
- * throw while the model is loaded, so that the stack has the line at fault.
+ * Validates the arguments of schema constructors, for models that were not type-checked. The checks
+ * throw while the model is loaded, so the stack trace contains the offending line.
  */
 import { Schema as S } from "@effect/schema";
 
 /** Whether a value is a schema or an optional field, of this library or of a related one. */
 const hasSyntaxTree = (value: unknown): boolean => "ast" in Object(value);
 
-/** @param call the function that takes the value, with its arguments as they should be written. */
+/** Throws unless `value` is a schema. `call` shows the correct usage in the error message. */
 export const expectSchema = (value: unknown, call: string): void => {
   if (!hasSyntaxTree(value)) throw new Error(`expected a schema: write ${call}`);
 };
 
-/** Refuses anything but a record of schemas as the argument of `signed`. */
+/** Throws unless the argument of `signed` is a record of schemas. */
 export const expectFields = (fields: object): void => {
   if (S.isSchema(fields))
     throw new Error(

@@ -3,7 +3,7 @@
 /** The empty set, assignable to a set of any type, unlike `new Set()`. */
 export const empty: ReadonlySet<never> = new Set<never>();
 
-/** Returns a set with one more element. Compares by structure: two equal reports are one report. */
+/** Returns a set with the element added, unless it has a structurally equal one already. */
 export const add = <T>(set: ReadonlySet<T>, element: T): ReadonlySet<T> =>
   [...set].some((member) => equal(member, element)) ? set : new Set([...set, element]);
 
@@ -11,14 +11,14 @@ export const add = <T>(set: ReadonlySet<T>, element: T): ReadonlySet<T> =>
 export const put = <K, T>(map: ReadonlyMap<K, T>, key: K, value: T): ReadonlyMap<K, T> =>
   new Map(map).set(ownKey(map, key), value);
 
-/** Returns a map with one value for all of these keys: `each(peers, 0)`. */
+/** Returns a map from each of the keys to the same value: `each(peers, 0)`. */
 export const each = <K, T>(keys: Iterable<K>, value: T): ReadonlyMap<K, T> => {
   const map = new Map<K, T>();
   for (const key of keys) map.set(ownKey(map, key), value);
   return map;
 };
 
-/** The key or member of a collection that equals a value; the value itself if there is none. */
+/** The collection's key or member that is structurally equal to `key`; `key` if there is none. */
 export const ownKey = <K>(collection: { keys(): Iterable<K> }, key: K): K => {
   if (typeof key === "object" && key !== null && isData(key, MAX_DEPTH))
     for (const own of collection.keys()) if (equal(own, key)) return own;
@@ -43,7 +43,7 @@ const isData = (value: unknown, depth: number): boolean => {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Whether two values of a model are the same by structure; sets and maps in any order. */
+/** Deep structural equality of model values. Sets and maps are compared regardless of order. */
 export const equal = (a: unknown, b: unknown): boolean => {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
@@ -56,7 +56,7 @@ export const equal = (a: unknown, b: unknown): boolean => {
   if (Array.isArray(a) && Array.isArray(b))
     return a.length === b.length && a.every((item, at) => equal(item, b[at]));
   const [left, right] = [a as Fields, b as Fields];
-  // An optional field that is undefined is absent.
+  // A field whose value is undefined equals an absent field.
   for (const name in left) if (!equal(left[name], right[name])) return false;
   for (const name in right) if (right[name] !== undefined && !(name in left)) return false;
   return true;

@@ -1,18 +1,20 @@
-/** An election among equal nodes, as `strategos split-brain` asks about it. */
+/** Describes a leader election among peers for `strategos split-brain`. */
 import type { Observation } from "./protocol-values.ts";
 import type { Scenario } from "./protocol-scenarios.ts";
 
 export interface Election {
-  /** The name of its model. */
+  /** The name of the election's model. */
   readonly model: string;
-  /** Observes for each node whether it believes that it leads. */
+  /** Returns for each node whether it believes that it is the leader. */
   readonly leads: Observation;
-  /** One sentence on why it ends as it does if the network is cut in two. */
+  /** One sentence that explains the outcome of the election in a network partition. */
   readonly because: string;
-  /** The setting of the product on which the answer depends, such as `quorum = 1`, if any. */
+  /** The configuration setting on which the outcome depends, if any, such as `quorum = 1`. */
   readonly setting?: string;
-  /** An election among so many nodes. */
+  /** Returns the scenario of an election among the given number of nodes. */
   readonly among: (nodes: number) => Scenario;
-  /** Fields of a node's state that name those whom it does not reach, for models that have some. */
+  /**
+   * For models that keep partitions in node state: the fields that mark `others` as unreachable.
+   */
   readonly cutFrom?: (others: ReadonlySet<string>) => object;
 }

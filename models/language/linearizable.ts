@@ -1,9 +1,9 @@
 /**
- * Linearizability as a property of models: each call of a client seems to take effect at one moment
- * between the call and its answer, in an order that explains all answers.
+ * Linearizability as a model property: each client call appears to take effect atomically between
+ * its invocation and its response, in an order that is consistent with all responses.
  *
- * The history has nothing of the past, but all that may be true now: each state that the shared
- * object can be in, and what the calls that are still open will be answered then.
+ * The history variable stores no past events, only the configurations that are possible now: a
+ * state of the shared object, with the responses of those pending calls that have been linearized.
  */
 import { Schema as S } from "@effect/schema";
 import { equal, put } from "./collections.ts";
@@ -11,20 +11,20 @@ import type { SharedObject } from "./objects.ts";
 import type { Property } from "./protocol-rules.ts";
 import { NodeId, type Observed } from "./protocol-values.ts";
 
-/** An open call, or the answer that it will have, once it has taken effect. */
+/** A pending call: its invocation or, once it has been linearized, its future response. */
 type Open<Call, Answer> = { readonly call: Call } | { readonly answer: Answer };
 
 export interface Configuration<State, Call, Answer> {
   readonly state: State;
   readonly open: ReadonlyMap<NodeId, Open<Call, Answer>>;
-  /** Calls that clients gave up, and how many of each: they may still take effect, or never do. */
+  /** A multiset of calls that clients have abandoned. Each may still take effect, or never. */
   readonly late: ReadonlySet<{ readonly call: Call; readonly times: number }>;
 }
 
 interface Calls<State, Call, Answer> {
-  /** All configurations that explain the answers so far. */
+  /** All configurations (object state and pending calls) consistent with the responses so far. */
   readonly possible: ReadonlySet<Configuration<State, Call, Answer>>;
-  /** The first answer that nothing explains, and those that would have been explained. */
+  /** The first non-linearizable response, and the responses that would have been valid instead. */
   readonly unexplained: {
     readonly client: NodeId;
     readonly answer: Answer;
@@ -32,36 +32,42 @@ interface Calls<State, Call, Answer> {
   } | null;
 }
 
-/** A history of calls, the functions for its recorders, and the property. */
+/**
+ * A linearizability check: its history variable, the functions that update it, and the property.
+ */
 export interface Linearizable<State, Call, Answer> {
-  /** The schema of the history. To record more, use its `fields` in another struct. */
+  /**
+   * The schema of the history variable. To record more, spread its `fields` into another struct.
+   */
   readonly history: S.Struct<{
     [F in keyof Calls<State, Call, Answer>]: S.Schema<Calls<State, Call, Answer>[F]>;
   }>;
   readonly initial: Calls<State, Call, Answer>;
-  /** Returns the history after a client has called. It gives up a call that is still open. */
+  /** Records a client's invocation. If that client has a pending call, it is abandoned. */
   readonly called: <H extends Calls<State, Call, Answer>>(
     history: H,
     client: NodeId,
     call: Call,
   ) => H;
-  /** Returns the history after a client has read the answer to its open call. */
+  /** Records the response to a client's pending call. */
   readonly answered: <H extends Calls<State, Call, Answer>>(
     history: H,
     client: NodeId,
     answer: Answer,
   ) => H;
-  /** Is violated by the first answer that no order of the calls explains. */
+  /** The linearizability invariant, violated by the first response that no linearization allows. */
   readonly property: Property;
 }
 
-/** Whether two configurations of one history are the same: they have the same open calls. */
+/**
+ * Whether two configurations are equal. Assumes that the same clients have pending calls in both.
+ */
 const isSame = <C extends Configuration<unknown, unknown, unknown>>(one: C, other: C): boolean =>
   equal(one.state, other.state) &&
   [...one.open].every(([client, open]) => equal(open, other.open.get(client))) &&
   equal(one.late, other.late);
 
-/** Adds a call to those that were given up, or takes one away. */
+/** Adds one occurrence of a call to the multiset of abandoned calls, or removes one. */
 const count = <Call>(
   late: Configuration<unknown, Call, unknown>["late"],
   call: Call,
@@ -72,7 +78,7 @@ const count = <Call>(
   return new Set(times === 0 ? others : [...others, { call, times }]);
 };
 
-/** The configurations to which a call leads that takes effect now. */
+/** The configurations that result from linearizing one pending or abandoned call. */
 const successors = <State, Call, Answer>(
   { apply }: SharedObject<State, Call, Answer>,
   one: Configuration<State, Call, Answer>,
@@ -92,7 +98,7 @@ const successors = <State, Call, Answer>(
   return [...answered, ...belated];
 };
 
-/** Adds all configurations to which these lead if open calls take effect now. */
+/** The closure of a set of configurations under linearizing pending and abandoned calls. */
 const closed = <State, Call, Answer>(
   object: SharedObject<State, Call, Answer>,
   configurations: readonly Configuration<State, Call, Answer>[],
@@ -111,10 +117,10 @@ const without = <T>(map: ReadonlyMap<NodeId, T>, key: NodeId): ReadonlyMap<NodeI
   new Map([...map].filter(([other]) => other !== key));
 
 /**
- * Linearizability of a shared object, such as `register(0)`: a history of what clients call and are
- * answered, and the property that some order of the calls explains all answers.
+ * Builds a linearizability check for a shared object such as `register(0)`: a history variable that
+ * tracks invocations and responses, and the invariant that they have a linearization.
  *
- * @param schemas of the states of the object, of calls, and of answers.
+ * @param schemas the schemas of the object's state, calls and responses.
  */
 export const linearizable = <State, Call, Answer extends Observed, A, B, C>(
   object: NoInfer<SharedObject<State, Call, Answer>>,
@@ -135,10 +141,10 @@ export const linearizable = <State, Call, Answer extends Observed, A, B, C>(
   return {
     history: S.Struct({
       possible: S.typeSchema(S.ReadonlySet(Configuration)).annotations({
-        documentation: "all that explains the answers so far: states of the object and open calls",
+        documentation: "the object states and pending calls consistent with all responses",
       }),
       unexplained: S.typeSchema(S.NullOr(Unexplained)).annotations({
-        documentation: "the first answer that nothing explains, or `null`",
+        documentation: "the first non-linearizable response, or `null`",
       }),
     }),
     initial: {
@@ -178,7 +184,7 @@ export const linearizable = <State, Call, Answer extends Observed, A, B, C>(
   };
 };
 
-/** The schemas of a register whose values have this one. */
+/** The state, call and response schemas of a register, given the schema of its values. */
 export const registerOf = <Value, I>(value: S.Schema<Value, I>) => ({
   state: value,
   call: S.Union(

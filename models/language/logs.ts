@@ -1,9 +1,9 @@
 /**
- * Functions of replicated logs, as Raft, ZAB and Multi-Paxos have them. Indexes begin at 1; index 0
- * is the place before the first entry, and its term is 0.
+ * Helpers for replicated logs, as in Raft, ZAB and Multi-Paxos. Indexes start at 1; index 0 is the
+ * position before the first entry, and its term is 0.
  */
 
-/** An entry that consists of its term only, or has a field `term`. */
+/** A log entry: either just its term, or a record with a `term` field. */
 export type LogEntry = number | { readonly term: number };
 
 type Log<E extends LogEntry> = readonly E[];
@@ -18,19 +18,19 @@ export const termAt = (log: Log<LogEntry>, index: number): number => {
 
 export const lastTerm = (log: Log<LogEntry>): number => termAt(log, log.length);
 
-/** The number of entries that two logs have in common from the start, by their terms. */
+/** The length of the common prefix of two logs, comparing entries by term. */
 export const commonLength = (one: Log<LogEntry>, other: Log<LogEntry>): number => {
   const at = one.findIndex((entry, index) => termOf(entry) !== termAt(other, index + 1));
   return at < 0 ? one.length : at;
 };
 
-/** Whether one of two logs begins with the other. */
+/** Whether one of two logs is a prefix of the other. */
 export const logsAgree = (one: Log<LogEntry>, other: Log<LogEntry>): boolean =>
   commonLength(one, other) === Math.min(one.length, other.length);
 
 /**
- * Whether two logs match, as those of Raft always do: up to the last entry with the same index and
- * term in both, they are the same.
+ * Raft's Log Matching property: whether two logs are identical up to the last entry that has the
+ * same index and term in both.
  */
 export const logsMatch = (one: Log<LogEntry>, other: Log<LogEntry>): boolean =>
   one.findLastIndex((entry, at) => termOf(entry) === termAt(other, at + 1)) <
@@ -46,8 +46,8 @@ export const isUpToDate = (
 ): boolean => term > lastTerm(log) || (term === lastTerm(log) && lastIndex >= log.length);
 
 /**
- * Appends the entries that follow `index`. Truncates at the first conflict only, so that a late
- * message cannot erase what came after it.
+ * Appends entries after `index`, as in Raft's AppendEntries. Truncates the log only on a conflict,
+ * so a delayed message cannot erase later entries.
  */
 export const appendAfter = <E extends LogEntry>(
   log: Log<E>,

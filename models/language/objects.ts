@@ -1,31 +1,32 @@
 /**
- * Objects that several clients share, such as a register or a queue. Each is given by what a call
- * does and answers if nothing else happens in the meantime; checkers of histories compare with it
- * what clients saw.
+ * Sequential specifications of shared objects, such as a register or a queue: the effect and the
+ * response of each call. Linearizability checkers compare client histories against them.
  */
 import { equal } from "./collections.ts";
 
 export interface SharedObject<State, Call, Answer> {
   readonly initial: State;
-  /** Null: the call cannot take effect now, such as taking a lock that another client holds. */
+  /**
+   * Returns the next state and the response; null if the call blocks, as on a lock that is held.
+   */
   readonly apply: (state: State, call: Call) => Effect<State, Answer> | null;
-  /** Whether a call never changes the state. Without an answer it might as well not be made. */
+  /** Whether a call is read-only. A read-only call that gets no response can be ignored. */
   readonly isRead?: (call: Call) => boolean;
 }
 
 interface Effect<State, Answer> {
   readonly state: State;
-  /** Null for a call that only says that it is done. */
+  /** The response to the call; null for a plain acknowledgement. */
   readonly answer: Answer;
 }
 
 export type RegisterCall<Value> =
   | { readonly do: "read" }
   | { readonly do: "write"; readonly value: Value }
-  /** Writes `to` if the register has the value `from`; answers whether it had. */
+  /** Writes `to` if the register holds `from`, and returns whether it did. */
   | { readonly do: "compare-and-set"; readonly from: Value; readonly to: Value };
 
-/** @param initial the value before the first write. */
+/** A register with read, write and compare-and-set. `initial` is its value before any write. */
 export const register = <Value>(
   initial: Value,
 ): SharedObject<Value, RegisterCall<Value>, Value | boolean | null> => ({
@@ -41,7 +42,7 @@ export const register = <Value>(
 
 export type QueueCall<Value> =
   | { readonly do: "enqueue"; readonly value: Value }
-  /** Answers the first value; null if there is none. */
+  /** Removes and returns the first value of the queue; null if the queue is empty. */
   | { readonly do: "dequeue" };
 
 export const queue = <Value>(): SharedObject<readonly Value[], QueueCall<Value>, Value | null> => ({
@@ -57,8 +58,8 @@ export interface LockCall {
 }
 
 /**
- * Whether it is held. Calls do not say who makes them, so this assumes that clients release only
- * what they hold: the release of any other client would free the lock too.
+ * A mutex, whose state is whether it is held. Calls do not identify the client, so this assumes
+ * that only the holder releases it: a release by any other client would also free the lock.
  */
 export const lock: SharedObject<boolean, LockCall, null> = {
   initial: false,

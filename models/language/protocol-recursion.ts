@@ -1,14 +1,15 @@
 /**
- * The types of optional declarations beyond the rules: how an instance consists of smaller ones,
- * and what `scenes` shows of a run.
+ * The types of two optional declarations: a protocol's recursive structure, for compositional
+ * checking, and the observations that `strategos scenes` uses.
  */
 import type { NodeId, Observation, Send } from "./protocol-values.ts";
 
 /**
- * Declares a protocol as a recursion. A commander sends an order to all others. Each of them relays
- * it as the commander of a smaller instance among the rest, `relays` levels deep. Then each votes
- * on the order that it received itself and on the outcomes of the others' instances. These
- * instances are independent, so outcomes can be computed instance by instance.
+ * Declares a protocol as recursive, like OM(m) of the Byzantine Generals. A commander sends an
+ * order to all lieutenants. Each relays it as the commander of a sub-instance among the rest,
+ * `relays` levels deep. Each then votes on the order that it received and on the results of the
+ * others' sub-instances. Sub-instances are independent, so their results can be computed
+ * separately.
  */
 export interface Recursion<
   RoleName extends string = string,
@@ -23,8 +24,8 @@ export interface Recursion<
   readonly orders: readonly Order[];
   readonly relays: (parameters: Parameters) => number;
   /**
-   * Returns the decision of a node that received `own`. `said` holds the outcomes of the others'
-   * instances, sorted as in `orders`: the vote must not depend on who said what.
+   * Returns the decision of a lieutenant that received `own`. `said` holds the results of the
+   * others' sub-instances, sorted as in `orders`: the vote must not depend on their senders.
    */
   readonly vote: (own: Order, said: readonly Order[]) => Order;
   /**
@@ -33,31 +34,31 @@ export interface Recursion<
    */
   readonly tells: (receiver: NodeId, path: readonly NodeId[], order: Order) => Send;
   /**
-   * Returns a state that shows properties an order: the commander's own, or a lieutenant's
-   * decision.
+   * For each role, builds a node state from which properties can read the given order: the
+   * commander's own order, or a lieutenant's decision.
    */
   readonly shows: { readonly [R in RoleName]?: (order: Order) => States[R] };
 }
 
 /**
- * Observations of the final state of a run, for `strategos scenes`: the order that was given, and
- * what each node has read.
+ * Observations of a run's final state, for the indistinguishability arguments of `strategos
+ * scenes`: the commander's order, and each node's view (the messages that it has received).
  */
 export interface Scenes {
   readonly order: Observation;
   readonly views: Observation;
   /**
-   * The views leave out some of what was read. Equal ones then show nothing, and `strategos scenes`
-   * answers only if no chain of them exists.
+   * Set if the views omit part of what nodes received. Equal views then prove nothing, so
+   * `strategos scenes` gives a result only if no chain of indistinguishable runs exists.
    */
   readonly viewsAreSummaries?: true;
-  /** With it, `strategos scenes` shows why the votes of loyal nodes agree. */
+  /** Lets `strategos scenes` explain why the votes of loyal nodes agree. */
   readonly vote?: Vote;
 }
 
-/** Observations of how each node has decided. */
+/** Observations of the votes that each node counted, and of its decision. */
 interface Vote {
-  /** The votes that it counted: a record or a map from the node that each is from to the vote. */
+  /** The votes that a node counted: a record or a map from sender to vote. */
   readonly counts: Observation;
   readonly decides: Observation;
 }

@@ -1,22 +1,22 @@
 /** The types of rules and properties. */
 import type { NodeId, NodesOf, Observation, Send } from "./protocol-values.ts";
 
-// ── Rules: a guard, then what the node becomes and what it sends ────────────────────────────────
+// ── Rules: a guard, the next state, and the messages sent ───────────────────────────────────────
 
 /**
  * A rule handles one event at one node. It returns the next state and the messages to send, or
- * `null` if its guard fails. Then the event cannot happen now: a message waits, or misses its
- * round.
+ * `null` if its guard fails. The event is then disabled: a message stays in flight, except in a
+ * `fifo` network or in synchronous rounds, where it is dropped.
  */
 export type Rule<State, Event, Context> = Cited<
   [state: State, event: Event, context: Context],
   Outcome<State>
 >;
 
-/** A rule, or that of a joint step, with what it is given and what it answers. */
+/** A rule function, of one node or of a joint step, with an optional citation. */
 export interface Cited<Given extends readonly unknown[], Result> {
   (...given: Given): Result | null;
-  /** The section of the source that the rule states, such as "5.4.1". */
+  /** The section of the paper that the rule implements, such as "5.4.1". */
   readonly section?: string;
 }
 
@@ -30,14 +30,14 @@ export interface Setting<R extends string = string, P = unknown> {
   readonly nodes: { readonly [K in R]: NodesOf<K> };
   readonly everyone: readonly NodeId[];
   /**
-   * Whether `members` are a quorum of `of`. Declared as a method, so that a function of a set and a
-   * list has this type too.
+   * Whether `members` are a quorum of `of`. Declared as a method, whose parameters are bivariant,
+   * so that a function of a set and a list is assignable to it.
    */
   quorum(this: void, members: Iterable<NodeId>, of: Iterable<NodeId>): boolean;
   readonly parameters: P;
 }
 
-/** Replaces the majority as quorum. `members` are some of the nodes in `of`. */
+/** A custom quorum predicate, instead of majorities. `members` is a subset of `of`. */
 export type Quorum<P = unknown> = (
   members: ReadonlySet<NodeId>,
   of: readonly NodeId[],
@@ -45,8 +45,8 @@ export type Quorum<P = unknown> = (
 ) => boolean;
 
 /**
- * The context of a rule: what it may use besides its state and its event. `peers` are the other
- * nodes of its role.
+ * The constants that a rule may read besides its state and event. `peers` are the other nodes of
+ * the same role.
  */
 export interface Context<R extends string = string, P = unknown> extends Setting<R, P> {
   readonly self: NodeId;
@@ -55,14 +55,14 @@ export interface Context<R extends string = string, P = unknown> extends Setting
 
 export type RuleTable = Readonly<Record<string, Rule<object, object, Context>>>;
 
-/** Whether a message can never matter again to a node in this state. */
+/** Whether a message is obsolete: it can never again affect a node that has reached this state. */
 export type Obsolete<State = object, Message = object, C = Context> = (
   node: State,
   message: Message,
   context: C,
 ) => boolean;
 
-/** For each role a claim about all of its messages, or one for each tag. */
+/** For each role, one obsolete-message predicate for all messages, or one per message tag. */
 export type ObsoleteTable = Readonly<
   Record<string, Obsolete | Readonly<Record<string, Obsolete>> | undefined>
 >;
@@ -70,11 +70,11 @@ export type ObsoleteTable = Readonly<
 // ── History ─────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * Returns the next history after a rule has fired. Declared under the tag of that rule, or once for
- * all steps of a role, restarts too.
+ * Updates the history variable after a rule has fired. Declared under the tag of that rule, or once
+ * for all steps of a role, including restarts.
  *
- * Its last argument is the context of the rule, with the node's state before and after the step.
- * `tag` names the message, timer or request that the step was about.
+ * The last argument is the rule's context, with the node's state before and after the step. `tag`
+ * names the message, timer or request that triggered the step.
  */
 export type Recorder<
   History = object,
@@ -88,14 +88,14 @@ export type Recorder<
   step: C & { readonly before: State; readonly after: State; readonly tag: Tag },
 ) => History;
 
-/** For each role one recorder for all of its steps, or one for each tag. */
+/** For each role, one history-variable update for all steps, or one per event tag. */
 export type RecorderTable = Readonly<Record<string, Recorder | Readonly<Record<string, Recorder>>>>;
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
 /**
- * The values that a predicate receives: for each role a list in the order of its nodes, and the
- * observed history.
+ * The argument of a property's predicate: for each role the observed values, in node order, and the
+ * observed value of the history variable.
  */
 export type Seen<O> = {
   readonly [K in keyof O]: K extends "history" ? Result<O[K]> : readonly Result<O[K]>[];
@@ -107,7 +107,7 @@ interface Condition {
   readonly observation: Observation;
   holds(...seen: readonly object[]): boolean;
 }
-/** A property of single states. `kind` says of which ones. */
+/** A property defined by a state predicate. `kind` is its temporal operator. */
 export interface StateProperty extends Condition {
   readonly kind:
     | ("always" | "sometimes" | "atQuiescence" | "noDeadlock")
@@ -117,18 +117,17 @@ export interface StateProperty extends Condition {
 export interface StepProperty extends Condition {
   readonly kind: "alwaysStep";
 }
-/** A promise that falls due in some states, and has to be kept after each of them. */
+/** A leads-to liveness property: every state satisfying `due` leads to one satisfying `holds`. */
 export interface Response extends Condition {
   readonly kind: "leadsTo";
   due(...seen: readonly object[]): boolean;
 }
 /**
- * Any property. A kind with other parts, such as two predicates or none, joins with an interface of
- * its own.
+ * The union of all property types. A new kind with a different shape needs a separate interface.
  */
 export type Property = StateProperty | StepProperty | Response;
 
-/** A bound of the exploration. States outside it are judged, but not explored further. */
+/** A state constraint, as in TLC. States that violate it are checked, but not expanded. */
 export type Within = Omit<StateProperty, "kind">;
 
 export type OfState = <O extends Observation>(of: O, holds: (seen: Seen<O>) => boolean) => Property;

@@ -17,12 +17,12 @@ import type { ObsoleteTable, Quorum, RuleTable, Within } from "./protocol-rules.
  */
 export type NetworkKind = "bag" | "set" | "fifo" | "queue" | "latest";
 
-/** One number for all names together, or a number for each name. */
+/** A fault budget: one total, or a separate count for each role, message or timer name. */
 export type Budget<Name extends string> = number | { readonly [N in Name]?: number };
 
 /**
- * The partitions to try, and how often one may occur. Each group in `sides` is one side, and all
- * other nodes are the other.
+ * The partitions to try, and the maximum number per run. Each group in `sides` is one side of a
+ * partition, and all other nodes are the other side.
  */
 export interface Sides {
   readonly times: number;
@@ -30,8 +30,8 @@ export interface Sides {
 }
 
 /**
- * The budget of each fault. A fault without a budget never happens. `Infinity` is never used up,
- * and is not part of the state.
+ * The maximum number of times that each fault may occur in a run. A fault without a budget never
+ * occurs. A budget of `Infinity` is never used up, and is not part of the state.
  */
 export interface Faults<
   RoleName extends string = string,
@@ -40,28 +40,27 @@ export interface Faults<
 > {
   /** A message is lost. */
   readonly drop?: Budget<Message>;
-  /** A message is delivered once more. */
+  /** A message is duplicated. */
   readonly duplicate?: Budget<Message>;
-  /** A node stops between two steps. */
+  /** A node crashes between two steps. */
   readonly crash?: Budget<RoleName>;
-  /** A node stops right after a step. Any subset of the messages of this step is sent. */
+  /** A node crashes right after a step, having sent any subset of that step's messages. */
   readonly crashMidStep?: Budget<RoleName>;
-  /** A node stops, and its `unsynced` fields fall back to what had reached the disk. */
+  /** A node crashes, and its `unsynced` fields revert to their last synced values. */
   readonly powerLoss?: Budget<RoleName>;
-  /** A node that is down restarts, with its durable fields only. */
+  /** A crashed node restarts, keeping only its durable fields. */
   readonly restart?: Budget<RoleName>;
-  /** A timer in `perfect` or `silence` expires without a reason: a false suspicion. */
+  /** A false suspicion: a `perfect` or `silence` timer expires although its peer has not failed. */
   readonly suspect?: Budget<Perfect>;
   /**
-   * The network splits into two sides, any two by default. Nothing passes between them until it
-   * heals.
+   * A network partition into two sides, any two by default. No message crosses it until it heals.
    */
   readonly partition?: number | Sides;
-  /** A one-way partition: nothing passes from the given side to the others until it heals. */
+  /** A one-way partition: no message passes from the given side to the others until it heals. */
   readonly oneWay?: number | Sides;
 }
 
-/** The bounds of one exploration, and what it must find. A fault without a budget never happens. */
+/** The bounds of one search, and its expected result. A fault without a budget never occurs. */
 export interface Scenario<
   Parameters = object,
   RoleName extends string = string,
@@ -71,12 +70,12 @@ export interface Scenario<
   PropertyName extends string = string,
 > {
   readonly parameters: Parameters;
-  /** The network for all messages, or for each tag; `*` stands for all others. Default: `bag`. */
+  /** Delivery semantics, for all messages or per tag; `*` covers the other tags. Default: `bag`. */
   readonly network?: NetworkKind | { readonly [T in Message | "*"]?: NetworkKind };
   /**
-   * If `true`, any message may never arrive. No loss is an action: a message that is lost stays in
-   * flight, and in a `fifo` or a `queue` a later one may be delivered, which loses those before it.
-   * `faults.drop` counts losses instead.
+   * If `true`, any message may be lost. Loss is not a separate action: a lost message stays in
+   * flight forever. In a `fifo` or a `queue`, delivering a later message drops the earlier ones.
+   * Use `faults.drop` to bound the number of losses instead.
    */
   readonly lossy?: true;
   /**
@@ -86,14 +85,13 @@ export interface Scenario<
   readonly limits?: { readonly [T in Limited]?: number };
   readonly faults?: Faults<RoleName, Message, Timer>;
   /**
-   * Nodes that are down at the start, by name: `["server3"]`. Such a node is in an initial state,
-   * and has sent nothing. With a budget for `restart` it comes up like a node that has crashed.
+   * Nodes that are initially down, by name: `["server3"]`. Such a node is in an initial state, and
+   * has sent nothing. With a budget for `restart`, it restarts like a crashed node.
    */
   readonly down?: readonly string[];
   /**
-   * Nodes that are cut off from all others at the start, by name: `["server3"]`. They reach each
-   * other, and the others reach each other. Only with a budget for `partition` or `oneWay` do links
-   * heal, and then these do, too.
+   * One side of an initial network partition, by node name: `["server3"]`. The partition can heal
+   * only if `partition` or `oneWay` has a budget.
    */
   readonly apart?: readonly string[];
   /**
@@ -108,62 +106,61 @@ export interface Scenario<
    */
   readonly perfect?: readonly Timer[];
   /**
-   * Timers that act as real timeouts: they expire like perfect ones, and also while a partition
-   * cuts the link from the peer to the node.
+   * Timers that act as real timeouts: they expire when their peer is down, like `perfect` timers,
+   * and also while a partition blocks the link from the peer to the node.
    */
   readonly silence?: readonly Timer[];
   /**
-   * Messages, timers, requests and joint steps on which no promise can count: each may be put off
-   * for ever, although it could happen. `restart` and `heal` can be listed, too. Faults always are
-   * unfair, and all else is fair unless it is listed here.
+   * Messages, timers, requests and joint steps that are exempt from weak fairness: liveness
+   * properties must hold even if they stay enabled forever and never occur. `restart` and `heal`
+   * can be listed too. Faults are always unfair, and everything else is fair unless listed here.
    */
   readonly unfair?: readonly (Limited | Message | "restart" | "heal" | (string & {}))[];
   /**
-   * Limits of messages in flight, and of copies of one message for one node. States beyond a limit
-   * are not explored further, as with `within`.
+   * Limits on the number of messages in flight, and on the copies of one message to one node.
+   * States beyond a limit are not expanded, as with `within`.
    */
   readonly caps?: { readonly inFlight?: number; readonly copies?: number };
   /**
-   * Counts states as one if they differ only in which of several interchangeable nodes is which.
-   * That finds the same verdict and the same length with up to n! times fewer states.
+   * Enables symmetry reduction: states that differ only by a permutation of interchangeable nodes
+   * count as one. It gives the same verdict and counterexample length with up to n! times fewer
+   * states.
    */
   readonly symmetric?: true;
   /**
-   * Counts \`votes\` where they are needed: a node takes its next step as soon as enough of them
-   * have been sent, and traitors vote for whatever helps. States then hold no votes on their way,
-   * and none that were heard. The check verifies that nodes do nothing else with them.
+   * Enables the vote-counting reduction for the messages in `votes`: a node proceeds as soon as
+   * enough votes have been sent, and traitors may supply any vote. States then contain neither
+   * in-flight nor received votes. The checker verifies that nodes only count these messages.
    */
   readonly countsVotes?: true;
   /**
-   * A bound on states. A state outside is judged by `always` and counted as cut, but not explored
-   * further.
+   * A state constraint, as in TLC. A state that violates it is checked against `always` invariants
+   * and counted as cut off, but not expanded.
    */
   readonly within?: Within;
   /**
-   * Witnesses that these bounds cannot reach: meeting one is a violation. All others must be met.
-   * Also promises about whole runs that these bounds cannot decide.
+   * Witnesses (`sometimes` properties) that must be unreachable within these bounds; all others
+   * must be reached. Also lists liveness properties that these bounds cannot decide.
    */
   readonly outOfReach?: readonly PropertyName[];
   /**
-   * Faults and limits that may remain unused here. Any other that is never used makes the verdict
-   * `vacuous`.
+   * Fault budgets and limits that may stay unused in this scenario. Any other that is never used
+   * makes the verdict `vacuous`.
    */
   readonly unused?: readonly (keyof Faults | Limited)[];
   /**
-   * For a search that takes minutes: `check --all` and `conform` leave it out unless they are given
-   * `--nightly`. It changes no answer.
+   * Marks a scenario that takes minutes: `check --all` and `conform` skip it without `--nightly`.
+   * It does not affect any result.
    */
   readonly nightly?: true;
-  /**
-   * The expected result. Default: all properties hold. Any figure given here has to match exactly.
-   */
+  /** The expected result. Default: all properties hold. Any count given here must match exactly. */
   readonly expect?: Holds | Violated<PropertyName>;
 }
 interface Holds {
   readonly verdict: "holds-within-bounds";
   /** The number of distinct global states. */
   readonly states?: number;
-  /** The number of initial states, plus every enabled action of every state. */
+  /** TLC's "states generated": the initial states, plus every enabled action of every state. */
   readonly generated?: number;
   /** The number of levels of the breadth-first search. Initial states are on the first. */
   readonly depth?: number;
@@ -175,7 +172,7 @@ interface Violated<PropertyName extends string> {
   readonly length?: number;
 }
 
-/** A variant of the model that must break a property. Parts that it leaves out stay unchanged. */
+/** A faulty variant of the model that must violate a property. Omitted parts stay unchanged. */
 export interface Bug<
   Tables = Readonly<Record<string, Partial<RuleTable>>>,
   Durable = Readonly<Record<string, readonly string[]>>,
@@ -186,27 +183,29 @@ export interface Bug<
   readonly breaks: PropertyName;
   readonly in: ScenarioName;
   /**
-   * The length of the shortest counterexample, in actions; in rounds, in messages read. Not
-   * compared for a `sometimes`, which breaks by never being met and has no counterexample: write 0.
+   * The length of the shortest counterexample, in actions; in rounds, in messages read. Ignored for
+   * a `sometimes`, which fails by being unreachable and has no counterexample: write 0.
    */
   readonly length: number;
   /**
-   * For a search that takes minutes: `check --all` leaves it out unless it is given `--nightly`. A
-   * bug does not inherit this from its scenario.
+   * Marks a bug whose search takes minutes: `check --all` skips it without `--nightly`. A bug does
+   * not inherit this from its scenario.
    */
   readonly nightly?: true;
   readonly rules?: Tables;
   /** Parameters that differ from those of the scenario, such as the size of a quorum. */
   readonly parameters?: Parameters;
-  /** Parts of joint steps in place of the model's own. */
+  /** Overrides for parts of the model's joint steps, by step name. */
   readonly joint?: Readonly<Record<string, Partial<Joint>>>;
   readonly durable?: Durable;
   readonly quorum?: Quorum;
-  /** In place of the model's own claims, role by role, where they do not hold for the bug. */
+  /**
+   * Overrides the model's obsolete-message predicates, per role, where the bug invalidates them.
+   */
   readonly obsolete?: ObsoleteTable;
   /**
-   * Changes to the recursion. A bug that replaces rules needs them, or it cannot be checked by
-   * composition.
+   * Overrides for the model's `recursion`. A bug that replaces rules needs them in order to be
+   * checked compositionally.
    */
   readonly recursion?: Partial<Recursion>;
 }

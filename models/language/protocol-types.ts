@@ -1,6 +1,6 @@
 /**
- * The types of the model language. To write a model, read `protocol.ts`; an editor leads from a
- * word of a model to its type here.
+ * The types of the model language. To write a model, start with `protocol.ts`; "go to definition"
+ * in a model leads here.
  */
 import type { Schema as S } from "@effect/schema";
 import type { Joint } from "./protocol-joint.ts";
@@ -49,16 +49,16 @@ export type Bound = number | string;
 
 // ── Names for compile errors ────────────────────────────────────────────────────────────────────
 
-/** A type without values, whose name explains a compile error: the field is not in the schema. */
+/** An uninhabited type whose name explains a compile error: the field is not in the schema. */
 export type NotInTheSchema = { readonly "has no values": never };
 /**
- * A type without values, whose name explains a compile error: `Restart` needs a role with
- * `durable`, if only `durable: []`, since other nodes never restart.
+ * An uninhabited type whose name explains a compile error: a `Restart` rule needs a role that
+ * declares `durable`, even as `[]`, since other nodes never restart.
  */
 type OnlyWithDurableFields = { readonly "has no values": never };
 export type KeysOf<T> = T extends unknown ? keyof T : never;
 
-// ── The whole ───────────────────────────────────────────────────────────────────────────────────
+// ── Models ──────────────────────────────────────────────────────────────────────────────────────
 
 /**
  * A model as the engine sees it. The compiler has checked its specific types, which are erased
@@ -91,10 +91,10 @@ export interface Model {
   readonly scenarios: Readonly<Record<string, Scenario>>;
   readonly bugs: Readonly<Record<string, Bug>>;
 }
-/** The result that theory predicts; "n/a" where it makes no claim about the parameters. */
+/** The result that theory predicts for a choice of parameters; "n/a" if it predicts none. */
 export type Prediction = "holds" | "violated" | "n/a";
 
-// ── Inference: nothing from here on need be read to write a model ───────────────────────────────
+// ── Type inference: model authors need not read further ─────────────────────────────────────────
 
 type Nothing = Readonly<Record<string, never>>;
 type Remembering = { readonly history: S.Schema.AnyNoContext };
@@ -154,8 +154,8 @@ type RulesOf<V extends Vocabulary, R extends keyof V["roles"]> = Plain<
     ? Empty
     : {
         /**
-         * Asked ahead of the rule of each message, which then sees the state that it leaves: for
-         * what every message may bring, such as a higher term.
+         * Runs before the rule of every message, which then sees the updated state. Use it for
+         * handling common to all messages, such as stepping down on a higher term.
          */
         readonly BeforeMessage?: Rule<StateOf<V, R>, AnyMessageOf<V, R>, ContextOf<V>>;
       }) &
@@ -175,7 +175,11 @@ type ObservationOf<V extends Vocabulary> = Plain<
     : Empty)
 >;
 
-/** @public Exported for the types of a vocabulary that several files share. */
+/**
+ * The argument of `model`: the definition of a protocol, typed by its vocabulary.
+ *
+ * @public Exported for the types of a vocabulary that several files share.
+ */
 export interface Definition<
   V extends Vocabulary,
   P extends string,
@@ -187,7 +191,7 @@ export interface Definition<
   readonly name: string;
   /** The paper that the cited sections belong to. */
   readonly source: string;
-  /** For parameters that a scenario may leave out, from the others and the defaults before them. */
+  /** Default values of parameters, computed from the given parameters and earlier defaults. */
   readonly defaults?: {
     readonly [K in D]: (given: ParametersOf<V>) => ParametersOf<V>[K];
   };
@@ -196,15 +200,15 @@ export interface Definition<
    * sizes.
    */
   readonly population: (parameters: ParametersOf<V>) => Readonly<Record<RoleOf<V>, number>>;
-  /** The name of the parameter that counts the traitors. The engine tries every choice of nodes. */
+  /** The parameter that holds the number of traitors (Byzantine nodes). Every subset is tried. */
   readonly traitors?: Extract<keyof ParametersOf<V>, string>;
   /**
    * The result that theory predicts, for `strategos bounds` to compare with what the search finds.
    */
   readonly predicts?: (parameters: ParametersOf<V>) => Prediction;
   /**
-   * Numbers that follow from the parameters alone, and that no search can find, such as the
-   * probability of an attack. `strategos bounds` shows each of them by its name.
+   * Metrics that are computed from the parameters rather than by search, such as the probability of
+   * an attack. `strategos bounds` shows each by name.
    */
   readonly figures?: Readonly<Record<string, (parameters: ParametersOf<V>) => number>>;
   /** The parameters that `strategos bounds` varies by default, each with its range: `"3..4"`. */
@@ -213,22 +217,21 @@ export interface Definition<
   readonly initial: {
     readonly [R in RoleOf<V>]: (context: ContextOf<V>) => readonly Outcome<StateOf<V, R>>[];
   };
-  /**
-   * Restricts the initial states: only combinations of starts for which this holds are explored.
-   */
+  /** Restricts the initial states to those combinations of node states that satisfy a predicate. */
   readonly initially?: Within;
   readonly rules: { readonly [R in RoleOf<V>]: RulesOf<V, R> };
-  /** Joint steps, in which several nodes change at once. */
+  /** Joint steps, which update several nodes atomically. */
   readonly joint?: { readonly [T in keyof J]: JointOf<V, J[T]> };
   /**
-   * Claims that messages can never matter again, such as those of older terms: the search drops
-   * them, so that states which differ in nothing else are one. It verifies each claim.
+   * Predicates for messages that can never have an effect again, such as those of older terms. The
+   * search drops such messages, which merges states that differ only in them, and verifies each
+   * predicate.
    */
   readonly obsolete?: ObsoleteIn<V>;
   /**
-   * Messages that are only counted, each with the set of the state that collects its senders: a set
-   * of nodes, or of records with the sender as `by` beside the fields of the message. A scenario
-   * with `countsVotes` hears them all at once.
+   * Messages that are only counted, each with the state field that collects their senders: a set of
+   * nodes, or of records with the message's fields and the sender as `by`. A scenario with
+   * `countsVotes` delivers them together in one step.
    */
   readonly votes?: {
     readonly [R in RoleOf<V>]?: {
@@ -239,13 +242,13 @@ export interface Definition<
   readonly quorum?: Quorum<ParametersOf<V>>;
   readonly properties: Readonly<Record<P, Property>>;
   /**
-   * Enables composition, for instances too large to search. It is compared with the rules wherever
-   * a search can finish.
+   * Enables compositional checking of instances too large to search. The declared recursion is
+   * compared with the rules wherever a search can finish.
    */
   readonly recursion?: RecursionOf<V, O>;
   /**
-   * Observations for `strategos scenes`: the order given, and what each node has read, in final
-   * states.
+   * Observations of final states for `strategos scenes`: the commander's order, and the messages
+   * that each node has received.
    */
   readonly scenes?: Scenes;
   readonly scenarios: Readonly<
@@ -281,7 +284,7 @@ type RecursionOf<V extends Vocabulary, O extends string> = Recursion<
   O,
   { readonly [R in RoleOf<V>]: StateOf<V, R> }
 >;
-/** @param F the fields of the step. */
+/** Any joint step over the roles of vocabulary `V`. `F` is the schema of the step's fields. */
 type JointOf<V extends Vocabulary, F = unknown> = {
   [R in RoleOf<V>]:
     | {
@@ -323,9 +326,9 @@ type BugOf<
   readonly obsolete?: ObsoleteIn<V>;
   readonly joint?: { readonly [T in J]?: PartOf<JointOf<V>> };
 };
-/** Distributes over the members of a union, unlike `Partial` behind a constraint. */
+/** A `Partial` that distributes over the members of a union. */
 type PartOf<T> = T extends object ? Partial<T> : never;
-/** The events that the steps of a role are about. */
+/** The events that can trigger a step of a role, including `Restart`. */
 type StepsOf<V extends Vocabulary, R extends RoleOf<V>> = EventsOf<V, V["roles"][R]> & {
   readonly Restart: Empty;
 };
@@ -363,8 +366,8 @@ export interface Language<V extends Vocabulary> {
    */
   readonly rules: { readonly [R in keyof V["roles"]]: (table: RulesOf<V, R>) => RulesOf<V, R> };
   /**
-   * Types the projections of an observation by the schemas. `NoInfer` keeps this so inside
-   * `always`.
+   * Defines an observation: projections of node states, typed by the schemas. `NoInfer` keeps those
+   * types when the call is an argument of `always`.
    */
   readonly observe: <O extends ObservationOf<V>>(observation: O) => NoInfer<O>;
   readonly model: <

@@ -1,16 +1,16 @@
-/** Values that the whole model language uses. */
+/** Basic types of the model language: node ids, outgoing messages and observed values. */
 import { type Brand, Schema as S } from "@effect/schema";
 
 /**
- * The schema of node ids. A brand, not a union of names, so that the engine finds the ids in a
- * value and can rename them.
+ * The schema of node ids. A branded string rather than a union of names, so that the engine can
+ * find the ids in a value and permute them.
  */
 export const NodeId: S.brand<typeof S.String, "NodeId"> = S.String.pipe(S.brand("NodeId"));
 /** The id of a node. Branded, so that no other string is accepted. */
 export type NodeId = string & Brand.Brand<"NodeId">;
 
 /**
- * The nodes of one role. At run time a plain list; the type tells `to` which messages they receive.
+ * The nodes of one role. A plain list at run time; its type restricts the tags that `to` accepts.
  */
 export type NodesOf<Role extends string> = readonly NodeId[] & {
   readonly [ofRole]?: Role | undefined;
@@ -30,8 +30,8 @@ export interface Standing {
 }
 
 /**
- * A value that a property observes, of a node or of the history. Keep it small: the engine interns
- * it.
+ * A value that a property observes of a node or of the history variable. Keep it small: the engine
+ * interns it.
  */
 export type Observed =
   | (string | number | boolean | null)

@@ -5,16 +5,16 @@ import type { Schema as S } from "@effect/schema";
 export interface Role {
   readonly state: S.Schema.AnyNoContext;
   /**
-   * The fields that survive a restart; the others start afresh. A role without `durable` never
+   * The fields that survive a restart; the others are reset. A role without `durable` never
    * restarts.
    */
   readonly durable?: readonly string[];
   /**
-   * Durable fields that are written asynchronously. Each names the durable field that holds its
-   * synced part: after a loss of power it falls back to that.
+   * Durable fields that are written asynchronously. Each maps to the durable field that holds its
+   * last synced value, to which it reverts after a power loss.
    */
   readonly unsynced?: Readonly<Record<string, string>>;
-  /** The messages that this role handles. A traitor can forge any of them for it. */
+  /** The messages that this role handles. A traitor (Byzantine node) can forge any of them. */
   readonly receives?: Tags;
   /**
    * The timers of this role. A field of type `NodeId` names the peer that a `perfect` or `silence`
@@ -24,8 +24,8 @@ export interface Role {
   /** Inputs from a client or the application. Every value of their fields is tried. */
   readonly requests?: Tags;
   /**
-   * The reason why rules may distinguish the nodes of this role, such as "they stand in a ring".
-   * Without it the nodes are interchangeable: exchanging two of them in a run gives another run.
+   * Excludes the role from symmetry, and gives the reason, such as "they stand in a ring". Without
+   * it the nodes are interchangeable: permuting them in a run gives another run.
    */
   readonly ordered?: string;
 }
@@ -33,7 +33,7 @@ export interface Role {
 export interface Vocabulary {
   readonly parameters: S.Schema.AnyNoContext;
   readonly roles: Readonly<Record<string, Role>>;
-  /** The history: state that only the checker keeps, for properties. Rules cannot read it. */
+  /** The schema of the history variable: ghost state that properties can read, but rules cannot. */
   readonly history?: S.Schema.AnyNoContext;
   /**
    * Runs the protocol in synchronous rounds, from 0 on. Each round delivers the messages sent in
@@ -89,7 +89,7 @@ type RoundIn<V, F> = [V, F] extends [{ readonly synchronous: true }, "round"]
   ? ReservedInSynchronousRounds
   : unknown;
 
-// Types without values, whose names explain compile errors.
+// Uninhabited types whose names explain compile errors.
 type ReservedForARuleOfTheEngine = { readonly "has no values": never };
 type ReservedForTheSender = { readonly "has no values": never };
 type ReservedInSynchronousRounds = { readonly "has no values": never };

@@ -66,7 +66,7 @@ export { S as Schema };
 
 // ── Values ──────────────────────────────────────────────────────────────────────────────────────
 
-/** The annotation that `Peer` has. */
+/** The schema annotation that identifies `Peer`. */
 export const PeerId: unique symbol = Symbol.for("strategos/peer");
 
 /**
@@ -92,7 +92,9 @@ export const int = (min: Bound, max: Bound): S.Schema<number> => {
   return schema.annotations({ [BoundsId]: { min, max } });
 };
 
-/** A list of at most `max` items. The bound is needed where traitors may forge the message. */
+/**
+ * The schema of a list of at most `max` items. The bound lets the checker enumerate forged lists.
+ */
 export const list = <T, I>(
   item: S.Schema<T, I>,
   max: Bound,
@@ -102,7 +104,7 @@ export const list = <T, I>(
   return S.Array(item).annotations(bounds);
 };
 
-/** The annotation that signed fields have. Its value tells those of one schema from others. */
+/** The annotation of signed schemas. Its value is unique to each call of `signed`. */
 export const SignedId: unique symbol = Symbol.for("strategos/signed");
 
 type Unsigned = S.Struct.Fields & { readonly by?: never };
@@ -110,11 +112,11 @@ type Signed<F extends Unsigned> = S.Struct<F & { by: typeof NodeId }>;
 type Certificate<F extends Unsigned> = S.Struct<F & { by: S.ReadonlySet$<typeof NodeId> }>;
 
 /**
- * Fields that one node signs, whose id is `by`: `signed({ vote: Value })`.
+ * The schema of fields signed by the node `by`: `signed({ vote: Value })`.
  *
- * Nobody can forge a signature. A node signs for itself, and passes on what others have signed;
- * traitors sign for each other, too. So what a rule reads is always genuine. Each call makes a
- * schema of its own, and what is signed under one never passes for something signed under another.
+ * Signatures are unforgeable. A node signs only as itself, and can forward values signed by others;
+ * traitors can also sign for each other. A rule therefore never needs to verify a signature. Each
+ * call creates a distinct schema, and a signature under one schema is never valid under another.
  */
 export const signed = <F extends Unsigned>(fields: F): Signed<F> => {
   expectFields(fields);
@@ -122,11 +124,11 @@ export const signed = <F extends Unsigned>(fields: F): Signed<F> => {
 };
 
 /**
- * Fields that several nodes have signed alike, with all of them in `by`. Whoever has the signed
- * values, or certificates with them, can put any of the signatures together.
+ * The schema of a quorum certificate: identical fields signed by all nodes in `by`. A node that
+ * holds signed values, or certificates, can combine any of their signatures.
  *
- * With `needed` it has the fields alone: that many nodes have signed them, whoever they are. So
- * states do not differ in the names, as with a threshold signature.
+ * With `needed`, the certificate has no `by`, and only proves that this many nodes have signed,
+ * like a threshold signature. States then do not differ in the signers.
  */
 export function certificate<F extends Unsigned>(vote: Signed<F>): Certificate<F>;
 export function certificate<F extends Unsigned>(vote: Signed<F>, needed: Bound): S.Struct<F>;
@@ -141,8 +143,8 @@ export function certificate(vote: S.Struct<S.Struct.Fields>, needed?: Bound): S.
 }
 
 /**
- * A certificate of nodes that need not have signed alike: the set of the different contents, when
- * `needed` nodes have signed one of them each.
+ * The schema of a certificate whose signers may have signed different values: the set of distinct
+ * values, given that `needed` nodes have signed one each.
  */
 export function mixedCertificate<F extends Unsigned>(
   vote: Signed<F>,
@@ -162,16 +164,16 @@ const exactly = (needed: Bound) => ({ [BoundsId]: { min: needed, max: needed } }
 export const PositionId: unique symbol = Symbol.for("strategos/position");
 
 /**
- * Marks a field that identifies a message (the path of a relay, a round, a view) and is not part of
- * what it claims. Messages that differ only in other fields replace each other, and count as one
- * lie.
+ * Marks a field that identifies a message (a relay path, a round, a view) rather than being its
+ * content. Messages that differ only in unmarked fields are alternatives, and count as one lie
+ * (forged message).
  */
 export const position = <T, I>(schema: S.Schema<T, I>): S.Schema<T, I> => {
   expectSchema(schema, "position(int(0, 3)), for each field by itself");
   return schema.annotations({ [PositionId]: true });
 };
 
-// ── Rules: what a node becomes, and what it sends ───────────────────────────────────────────────
+// ── Rules: the next state, and the messages sent ────────────────────────────────────────────────
 
 /**
  * Returns the outcome of a rule: the next state of its node, and the messages that it sends.
@@ -185,9 +187,9 @@ export const become = <const State extends Whole, Whole = State>(
 ): Outcome<Whole> => ({ state, sends });
 
 /**
- * Attaches to a rule the section of the source that it states.
+ * Attaches a citation to a rule: the section of the paper that the rule implements.
  *
- * Its types follow from the place where the rule stands, or else from those of its arguments.
+ * The rule's types are inferred from its context, or else from its parameter annotations.
  */
 export const cite = <Given extends readonly unknown[], Result = Outcome<Given[0]>>(
   section: string,
@@ -212,32 +214,35 @@ export const alwaysStep: OfStep = (observation, holds) => ({
   holds,
 });
 /**
- * A witness: holds in at least one reachable state. It guards against invariants that hold only
- * because nothing happens.
+ * A witness (reachability property): holds in at least one reachable state. It guards against
+ * invariants that hold vacuously.
  */
 export const sometimes: OfState = ofState("sometimes");
-/** An invariant of quiescent states, in which nothing but a fault can happen any more. */
+/** An invariant of quiescent states: those in which no action other than a fault is enabled. */
 export const atQuiescence: OfState = ofState("atQuiescence");
 /**
- * A deadlock check: the predicate says in which states a run may end. Any other reachable state in
- * which nothing but a fault can happen violates it.
+ * A deadlock check: the predicate defines the valid end states. Any other reachable state in which
+ * only faults are enabled violates it.
  */
 export const noDeadlock: OfState = ofState("noDeadlock");
 /**
- * A goal that never gets out of reach: from every reachable state, steps that are no faults can
- * lead to a state in which it holds. Nothing has to be fair.
+ * A possibility property (AG EF in CTL): from every reachable state, some path without faults
+ * reaches a state that satisfies the predicate. It assumes no fairness.
  */
 export const alwaysPossible: OfState = ofState("alwaysPossible");
 /**
- * A promise: every fair run reaches a state in which it holds. A run is fair if it puts off for
- * ever no message, timer, request or restart that could happen all the time.
+ * A liveness property: every fair run reaches a state that satisfies the predicate. Fairness is
+ * weak: no message, timer, request or restart stays enabled forever without occurring.
  */
 export const eventually: OfState = ofState("eventually");
-/** A promise: every fair run reaches such states again and again, or stays in one. */
+/**
+ * A liveness property: every fair run satisfies the predicate infinitely often, or stays forever in
+ * a state that satisfies it.
+ */
 export const infinitelyOften: OfState = ofState("infinitelyOften");
 /**
- * A promise that falls due whenever `due` holds: each fair run then reaches a state in which
- * `holds` does, or is in one already.
+ * A liveness property (`~>` in TLA+): in every fair run, whenever `due` is true, `holds` is true in
+ * the same or a later state.
  */
 export const leadsTo: OfResponse = (observation, due, holds) => ({
   kind: "leadsTo",
@@ -246,13 +251,13 @@ export const leadsTo: OfResponse = (observation, due, holds) => ({
   holds,
 });
 
-/** Bounds the exploration of a scenario: only states for which this holds are explored further. */
+/** A state constraint for a scenario: only states that satisfy the predicate are expanded. */
 export const within = <O extends Observation>(
   observation: O,
   holds: (seen: Seen<O>) => boolean,
 ): Within => ({ observation, holds });
 
-// ── The whole ───────────────────────────────────────────────────────────────────────────────────
+// ── Models ──────────────────────────────────────────────────────────────────────────────────────
 
 /** Returns the functions with which a protocol is written, typed by its schemas. */
 export const vocabulary = <const V extends Vocabulary>(schemas: V & Consistent<V>): Language<V> => {

@@ -1,13 +1,13 @@
 /**
- * Session guarantees as properties of models: a client sees at least what it has seen or written
- * before, whatever others see.
+ * Session guarantees as model properties: a client never sees data older than what it has itself
+ * read or written, regardless of what other clients see.
  */
 import { Schema as S } from "@effect/schema";
 import { put } from "./collections.ts";
 import type { Property } from "./protocol-rules.ts";
 import { NodeId } from "./protocol-values.ts";
 
-/** For each guarantee, which versions are not older than which earlier ones of the same client. */
+/** Each session guarantee: an `of` operation is never older than the client's earlier `after`. */
 const GUARANTEES = {
   "read-your-writes": { of: "read", after: "write" },
   "monotonic-reads": { of: "read", after: "read" },
@@ -16,9 +16,9 @@ const GUARANTEES = {
 } as const;
 
 interface Versions {
-  /** The latest version of each client that binds it from now on. */
+  /** For each client, the minimum version that the guarantee allows from now on. */
   readonly latest: ReadonlyMap<NodeId, number>;
-  /** The first version that was too old, and the least that it should have been. */
+  /** The first violation: a version that was too old, and the minimum that was allowed. */
   readonly outdated: {
     readonly client: NodeId;
     readonly version: number;
@@ -26,13 +26,13 @@ interface Versions {
   } | null;
 }
 
-/** A history of versions, the functions for its recorders, and the property. */
+/** A session-guarantee check: its history variable, the functions that update it, the property. */
 export interface Session {
   readonly history: S.Struct<{ [F in keyof Versions]: S.Schema<Versions[F]> }>;
   readonly initial: Versions;
-  /** Returns the history after a client has read the value of this version. */
+  /** Records that a client has read the value with this version. */
   readonly read: <H extends Versions>(history: H, client: NodeId, version: number) => H;
-  /** Returns the history after a client was told that its write has this version. */
+  /** Records that a client's write was acknowledged with this version. */
   readonly wrote: <H extends Versions>(history: H, client: NodeId, version: number) => H;
   readonly property: Property;
 }
@@ -59,7 +59,7 @@ export const session = <I>(
   return {
     history: S.Struct({
       latest: S.typeSchema(S.ReadonlyMap({ key: NodeId, value: version })).annotations({
-        documentation: "for each client the version that no later one may be older than",
+        documentation: "for each client, the minimum version that the guarantee allows",
       }),
       outdated: S.typeSchema(S.NullOr(Outdated)).annotations({
         documentation: "the first version that was too old, or `null`",

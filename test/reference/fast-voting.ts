@@ -1,10 +1,10 @@
 /**
- * Fast Paxos as TLA+ has it: acceptors, and one set of all messages that were ever sent.
+ * Fast Paxos in the style of its TLA+ specification: acceptors, and one set of all sent messages.
  *
  * Source    Lim Ngian Xin & Gandhi, SimplifiedFastPaxos/FastPaxos.tla, in tlaplus/Examples.
- * Network   a set, from which anybody reads any message at any time. A node stands for it, and each
- *           acceptor takes its steps together with that node.
- * Left out  Ballot 0, in which nothing can happen there.
+ * Network   a set from which any node can read any message at any time. One node holds the set, and
+ *           each acceptor step is a joint step with that node.
+ * Left out  Ballot 0, in which the specification enables no action.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -23,10 +23,10 @@ const QUORUM = 3;
 const Ballot = int(1, "ballots");
 const isFast = (ballot: number): boolean => ballot % 2 === 1;
 
-/** Values are nodes, since runs that differ by an exchange of values count as one. */
+/** Values are modelled as nodes, so that symmetry reduction also permutes values. */
 const Value = NodeId;
 const Message = S.Union(
-  /** Allows any value if it names none. */
+  /** A phase 2a message. A null value is the "any" message of a fast round. */
   S.Struct({ type: S.Literal("2a"), ballot: Ballot, value: S.NullOr(Value) }),
   S.Struct({ type: S.Literal("2b"), ballot: Ballot, by: NodeId, value: Value }),
 );
@@ -62,7 +62,7 @@ const votesIn = ({ messages }: Air, ballot: number) =>
 const countOf = (votes: readonly { readonly value: NodeId }[], value: NodeId): number =>
   votes.filter((vote) => vote.value === value).length;
 
-/** Whether a quorum of these votes is divided, and allows the value. */
+/** Whether some quorum of these votes has a collision, and `value` has the most votes in it. */
 const resolves = (votes: readonly { readonly value: NodeId }[], value: NodeId): boolean => {
   const quorums =
     votes.length > QUORUM ? votes.map((left) => votes.filter((it) => it !== left)) : [votes];

@@ -1,14 +1,14 @@
 /**
- * Single-decree Paxos as Stateright's example has it, with the counts that Stateright finds.
+ * Single-decree Paxos, ported from Stateright's example to reproduce Stateright's state counts.
  *
- * Source    Stateright, examples/paxos.rs, without its history of the clients' operations. Sections
- *           are those of Lamport, "Paxos Made Simple" (2001), which it implements.
- * Network   delivers every message at most once, in any order. What is not wanted stays in it.
- * Left out  What the example leaves out: retries and rejections, since they serve progress only,
- *           and crashes (who has stopped cannot be told from who is slow).
+ * Source    Stateright, examples/paxos.rs, without its history of client operations. Rules cite
+ *           Lamport, "Paxos Made Simple" (2001), which it implements.
+ * Network   delivers every message at most once, in any order. Ignored messages stay in flight.
+ * Left out  As in the example: retries and rejections, which only liveness needs, and crashes (a
+ *           crashed node is indistinguishable from a slow one).
  *
- * All three servers are proposers, acceptors and learners. Clients and servers are numbered
- * together; client i puts its value at server i mod 3, and then reads at the next one.
+ * All three servers are proposers, acceptors and learners. Clients and servers share one numbering;
+ * client i puts its value at server i mod 3, and then reads from the next server.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -23,11 +23,11 @@ import {
   vocabulary,
 } from "../../models/language/protocol.ts";
 
-/** The rank of the client that puts it. */
+/** A value: the 1-based index of the client that puts it. */
 const Value = int(1, "clients");
-/** The number of the client that puts, and twice that number when it reads. */
+/** A request id: the client's number for its `Put`, and twice that number for its `Get`. */
 const Request = int(3, 10);
-/** Ordered by round, then by the number of the server. */
+/** A ballot. Ballots are ordered by round, then by server number. */
 const Ballot = S.Struct({ round: int(0, "clients"), server: int(0, 2) });
 const Proposal = S.Struct({ request: Request, requester: NodeId, value: Value });
 const Accepted = S.Struct({ ballot: Ballot, proposal: Proposal });
@@ -69,7 +69,7 @@ const { model, observe, rules, to } = vocabulary({
 
 const compare = (a: Ballot, b: Ballot): number => a.round - b.round || a.server - b.server;
 
-/** What has been accepted under the highest ballot that the promises tell of. */
+/** The accepted proposal with the highest ballot among those that the promises report. */
 const latest = (promises: Iterable<Promised>): Promised["accepted"] =>
   [...promises]
     .flatMap(({ accepted }) => accepted ?? [])
@@ -95,7 +95,7 @@ const server = rules.server({
     if (node.decided || compare(ballot, node.ballot) !== 0) return null;
     const promises = add(node.promises, { by: from, accepted });
     const proposal = latest(promises)?.proposal ?? node.proposal;
-    // A promise beyond the second comes too late to change the proposal.
+    // Two promises are a quorum; a third one arrives too late to change the proposal.
     if (promises.size !== 2 || proposal === null) return become({ ...node, promises });
     return become(
       { ...node, proposal, promises, accepts: new Set([self]), accepted: { ballot, proposal } },

@@ -1,11 +1,11 @@
 /**
- * Try, confirm, cancel with one branch, where copies of a call are numbered. A search written for
- * this protocol alone has these states.
+ * Try-Confirm-Cancel with one branch and numbered duplicates of calls. It reproduces the state
+ * counts of a separate search written for this protocol.
  *
  * Source    Zhu Jinjun, "Alibaba Seata Resolves Idempotence, Dangling, and Empty Rollback Issues in
  *           TCC Mode" (2022).
- * Network   a set of messages. Each is delivered once, in any order, and some calls are copied.
- * Left out  Accounts: what is reserved or spent follows from the row in the fence.
+ * Network   a set of messages. Each is delivered once, in any order; some calls are duplicated.
+ * Left out  Accounts: reserved and spent amounts follow from the fence row.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -19,7 +19,7 @@ import {
 } from "../../models/language/protocol.ts";
 
 const Call = S.Literal("try", "confirm", "cancel");
-/** Copies have numbers from 1 on. */
+/** A message in flight. `copy` is 0 for the original, and numbers its duplicates from 1. */
 const Message = S.Struct({
   kind: S.Union(Call, S.Literal("reserved", "confirmed", "cancelled")),
   copy: int(0, "copies"),
@@ -54,7 +54,7 @@ const decide = (world: World, decision: "confirm" | "cancel"): World =>
     ? send({ ...world, manager: decision === "confirm" ? "confirming" : "cancelling" }, decision)
     : world;
 
-/** What a message does that has just left the network. */
+/** The handler of each message kind, called after the message is removed from the network. */
 const READERS: Readonly<Record<Message["kind"], (world: World) => World>> = {
   try: (world) => (world.fence === "none" ? send({ ...world, fence: "tried" }, "reserved") : world),
   confirm: (world) =>

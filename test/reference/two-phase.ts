@@ -1,12 +1,12 @@
 /**
- * Two-phase commit as TLA+ describes it, with the counts that TLC finds: a measure for this engine.
+ * Two-phase commit, ported from TLA+ to compare this engine's state counts with TLC's.
  *
  * Source    Gray & Lamport, "Consensus on Transaction Commit" (2006), section 4, as in TLA+
- *           Examples, specifications/transaction_commit/TwoPhase.tla, whose names the rules bear.
+ *           Examples, specifications/transaction_commit/TwoPhase.tla. Rules cite its actions.
  * Network   delivers every message any number of times, in any order.
- * Left out  What the specification leaves out: the manager's request to prepare, and crashes (who
- *           has stopped cannot be told from who is slow). A broadcast is one envelope for each
- *           receiver, where TwoPhase.tla has one for all; the states correspond one to one.
+ * Left out  As in the specification: the manager's prepare request, and crashes (a crashed node is
+ *           indistinguishable from a slow one). A broadcast is one message per receiver, whereas
+ *           TwoPhase.tla has one for all; the states correspond one to one.
  */
 import { Schema as S } from "@effect/schema";
 import {

@@ -1,11 +1,11 @@
 /**
- * Paxos as TLA+ has it: acceptors, and one set of all messages that were ever sent.
+ * Paxos in the style of its TLA+ specification: acceptors, and one set of all sent messages.
  *
- * Source    Lamport, Paxos.tla, beside his lecture "The Paxos algorithm, or how to win a Turing
- *           award" (2019), in tlaplus/Examples.
- * Network   a set, from which anybody reads any message at any time. A node stands for it, and each
- *           acceptor takes its steps together with that node.
- * Left out  Proposers: whoever likes sends for a ballot what the messages allow.
+ * Source    Lamport, Paxos.tla, which accompanies his lecture "The Paxos algorithm, or how to win a
+ *           Turing award" (2019), in tlaplus/Examples.
+ * Network   a set from which any node can read any message at any time. One node holds the set, and
+ *           each acceptor step is a joint step with that node.
+ * Left out  Proposers: a phase 1a or 2a message can appear whenever the sent messages allow it.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -20,7 +20,7 @@ import {
   vocabulary,
 } from "../../models/language/protocol.ts";
 
-/** Ballots begin at 1 here, and at 0 there; 0 stands for -1: none. */
+/** Ballots are one higher than in Paxos.tla: they start at 1, and 0 stands for its -1 (none). */
 const Ballot = int(1, "ballots");
 const Value = int(1, "values");
 const Last = { ballot: int(0, "ballots"), value: int(0, "values") };
@@ -43,7 +43,9 @@ const { model, observe, rules } = vocabulary({
   },
 });
 
-/** Whether a majority has promised the ballot, and allows the value: any, or the latest it has. */
+/**
+ * Whether a majority has promised the ballot, with no vote or with this value as its latest vote.
+ */
 const isSafe = (
   messages: readonly Message[],
   { ballot, value }: { readonly ballot: number; readonly value: number },

@@ -1,6 +1,6 @@
 /**
- * The steps of a Raft without messages: an election, the copy of a log and a commit happen at once
- * at all servers that take part.
+ * Joint steps for Raft models without messages: an election, log replication and a commit each
+ * update all servers involved atomically.
  */
 import {
   appendAfter,
@@ -26,13 +26,13 @@ interface Server extends Voter {
 
 const quietly = <S>(state: S): Outcome<S> => ({ state, sends: [] });
 
-/** The outcome of a joint step in which nobody sends anything. */
+/** The outcome of a joint step (an atomic step of several nodes) that sends no messages. */
 export const together = <S>(node: S, partners: readonly S[]): JointOutcome<S, S> => ({
   node: quietly(node),
   partners: partners.map(quietly),
 });
 
-/** Whether a server and its partners are a quorum of all nodes. */
+/** Whether the servers that take part in a joint (atomic) step are a quorum of all nodes. */
 export const areQuorum = ({ partners }: Together, { self, everyone, quorum }: Context): boolean =>
   quorum([self, ...partners], everyone);
 
@@ -42,13 +42,13 @@ export const isElectable = ({ log }: Voter, voters: readonly Voter[]): boolean =
   return voters.every((voter) => isUpToDate(last, voter.log));
 };
 
-/** Makes a server the leader of a new term, which its voters enter with it. */
+/** Makes a server the leader of a new term, and its voters followers in that term. */
 export const elect = <S extends Voter>(
   node: S,
   voters: readonly S[],
 ): JointOutcome<S, S> | null => {
   const term = 1 + Math.max(node.term, ...voters.map((voter) => voter.term));
-  // A leader does not stand again until it has heard of a higher term.
+  // A leader starts another election only if one of the voters has a higher term.
   if (node.phase === "leader" && term === node.term + 1) return null;
   return together<S>(
     { ...node, phase: "leader", term },
@@ -56,7 +56,7 @@ export const elect = <S extends Voter>(
   );
 };
 
-/** Copies the log of a leader to others, and tells them what is committed. */
+/** Replicates a leader's log and commit index to other servers; null if any has a higher term. */
 export const copy = <S extends Server>(
   leader: S,
   others: readonly S[],
@@ -73,7 +73,7 @@ export const copy = <S extends Server>(
   return together(leader, others.map(follow));
 };
 
-/** Commits the whole log of a leader, if these others have received all of it in its term. */
+/** Commits the leader's whole log, if all `holders` are in its term and store all of it. */
 export const commit = <S extends Server>(
   leader: S,
   holders: readonly S[],

@@ -1,10 +1,10 @@
-/** Servers of which some are members at first, and any others may become members. */
+/** A symmetric scenario with `servers` servers, of which `members` are initially members. */
 import type { NodeId } from "../../language/protocol.ts";
 
 export const among = (servers: number, members: number) =>
   ({ parameters: { servers, members }, symmetric: true }) as const;
 
-/** All sets of so many nodes. */
+/** All subsets of `nodes` with `size` elements. */
 export const setsOf = (size: number, nodes: readonly NodeId[]): readonly (readonly NodeId[])[] =>
   size === 0
     ? [[]]

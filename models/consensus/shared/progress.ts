@@ -1,4 +1,4 @@
-/** Progress of the servers of Raft with the log of their leader. */
+/** Computes a Raft leader's commit index from the replication progress of its followers. */
 import type { Context, NodeId } from "../../language/protocol.ts";
 
 interface Leader {
@@ -8,9 +8,9 @@ interface Leader {
 }
 
 /**
- * Returns how far a leader may commit: up to the last entry of its term that a quorum has.
+ * Returns the leader's new commit index: the last entry of its term that a quorum stores.
  *
- * @param match the last entry of each server, itself included, that is known to be the leader's
+ * @param match the match index of each server, including the leader.
  */
 export const committable = (
   { term, log, commit }: Leader,

@@ -1,4 +1,4 @@
-/** Events of a run of Raft that its promises speak of, and those promises. */
+/** Raft's safety invariants, and the history variables that they read. */
 import { Schema as S } from "@effect/schema";
 import { add, int, type LogEntry, NodeId, logsAgree, termAt } from "../../language/protocol.ts";
 
@@ -6,14 +6,17 @@ const Term = int(0, 9);
 
 const Committed = S.Struct({ index: int(0, 9), term: Term, committedIn: Term });
 
-/** `committedIn` is the term of the leader that was the first to commit the entry. */
+/**
+ * History variables of Raft: all elections and committed entries. `committedIn` is the term of the
+ * first leader to commit the entry.
+ */
 export const History = S.Struct({
   elected: S.ReadonlySet(S.Struct({ term: Term, leader: NodeId })),
   committed: S.ReadonlySet(Committed),
 });
 type History = typeof History.Type;
 
-/** The part of a server that the promises speak of. */
+/** The fields of a Raft server that the safety invariants read. */
 interface Server {
   readonly phase: string;
   readonly term: number;
@@ -27,7 +30,9 @@ interface Change {
   readonly after: Server;
 }
 
-/** Adds the leader that a step has elected, and the entries that a leader has committed. */
+/**
+ * Records in the history variables any leader that a step elects and any entries that it commits.
+ */
 export const recorded = (
   { elected, committed }: History,
   { self, before, after }: Change,
@@ -46,7 +51,7 @@ export const recorded = (
   };
 };
 
-/** Whether each leader has all that was committed in earlier terms. */
+/** Leader Completeness: whether every leader has all entries committed in earlier terms. */
 export const areComplete = (
   leaders: readonly (Pick<Server, "term" | "log"> | null)[],
   committed: readonly (typeof Committed.Type)[],
@@ -59,8 +64,8 @@ export const areComplete = (
   );
 
 /**
- * Whether a leader lacks what an earlier one has proposed and somebody still has. `term` is 0 for a
- * server that does not lead.
+ * Whether some leader lacks an entry of an earlier term that another server still stores. `term` is
+ * 0 for a server that is not a leader.
  */
 export const drop = (servers: readonly Pick<Server, "term" | "log">[]): boolean => {
   const entries = servers.flatMap(({ log }) =>
@@ -72,7 +77,7 @@ export const drop = (servers: readonly Pick<Server, "term" | "log">[]): boolean 
   );
 };
 
-/** Whether all servers have applied what was committed, which is one entry for each index. */
+/** State Machine Safety: whether each index has one committed entry, and all applied logs agree. */
 export const applyAlike = (
   applied: readonly Server["log"][],
   committed: readonly (typeof Committed.Type)[],

@@ -1,4 +1,4 @@
-/** Proposals of Paxos, and the votes of acceptors that choose their values. */
+/** Proposals and acceptor votes, shared by the single-decree Paxos models. */
 import { Schema as S } from "@effect/schema";
 import { int, NodeId } from "../../language/protocol.ts";
 
@@ -8,7 +8,7 @@ type Proposal = typeof Proposal.Type;
 export const Vote = S.Struct({ by: NodeId, ...fields });
 type Vote = typeof Vote.Type;
 
-/** Rank 1 is the first of them. */
+/** The 1-based position of a node in a list. */
 export const rank = (node: NodeId, among: readonly NodeId[]): number => among.indexOf(node) + 1;
 
 export const isSame = (one: Proposal | null, { ballot, value }: Proposal): boolean =>
@@ -19,8 +19,8 @@ export const latest = (proposals: readonly (Proposal | null)[]): Proposal | null
   proposals.reduce((best, one) => ((one?.ballot ?? 0) > (best?.ballot ?? 0) ? one : best), null);
 
 /**
- * The values that enough acceptors have accepted with one ballot, even if some of them hold another
- * proposal by now.
+ * The chosen values: those that a quorum has accepted in one ballot, even if some of its acceptors
+ * have since accepted another proposal.
  */
 export const chosenBy = (
   votes: ReadonlySet<Vote>,

@@ -1,4 +1,4 @@
-/** A register that clients write and read by way of the leader of its replicas. */
+/** The linearizability check of a replicated register, shared by the models of leader reads. */
 import { Schema as S } from "@effect/schema";
 import { int, linearizable, type NodeId, register, registerOf } from "../../language/protocol.ts";
 
@@ -6,13 +6,13 @@ export const clients = linearizable(register(0), registerOf(int(0, 9)));
 
 export const History = S.Struct({
   ...clients.history.fields,
-  /** Whether a client has read what a client has written. */
+  /** Whether some read has returned a written value, rather than the initial one. */
   hasRead: S.Boolean,
 });
 type History = typeof History.Type;
 
 export const initial: History = { ...clients.initial, hasRead: false };
 
-/** Returns the history after a client has the answer to its call: for a write it is `null`. */
+/** Records the response to a client's pending request. The response to a write is `null`. */
 export const answered = (history: History, client: NodeId, answer: number | null): History =>
   clients.answered({ ...history, hasRead: history.hasRead || (answer ?? 0) > 0 }, client, answer);

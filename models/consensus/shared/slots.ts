@@ -4,7 +4,7 @@ import { int } from "../../language/protocol.ts";
 
 export const Ballot = int(0, 9);
 export const Slot = int(1, 9);
-/** 0 is the no-op. */
+/** A client command, identified by a number; 0 is the no-op. */
 export const Command = int(0, "commands");
 export const NO_OP = 0;
 
@@ -19,11 +19,11 @@ type Commands = typeof Commands.Type;
 export const slotsUpTo = (last: number): readonly number[] =>
   Array.from({ length: last }, (_, at) => at + 1);
 
-/** The first slot of which a server does not know the command. */
+/** The first slot for which a server has not learned the chosen command. */
 export const firstUnknown = (chosen: Commands): number =>
   slotsUpTo(chosen.size + 1).find((slot) => !chosen.has(slot))!;
 
-/** The commands of clients up to the first slot that is not known. */
+/** The chosen client commands up to the first gap in the log, without no-ops. */
 export const inOrder = (chosen: Commands): readonly number[] =>
   slotsUpTo(firstUnknown(chosen) - 1)
     .map((slot) => chosen.get(slot)!)
@@ -38,14 +38,14 @@ export const isKnown = (
   { slot, ballot, command }: Proposal & { readonly slot: number },
 ): boolean => accepted.get(slot)?.ballot === ballot && accepted.get(slot)?.command === command;
 
-/** For each slot the proposal with the higher ballot. */
+/** Merges two sets of accepted proposals, keeping the higher ballot for each slot. */
 export const latest = (one: Proposals, other: Proposals): Proposals => {
   const isLater = ([slot, { ballot }]: readonly [number, { readonly ballot: number }]) =>
     ballot > (one.get(slot)?.ballot ?? 0);
   return new Map([...one, ...[...other].filter(isLater)]);
 };
 
-/** The commands of clients that servers hold as leaders with lower ballots have proposed them. */
+/** The client commands that servers have accepted in ballots lower than `ballot`. */
 export const proposedBefore = (
   ballot: number,
   servers: readonly { readonly accepted: Proposals }[],
@@ -56,13 +56,13 @@ export const proposedBefore = (
     .map(([slot, { command }]) => ({ slot, command }));
 
 interface Seen {
-  /** The ballot that it leads; 0 if it does not lead. */
+  /** The ballot in which the server is leader; 0 if it is not a leader. */
   readonly leads: number;
   readonly accepted: Proposals;
   readonly chosen: Commands;
 }
 
-/** Whether a leader lacks what an earlier one has proposed and somebody still has. */
+/** Whether some leader lacks a command of an earlier ballot that another server still stores. */
 export const drop = (servers: readonly Seen[]): boolean =>
   servers.some(({ leads, accepted, chosen }) =>
     proposedBefore(leads, servers).some(

@@ -1,6 +1,6 @@
 /**
- * Servers of ZAB: the phases in which a leader brings a quorum to its own history, and then
- * broadcasts further transactions.
+ * The state and rules of a ZAB server: discovery, synchronization of a quorum with the leader's
+ * history, and broadcast of new transactions.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -18,37 +18,43 @@ import {
 } from "../../language/protocol.ts";
 
 const Epoch = int(0, 9);
-/** A transaction: its epoch, and its number in it. `21` is the first one of epoch 2. */
+/** A transaction id (zxid), encoded as 10 * epoch + counter: `21` is the first of epoch 2. */
 const Zxid = int(0, 99);
 const Log = list(Zxid, 9);
 export type Log = typeof Log.Type;
 export const epochOf = (zxid: number): number => Math.floor(zxid / 10);
 
-/** A follower, as its leader knows it. */
+/** The leader's record of a follower's progress. */
 const Follower = S.Struct({
-  /** The last transaction that it is known to have. */
+  /** The zxid of the last transaction that the follower is known to have. */
   zxid: Zxid,
-  /** Whether it has entered the epoch. */
+  /** Whether the follower has finished synchronization by acknowledging `NewLeader`. */
   isReady: S.Boolean,
 });
 
 const Server = S.Struct({
-  /** `stopped`: it was told to commit what it does not have. */
+  /** `stopped` is a fatal error: the server received a commit that does not match its log. */
   phase: S.Literal("looking", "following", "leading", "stopped"),
   stage: S.Literal("discovery", "synchronization", "activation", "broadcast"),
-  /** The leader that it follows. */
+  /** The leader that this server follows. */
   leader: S.NullOr(NodeId),
-  /** The last epoch that it has agreed to, and the last one that it has entered. */
+  /**
+   * The last epoch accepted in discovery; `currentEpoch` is the last one synchronized.
+   */
   acceptedEpoch: Epoch,
   currentEpoch: Epoch,
   log: Log,
-  /** The log as it is on the disk: a server that gets a new history first has it in memory only. */
+  /**
+   * The log as synced to disk. A history received in synchronization is at first only in memory.
+   */
   onDisk: Log,
-  /** The number of transactions, from the start of the log, that are delivered to clients. */
+  /** The length of the log prefix that has been delivered to clients. */
   delivered: int(0, 9),
-  /** For a leader without an epoch: the last ones that it and others have agreed to. */
+  /** The `acceptedEpoch` of each server that has connected, until the leader picks a new epoch. */
   informed: S.ReadonlyMap({ key: NodeId, value: Epoch }),
-  /** For a leader whose epoch is not agreed yet: those who have answered. */
+  /**
+   * Followers that have sent `AckEpoch`, until a quorum has acknowledged the leader's new epoch.
+   */
   agreed: S.ReadonlyMap({ key: NodeId, value: S.Struct({ zxid: Zxid, counts: S.Boolean }) }),
   followers: S.ReadonlyMap({ key: NodeId, value: Follower }),
 });
@@ -57,7 +63,7 @@ export type Server = typeof Server.Type;
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({ servers: int(2, 5) }),
   history: S.Struct({
-    /** The transactions that leaders have committed, and the epoch of the first one that did. */
+    /** Every committed transaction, with the epoch of the first leader that committed it. */
     committed: S.ReadonlyMap({ key: Zxid, value: Epoch }),
     established: S.ReadonlySet(S.Struct({ epoch: Epoch, leader: NodeId })),
   }),
@@ -70,7 +76,7 @@ const { model, observe, rules, to } = vocabulary({
         Leading: {},
         FollowerInfo: { acceptedEpoch: Epoch },
         LeaderInfo: { epoch: Epoch },
-        /** Null: it has agreed to this epoch before. */
+        /** `currentEpoch` is null if the follower had already accepted this epoch. */
         AckEpoch: { epoch: Epoch, currentEpoch: S.NullOr(Epoch), zxid: Zxid },
         Sync: { epoch: Epoch, by: S.Literal("DIFF", "TRUNC", "SNAP"), after: Zxid, entries: Log },
         NewLeader: { epoch: Epoch },
@@ -95,7 +101,7 @@ const idle = {
   followers: new Map<NodeId, typeof Follower.Type>(),
 } as const;
 const lastOf = (log: Log): number => log.at(-1) ?? 0;
-/** Whether a follower has entered the epoch of its leader. */
+/** Whether a follower has processed `NewLeader`, and so is in its leader's epoch. */
 const isIn = (stage: Server["stage"]): boolean => stage === "activation" || stage === "broadcast";
 const written = (log: Log): Pick<Server, "log" | "onDisk"> => ({ log, onDisk: log });
 const without = <T>(map: ReadonlyMap<NodeId, T>, node: NodeId): ReadonlyMap<NodeId, T> =>
@@ -103,7 +109,7 @@ const without = <T>(map: ReadonlyMap<NodeId, T>, node: NodeId): ReadonlyMap<Node
 
 const give = (node: Server): Outcome<Server> => become({ ...node, ...idle, phase: "looking" });
 
-/** Brings a follower to the history of its leader, and then to what the leader has proposed. */
+/** The messages that synchronize a follower: old history, `NewLeader`, this epoch's proposals. */
 const sync = (leader: Server, follower: NodeId, zxid: number): readonly Send[] => {
   const { log, currentEpoch: epoch } = leader;
   const after = log.findLast((one) => one <= zxid) ?? 0;
@@ -121,7 +127,7 @@ const sync = (leader: Server, follower: NodeId, zxid: number): readonly Send[] =
 const readyOf = ({ followers }: Server): readonly NodeId[] =>
   [...followers].filter(([, { isReady }]) => isReady).map(([id]) => id);
 
-/** Commits in order what a quorum has, and tells the followers. */
+/** Commits, in zxid order, every transaction that a quorum has acknowledged, and sends `Commit`. */
 const commit = (node: Server, place: Context, ...sends: readonly Send[]): Outcome<Server> => {
   const { self, everyone, quorum } = place;
   const zxid = node.log[node.delivered];
@@ -146,11 +152,13 @@ export const server = rules.server({
         )
       : null,
   ),
-  /** A server gives up when it has heard nothing of its leader, or of a quorum, for a while. */
+  /**
+   * A server returns to leader election when it loses contact with its leader, or with a quorum.
+   */
   Timeout: cite("failure detector", (node) =>
     node.phase === "following" || node.phase === "leading" ? give(node) : null,
   ),
-  /** A leader forgets a follower, and ignores what was on its way from it. */
+  /** When a connection breaks, the leader drops the follower and ignores its in-flight messages. */
   LinkBroken: cite("LearnerHandler.shutdown", (node, { peer }) => {
     const { informed, agreed, followers } = node;
     const isKnown = informed.has(peer) || agreed.has(peer) || followers.has(peer);
@@ -176,7 +184,7 @@ export const server = rules.server({
     (node, { from, acceptedEpoch }, { self, everyone, quorum }) => {
       if (node.phase !== "leading") return null;
       const followers = without(node.followers, from);
-      // It has an epoch already.
+      // The leader has already picked its new epoch.
       if (node.informed.size === 0)
         return become(
           { ...node, followers, agreed: without(node.agreed, from) },

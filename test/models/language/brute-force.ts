@@ -1,7 +1,7 @@
-/** What linearizability means, tried on a whole history in all orders of its calls. */
+/** A brute-force linearizability oracle: tries every order of the calls of a whole history. */
 import type { SharedObject } from "../../../models/language/protocol.ts";
 
-/** A call of a client, with its answer once there is one. Times are places in the history. */
+/** A client call and its response, if any. `begin` and `end` are positions in the history. */
 export interface Operation<Call, Answer> {
   readonly call: Call;
   readonly begin: number;
@@ -9,7 +9,7 @@ export interface Operation<Call, Answer> {
   readonly answer?: Answer;
 }
 
-/** Whether some order of the operations explains their answers. Open ones may be left out. */
+/** Whether the operations have a linearization. Pending operations may be left out of it. */
 export const isExplained = <State, Call, Answer>(
   object: SharedObject<State, Call, Answer>,
   operations: readonly Operation<Call, Answer>[],

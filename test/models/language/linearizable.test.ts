@@ -16,19 +16,19 @@ import { isExplained, type Operation } from "./brute-force.ts";
 
 const clients = ["client1", "client2", "client3"].map((name) => S.decodeSync(NodeId)(name));
 
-/** What a client does next: it calls, or reads the answer to its open call. */
+/** A client's next event: it invokes a call, or receives the response to its pending call. */
 interface Move<Call, Answer> {
   readonly client: number;
   readonly call: Call;
-  /** Whether the call takes effect at once, and not when it is answered. */
+  /** Whether the call takes effect at its invocation, rather than at its response. */
   readonly isEarly: boolean;
-  /** Whether the client gives up its open call, and calls again. */
+  /** Whether the client abandons its pending call and invokes a new one. */
   readonly isImpatient: boolean;
-  /** An answer that the object has not given. */
+  /** An arbitrary response that replaces the object's real one. */
   readonly lie: { readonly answer: Answer } | null;
 }
 
-/** Plays a run of the object, and tells the history and the operations of it. */
+/** Runs the moves; returns the verdicts of `linearizable` and of brute force after each event. */
 const play = <State, Call, Answer>(
   object: SharedObject<State, Call, Answer>,
   { initial, called, answered }: Linearizable<State, Call, Answer>,
@@ -65,7 +65,7 @@ const play = <State, Call, Answer>(
 
 const value = fc.integer({ min: 0, max: 2 });
 
-/** Compares random histories with the search through all orders, after each move. */
+/** Asserts that `linearizable` agrees with brute force on every prefix of random histories. */
 const expectSame = <State, Call, Answer>(
   object: SharedObject<State, Call, Answer>,
   history: Linearizable<State, Call, Answer>,
@@ -93,8 +93,8 @@ const expectSame = <State, Call, Answer>(
   expect(Math.min(ends.explained, ends.unexplained)).toBeGreaterThan(10);
 };
 
-describe("the history of calls", () => {
-  it("says of a register what a search through all orders says", () => {
+describe("the linearizability property", () => {
+  it("agrees with a brute-force linearizability check on register histories", () => {
     const object = register<number>(0);
     const call = fc.oneof(
       fc.constant({ do: "read" } as const),
@@ -105,7 +105,7 @@ describe("the history of calls", () => {
     expectSame(object, linearizable(object, registerOf(S.Int)), [call, answer]);
   });
 
-  it("says the same of a queue", () => {
+  it("agrees with a brute-force linearizability check on queue histories", () => {
     const object = queue<number>();
     const schemas = {
       state: S.Array(S.Int),
@@ -122,7 +122,7 @@ describe("the history of calls", () => {
     expectSame(object, linearizable(object, schemas), [call, fc.option(value)]);
   });
 
-  it("says the same of a lock, whose calls may have to wait", () => {
+  it("agrees with a brute-force linearizability check on histories of a blocking lock", () => {
     const schemas = {
       state: S.Boolean,
       call: S.Struct({ do: S.Literal("acquire", "release") }),

@@ -9,7 +9,7 @@ interface Act {
   readonly version: number;
 }
 
-/** The pairs of acts of one client that each guarantee orders, the earlier one first. */
+/** Each session guarantee, with the earlier and the later operation of a client that it orders. */
 const guarantees = [
   ["read-your-writes", "write", "read"],
   ["monotonic-reads", "read", "read"],
