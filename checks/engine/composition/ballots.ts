@@ -1,32 +1,30 @@
 /**
- * Ballots as small numbers. A ballot is what a receiver has heard so far. Ballots with the same
- * outcome for everything that may still be said are one: after two of three votes for an order, the
- * third makes no difference.
+ * A minimal finite automaton for the vote of one receiver, whose inputs are the relayed orders.
+ * States with the same outcome for all remaining inputs are merged: after two of three votes for an
+ * order, the third makes no difference.
  */
 
-/** A vote over the numbers of orders. */
+/** A voting function, such as majority, over orders ("attack", "retreat") given as indices. */
 export interface Voting {
-  /** The number of orders. */
+  /** The number of distinct orders that a commander can give. */
   readonly orders: number;
-  /** Returns the outcome. `said` counts for each order how often it was said. */
+  /** Returns the order that wins the vote. `said` holds the number of votes for each order. */
   readonly vote: (own: number, said: readonly number[]) => number;
 }
 
 export class Ballots {
-  /** For each own order: the ballot of a receiver that has heard nothing yet. */
+  /** The automaton's initial state, for each order that the commander may have sent. */
   readonly first: readonly number[];
-  /**
-   * For each ballot and order: the ballot after this order was said. Empty for complete ballots.
-   */
+  /** Transition table: the next state by state and received order. Empty for final states. */
   readonly next: (readonly number[])[] = [];
-  /** For each complete ballot, its outcome; -1 for the others. */
+  /** The winning order in each final state of the automaton; -1 in all other states. */
   readonly outcome: number[] = [];
 
   readonly #voting: Voting;
   readonly #byVotes = new Map<string, number>();
   readonly #byContent = new Map<string, number>();
 
-  /** @param others the number of other receivers, each of which says one order. */
+  /** @param others the number of other receivers, each of which relays one order. */
   constructor(voting: Voting, others: number) {
     this.#voting = voting;
     this.first = numbers(voting.orders).map((own) =>
@@ -73,7 +71,7 @@ export class Ballots {
 export const numbers = (count: number): readonly number[] =>
   Array.from({ length: count }, (_, index) => index);
 
-/** Lists every ascending tuple of `length` orders. */
+/** Lists all multisets of `length` order indices, as sorted tuples. */
 export const multisets = (length: number, orders: number): readonly (readonly number[])[] =>
   length === 0
     ? [[]]

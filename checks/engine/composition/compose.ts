@@ -1,6 +1,6 @@
 /**
- * Checks an instance by composition: computes all outcomes that it can have, each with the fewest
- * lies, from the outcomes of the smaller instances that it consists of.
+ * Compositional checking of recursive protocols such as OM(m): computes every reachable outcome,
+ * with its minimal number of lies, from the outcomes of the sub-instances.
  */
 import type { Strategy } from "../../semantics/adversary/strategy.ts";
 import type { Limits } from "../search/budget.ts";
@@ -19,20 +19,20 @@ import { readsOf } from "./strategies.ts";
 import { strategyOf, type Setup } from "./strategy.ts";
 
 export interface Composition {
-  /** One status for each claim, in their order. */
+  /** One status for each checked property, in the same order. */
   readonly statuses: readonly Status[];
-  /** The number of tuples of ballots and of outcomes that were examined. */
+  /** The number of tuples of receiver states and of outcomes that were examined. */
   readonly states: number;
-  /** The number of starts: a loyal or a lying commander, with every order. */
+  /** The number of initial cases: each order, with a loyal and with a traitorous commander. */
   readonly initial: number;
   /** The number of rounds in which messages are read. */
   readonly depth: number;
   readonly seconds: number;
-  /** The limit that ended it early, if one did. Claims not settled by then are unknown. */
+  /** The limit that stopped the computation, if any. Properties still undecided are unknown. */
   readonly stopped: CheckReport["stopped"];
   /**
-   * The violation with the fewest lies, then the shortest, then of the first claim. After a limit,
-   * the least of those found so far.
+   * The minimal violation: by number of lies, then length, then property order. If a limit stopped
+   * the computation, it is minimal among those found so far.
    */
   readonly worst: Worst | null;
 }
@@ -40,19 +40,19 @@ export interface Composition {
 interface Status {
   readonly claim: Claim;
   readonly settled: "violated" | "met" | null;
-  /** The fewest lies that settle the claim; null if it is not settled. */
+  /** The minimal number of lies that violates the property or meets the witness; else null. */
   readonly lies: number | null;
 }
 
 interface Worst {
   readonly claim: Claim;
   readonly lies: number;
-  /** The number of messages that loyal nodes read, and of silences that they notice. */
+  /** The number of messages that loyal nodes read, plus the missing messages that they detect. */
   readonly length: number;
   readonly strategy: Strategy;
 }
 
-/** An outcome that settles a claim. */
+/** An outcome that violates a property or meets a witness. */
 interface SettlingOutcome {
   readonly claim: Claim;
   readonly part: Part;
@@ -62,10 +62,10 @@ interface SettlingOutcome {
 }
 
 /**
- * Judges the final states of runs only: a lieutenant decides in the last round. `maxDepth` does not
- * apply, since a recursion has no levels to cut.
- * @throws UsageError for a claim that needs more than final states.
- * @throws InvalidModel for a recursion that does not fit the instance.
+ * Checks properties by composition, on final states only: a lieutenant decides in the last round.
+ * `maxDepth` does not apply, since there are no BFS levels.
+ * @throws UsageError for a property that depends on more than final states.
+ * @throws InvalidModel if the declared recursion does not match the instance.
  */
 export const compose = async (
   instance: Instance,
@@ -97,7 +97,7 @@ export const compose = async (
   };
 };
 
-/** Lists the whole instance for every order, with a loyal and with a traitorous commander. */
+/** Lists the top-level cases: each order, with a loyal and with a traitorous commander. */
 const partsOf = ({ lieutenants, traitors, relays }: Roles, starts: Starts): readonly Part[] => {
   const orders = numbers(starts.outcomes.length).filter((order) => starts.outcomes[order] !== null);
   return orders.flatMap((order) => {

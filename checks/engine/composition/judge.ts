@@ -1,4 +1,4 @@
-/** Judges claims on the outcomes that a recursion can have. */
+/** Evaluates properties on the final outcomes that compositional checking computes. */
 import type { Observed } from "../../../models/language/protocol.ts";
 import { guardedContext } from "../../model/guarded.ts";
 import { UsageError } from "../../base/errors.ts";
@@ -13,16 +13,16 @@ import type { Part } from "./outcomes.ts";
 import type { Setup } from "./strategy.ts";
 
 /**
- * Refuses claims that final states cannot settle.
+ * Rejects properties that cannot be evaluated on final states alone.
  * @throws UsageError
  */
 export const refuseClaims = (claims: readonly Claim[]): void => {
   for (const { name, property } of claims)
     if (!IS_JUDGED[KINDS[property.kind].asked] || property.observation["history"] !== undefined)
-      throw new UsageError(`property "${name}" cannot be judged by composition: it needs a path`);
+      throw new UsageError(`property "${name}" cannot be checked by composition: it needs a path`);
 };
 
-/** Kinds of claims that can be judged: composition knows only the final states of runs. */
+/** The kinds of property that composition supports: it computes only final states of runs. */
 const IS_JUDGED: Readonly<Record<Asked, boolean>> = {
   state: true,
   final: true,
@@ -32,8 +32,8 @@ const IS_JUDGED: Readonly<Record<Asked, boolean>> = {
 };
 
 /**
- * Whether an outcome violates a claim or, for a witness within reach, meets it. Nodes of one role
- * are interchangeable, so one assignment of the outcome to nodes stands for all.
+ * Whether an outcome violates a property or meets a witness. Nodes of one role are symmetric, so
+ * one assignment of decisions to nodes represents all.
  */
 export const settles = (
   setup: Pick<Setup, "roles" | "starts">,

@@ -1,4 +1,4 @@
-/** Runs a computation of outcomes within limits. */
+/** Runs a compositional check within the limits on states, time and memory. */
 import type { Host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import type { CheckReport } from "../../results/report.ts";
@@ -32,7 +32,7 @@ export class LimitedRun {
     return this.#pacer.seconds;
   }
 
-  /** Returns the result of a computation, or null where a limit or an abort signal has ended it. */
+  /** Runs a generator to completion; returns null if a limit or an abort signal stops it. */
   async finish<T>(steps: Generator<undefined, T>): Promise<T | null> {
     for (;;) {
       const step = steps.next();

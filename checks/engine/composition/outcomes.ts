@@ -1,64 +1,58 @@
 /**
- * Computes the outcomes that an instance can have, each with the fewest lies, from those of the
- * smaller instances in which the receivers relay what they were told.
+ * Dynamic programming over the recursion of OM(m): computes an instance's reachable outcomes, each
+ * with its minimal number of lies, from the sub-instances in which a receiver relays its order.
  *
- * The smaller instances are independent of each other. So the votes of all loyal receivers, taken
- * together, are a sum over these instances, and the fewest lies of a sum are found by adding one
- * instance after the other. Loyal nodes are interchangeable, so tuples are kept sorted.
+ * The sub-instances are independent, so the votes of all loyal receivers are a sum over them, and
+ * the minimal cost is found by adding one sub-instance at a time. Loyal nodes are symmetric, so
+ * tuples are kept sorted.
  */
 import { Ballots, multisets, numbers, type Voting } from "./ballots.ts";
 
-/** An instance, reduced to what its outcomes depend on. Also the key of the memo. */
+/** A sub-instance of the recursion, reduced to what its outcomes depend on: the memo key. */
 export interface Part {
   readonly commander: "loyal" | "traitor";
   /** The number of loyal receivers, and of traitors among the receivers. */
   readonly loyal: number;
   readonly traitors: number;
-  /** The number of times that an order is still relayed. */
+  /** The remaining recursion depth: the m of OM(m). */
   readonly relays: number;
-  /**
-   * The order that a loyal commander sends. Anything else that a traitor sends in its place is a
-   * lie.
-   */
+  /** The order that a loyal commander sends. A traitor that sends any other order lies. */
   readonly order: number;
 }
 
-/** An outcome that an instance can have, and how it is reached with the fewest lies. */
+/** A reachable outcome of an instance, and how to reach it with the minimal number of lies. */
 export interface ReachableOutcome {
-  /** The orders that the loyal receivers decide on, ascending. */
+  /** The decisions ("attack", "retreat") of the loyal receivers, as sorted indices. */
   readonly outcome: readonly number[];
   readonly lies: number;
-  /**
-   * The orders that the commander sends them. The tally says which receiver ends with which
-   * outcome.
-   */
+  /** The orders that the commander sends to the loyal receivers. */
   readonly told: readonly number[];
-  /** The last tally; null where nothing is relayed, and receivers decide on what they were told. */
+  /** The receivers' votes after all relays; null if they decide without any relay. */
   readonly tally: Tally | null;
 }
 export type ReachableOutcomes = ReadonlyMap<string, ReachableOutcome>;
 
 /**
- * The standings of the loyal receivers after some of the receivers have relayed their order. Loyal
- * receivers speak first, in the order of their initial standings, then the traitors.
+ * The voting states of the loyal receivers after some receivers have relayed their order. Loyal
+ * receivers relay first, sorted by initial state; the traitors follow.
  */
 export interface Tally {
-  /** Ascending, so that receivers that have yet to speak come first. */
+  /** Sorted, so that receivers that have not relayed their order yet come first. */
   readonly standings: readonly number[];
   readonly lies: number;
   readonly before: Tally | null;
   /**
-   * The last speaker's instance: its outcome for each place of the tally before; -1 at the speaker.
+   * The order that each receiver of the previous tally got from the last relay; -1 for its sender.
    */
   readonly said: readonly number[];
 }
 
-/** The key of an outcome, whichever receiver has which order. */
+/** A canonical key for an outcome, invariant under permutation of the receivers. */
 export const keyOf = (outcome: readonly number[]): string => outcome.toSorted(ascending).join();
 
 const ascending = (a: number, b: number): number => a - b;
 
-/** Encodes the standing of a receiver: its ballot and, until it has spoken, its own order. */
+/** Encodes a receiver's state as an integer: its votes so far and its order, until relayed. */
 export class Standings {
   readonly #ballots: Ballots;
   readonly #spoken: number;
@@ -90,11 +84,11 @@ export class Standings {
   }
 }
 
-/** A computation that can be suspended, or abandoned, wherever it yields. */
+/** A computation that can be suspended or abandoned at each `yield`. */
 type Steps<T> = Generator<undefined, T>;
 
 export class Outcomes {
-  /** The number of tuples of standings and of outcomes found so far. */
+  /** The number of distinct tuples of receiver states and of outcomes found so far. */
   examined = 0;
   readonly #voting: Voting;
   readonly #standings = new Map<number, Standings>();
@@ -105,7 +99,7 @@ export class Outcomes {
     this.#voting = voting;
   }
 
-  /** The encoding of standings for an instance with this number of receivers. */
+  /** Returns the receiver-state encoding for an instance with this number of receivers. */
   standingsAmong(receivers: number): Standings {
     const known = this.#standings.get(receivers);
     if (known !== undefined) return known;
@@ -114,16 +108,12 @@ export class Outcomes {
     return standings;
   }
 
-  /**
-   * Returns the outcomes of an instance that was computed before, be it as part of a larger one.
-   */
+  /** Returns the memoised outcomes of an instance or sub-instance; undefined if not computed. */
   known(part: Part): ReachableOutcomes | undefined {
     return this.#reached.get(keyOfPart(part));
   }
 
-  /**
-   * Computes the outcomes of an instance, memoised. Yields every few thousand tuples or earlier.
-   */
+  /** Computes an instance's outcomes, memoised. Yields at least every few thousand tuples. */
   *reach(part: Part): Steps<ReachableOutcomes> {
     const known = this.known(part);
     if (known !== undefined) return known;
@@ -147,7 +137,9 @@ export class Outcomes {
     return best;
   }
 
-  /** Computes the outcomes after the commander has sent `told`, not counting its own lies. */
+  /**
+   * Computes the outcomes for fixed orders from the commander, not counting the commander's lies.
+   */
   *#reachAfter(told: readonly number[], part: Part): Steps<readonly ReachableOutcome[]> {
     const { loyal, traitors, relays, order } = part;
     if (relays === 0 || loyal === 0 || loyal + traitors === 1)
@@ -164,7 +156,7 @@ export class Outcomes {
     return reached;
   }
 
-  /** Computes all tallies after every receiver has relayed its order. */
+  /** Computes all possible vote tallies after every receiver has relayed its order. */
   *#tallies(told: readonly number[], part: Part): Steps<readonly Tally[]> {
     const standings = this.standingsAmong(part.loyal + part.traitors);
     const first = told.map((own) => standings.first(own)).toSorted(ascending);
@@ -185,10 +177,7 @@ export class Outcomes {
     return tallies;
   }
 
-  /**
-   * Computes the smaller instances: those of loyal speakers by their own order, that of a traitor
-   * at -1.
-   */
+  /** Computes the sub-instances' outcomes, keyed by the order relayed; -1 for a traitor's relay. */
   *#smaller(
     told: readonly number[],
     { loyal, traitors, relays, order }: Part,
@@ -204,15 +193,15 @@ export class Outcomes {
   }
 }
 
-/** The instance in which a loyal receiver relays its own order to all the others. */
+/** The sub-instance in which a loyal receiver relays its order to all other receivers. */
 export const smallerOfLoyal = (
   { loyal, traitors, relays }: Pick<Part, "loyal" | "traitors" | "relays">,
   own: number,
 ): Part => ({ commander: "loyal", loyal: loyal - 1, traitors, relays: relays - 1, order: own });
 
 /**
- * The instance in which a traitor relays its order. Traitors tell each other the truth, so what it
- * ought to say is the commander's own order.
+ * The sub-instance in which a traitor relays its order. Traitors do not lie to each other, so its
+ * lies are counted against the commander's true order.
  */
 export const smallerOfTraitor = ({
   loyal,
@@ -230,16 +219,14 @@ export const smallerOfTraitor = ({
 const keyOfPart = ({ commander, loyal, traitors, relays, order }: Part): string =>
   `${commander}:${loyal}:${traitors}:${relays}:${order}`;
 
-/** The tallies after one more receiver has spoken, each with the fewest lies. */
+/** The distinct vote tallies after one more relay, each with its minimal number of lies. */
 class BestTallies {
-  /** The number of tallies added since the caller last reset it. */
+  /** The number of tallies added since the caller last reset this counter. */
   uncounted = 0;
   readonly #best = new Map<string, Tally>();
   readonly #standings: Standings;
   readonly #orders: number;
-  /**
-   * Whether the speaker is loyal: then it is the first in the tally, and sends nothing to itself.
-   */
+  /** Whether the relaying node is loyal: then it is first in the tally, and skips itself. */
   readonly #isLoyal: boolean;
 
   constructor(standings: Standings, orders: number, isLoyal: boolean) {
@@ -252,9 +239,7 @@ class BestTallies {
     return [...this.#best.values()];
   }
 
-  /**
-   * Adds an outcome of the speaker's instance, in every way of distributing it over the receivers.
-   */
+  /** Adds an outcome of the relay's sub-instance, in every distinct assignment to the receivers. */
   add(before: Tally, { outcome, lies }: ReachableOutcome): void {
     const { standings } = before;
     const left = numbers(this.#orders).map((order) => outcome.filter((o) => o === order).length);
@@ -284,7 +269,7 @@ class BestTallies {
   }
 }
 
-/** The standings after each receiver has heard its entry of `said`; -1 marks the speaker. */
+/** Returns the receivers' states after each got its order in `said`; -1 marks the sender. */
 export const standingsAfter = (
   standings: Standings,
   before: readonly number[],

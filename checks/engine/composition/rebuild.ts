@@ -1,4 +1,4 @@
-/** Reconstructs what the traitors say from the memo of outcomes with the fewest lies. */
+/** Reconstructs the traitors' messages by backtracking through the memo of optimal outcomes. */
 import {
   keyOf,
   smallerOfLoyal,
@@ -12,13 +12,13 @@ import {
 
 /** A message from a traitor to a loyal node. */
 export interface TraitorMessage {
-  /** The lieutenants that relayed it, the sender last; empty if the commander sends it. */
+  /** The lieutenants that relayed the order, the sender last; empty if the commander sends it. */
   readonly path: readonly number[];
   readonly to: number;
   readonly order: number;
 }
 
-/** An instance, and the nodes that take part in it. */
+/** A sub-instance of the recursion, with the concrete nodes that take part in it. */
 export interface NamedPart {
   readonly part: Part;
   readonly path: readonly number[];
@@ -27,8 +27,8 @@ export interface NamedPart {
 }
 
 /**
- * Returns all messages of traitors that lead the loyal nodes to the target outcomes, given in the
- * order of these nodes. No other choice has fewer lies. Throws if the instance was never computed.
+ * Returns the traitors' messages that lead each loyal node to its decision in `target`, with the
+ * minimal number of lies. Throws if the instance's outcomes were never computed.
  */
 export const rebuild = (
   outcomes: Outcomes,
@@ -36,7 +36,7 @@ export const rebuild = (
   target: readonly number[],
 ): readonly TraitorMessage[] => {
   const reached = outcomes.known(part)?.get(keyOf(target));
-  if (reached === undefined) throw new Error("an outcome is wanted that was never reached");
+  if (reached === undefined) throw new Error("the target outcome was never reached");
   const { own, turns } = assigned(outcomes, part, reached, target);
   const told = own.map((order, at) => ({ path, to: loyal[at]!, order }));
   const passedOn = turns.flatMap(({ speaker, said }, turn) => {
@@ -56,16 +56,16 @@ export const rebuild = (
   return [...(part.commander === "traitor" ? told : []), ...passedOn];
 };
 
-/** One receiver's relay, and the outcome that it has for each receiver, by place. */
+/** One receiver's relay, and the order that each receiver obtains from it. */
 interface RelayTurn {
-  /** The speaker's place among the receivers; -1 for a traitor. */
+  /** The index of the relaying node among the loyal receivers; -1 for a traitor. */
   readonly speaker: number;
   readonly said: readonly number[];
 }
 
 /**
- * Assigns receivers to places so that each ends with its target. Returns the order that each is
- * told by the commander, and the relays.
+ * Matches receivers to tuple positions so that each ends with its target decision. Returns the
+ * order that each receives from the commander, and the relays.
  */
 const assigned = (
   outcomes: Outcomes,
@@ -90,8 +90,8 @@ const assigned = (
 };
 
 /**
- * Follows each receiver through the tallies, which are sorted anew after every relay. Receivers are
- * numbered by their places in the first tally.
+ * Tracks each receiver through the vote tallies, which are re-sorted after every relay. Receivers
+ * are numbered by their position in the first tally.
  */
 const replay = (
   outcomes: Outcomes,

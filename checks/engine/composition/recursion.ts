@@ -1,4 +1,4 @@
-/** Reads and validates the recursion that a model declares, for one instance. */
+/** Reads and validates the recursive structure that a model declares for compositional checking. */
 import type { Recursion } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { callModel } from "../../model/apply.ts";
@@ -6,7 +6,7 @@ import type { Instance, Node } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
 import { numbers, type Voting } from "./ballots.ts";
 
-/** Returns the declared recursion with the changes of the chosen bug, or null if there is none. */
+/** Returns the model's `recursion` with the selected bug's overrides, or null if it has none. */
 export const recursionOf = ({ model, bug }: Instance): Recursion | null =>
   model.recursion === undefined ? null : { ...model.recursion, ...bug?.recursion };
 
@@ -16,14 +16,14 @@ export const refusalOf = (instance: Instance): string | null => {
   if (recursionOf(instance) === null) return `${model.name} declares no recursion`;
   const isReplaced = bug?.rules !== undefined || bug?.quorum !== undefined;
   if (isReplaced && bug.recursion === undefined)
-    return `the bug ${bugName} replaces rules, and does not say what becomes of the recursion`;
+    return `the bug ${bugName} replaces rules, but declares no matching recursion`;
   if (!inRounds) return `${model.name} does not run in synchronous rounds`;
   if (scenario.within !== undefined || scenario.caps !== undefined)
-    return `the scenario ${scenarioName} has a bound of states, and composition visits none`;
+    return `the scenario ${scenarioName} has a state constraint, which composition cannot apply`;
   return null;
 };
 
-/** The nodes by their role in the recursion, the number of traitors, and the number of relays. */
+/** The commander and lieutenants of an OM(m) instance, its number of traitors, and its depth m. */
 export interface Roles {
   readonly recursion: Recursion;
   readonly commander: Node;
@@ -33,8 +33,8 @@ export interface Roles {
 }
 
 /**
- * Assigns the nodes of an instance to the roles of its recursion.
- * @throws InvalidModel for a recursion that does not fit the instance.
+ * Assigns the nodes of an instance to the roles of commander and lieutenant.
+ * @throws InvalidModel if the declared recursion does not match the instance.
  */
 export const rolesOf = (instance: Instance): Roles => {
   const recursion = recursionOf(instance);
@@ -63,7 +63,7 @@ const validateNames = ({ model }: Instance, recursion: Recursion): void => {
       throw wrong(`shows.${role}`, "a function", print(shows?.[role]));
   }
   if (recursion.commander === recursion.lieutenants)
-    throw wrong("lieutenants", "another role than the commander's", recursion.lieutenants);
+    throw wrong("lieutenants", "a role other than the commander's", recursion.lieutenants);
   if (!Array.isArray(orders) || orders.length === 0 || new Set(orders).size < orders.length)
     throw wrong("orders", "one order or more, each once", print(orders));
 };
@@ -71,8 +71,8 @@ const validateNames = ({ model }: Instance, recursion: Recursion): void => {
 const isCount = (value: unknown): value is number => Number.isInteger(value) && Number(value) >= 0;
 
 /**
- * Wraps the vote of a recursion to work on the numbers of its orders.
- * @throws InvalidModel unless a node that hears nothing else keeps its own order.
+ * Wraps the model's `vote` function to work on order indices.
+ * @throws InvalidModel unless a node that receives no other votes keeps its own order.
  */
 export const votingOf = ({ orders, vote }: Recursion): Voting => {
   const ask = (own: number, said: readonly number[]): number => {
@@ -86,13 +86,13 @@ export const votingOf = ({ orders, vote }: Recursion): Voting => {
   for (const own of numbers(orders.length)) {
     const alone = ask(own, nothing);
     if (alone !== own)
-      throw wrong("vote", `its own ${orders[own]} where nothing else is said`, orders[alone]!);
+      throw wrong("vote", `its own ${orders[own]} if there are no other votes`, orders[alone]!);
   }
   return { orders: orders.length, vote: ask };
 };
 
 /**
- * Calls a function of a recursion.
+ * Calls a user-defined function of the model's `recursion`.
  * @throws InvalidModel that names the field, if the function throws.
  */
 export const askModel = <T>(field: string, call: () => T): T => callModel(call, placeOf(field));

@@ -1,4 +1,4 @@
-/** The orders that a commander may start with, and the states that show orders to properties. */
+/** Maps each order to the commander's initial state, and to the states that properties observe. */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { deepFreeze } from "../../model/freeze.ts";
@@ -7,17 +7,17 @@ import type { Instance, Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
 import { askModel, placeOf, type Roles } from "./recursion.ts";
 
-/** Starts and states, indexed by order. */
+/** The commander's initial states and the observable node states, indexed by order. */
 export interface Starts {
-  /** The commander's start with each order; null if it never starts with it. */
+  /** The commander's initial state and sends for each order; null if it never has that order. */
   readonly outcomes: readonly (Outcome<object> | null)[];
   readonly commander: readonly object[];
   readonly lieutenant: readonly object[];
 }
 
 /**
- * Derives the starts of the commander, and the states that show each order.
- * @throws InvalidModel if the commander may start in a state that shows no order.
+ * Derives the commander's initial states, and the node states that represent each order.
+ * @throws InvalidModel if an initial state of the commander represents no order.
  */
 export const startsOf = (instance: Instance, roles: Roles): Starts => {
   const { commander, lieutenants } = roles;
@@ -39,7 +39,7 @@ export const startsOf = (instance: Instance, roles: Roles): Starts => {
   };
 };
 
-/** Returns for each order the state that shows it, in canonical form. */
+/** Returns, for each order, the canonical node state that represents it. */
 const statesOf = ({ recursion }: Roles, { role, state }: Node): readonly object[] => {
   const place = placeOf(`shows.${role}`);
   return recursion.orders.map((order) => {

@@ -1,16 +1,16 @@
-/** Counts the strategies of traitors without listing them. */
+/** Counts the traitors' strategies in closed form, without enumerating them. */
 
 interface Size {
   readonly nodes: number;
   readonly traitors: number;
   readonly relays: number;
-  /** The number of orders. */
+  /** The number of distinct orders that a commander can give. */
   readonly orders: number;
 }
 
 /**
- * Returns the number of ways in which traitors can fill in their messages to loyal nodes, over all
- * coalitions and all orders of a loyal commander. `Infinity` beyond the range of a double.
+ * Returns the number of assignments of orders to the traitors' messages to loyal nodes, over all
+ * sets of traitors and all orders of a loyal commander. `Infinity` beyond the range of a double.
  */
 export const strategiesOf = ({ nodes, traitors, relays, orders }: Size): number => {
   const lieutenants = nodes - 1;
@@ -22,9 +22,7 @@ export const strategiesOf = ({ nodes, traitors, relays, orders }: Size): number 
   return orders * ways("loyal", traitors) + ways("traitor", traitors - 1);
 };
 
-/**
- * Returns the number of messages from traitors to loyal nodes, in an instance and all its parts.
- */
+/** Counts the messages from traitors to loyal nodes in an instance and its sub-instances. */
 export const slotsOf = (
   commander: "loyal" | "traitor",
   loyal: number,
@@ -47,7 +45,7 @@ export const choose = (all: number, some: number): number => {
   return ways;
 };
 
-/** Returns the number of messages that a lieutenant reads: one for every path of others to it. */
+/** Counts the messages that a lieutenant reads: one for each relay path that ends at it. */
 export const readsOf = (lieutenants: number, relays: number): number => {
   const others = lieutenants - 1;
   let [paths, read] = [1, 0];

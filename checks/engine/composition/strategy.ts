@@ -1,4 +1,4 @@
-/** Turns an outcome of a recursion into a strategy that the engine can run. */
+/** Converts an outcome found by composition into a traitor strategy that the engine can replay. */
 import type { Said, Strategy } from "../../semantics/adversary/strategy.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { initialOutcomes } from "../../model/initial.ts";
@@ -9,7 +9,7 @@ import { rebuild, type TraitorMessage } from "./rebuild.ts";
 import { askModel, placeOf, type Roles } from "./recursion.ts";
 import type { Starts } from "./starts.ts";
 
-/** An instance whose outcomes have been computed. */
+/** A model instance with the outcomes that composition has computed for it. */
 export interface Setup {
   readonly instance: Instance;
   readonly roles: Roles;
@@ -18,8 +18,8 @@ export interface Setup {
 }
 
 /**
- * Returns a strategy with the fewest lies that leads the loyal lieutenants to the target outcome.
- * The last lieutenants are the traitors, and the commander if the part says so.
+ * Returns a strategy with the minimal number of lies that leads the loyal lieutenants to the target
+ * outcome. The traitors are the last lieutenants and, depending on `part`, the commander.
  */
 export const strategyOf = (setup: Setup, part: Part, target: readonly number[]): Strategy => {
   const { commander, lieutenants } = setup.roles;
@@ -51,7 +51,7 @@ const saidOf = ({ instance, roles }: Setup, { path, to, order }: TraitorMessage)
   );
   const tag = receiver.tagNumber.get(send?.tag);
   if (tag === undefined)
-    throw new InvalidModel(`it tells ${send?.tag}, which no lieutenant receives`, place);
+    throw new InvalidModel(`it sends ${send?.tag}, which no lieutenant receives`, place);
   const { payload } = receiver.receives[tag]!;
   insideSchema("tells", place, () => payload.encode(send.payload));
   const from = path.at(-1) ?? commander.index;

@@ -1,11 +1,11 @@
-/** Finds the states outside a scenario's bounds (`within` and caps), which are not expanded. */
+/** The state constraint (`within` and `caps`): states that violate it are not expanded. */
 import type { Store } from "../store/store.ts";
 import type { Tables } from "../states/tables.ts";
 import { InFlightLimits } from "./in-flight-limits.ts";
 import { View } from "./view.ts";
 
 export class Bounds {
-  /** Rows outside the bounds, ascending. */
+  /** The indices of the states that violate the state constraint, ascending. */
   readonly outside: number[] = [];
   readonly #within: View | null;
   readonly #caps: InFlightLimits | null;
@@ -21,7 +21,7 @@ export class Bounds {
           ]);
   }
 
-  /** Classifies new rows, from `first` to the end of the store. */
+  /** Evaluates the state constraint on the new states, from `first` to the end of the store. */
   found(store: Store, first: number): void {
     // phase: judging
     if (this.#within === null && this.#caps === null) return;

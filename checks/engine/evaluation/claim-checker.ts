@@ -1,4 +1,4 @@
-/** Judges one claim on single states and transitions, which need not be in the search store. */
+/** Evaluates one property on single states and transitions, which need not be stored. */
 import { isStuck } from "../states/deadlock.ts";
 import type { Tables } from "../states/tables.ts";
 import { KINDS } from "../../model/kinds.ts";
@@ -17,15 +17,15 @@ export class ClaimChecker {
     this.#predicate = new StatePredicate(tables, `property ${claim.name}`, claim.property);
   }
 
-  /** Whether the claim is about transitions, not states. */
+  /** Whether this is an action property (`alwaysStep`), evaluated on transitions. */
   get isOfSteps(): boolean {
     return askedOf(this.claim) === "step";
   }
 
   /**
-   * Whether a state violates the claim, or meets it if it is a witness.
+   * Whether a state violates the property or, for a witness, meets it.
    * @param isOutside whether the state is outside the scenario's bounds.
-   * @param isAtRest whether only faults could still change the state.
+   * @param isQuiescent whether only faults could still change the state.
    */
   byState(columns: readonly number[], isOutside: boolean, isAtRest: () => boolean): boolean {
     const { asked, isWitness } = KINDS[this.claim.property.kind];
@@ -33,7 +33,7 @@ export class ClaimChecker {
       case "state":
         if (isWitness) return !isOutside && this.#predicate.holds(columns);
         return !this.#predicate.holds(columns);
-      // A predicate for final states may throw in others, so `isAtRest` comes first.
+      // Test quiescence first: a predicate on final states may throw on other states.
       case "final":
         return (
           !isOutside &&
@@ -49,7 +49,7 @@ export class ClaimChecker {
     }
   }
 
-  /** Whether a transition violates the claim. */
+  /** Whether a transition violates the property. */
   byStep(before: readonly number[], after: readonly number[]): boolean {
     return this.isOfSteps && !this.#predicate.holds(before, after);
   }

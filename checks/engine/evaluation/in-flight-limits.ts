@@ -1,4 +1,4 @@
-/** Caps of a scenario: on messages in flight, and on copies of one message. */
+/** A scenario's caps on the number of messages in flight, and on the copies of one message. */
 import type { Scenario } from "../../../models/language/protocol.ts";
 import type { Tables } from "../states/tables.ts";
 
@@ -6,7 +6,7 @@ export class InFlightLimits {
   readonly #tables: Tables;
   readonly #inFlight: number;
   readonly #copies: number;
-  /** Envelopes by node and inbox id; Infinity if one has too many copies. */
+  /** Memo of message counts by node and inbox id; Infinity if a message has too many copies. */
   readonly #counts: readonly number[][];
 
   constructor(tables: Tables, { inFlight, copies }: NonNullable<Scenario["caps"]>) {
@@ -16,7 +16,7 @@ export class InFlightLimits {
     this.#counts = tables.cells.map(() => []);
   }
 
-  /** Whether a state is within the caps. */
+  /** Whether a state respects the caps on messages in flight. */
   holds(cellOf: (node: number) => number): boolean {
     let inFlight = 0;
     for (const [node, cells] of this.#tables.cells.entries())

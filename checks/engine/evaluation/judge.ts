@@ -1,4 +1,4 @@
-/** Judges the claims on every state of a search, and records the first row that settles each. */
+/** Evaluates properties during the search, and records the first violation or witness of each. */
 import type { Observation } from "../../../models/language/protocol.ts";
 import { columnsAt } from "../store/layout.ts";
 import type { Observer } from "../memos/observer.ts";
@@ -11,28 +11,28 @@ import type { Predicate } from "./projections.ts";
 import { StepView } from "./step-view.ts";
 import { MAX_PREDICATES, View } from "./view.ts";
 
-/** The first row that settled a claim. */
+/** The first state in which a property was violated or a witness was met. */
 export interface Settlement {
   readonly row: number;
-  /** For a claim about transitions, the columns of the state after the transition; else null. */
+  /** For an action property, the target state of the violating transition; otherwise null. */
   readonly after: readonly number[] | null;
 }
 
-/** Claims that share an observation. Bits mark those that are not settled yet. */
+/** Properties that share an observation function, with bit masks of those still undecided. */
 interface Group {
   readonly view: View;
   readonly claims: readonly Claim[];
-  /** Claims that a state violates if the predicate is false. */
+  /** Bit mask of the invariants, which a state violates if the predicate is false. */
   breakable: number;
-  /** Witnesses that a state meets if the predicate is true. */
+  /** Bit mask of the witnesses (`sometimes`), which a state meets if the predicate is true. */
   meetable: number;
-  /** Claims about states in which only faults could still change anything. */
+  /** Bit mask of the properties of quiescent states, which only faults can still change. */
   quiescent: number;
-  /** Claims about states in which no action is enabled, except faults. */
+  /** Bit mask of the properties of deadlocked states, in which only faults are enabled. */
   stuck: number;
 }
 
-/** Claims about transitions that share an observation. Bits mark those that are not settled yet. */
+/** Action properties that share an observation function, with a bit mask of the undecided ones. */
 interface StepGroup {
   readonly view: StepView;
   readonly claims: readonly Claim[];
@@ -40,9 +40,9 @@ interface StepGroup {
 }
 
 export class Judge implements Observer {
-  /** Claims that were violated or met, and where first. */
+  /** The violated properties and met witnesses, each with the first state that shows it. */
   readonly settled = new Map<Claim, Settlement>();
-  /** Whether there was a quiescent state: one that only faults could still change. */
+  /** Whether the search found a quiescent state, which only faults can still change. */
   hasRested = false;
   readonly #tables: Tables;
   readonly #groups: readonly Group[];
@@ -61,12 +61,12 @@ export class Judge implements Observer {
       ofSteps.length === 0 ? null : (store, arrivals) => this.#judgeSteps(store, arrivals);
   }
 
-  /** Whether a claim that decides the verdict is violated, so that the search may end. */
+  /** Whether a property that determines the verdict is violated, so that the search may stop. */
   get hasSeenEnough(): boolean {
     return [...this.settled.keys()].some((claim) => claim.decides && isViolation(claim));
   }
 
-  /** Judges new rows. Rows outside the bounds can violate claims, but meet no witnesses. */
+  /** Checks new states. States outside the bounds can violate invariants, but meet no witnesses. */
   found(store: Store, first: number, outside: readonly number[]): void {
     // phase: judging
     let next = outside.length;
@@ -83,7 +83,7 @@ export class Judge implements Observer {
     }
   }
 
-  /** Judges transitions whose successors are about to be inserted into the store. */
+  /** Checks action properties on a batch of transitions, before their targets are stored. */
   #judgeSteps(store: Store, { items, pending }: Arrivals): void {
     // phase: judging
     const { layout, rows } = store;
@@ -95,7 +95,7 @@ export class Judge implements Observer {
         const row = items[base + words + 1]!;
         if (row < 0) continue;
         if (!group.view.changes(rows, row * words, items, base, layout)) continue;
-        // Successors of one row follow each other.
+        // The successors of one state are adjacent in the batch, so its observation is reused.
         if (row !== seenRow) before = group.view.seen(rows, row * words, layout);
         seenRow = row;
         const after = group.view.seen(items, base, layout);
@@ -110,7 +110,7 @@ export class Judge implements Observer {
     }
   }
 
-  /** Judges a quiescent row. */
+  /** Checks the `atQuiescence` and `noDeadlock` properties on a quiescent state. */
   quiescent(store: Store, row: number): void {
     // phase: other
     this.hasRested = true;
@@ -124,7 +124,7 @@ export class Judge implements Observer {
     }
   }
 
-  /** Reverts claims that were settled by expanding `row` or later rows: a limit discards these. */
+  /** Discards results from expanding `row` or later states, when a limit cuts the search there. */
   retracted(row: number): void {
     for (const [claim, settled] of this.settled)
       if (BY_EXPANSION[askedOf(claim)] && settled.row >= row) this.settled.delete(claim);
@@ -141,7 +141,7 @@ export class Judge implements Observer {
   }
 }
 
-/** Whether claims of a kind are judged when a row is expanded, not when it is found. */
+/** Whether each kind of property is evaluated when a state is expanded, not when discovered. */
 const BY_EXPANSION: Readonly<Record<Asked, boolean>> = {
   state: false,
   final: true,

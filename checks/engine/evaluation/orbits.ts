@@ -1,7 +1,7 @@
 /**
- * Evaluates predicates on all permutations of a state, which a symmetric search stores as one.
- * Observed values have no schema by which to rename nodes in them, so each cell is projected to the
- * list of what is observed of all its images.
+ * Evaluates predicates on the whole orbit of a state, which symmetry reduction stores only once.
+ * Observed values have no schema by which to permute node ids, so each cell (a node's state and
+ * inbox) is projected to the list of observations of all its images.
  */
 import type { Observation } from "../../../models/language/protocol.ts";
 import type { Symmetry } from "../states/symmetry.ts";
@@ -15,7 +15,7 @@ import {
   Projection,
 } from "./projections.ts";
 
-/** In a symmetric search, its `holding` throws `NotReducible` if an orbit has different results. */
+/** Under symmetry reduction, `holding` throws `NotReducible` if results differ within an orbit. */
 export const observedIn = (
   tables: Tables,
   observation: Observation,
@@ -25,7 +25,7 @@ export const observedIn = (
   if (tables.symmetry === null) return plain;
   const { permutations } = tables.symmetry;
   const columns = plain.projections.map(({ column }) => column);
-  /** By permutation and projection, the projection to which its column moves. */
+  /** For each permutation and projection, the projection of the column's image. */
   const moves = permutations.map((to) => columns.map((from) => columns.indexOf(to[from] ?? from)));
   const orbits = columns.map((column, at) =>
     orbitsOf(
@@ -57,10 +57,10 @@ export const observedIn = (
   return { projections: orbits.map(({ projection }) => projection), holding };
 };
 
-/** @param targets by permutation, the projection of the column to which this one moves. */
+/** @param targets for each permutation, the projection of the column that `column` maps to. */
 const orbitsOf = (symmetry: Symmetry, column: number, targets: readonly Projection[]) => {
   const numbers = new ListInterner();
-  /** By id of the projection, and by permutation: the id of what is observed of the image. */
+  /** For each projected id and permutation, the id of the value observed in the permuted state. */
   const lists: (readonly number[])[] = [];
   const projection = new Projection(column, (_, id) => {
     const seen = Array.from(symmetry.orbit(column, id), (image, at) => targets[at]!.idOf(image));

@@ -1,4 +1,4 @@
-/** Memoised observation functions: they map cells of a node, or histories, to small intern ids. */
+/** Memoised observation functions: map node states and history variables to interned values. */
 import type {
   Context,
   Observation,
@@ -15,13 +15,13 @@ import { askPredicate, type Look } from "../../model/ask.ts";
 import { readBy, textOf, type Seen } from "../../model/observed.ts";
 import { attempt } from "../transitions/offers.ts";
 
-/** The value of a traitor, which properties do not see. */
+/** The placeholder for a traitor's observed value, which is hidden from properties. */
 export const ABSENT: Observed = Object.freeze({ absent: true });
 
 export class Projection {
-  /** The column that it reads. */
+  /** The column of the state vector that this projection reads. */
   readonly column: number;
-  /** Intern ids of observed values by the number in the column; -1 if unknown. */
+  /** Memo from the id in a state's column to the id of its observed value; -1 if not computed. */
   ids = new Int32Array(64).fill(-1);
   /** Observed values by intern id. */
   readonly values: Observed[] = [];
@@ -34,7 +34,7 @@ export class Projection {
     this.#find = (number) => find(this, number);
   }
 
-  /** The intern id of the observed value for a number in the column. */
+  /** Returns the intern id of the value that is observed for an id in the column. */
   idOf(number: number): number {
     if (number >= this.ids.length) this.ids = grown(this.ids, number + 1, -1);
     const known = this.ids[number]!;
@@ -44,19 +44,19 @@ export class Projection {
     return id;
   }
 
-  /** The intern id of `ABSENT`. */
+  /** Returns the intern id of `ABSENT`, the placeholder for traitors. */
   absent(): number {
     return (this.#absent ??= this.values.push(ABSENT) - 1);
   }
 
   /**
-   * Interns an observed value. Calls `look` twice, to find functions that are not deterministic.
-   * @throws InvalidModel for those, and for values that cannot be told apart by their text.
+   * Interns an observed value. Calls `look` twice, to detect nondeterminism.
+   * @throws InvalidModel if `look` is nondeterministic, or its value has no unique serialisation.
    */
   observe(look: () => Observed, place: FaultPlace): number {
     const id = this.#intern(readBy(look, place));
     if (id === this.#intern(readBy(look, place))) return id;
-    throw new InvalidModel("it is not deterministic: looking twice, it sees something else", place);
+    throw new InvalidModel("it is not deterministic: two calls return different results", place);
   }
 
   #intern({ text, value }: Seen): number {
@@ -69,16 +69,17 @@ export class Projection {
 
 /** Predicates over an observation of global states. */
 export interface ProjectedObservation {
-  /** One for each observed node, then one for the history if it is observed. */
+  /** One projection for each observed node, then one for the history variable if it is observed. */
   readonly projections: readonly Projection[];
   /**
-   * Returns a bit for each predicate that holds, in their order.
-   * @param states one intern id for each projection; for a transition, of both its states.
+   * Returns a bit mask of the predicates that hold.
+   * @param states the intern id for each projection, in one state or in both states of a
+   * transition.
    */
   readonly holding: (...states: readonly (readonly number[])[]) => number;
 }
 
-/** A named predicate. Views evaluate several over the same observation at once. */
+/** A named predicate. Several that share an observation function are evaluated together. */
 export interface Predicate {
   readonly name: string;
   readonly holds: (...seen: readonly object[]) => boolean;
@@ -105,7 +106,7 @@ export const projectObservation = (
     );
   const holding: ProjectedObservation["holding"] = (...states) => {
     const [before, after] = states;
-    // A transition that changes nothing that is observed is no step of the predicates.
+    // A transition that leaves the observation unchanged is a stuttering step, and always allowed.
     if (after?.every((id, at) => id === before![at]) === true) return 2 ** predicates.length - 1;
     const values = states.map(valueOf);
     return predicates.reduce(
@@ -116,7 +117,7 @@ export const projectObservation = (
   return { projections, holding };
 };
 
-/** The argument of a predicate: a list for each role, without traitors, and the history. */
+/** Builds a predicate's argument: the loyal nodes' values by role, and the history variable. */
 const seenBy = (
   observation: Observation,
   roles: readonly string[],
@@ -133,7 +134,7 @@ const seenBy = (
   return seen;
 };
 
-/** The projection of one node: a function of its state, of `up` and of `inboxEmpty`. */
+/** The memoised observation of one node: a function of its state, `up` and `inboxEmpty`. */
 export const nodeProjection = (tables: Tables, index: number, look: Look): Projection => {
   const node = tables.instance.nodes[index]!;
   const cells = tables.cells[index]!;
@@ -141,7 +142,7 @@ export const nodeProjection = (tables: Tables, index: number, look: Look): Proje
   return new Projection(index, (projection, cell) => {
     const traitors = tables.coalitions[cells.coalition(cell)]!;
     if (traitors.has(index)) return projection.absent();
-    // Not counted: turn markers, and truths of traitors, which only counting tables keep.
+    // `inboxEmpty` ignores turn tokens, and traitors' truthful messages (kept only to count lies).
     const { isTurn, sender } = tables.envelopes;
     const inboxEmpty = cells
       .envelopesIn(cells.inbox(cell))

@@ -1,4 +1,4 @@
-/** Judges claims and bounds on states that are not in a search store, as in random schedules. */
+/** Evaluates properties and the state constraint on unstored states, as in random simulation. */
 import type { Successor } from "../states/path.ts";
 import { mayEndIn } from "../states/quiescence.ts";
 import type { Tables } from "../states/tables.ts";
@@ -7,16 +7,16 @@ import { ClaimChecker } from "./claim-checker.ts";
 import { InFlightLimits } from "./in-flight-limits.ts";
 import { StatePredicate } from "./state-predicate.ts";
 
-/** One state of a run, with the enabled actions and the state before. */
+/** One state of a run, with its predecessor and its enabled actions. */
 export interface Moment {
-  /** The columns of the previous state; null at the start. */
+  /** The previous state vector; null in the initial state. */
   readonly before: readonly number[] | null;
   readonly columns: readonly number[];
-  /** The successors by all enabled actions. */
+  /** The successor state of each enabled action. */
   readonly moves: readonly Successor[];
 }
 
-/** Whether a state is outside the scenario's bounds, the end of a run, or neither. */
+/** Whether a state is outside the scenario's bounds, a possible end of a run, or neither. */
 export type Standing = "outside" | "end" | "inside";
 
 export class StateJudge {
@@ -41,7 +41,9 @@ export class StateJudge {
     );
   }
 
-  /** Claims that a state, or the step to it, violates; witnesses that it meets. */
+  /**
+   * Returns the properties that a state or the step into it violates, and the witnesses it meets.
+   */
   settled({ before, columns, moves }: Moment): readonly Claim[] {
     const isOutside = this.isOutside(columns);
     return this.#checkers
@@ -53,7 +55,7 @@ export class StateJudge {
       .map(({ claim }) => claim);
   }
 
-  /** The first claim that decides the verdict and that a state violates; null if there is none. */
+  /** Returns the first verdict-determining property that a state violates, or null. */
   violated(columns: readonly number[], standing: Standing): Claim | null {
     const first = this.#checkers.find(
       (one) =>
@@ -64,7 +66,7 @@ export class StateJudge {
     return first?.claim ?? null;
   }
 
-  /** The first claim that decides the verdict and that a step violates; null if there is none. */
+  /** Returns the first verdict-determining action property that a step violates, or null. */
   violatedByStep(before: readonly number[], after: readonly number[]): Claim | null {
     const first = this.#checkers.find(
       (one) => one.claim.decides && isViolation(one.claim) && one.byStep(before, after),

@@ -1,4 +1,4 @@
-/** A memoised predicate for states that are not in the search store. */
+/** A memoised state predicate, for states that are not in the visited set. */
 import type { Within } from "../../../models/language/protocol.ts";
 import type { Tables } from "../states/tables.ts";
 import { observedIn } from "./orbits.ts";
@@ -9,7 +9,7 @@ export class StatePredicate {
   readonly #evaluate: ProjectedObservation["holding"];
   readonly #known = new Map<string, boolean>();
 
-  /** @param name the name in error messages. */
+  /** @param name identifies the predicate in error messages. */
   constructor(tables: Tables, name: string, asked: Within) {
     const predicate = { name, holds: (...seen: readonly object[]) => asked.holds(...seen) };
     const { projections, holding } = observedIn(tables, asked.observation, [predicate]);
@@ -17,7 +17,7 @@ export class StatePredicate {
     this.#evaluate = holding;
   }
 
-  /** @param states the columns of one state; for transitions, of the states before and after. */
+  /** @param states one state vector; for an action property, the states before and after. */
   holds(...states: readonly (readonly number[])[]): boolean {
     const ids = states.map((columns) => this.#idsOf(columns));
     const key = ids.join(";");

@@ -1,6 +1,6 @@
 /**
- * Memoised predicates over transitions, for one observation. The observation of a state is interned
- * to one number; a predicate runs once for each pair of different numbers.
+ * Memoised action predicates that share one observation function. A state's observation is interned
+ * to one id; each predicate runs once for each pair of distinct ids.
  */
 import type { Observation } from "../../../models/language/protocol.ts";
 import type { Layout } from "../store/layout.ts";
@@ -12,10 +12,10 @@ import type { Predicate, ProjectedObservation } from "./projections.ts";
 export class StepView {
   readonly #projections: ProjectedObservation["projections"];
   readonly #evaluate: ProjectedObservation["holding"];
-  /** For each projection: (combination so far, intern id) -> next combination. */
+  /** A trie that interns tuples, one level per projection: (prefix id, value id) -> prefix id. */
   readonly #folds: readonly PairMap[];
   #combinations = 1;
-  /** The intern ids of each complete combination. */
+  /** The value ids of each interned observation tuple. */
   readonly #seen: (readonly number[])[] = [];
   readonly #answers = new PairMap();
 
@@ -27,8 +27,8 @@ export class StepView {
   }
 
   /**
-   * Whether a step from one packed row to another changes what is observed. Most steps do not, so
-   * this looks only at columns that have changed, and interns nothing.
+   * Whether a transition between two packed states changes the observation. Most do not, so this
+   * fast path compares only the changed columns and interns no tuple.
    */
   changes(rows: Int32Array, from: number, items: Int32Array, to: number, layout: Layout): boolean {
     const { word, shift, mask } = layout;
@@ -42,7 +42,7 @@ export class StepView {
     return false;
   }
 
-  /** Interns the observation of a packed row that begins at `base`. */
+  /** Interns the observation of the packed state at offset `base`. */
   seen(rows: Int32Array, base: number, { word, shift, mask }: Layout): number {
     const projections = this.#projections;
     const idAt = (at: number): number => {
@@ -60,7 +60,7 @@ export class StepView {
     return combination;
   }
 
-  /** Evaluates the predicates on a pair from `seen`; returns a bit for each one that holds. */
+  /** Evaluates the predicates on two interned observations; returns a mask of those that hold. */
   holding(before: number, after: number): number {
     const known = this.#answers.get(before, after);
     if (known >= 0) return known;

@@ -1,6 +1,6 @@
 /**
- * Memoised predicates over states, for one observation. Each observed node gives a small intern id;
- * a predicate runs once for each combination of ids that occurs.
+ * Memoised state predicates that share one observation function. Each node's observed value is
+ * interned to a small id; a predicate runs once for each tuple of ids that occurs.
  */
 import type { Observation } from "../../../models/language/protocol.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
@@ -10,10 +10,10 @@ import type { Tables } from "../states/tables.ts";
 import { observedIn } from "./orbits.ts";
 import type { Predicate, ProjectedObservation } from "./projections.ts";
 
-/** The most predicates of one view: their results share 16 bits with the flag `KNOWN`. */
+/** The maximum number of predicates per view: their results share 16 bits with the flag `KNOWN`. */
 export const MAX_PREDICATES = 15;
 const KNOWN = 1 << MAX_PREDICATES;
-/** The most bits of a combination for which a direct table is used. */
+/** The maximum key width, in bits, for which results are memoised in a direct-indexed table. */
 const DIRECT_BITS = 22;
 
 const NONE = new Int32Array(0);
@@ -21,16 +21,16 @@ const NONE = new Int32Array(0);
 export class View {
   readonly #projections: ProjectedObservation["projections"];
   readonly #evaluate: ProjectedObservation["holding"];
-  /** The position of each projection's id in a key; null if keys exceed `DIRECT_BITS`. */
+  /** The bit offset of each projection's id in a memo key; null if keys exceed `DIRECT_BITS`. */
   #shifts: Int32Array | null = null;
-  /** The latest layout of the store, and the observed columns in it. */
+  /** The store's last seen bit layout, and the positions of the observed columns in it. */
   #layout: Layout | null = null;
   #columns: Layout = { words: 0, word: NONE, shift: NONE, mask: NONE };
   #widths: number[];
   #direct = new Uint16Array(1);
   /**
-   * Used instead of `#direct` if keys are too wide. Each projection has a map from (combination so
-   * far, id) to the next combination. The last one leads to an index of `#folded`.
+   * A trie that replaces the direct-indexed memo if keys are too wide. Each level maps (prefix id,
+   * value id) to the next prefix id; the last level maps to an index into `#folded`.
    */
   readonly #folds: PairMap[] = [];
   readonly #folded: number[] = [];
@@ -44,7 +44,7 @@ export class View {
     this.#resizeKeys();
   }
 
-  /** Evaluates the predicates on a row; returns a bit for each one that holds, in their order. */
+  /** Evaluates the predicates on a stored state; returns a bit mask of those that hold. */
   holding(store: Store, row: number): number {
     // phase: judging
     return this.#shifts === null ? this.#fold(store, row) : this.#lookUp(store, row);
@@ -72,7 +72,7 @@ export class View {
     return bits;
   }
 
-  /** Locates the observed columns in a new layout. */
+  /** Locates the observed columns in a new bit layout of the states. */
   #adaptTo(layout: Layout): void {
     const of = (numbers: Int32Array) =>
       Int32Array.from(this.#projections, ({ column }) => numbers[column]!);
@@ -81,7 +81,7 @@ export class View {
     this.#columns = { words, word: of(word), shift: of(shift), mask: of(mask) };
   }
 
-  /** Handles an unknown value: it is interned, and keys are widened if its id needs more bits. */
+  /** Slow path for a new observed value: interns it, and widens the memo keys if necessary. */
   #widen(store: Store, row: number): number {
     const ids = this.#idsOf(store, row);
     const widths = ids.map((id, at) => Math.max(this.#widths[at]!, 32 - Math.clz32(id)));

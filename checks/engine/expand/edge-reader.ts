@@ -1,23 +1,23 @@
 /**
- * Reads the outgoing edges of stored rows, at the speed of the search: the inner loop generates the
- * successors again, and they are looked up in the visited set batch by batch.
+ * Recomputes the outgoing edges of stored states, since the state graph stores none: the search's
+ * inner loop regenerates the successors, which are looked up in the visited set in batches.
  */
 import { grown } from "../../base/memory/byte-table.ts";
 import type { Store } from "../store/store.ts";
 import type { Tables } from "../states/tables.ts";
 import { Walker } from "./walker.ts";
 
-/** A slice of an array: the rows to which the actions of one row lead, in their fixed order. */
+/** The outgoing edges of one state, in the fixed order of actions, as a slice of shared arrays. */
 export interface Edges {
-  /** Target rows; -1 for a state that was not stored. */
+  /** The index of each edge's target state; -1 if that state was not stored. */
   readonly to: Int32Array;
-  /** The flags of each action, as `entries.ts` lists them. */
+  /** The flags of each edge's action, such as `FAULT` and `UNFAIR`; see `entries.ts`. */
   readonly flags: Uint8Array;
   readonly begin: number;
   readonly end: number;
 }
 
-/** The most rows to read at once. */
+/** The read-ahead: the maximum number of states whose edges are computed in one batch. */
 export const AHEAD = 1 << 8;
 
 export class EdgeReader {
@@ -26,8 +26,8 @@ export class EdgeReader {
   readonly #widen: () => void;
   readonly #walker: Walker;
   /**
-   * The buffered rows are `#first..#last - 1`. `#begins` has the offset of each one's edges, and
-   * their end.
+   * The edges of states `#first..#last - 1` are buffered. `#begins` holds the offset of each
+   * state's edges, followed by the end offset.
    */
   #first = 0;
   #last = 0;
@@ -47,7 +47,7 @@ export class EdgeReader {
     shouldPause: false,
   };
 
-  /** @param widen repacks the store when a column has too few bits. */
+  /** @param widen repacks the stored states when a column's ids outgrow its bit width. */
   constructor(tables: Tables, store: Store, widen: () => void) {
     this.#store = store;
     this.#symmetry = tables.symmetry;
@@ -57,9 +57,9 @@ export class EdgeReader {
   }
 
   /**
-   * The edges of a row, valid until the next call.
-   * @param endOf returns the end of the range that may be read ahead from a row; at most the row
-   * itself if it has no edges.
+   * Returns the outgoing edges of a state, valid until the next call.
+   * @param endOf returns the exclusive end of the range that may be read ahead from a state; at
+   * most the state's own index if it has no edges.
    */
   of(row: number, endOf: (row: number) => number): Edges {
     if (row < this.#first || row >= this.#last) {
@@ -72,8 +72,8 @@ export class EdgeReader {
   }
 
   /**
-   * Reads the rows from `first` to `end`, at most `AHEAD`. Until others are read, `of` has the
-   * edges of each of them at hand.
+   * Buffers the edges of the states from `first` to `end`, at most `AHEAD` states. `of` serves them
+   * from the buffer until other states are read.
    */
   readAll(first: number, end: number): void {
     if (first < this.#first || end > this.#last) this.#read(first, end);
@@ -95,7 +95,9 @@ export class EdgeReader {
     this.#begins.fill(this.#size, this.#begun, this.#last - first + 1);
   }
 
-  /** Looks up the batch in the store, and appends the rows to the edges. */
+  /**
+   * Looks up the batch of successors in the visited set, and appends their indices to the edges.
+   */
   #lookUp(): boolean {
     const { batch } = this.#walker;
     const { pending } = batch;

@@ -1,6 +1,6 @@
 /**
- * Expands stored rows in order, and stores their successors batch by batch. Repacks all rows when a
- * column outgrows its bits, and stops at limits.
+ * Expands stored states in BFS order, and inserts their successors in batches. Repacks all states
+ * when a column outgrows its bit width, and stops at limits.
  */
 import type { Batch } from "../store/batch.ts";
 import { Columns } from "../states/columns.ts";
@@ -12,21 +12,21 @@ import { Store } from "../store/store.ts";
 import type { Tables } from "../states/tables.ts";
 import { Walker } from "./walker.ts";
 
-/** Rows between two checks of the clock, even if nothing was stored or derived in them. */
+/** The maximum number of states expanded between two clock checks. */
 const ROWS_APART = 1 << 12;
 
-/** The scenario's bounds. `outside` lists the rows that violate them, ascending. */
+/** The scenario's state constraint. `outside` lists the states that violate it, ascending. */
 export interface RowBounds {
   readonly outside: readonly number[];
-  /** Called when the rows from `first` to the end of the store are new, to update `outside`. */
+  /** Updates `outside` for the new states, from `first` to the end of the store. */
   found(store: Store, first: number): void;
 }
 
-/** Tells the expander when to stop, and when to yield. */
+/** Callbacks that decide when state expansion stops, and when it yields to the event loop. */
 export interface Pacing {
-  /** Whether to stop now. Asked inside a row too, since one row may have very many successors. */
+  /** Whether to stop now. Also polled within a state, which may have very many successors. */
   readonly interrupted: () => boolean;
-  /** Whether to pause at the end of the row. */
+  /** Whether the time slice is over, so that expansion pauses after the current state. */
   readonly sliceOver: () => boolean;
 }
 
@@ -35,14 +35,11 @@ export type Stop = "limit" | "interrupted" | null;
 
 export class Expander {
   readonly store: Store;
-  /** The most rows to store. */
+  /** The maximum number of states to store. */
   limit = Infinity;
-  /**
-   * Whether to keep expanding and judging rows when the limit keeps their successors from being
-   * stored.
-   */
+  /** Whether to keep expanding and checking states once the limit rejects their successors. */
   continuesAtLimit = false;
-  /** Whether the limit kept a row from being stored. */
+  /** Whether the state limit has rejected a new state. */
   refused = false;
 
   readonly #columns: Columns;
@@ -53,7 +50,7 @@ export class Expander {
   readonly #walker: Walker;
   readonly #batch: Batch;
   readonly #stepper: RowStepper;
-  /** The row that is being expanded. */
+  /** The index of the state that is being expanded. */
   #row = 0;
   #stop: Stop = null;
   readonly #pace = {
@@ -79,7 +76,7 @@ export class Expander {
     tables.lists.pool.onForget = () => this.addToCoverage();
   }
 
-  /** Transitions generated from expanded rows. */
+  /** The number of transitions generated from expanded states. */
   get generated(): number {
     return this.#batch.generated;
   }
@@ -98,9 +95,9 @@ export class Expander {
   }
 
   /**
-   * Expands the rows `from..to - 1`. Returns the first row that is not expanded, and why it
-   * stopped. The batch is stored when it is full, and at the latest when `to` is reached, but never
-   * because time has passed: so counts at a limit depend on the model alone.
+   * Expands the states `from..to - 1`. Returns the first unexpanded state, and the reason for
+   * stopping. The batch is flushed when it is full or `to` is reached, never on a timer, so the
+   * counts at a limit are deterministic.
    */
   expand(from: number, to: number): { row: number; stop: Stop } {
     this.#row = from;
@@ -114,26 +111,26 @@ export class Expander {
       if (this.#stepper.hasOverflowed && this.#stop === null) this.#retreat();
       else if (this.#row < to) this.#isInterrupted();
     }
-    // Transitions of the abandoned row count as generated, but its rules are not covered.
+    // A half-expanded state's transitions count as generated, but not towards rule coverage.
     if (this.#stop === "interrupted" && this.#stepper.hasAbandonedRow)
       this.#stepper.retract(this.#row);
     if (this.#row >= to || this.#stop !== null) this.#flush(this.#row);
     return { row: this.#row, stop: this.#stop };
   }
 
-  /** Stores the pending batch when a search ends between two rows. */
+  /** Flushes the pending batch of successors when the search ends between two states. */
   finish(): void {
     this.#flush(this.#row);
   }
 
-  /** Adds the counts since the last call to the coverage. */
+  /** Adds the action counts since the last call to the coverage statistics. */
   addToCoverage(): void {
     this.#walker.counts.addToCoverage();
   }
 
   /**
-   * Handles a column that overflows inside a row: drops the row's successors, from the filter too,
-   * stores those of earlier rows, and repacks. The row is then expanded again.
+   * Handles a column overflow during a state's expansion: drops its successors from the batch and
+   * the duplicate filter, flushes those of earlier states, and repacks. The state is then retried.
    */
   #retreat(): void {
     this.#batch.retreat();
@@ -141,8 +138,8 @@ export class Expander {
   }
 
   /**
-   * Stores the pending batch. False if the search has to stop.
-   * @param walked all rows below it are finished.
+   * Inserts the pending batch into the store. Returns false if the search has to stop.
+   * @param walked all states below this index are fully expanded.
    */
   #flush(walked: number): boolean {
     const first = this.store.size;
@@ -159,8 +156,8 @@ export class Expander {
   }
 
   /**
-   * Ends the search at the row whose successor exceeds the limit, and reverts the counts of that
-   * row and all later ones.
+   * Ends the search at the state whose successor exceeds the state limit, and rolls back the counts
+   * of that state and all later ones.
    */
   #refuse(place: number, walked: number): void {
     this.refused = true;
@@ -172,16 +169,16 @@ export class Expander {
     for (const observer of this.#observers) observer.retracted?.(this.#row);
   }
 
-  /** Checks limits and clock. Called inside a row too, since deriving a list may take long. */
+  /**
+   * Polls the limits and the clock. Also called within a state, since running rules may be slow.
+   */
   #isInterrupted(): boolean {
     if (this.#pacing.interrupted()) this.#stop ??= "interrupted";
     this.#pace.shouldPause = this.#pacing.sliceOver();
     return this.#stop !== null;
   }
 
-  /**
-   * Repacks all rows with more bits for the columns that overflow. Stores the pending batch first.
-   */
+  /** Flushes the pending batch, then repacks all states with more bits for overflowing columns. */
   widen(): void {
     this.#symmetry?.closeAll();
     if (!this.#walker.needsWiderRows) return;

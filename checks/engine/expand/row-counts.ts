@@ -1,6 +1,7 @@
 /**
- * One walker's counters: how many rows have used each transition list, and passed each gate. They
- * are added to the coverage when lists are cleared, and when the search pauses or ends.
+ * Coverage counters of one inner loop: the number of states that used each transition list or
+ * passed each gate (a guard on the environment). They are added to the coverage when lists are
+ * evicted, and when the search pauses or ends.
  */
 import { grown } from "../../base/memory/byte-table.ts";
 import { isEnabled } from "../states/enabled.ts";
@@ -9,9 +10,9 @@ import type { Tables } from "../states/tables.ts";
 
 export class RowCounts {
   readonly #tables: Tables;
-  /** Rows by counter of a list or gate. The inner loop increments those of lists itself. */
+  /** The number of states per list or gate counter. The inner loop increments those of lists. */
   rows = new Int32Array(64);
-  /** Counters of the gates passed in the current row, and how many they are. */
+  /** The counters of the gates (guards) passed in the current state, and their number. */
   #passes = new Int32Array(64);
   passed = 0;
 
@@ -19,25 +20,25 @@ export class RowCounts {
     this.#tables = tables;
   }
 
-  /** Makes room for the counters of all lists. */
+  /** Grows the counter array to cover all transition lists. */
   reserve(): void {
     const { counters } = this.#tables.lists.pool;
     if (counters > this.rows.length) this.rows = grown(this.rows, counters);
   }
 
-  /** Records a passed gate. It counts once the row is finished. */
+  /** Records that an action passed its gate (guard); counted once the state is fully expanded. */
   pass(counter: number): void {
     if (this.passed === this.#passes.length) this.#passes = grown(this.#passes, this.passed + 1);
     this.#passes[this.passed++] = counter;
   }
 
-  /** Counts the gates passed in the current row. Call it when the row is finished. */
+  /** Commits the counts of passed gates (guards). Call it when a state is fully expanded. */
   countPasses(): void {
     for (let at = 0; at < this.passed; at++) this.rows[this.#passes[at]!]!++;
     this.passed = 0;
   }
 
-  /** Reverts the use counts of the first `places` lists of an abandoned row. */
+  /** Rolls back the use counts of the first `places` transition lists of a half-expanded state. */
   abandon(columns: readonly number[], places: number): void {
     const { lists } = this.#tables;
     for (let place = 0; place < places; place++)
@@ -45,7 +46,7 @@ export class RowCounts {
     this.passed = 0;
   }
 
-  /** Reverts the counts of an expanded row that a limit discards. */
+  /** Rolls back the coverage counts of an expanded state that a limit discards. */
   uncount(columns: readonly number[], row: number): void {
     const { lists } = this.#tables;
     for (let place = 0; place < lists.pool.firsts.length; place++) {
@@ -59,7 +60,7 @@ export class RowCounts {
     }
   }
 
-  /** Adds the counts to the coverage, and resets them. */
+  /** Adds the counters to the coverage statistics, and resets them. */
   addToCoverage(): void {
     const { lists, steps } = this.#tables;
     steps.coverage.add(lists.pool, this.rows, (step) => steps.rule(step));

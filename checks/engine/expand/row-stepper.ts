@@ -1,6 +1,6 @@
 /**
  * The slow path of the inner loop: derives missing transition lists, and applies an action's
- * effects beyond its own cell, on the environment, the history and the receivers of its sends.
+ * effects outside the acting node: on the environment, the history variable and other inboxes.
  */
 import { FORBIDDEN } from "../memos/environment.ts";
 import type { Batch } from "../store/batch.ts";
@@ -22,10 +22,10 @@ import {
 import { subjectOf } from "../../semantics/actions.ts";
 import { NONE } from "../../semantics/network/events.ts";
 
-/** In place of an id: a column has outgrown its bits. */
+/** Sentinel returned instead of an id when a column has outgrown its bit width. */
 export const OVERFLOW = -1;
 
-/** The result of `follow`. */
+/** The result of applying an action: done, disabled by its guard, or a column overflowed. */
 export const Change = { done: 0, forbidden: 1, overflow: 2 } as const;
 export type Change = (typeof Change)[keyof typeof Change];
 
@@ -40,13 +40,13 @@ export class RowStepper {
   readonly #columns: Columns;
   readonly #store: Store;
   readonly #batch: Batch;
-  /** Whether a column has outgrown its bits since the last change of layout. */
+  /** Whether a column has outgrown its bit width since states were last repacked. */
   hasOverflowed = false;
   readonly #counts: RowCounts;
-  /** Local states of row `#unpacked`, for joint steps. */
+  /** Cache of the nodes' local states in the state `#unpacked`, for joint steps. */
   readonly #locals: Int32Array;
   #unpacked = -1;
-  /** Whether the latest row was abandoned before its end. */
+  /** Whether the expansion of the latest state was aborted half-way. */
   hasAbandonedRow = false;
 
   constructor(tables: Tables, columns: Columns, { store, batch, counts }: WalkerParts) {
@@ -58,7 +58,7 @@ export class RowStepper {
     this.#locals = new Int32Array(tables.cells.length);
   }
 
-  /** The offset of a list, derived if it is missing, or `OVERFLOW`. */
+  /** Returns the offset of a transition list, deriving it if it is missing, or `OVERFLOW`. */
   list(place: number, number: number, row: number): number {
     const { lists } = this.#tables;
     const at = this.#derived(place, row, () => lists.list(place, number, row));
@@ -66,7 +66,7 @@ export class RowStepper {
     return this.#overflows(lists.columnOf(place)) ? OVERFLOW : at;
   }
 
-  /** The number of a row's list at a place of what traitors can tell. */
+  /** Returns the id of the list of messages that traitors can forge for a node in a state. */
   numberTold(place: number, row: number): number {
     const { lists } = this.#tables;
     const node = lists.columnOf(place);
@@ -77,7 +77,7 @@ export class RowStepper {
     return number;
   }
 
-  /** Reverts the row's counts if an error, such as `Interrupted`, ends the derivation. */
+  /** Derives a transition list; rolls back the state's counts on an error such as `Interrupted`. */
   #derived(place: number, row: number, derive: () => number): number {
     try {
       return derive();
@@ -89,8 +89,8 @@ export class RowStepper {
   }
 
   /**
-   * Completes a successor at offset `to` of the batch, in which only the acting node's cell has
-   * changed: applies gate, history and sends.
+   * Completes the successor at offset `to` of the batch, in which only the acting node has changed
+   * so far: applies the gate (guard on the environment), the history variable and the sends.
    */
   follow(pool: Int32Array, entry: number, to: number, row: number): Change {
     // phase: successors
@@ -117,14 +117,14 @@ export class RowStepper {
     return Change.done;
   }
 
-  /** The receiver's next cell, or `OVERFLOW`. */
+  /** Returns the receiver's cell (state and inbox) after a send, or `OVERFLOW`. */
   #send(receiver: number, envelope: number, cell: number): number {
     // phase: other
     const after = this.#tables.sending.send(envelope, cell);
     return this.#overflows(receiver) ? OVERFLOW : after;
   }
 
-  /** Passes the gate of an entry, applies joint steps, and updates the history. */
+  /** Evaluates an action's gate (guard), applies a joint step, and updates the history variable. */
   #pass(pool: Int32Array, entry: number, to: number, row: number): Change {
     const { environment, history, steps } = this.#tables;
     const flags = pool[entry]!;
@@ -135,7 +135,7 @@ export class RowStepper {
       const gate = pool[entry + GATE]!;
       let effect: JointEffect | null = null;
       if ((flags & JOINT) !== 0) {
-        // The budget of a joint step is charged only if the nodes can take it.
+        // A joint step consumes its budget only if all its nodes can take the step.
         effect = this.#tables.joint.take(subjectOf(pool[entry + 3]!), this.#localsOf(row));
         if (effect === null) return Change.forbidden;
       }
@@ -158,7 +158,7 @@ export class RowStepper {
     this.#counts.pass(pool[entry + GATE_COUNTER]!);
   }
 
-  /** Applies a joint step to all its nodes and receivers. */
+  /** Applies a joint (multi-node atomic) step to its nodes and to the receivers of its messages. */
   #applyJoint(
     effect: JointEffect,
     pool: Int32Array,
@@ -190,7 +190,7 @@ export class RowStepper {
     return Change.done;
   }
 
-  /** The local states of the current row, read once per row. */
+  /** Returns the nodes' local states in a stored state, unpacked once and cached. */
   #localsOf(row: number): Int32Array {
     if (this.#unpacked !== row) {
       this.#unpacked = row;
@@ -200,7 +200,7 @@ export class RowStepper {
     return this.#locals;
   }
 
-  /** Begins a row. Only here may the pool clear its lists. */
+  /** Begins the expansion of a state. Transition lists may be evicted only at this point. */
   begin(row: number): void {
     // phase: successors
     this.#batch.begin();
@@ -209,21 +209,21 @@ export class RowStepper {
     if (pool.top > pool.softLimit) pool.makeRoom(row);
   }
 
-  /** Reverts the use counts of the row's first `places` lists. Returns the row. */
+  /** Rolls back the use counts of a state's first `places` transition lists. Returns `row`. */
   abandon(row: number, places: number): number {
     this.hasAbandonedRow = true;
     this.#counts.abandon(this.#store.columns(row), places);
     return row;
   }
 
-  /** Reverts the counts of an expanded row that a limit discards. */
+  /** Rolls back the coverage counts of an expanded state that a limit discards. */
   uncount(row: number): void {
     this.#counts.uncount(this.#store.columns(row), row);
   }
 
   /**
-   * Makes room for all known cells in the pool's index. Call it before a stretch of rows: their
-   * cells were interned when they were stored, so the inner loop needs no bounds check.
+   * Grows the index of transition lists to cover all interned node states, so that the inner loop
+   * needs no bounds check. Call it before expanding a range of states.
    */
   reserve(): void {
     const { cells, lists, environment } = this.#tables;
@@ -231,7 +231,7 @@ export class RowStepper {
     if (lists.firstTold > cells.length) lists.pool.reserve(cells.length, environment.size);
   }
 
-  /** Reverts the coverage of rules first enabled in `row` or later. */
+  /** Rolls back the coverage of rules that were first enabled in state `row` or later. */
   retract(row: number): void {
     this.#tables.steps.coverage.retracted(row);
   }
@@ -241,7 +241,7 @@ export class RowStepper {
     return (this.#batch.items[to + word[column]!]! >>> shift[column]!) & mask[column]!;
   }
 
-  /** Adds to a column; false if it overflows. */
+  /** Adds a delta to one column of a packed successor; returns false if the column overflows. */
   #move(to: number, column: number, change: number): boolean {
     const { word, shift } = this.#store.layout;
     this.#batch.items[to + word[column]!]! += change << shift[column]!;
@@ -251,7 +251,7 @@ export class RowStepper {
   #overflows(column: number): boolean {
     const { symmetry } = this.#tables;
     const { layout } = this.#store;
-    // The images of a new id are new ids too, in any column.
+    // Under symmetry, interning a new id also interns its images, which can overflow any column.
     const overflows =
       symmetry !== null && symmetry.close(column)
         ? this.#columns.overflow(layout)

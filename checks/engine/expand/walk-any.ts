@@ -1,6 +1,6 @@
 /**
- * Inner loop for states of any width. It builds each successor directly in the batch. It behaves
- * exactly as `walk-two.ts`, and walks the lists of what traitors can tell, too.
+ * The inner loop for states of any width, which builds each successor directly in the batch. It
+ * behaves exactly like `walk-two.ts`, and also handles the lists of traitors' forged messages.
  */
 import { BATCH, FILTER_BITS } from "../store/batch.ts";
 import { hashRow } from "../../base/memory/hash.ts";
@@ -29,8 +29,8 @@ export class WalkAny implements Walk {
   }
 
   /**
-   * Expands one row. Returns the number of lists begun before it had to stop, or one more than
-   * there are lists if the row is finished.
+   * Expands one state. Returns the number of transition lists begun if it had to stop, or the
+   * number of lists plus one if it finished.
    */
   #row(row: number): number {
     const { lists: memo, store, batch, counts, stepper, pace } = this.#sources;
@@ -86,7 +86,7 @@ export class WalkAny implements Walk {
     return true;
   }
 
-  /** Whether a successor is a recent duplicate. Stores its hash, and adds it to the filter. */
+  /** Whether a successor hits the cache of recent states. Stores its hash, and caches it. */
   #isRecent(to: number): boolean {
     // phase: hashing
     const { store, batch } = this.#sources;
@@ -94,7 +94,7 @@ export class WalkAny implements Walk {
     const { items, filter } = batch;
     const hash = hashRow(items, to, words);
     const at = (hash >>> (32 - FILTER_BITS)) * words;
-    // Needed for duplicates too: without filtering they stay in the batch.
+    // Duplicates need their hash too: they stay in the batch when filtering is off.
     items[to + words] = hash;
     let w = 0;
     while (w < words && filter[at + w] === items[to + w]) w++;

@@ -1,7 +1,7 @@
 /**
- * Inner loop for states that pack into two 32-bit words, which is nearly all models. Both words
- * stay in local variables. Helpers would force them through memory, so this function is long on
- * purpose. It behaves exactly as `walk-any.ts`.
+ * The inner loop for states that pack into two 32-bit words, as those of nearly all models do. Both
+ * words stay in local variables; helper functions would force them through memory, so the loop is
+ * deliberately long. It behaves exactly like `walk-any.ts`.
  */
 import { BATCH, FILTER_BITS } from "../store/batch.ts";
 import { hashTwo } from "../../base/memory/hash.ts";

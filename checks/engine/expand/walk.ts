@@ -1,11 +1,12 @@
 /**
- * The inner loop: walks the transition lists of a row's cells, and appends the successors to the
- * batch. It runs no protocol code and allocates nothing; the stepper derives what is missing.
+ * The inner loop of successor generation: iterates over a state's memoised transition lists, and
+ * appends the successors to the batch. It runs no protocol code and allocates nothing; `RowStepper`
+ * handles memo misses.
  *
- * Comments such as `phase: hashing` tell `npm run bench` what a line is for.
+ * Comments such as `phase: hashing` assign lines to phases for the profile of `npm run bench`.
  *
- * There are two copies with equal behaviour: `walk-two.ts` for states of two 32-bit words, which
- * nearly all models have, and `walk-any.ts` for any width, and for traitors who sign.
+ * There are two equivalent implementations: `walk-two.ts` for states of two 32-bit words, which
+ * nearly all models have, and `walk-any.ts` for any width, and for traitors with signatures.
  */
 import type { Batch } from "../store/batch.ts";
 import type { RowCounts } from "./row-counts.ts";
@@ -15,9 +16,8 @@ import type { TransitionMemo } from "../transitions/transitions.ts";
 
 export interface Walk {
   /**
-   * Expands the rows `from..to - 1`. Returns the first row that is not finished: `to`, unless a
-   * limit, a pause or an overflow came first. If that row was abandoned half-way, the caller has to
-   * expand it again, or to discard it.
+   * Expands the states `from..to - 1`. Returns the first unfinished state: `to`, unless a limit, a
+   * pause or an overflow came first. The caller must retry or discard a half-expanded state.
    */
   readonly rows: (from: number, to: number) => number;
 }
@@ -31,14 +31,16 @@ export interface WalkSources {
   readonly pace: Pace;
 }
 
-/** Callbacks of the inner loop. */
+/** Callbacks from the inner loop of successor generation. */
 export interface Pace {
-  /** Called for a row in which no action but a fault changes anything. */
+  /** Called for a quiescent state, which only faults can change. */
   readonly quiescent: (row: number) => void;
-  /** Stores the full batch, in the middle of a row. False if the search has to stop. */
+  /** Flushes the full batch of successors. Returns false if the search has to stop. */
   readonly flush: (row: number) => boolean;
-  /** Checks clock and limits. Called inside a row too, since deriving a list may take long. */
+  /**
+   * Polls the clock and the limits. Also called within a state, since running rules may be slow.
+   */
   readonly isInterrupted: () => boolean;
-  /** Whether to pause at the end of the row. `flush` and `isInterrupted` set it. */
+  /** Whether to pause after the current state. Set by `flush` and `isInterrupted`. */
   readonly shouldPause: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * The inner loop with its buffers and counters. Each reader of rows has its own walker; the tables
- * and the store are shared.
+ * A successor generator: the inner loop with its buffers and counters. The search and the edge
+ * reader each have one; the memo tables and the state store are shared.
  */
 import { Batch } from "../store/batch.ts";
 import { Columns } from "../states/columns.ts";
@@ -49,12 +49,12 @@ export class Walker implements Walk {
     return walk.rows(from, to);
   }
 
-  /** Whether a column of the store has too few bits for the ids that exist by now. */
+  /** Whether a column of the packed states has too few bits for the ids interned so far. */
   get needsWiderRows(): boolean {
     return this.#columns.overflow(this.#store.layout);
   }
 
-  /** Adopts the store's current layout. Call it only when the batch is empty. */
+  /** Switches to the store's current bit layout. Call it only when the batch is empty. */
   adopt(): void {
     if (this.#layout === this.#store.layout) return;
     this.#layout = this.#store.layout;

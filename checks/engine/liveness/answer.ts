@@ -1,4 +1,4 @@
-/** The answer of a search to one promise. */
+/** The result of checking one liveness property on the state graph. */
 import type { NumberedAction } from "../states/path.ts";
 import type { FoundStates } from "../search/found.ts";
 import type { Limited } from "./limited.ts";
@@ -8,38 +8,40 @@ import type { Search } from "../search/search.ts";
 import { stepsFrom } from "./steps.ts";
 
 export type Answer =
-  /** No state asks for what is promised. */
+  /** The property holds vacuously: no reachable state triggers it. */
   | { readonly status: "never-due" }
   | { readonly status: "holds" }
-  /** The reduced state graph cannot decide it. */
+  /** The reduced state graph cannot decide the property; an unreduced search has to. */
   | { readonly status: "inconclusive"; readonly fallback: Fallback }
-  /** Runs leave the bounds, or end at a limit, before the promise is kept or broken. */
+  /** Some runs leave the bounds, or exhaust an action limit, with the obligation still pending. */
   | { readonly status: "undecided"; readonly reason: string }
   | Violated;
 
 export interface Violated {
   readonly status: "violated";
-  /** The first state of a trap, or of a loop. */
+  /**
+   * The first state of the lasso's cycle, or the first state from which the goal is unreachable.
+   */
   readonly row: number;
-  /** Absent for a trap. */
+  /** Absent for an `alwaysPossible` violation, whose counterexample is a finite path. */
   readonly lasso?: Lasso;
 }
 
-/** A run without end that breaks a promise: a way to a state, and a loop from there on. */
+/** A lasso-shaped counterexample to a liveness property: a finite prefix, then a cycle. */
 export interface Lasso {
-  /** The rows to the loop. The search itself has found a way to the first of them. */
+  /** The states from the trigger to the cycle. The BFS tree supplies the path to the trigger. */
   readonly stem: readonly number[];
-  /** From the last row of the stem back to it; empty if nothing more happens there. */
+  /** The cycle from the last state of the prefix back to it; empty if the run stutters there. */
   readonly loop: readonly NumberedAction[];
 }
 
-/** Says why nothing follows from a run, by the state in which it is cut short. */
+/** Explains an undecided liveness result, given the state at which a run is truncated. */
 export const reasonOf = (found: FoundStates, limited: Limited, row: number): string =>
   row < 0 || row >= found.expanded || found.isOutside(row)
-    ? "some runs leave the scenario's bounds before that"
-    : `some runs end at ${limitsText(limited.tags(found.columns(row)))} before that`;
+    ? "some runs leave the scenario's bounds before reaching the goal"
+    : `some runs end at ${limitsText(limited.tags(found.columns(row)))} before reaching the goal`;
 
-/** Says why nothing follows from a cycle that is fair only because a limit is used up. */
+/** Explains an undecided result: a cycle is fair only because an action limit is exhausted. */
 export const reasonOfLoop = (search: Search, limited: Limited, rows: readonly number[]): string => {
   const inside = new Set(rows);
   const steps = rows
@@ -48,16 +50,16 @@ export const reasonOfLoop = (search: Search, limited: Limited, rows: readonly nu
   const rules = new Set(
     steps.map(({ action }) => firedBy(search.tables, action)?.name ?? action.kind),
   );
-  // A limit may disable its action in only some states of the cycle.
+  // An action limit may disable its action in only some states of the cycle.
   const tags = [...new Set(rows.flatMap((row) => limited.tags(search.found.columns(row))))];
   return (
-    `past ${limitsText(tags)}, a run can repeat ${[...rules].join(", ")} for ever. ` +
+    `past ${limitsText(tags)}, a run can repeat ${[...rules].join(", ")} forever. ` +
     "A higher limit may only delay this cycle: to decide it, remove the limit (the network " +
     `"latest" keeps the states finite), or list ${tags.join(" and ")} in unfair`
   );
 };
 
-/** The most states of a cycle whose rules are named. */
+/** The maximum number of a cycle's states that are scanned for rule names to report. */
 const MAX_NAMED = 1_000;
 
 const limitsText = (tags: readonly string[]): string =>

@@ -1,4 +1,4 @@
-/** Tells how a promise is broken. The run is judged on plain values before it is shown. */
+/** Builds the counterexample to a liveness property, and validates it in the interpreter. */
 import { follow, withoutIn } from "../../semantics/traces/counterexample.ts";
 import { breaksPromise, canReach, endlessTrace } from "../../semantics/traces/lasso-check.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
@@ -11,10 +11,13 @@ import type { Search } from "../search/search.ts";
 import type { Lasso, Violated } from "./answer.ts";
 import { trapOf } from "./trap-story.ts";
 
-/** The most worlds of a trap that are run again. `judgePossible` has confirmed all its rows. */
+/**
+ * The maximum number of states that the interpreter explores to confirm that a goal is unreachable.
+ * `checkAlwaysPossible` has already confirmed it on the whole state graph.
+ */
 const MAX_WORLDS = 1_000;
 
-/** @throws Error if the run does not break the promise on plain values: that is an engine bug. */
+/** @throws Error if the replayed run does not violate the property, which is an engine bug. */
 export const brokenPromise = (
   search: Search,
   claims: readonly Claim[],
@@ -31,11 +34,10 @@ export const brokenPromise = (
     lasso === undefined
       ? canReach(interpreter, claim, worlds.at(-1)!, MAX_WORLDS) !== true
       : breaksPromise(interpreter, claim, { worlds, actions: path.actions, loop });
-  if (!isBroken)
-    throw new Error(`the run found for "${claim.name}" does not bear it out when it is run again`);
+  if (!isBroken) throw new Error(`the run found for "${claim.name}" does not violate it on replay`);
   const ending =
     lasso === undefined ? { trap: trapOf(search, claim, interpreter, path) } : { loop };
-  // With traitors, a typed path has the steps of their shadows, too.
+  // With traitors, a path for `replay --path` includes the steps of their loyal shadow copies.
   const typed = instance.traitors === 0 ? path : withShadows(tables, path);
   const shown = withoutShadows(tables, typed ?? path);
   return {
@@ -45,7 +47,7 @@ export const brokenPromise = (
   };
 };
 
-/** The path of a violation; for a lasso, also the number of actions before its loop. */
+/** Returns the path of a violation; for a lasso, also the length of its prefix. */
 export const runOf = (
   search: Search,
   { row, lasso }: Violated,

@@ -1,6 +1,7 @@
 /**
- * Finds fair cycles on which a liveness property stays pending. Under weak fairness it is enough to
- * test whole strongly connected components: a class that one starves is starved by all its cycles.
+ * Finds fair cycles on which a liveness obligation stays pending. Under weak fairness it suffices
+ * to test whole strongly connected components (SCCs), as TLC does: if an SCC starves a fairness
+ * class, so does each of its cycles.
  */
 import { Interrupted } from "../../base/errors.ts";
 import { Starvation } from "../../semantics/fairness.ts";
@@ -11,10 +12,10 @@ import { Mark, type Pending } from "./pending.ts";
 import { stepsFrom } from "./steps.ts";
 import { ROWS_APART, type IsOver } from "./sweeps.ts";
 
-/** Components, each as its rows in ascending order. */
+/** SCCs that contain a weakly fair cycle, each as an ascending list of state indices. */
 export interface Loops {
   readonly fair: readonly (readonly number[])[];
-  /** Components that are fair only because a limit disables an action. */
+  /** SCCs that are fair only because an exhausted action limit disables an action. */
   readonly limited: readonly (readonly number[])[];
 }
 
@@ -31,7 +32,8 @@ export const loopsOf = async (
     const [withLimits, withoutLimits] = [new Starvation(), new Starvation()];
     let isCycle = false;
     for (const row of rows) {
-      if (visited++ % ROWS_APART === 0 && (await isOver())) throw new Interrupted("judging loops");
+      if (visited++ % ROWS_APART === 0 && (await isOver()))
+        throw new Interrupted("checking SCCs for fairness");
       const steps = stepsFrom(search, row);
       const inside = steps.filter(({ to }) => isInside.has(to));
       const enabled = steps.flatMap(({ enables }) => enables);
@@ -51,7 +53,7 @@ export const loopsOf = async (
   return loops;
 };
 
-/** The components of pending rows that have an edge inside. */
+/** Returns the nontrivial SCCs of the subgraph in which the liveness obligation is pending. */
 const componentsAmong = ({ found }: Search, pending: Pending): Iterable<readonly number[]> => {
   const rows = Int32Array.from(pending.rowsWith(Mark.endless | Mark.owed));
   if (rows.length === 0) return [];

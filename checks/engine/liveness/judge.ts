@@ -1,4 +1,4 @@
-/** Judges promises about whole runs, once a search has found all states. */
+/** Checks liveness properties and `alwaysPossible` on the state graph, after the search. */
 import type { Claim } from "../../model/properties/claims.ts";
 import type { Search } from "../search/search.ts";
 import { reasonOf, reasonOfLoop, type Answer } from "./answer.ts";
@@ -13,7 +13,7 @@ import { follow } from "../../semantics/traces/counterexample.ts";
 import { obligationAfter } from "../../semantics/traces/lasso-check.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 
-/** @throws Interrupted if a limit is reached. */
+/** @throws Interrupted if the time or memory limit is reached. */
 export const judgePromise = async (
   search: Search,
   claim: Claim,
@@ -22,7 +22,8 @@ export const judgePromise = async (
   const { lossy, countsVotes } = search.tables.instance.scenario;
   const isPossibility = claim.property.kind === "alwaysPossible";
   const answer = await (isPossibility ? judgePossible : judgeRuns)(search, claim, isOver);
-  // Both reductions keep messages in flight that may be gone, and so may offer a way to the goal.
+  // The `lossy` and `countsVotes` reductions keep lost or consumed messages in flight, which can
+  // add spurious paths to the goal.
   if (answer.status !== "holds" && answer.status !== "undecided") return answer;
   if (lossy === true) return inconclusive("lossy", claim);
   const isExact = answer.status === "holds" && !isPossibility;
@@ -40,7 +41,10 @@ const DEPENDS_ON = {
   countsVotes: "it depends on which votes are still in flight",
 } as const;
 
-/** Undefined unless the search continues a trace. */
+/**
+ * Whether the trace that the search continues has left the liveness obligation pending; undefined
+ * if the search began in the initial states.
+ */
 const isOwedAfterTrace = ({ goesOn, found, tables }: Search, claim: Claim): boolean | undefined => {
   if (!goesOn) return undefined;
   const interpreter = new Interpreter(tables.instance, tables.history.isKept, tables.envelopes);
@@ -49,20 +53,24 @@ const isOwedAfterTrace = ({ goesOn, found, tables }: Search, claim: Claim): bool
 };
 
 /**
- * A liveness property is violated if it is pending where a fair run can stay for ever: in a state
- * without a required step, or on a fair cycle.
+ * Checks a liveness property under weak fairness. It is violated if a fair run keeps an obligation
+ * pending forever: by stuttering in a state in which no fair action is enabled, or on a fair cycle.
+ *
+ * The properties have fixed forms (<>P, []<>P, P ~> Q), so marks on states replace the product with
+ * a tableau that TLC builds.
  */
 const judgeRuns = async (search: Search, claim: Claim, isOver: IsOver): Promise<Answer> => {
   const { found, tables } = search;
   const pending = new Pending(found, tables, claim, isOwedAfterTrace(search, claim));
-  // An `eventually` is always triggered, unless the trace before the search has met its goal.
+  // An `eventually` is always triggered, unless the trace that the search continues met its goal.
   if (!pending.isEverDue)
     return { status: claim.property.kind === "eventually" ? "holds" : "never-due" };
   await pending.findEndless(isOver);
   if (!pending.hasAny(Mark.endless | Mark.still | Mark.open)) return { status: "holds" };
   await pending.findOwed(isOver);
   const isOwed = (mark: number): boolean => pending.find(mark | Mark.owed) >= 0;
-  // Fairness is not symmetric; without a candidate run the reduced graph suffices.
+  // Fairness is not symmetric, so the symmetry-reduced graph decides only if it has no candidate
+  // counterexample at all.
   if (tables.symmetry !== null)
     return [Mark.endless, Mark.still, Mark.open].some(isOwed)
       ? inconclusive("symmetric", claim)
@@ -82,7 +90,7 @@ const judgeRuns = async (search: Search, claim: Claim, isOver: IsOver): Promise<
   const cut = [Mark.open, Mark.still].find(isOwed);
   if (cut !== undefined)
     return { status: "undecided", reason: reasonOf(found, limited, pending.find(cut | Mark.owed)) };
-  // A cycle that starves a count of votes may be fair to each single vote.
+  // A cycle that starves a merged vote-counting action may be fair to each single vote delivery.
   return tables.instance.scenario.countsVotes === true && isOwed(Mark.endless)
     ? inconclusive("countsVotes", claim)
     : { status: "holds" };

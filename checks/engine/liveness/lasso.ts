@@ -1,6 +1,6 @@
 /**
- * Builds the run that is shown for a broken promise: the shortest way to a place where it is never
- * kept, and a short loop there.
+ * Builds the lasso for a violated liveness property: a shortest prefix to a fair SCC or stuttering
+ * state in which the obligation stays pending, and a short fair cycle from there.
  */
 import { Interrupted } from "../../base/errors.ts";
 import type { NumberedAction } from "../states/path.ts";
@@ -11,14 +11,14 @@ import { Mark, type Pending } from "./pending.ts";
 import { ROWS_APART, type IsOver } from "./sweeps.ts";
 import type { Limited } from "./limited.ts";
 
-/** The most rows of one place at which a loop is begun, to find a short one. */
+/** The maximum number of SCC entry states that are tried in search of a short cycle. */
 const MAX_STARTS = 16;
 
-/** Where a fair run can stay for ever. */
+/** The possible ends of a lasso: stuttering states and fair SCCs with a pending obligation. */
 interface Places {
-  /** Whether it can stay in one state. */
+  /** Whether a fair run may stutter forever in a state. */
   readonly staysAt: (row: number) => boolean;
-  /** Components in which it can go round. */
+  /** The SCCs that contain a fair cycle. */
   readonly loops: readonly (readonly number[])[];
   readonly limited: Limited;
 }
@@ -48,15 +48,15 @@ export const lassoTo = async (
 };
 
 interface Nearest {
-  /** Ascending. */
+  /** The nearest states at which the lasso's prefix can end, in ascending order. */
   readonly ends: readonly number[];
-  /** The row before each; -1 where the promise falls due. */
+  /** The BFS parent of each visited state; -1 for a state that triggers the obligation. */
   readonly parents: ReadonlyMap<number, number>;
 }
 
 /**
- * The nearest rows of some kind on ways from where the promise falls due, and along which it is not
- * kept. Ways are as long as the search needed to that start, and then as long as they are.
+ * Multi-source BFS from the states that trigger the obligation, through states in which the goal is
+ * false, to the nearest end states. A path costs the BFS depth of its source plus its own length.
  */
 const nearest = async (
   { found }: Search,
@@ -92,12 +92,12 @@ const nearest = async (
     }
     reached = next;
   }
-  throw new Error("no way leads to a place where a promise is broken");
+  throw new Error("no path leads from a trigger to a fair cycle or a stuttering state");
 };
 
 /**
- * A loop that puts off nothing for ever: by the shortest ways it goes on to the next step that
- * settles something it still owes, or to a state that does not owe it, and then home.
+ * Builds a weakly fair cycle inside an SCC, greedily: takes the shortest path to a step that serves
+ * or disables a starved fairness class until none is starved, then returns to the first state.
  */
 const loopFrom = (
   search: Search,
@@ -128,7 +128,7 @@ const loopFrom = (
     }
     loop.push(...steps);
   };
-  /** The names that are still owed after a step. */
+  /** Counts the fairness classes that are still starved after a step. */
   const leftAfter = ({ to, serves }: Step): number => {
     const here = owedAt(to);
     return owed.filter((name) => here.has(name) && !serves.includes(name)).length;
@@ -140,7 +140,7 @@ const loopFrom = (
   return loop.map(({ action, number }) => ({ action, number }));
 };
 
-/** The shortest way whose last step gains anything; of several, the one that gains most. */
+/** BFS for the shortest path whose last step has a positive gain; ties go to the largest gain. */
 const shortestWay = (
   from: number,
   stepsAt: (row: number) => readonly Step[],
@@ -149,7 +149,7 @@ const shortestWay = (
   const ways = new Map<number, readonly Step[]>([[from, []]]);
   let [best, most]: [readonly Step[] | null, number] = [null, 0];
   for (const [row, way] of ways) {
-    // Ways are in the order of their lengths.
+    // BFS visits paths in order of length, so no later path can be shorter.
     if (best !== null && way.length >= best.length) break;
     for (const step of stepsAt(row)) {
       const gain = gainOf(step);

@@ -1,6 +1,6 @@
 /**
- * Finds the timers and joint steps that only a used-up limit disables. A run that stays where there
- * are any says nothing about a liveness property.
+ * Finds the timers and joint steps that are disabled only by an exhausted action limit. A run that
+ * stutters or cycles only for that reason is no counterexample to a liveness property.
  */
 import { InvalidModel } from "../../base/errors.ts";
 import { actionOf, kindOf, subjectOf, type Action } from "../../semantics/actions.ts";
@@ -13,13 +13,13 @@ import { NONE } from "../../semantics/network/events.ts";
 
 export class Limited {
   readonly #tables: Tables;
-  /** The limits of fair timers and joint steps. */
+  /** The budget indices of the limits on fair timers and fair joint steps. */
   readonly #pools: ReadonlySet<number>;
-  /** For each environment, whether one of the limits is used up. */
+  /** Memo by environment id: whether the limit of any fair action is exhausted. */
   readonly #isSpent: boolean[] = [];
   readonly #mayLose: boolean;
 
-  /** @param mayLose whether the runs in question may lose what a step beyond its limit sends. */
+  /** @param mayLose whether the runs under consideration may lose the blocked actions' messages. */
   constructor(tables: Tables, mayLose: boolean) {
     this.#tables = tables;
     this.#mayLose = mayLose;
@@ -32,7 +32,7 @@ export class Limited {
     this.#pools = new Set(pools.filter((pool) => pool >= 0));
   }
 
-  /** The actions that would change a state, if more were left of a limit. */
+  /** Returns the actions that would change the state if their limits were not exhausted. */
   in(columns: readonly number[]): readonly Action[] {
     const around = columns[this.#tables.cells.length]!;
     this.#isSpent[around] ??= this.#tables.environment
@@ -41,12 +41,12 @@ export class Limited {
     return this.#isSpent[around] ? [...this.#timers(columns), ...this.#jointSteps(columns)] : [];
   }
 
-  /** The fairness classes that these actions would enable. */
+  /** Returns the fairness classes that would be enabled if no action limit were exhausted. */
   classes(columns: readonly number[]): readonly string[] {
     return this.in(columns).flatMap((action) => this.#tables.fairness.classesOf(action));
   }
 
-  /** The tags whose limits disable an action in a state. */
+  /** Returns the names of the exhausted limits that disable an action in a state. */
   tags(columns: readonly number[]): readonly string[] {
     const { instance, fairness } = this.#tables;
     const pools = new Set(this.in(columns).map((action) => fairness.limitOf(action)));
@@ -59,13 +59,13 @@ export class Limited {
       for (const entry of entriesOf(lists.pool.words, lists.listAt(node, columns))) {
         if (kindOf(entry.action) !== "timer" || entry.gate === null) continue;
         if (!environment.isShutBy(columns[cells.length]!, entry.gate, this.#pools)) continue;
-        // An entry without a step stands for a rule that fails.
+        // A transition entry without a step stands for a rule that throws; assume it changes state.
         if (entry.step === NONE || this.#changes(columns, node, entry))
           yield { kind: "timer", node, subject: subjectOf(entry.action) };
       }
   }
 
-  /** Joint steps beyond their limit are in no list. */
+  /** Transition lists omit joint steps whose limit is exhausted, so they are enumerated here. */
   *#jointSteps(columns: readonly number[]): Generator<Action> {
     const { cells, environment, instance } = this.#tables;
     const around = cells.length;
@@ -78,8 +78,8 @@ export class Limited {
   }
 
   /**
-   * Whether an action would change anything but what is left of a limit. One that would leave the
-   * schema does: schemas often have room for just as many steps as the limit allows.
+   * Whether a blocked action would change anything but its remaining budget. A result outside the
+   * state schema counts as a change: schemas often allow exactly as many steps as the limit does.
    */
   #changes(columns: readonly number[], place: number, entry: ReadEntry): boolean {
     const tables = this.#tables;

@@ -1,6 +1,6 @@
 /**
- * The states in which a promise is not kept, and what is known of each: whether the promise is owed
- * there, and whether a run can go on from there for ever without keeping it.
+ * Marks the states in which the goal of a liveness property is false: whether an obligation is
+ * pending in each, and whether a run can cycle or stutter from there without reaching the goal.
  */
 import { FAULT, UNFAIR } from "../store/entries.ts";
 import { View } from "../evaluation/view.ts";
@@ -8,33 +8,33 @@ import type { Claim } from "../../model/properties/claims.ts";
 import type { FoundStates } from "../search/found.ts";
 import { sweep, type IsOver } from "./sweeps.ts";
 
-/** Bits for a state in which the promise is not kept. */
+/** Bit flags for a state in which the liveness goal is false. */
 export const Mark = {
   pending: 1,
-  /** The promise falls due here. */
+  /** The state triggers the obligation: for P ~> Q, P holds in it. */
   due: 2,
-  /** It is due here, or was on some way here. */
+  /** The obligation is pending: triggered here or earlier on some path, and not met since. */
   owed: 4,
-  /** Its successors have not heard yet that it is owed. */
+  /** In the worklist: the pending obligation is not yet propagated to the successors. */
   fresh: 8,
-  /** A run can go round from here on. */
+  /** A cycle is reachable from this state through states in which the goal is false. */
   endless: 16,
-  /** Nothing that is fair changes this state, so that a run may stay here. */
+  /** No fair action changes this state, so a fair run may stutter in it forever. */
   still: 32,
-  /** The states that follow are beyond the bounds. */
+  /** Some successors are unexplored, because of the scenario's bounds or a search limit. */
   open: 64,
 } as const;
 
 export class Pending {
-  /** Whether the promise falls due in any state. */
+  /** Whether any state triggers the liveness property; if none does, it holds vacuously. */
   isEverDue = false;
   readonly #marks: Uint8Array;
   readonly #found: FoundStates;
   readonly #isSymmetric: boolean;
-  /** Whether an edge from a row to itself may be a step, and not only stuttering. */
+  /** Whether a self-loop in the state graph may be a real step instead of stuttering. */
   readonly #countsSelfLoops: boolean;
 
-  /** @param isOwedAtStart for a search that continues a trace, whether that has triggered it. */
+  /** @param isPendingAtStart if the search continues a trace, whether that left an obligation. */
   constructor(
     found: FoundStates,
     tables: ConstructorParameters<typeof View>[0],
@@ -76,17 +76,17 @@ export class Pending {
       this.#marks[row] = (this.#marks[row]! & ~Mark.endless) | Mark.open;
   }
 
-  /** Whether a row has all of these marks. A state that was not stored has none. */
+  /** Whether a state has all the given marks; false for an unstored state (index -1). */
   has(row: number, marks: number): boolean {
     return row >= 0 && (this.#marks[row]! & marks) === marks;
   }
 
-  /** Whether any row has any of these marks. */
+  /** Whether any state has at least one of the given marks. */
   hasAny(marks: number): boolean {
     return this.#marks.some((known) => (known & marks) !== 0);
   }
 
-  /** The first row that has all of these marks, and fulfils the condition; -1 if none does. */
+  /** Returns the first state that has all the given marks and satisfies the predicate, or -1. */
   find(marks: number, isIt: (row: number) => boolean = () => true): number {
     for (const row of this.rowsWith(marks)) if (isIt(row)) return row;
     return -1;
@@ -100,7 +100,7 @@ export class Pending {
     this.#marks[row]! |= mark;
   }
 
-  /** Finds `endless` and `still` rows. */
+  /** Trims states that cannot reach a goal-free cycle, to a fixpoint; marks stuttering states. */
   async findEndless(isOver: IsOver): Promise<void> {
     const marks = this.#marks;
     await sweep(
@@ -113,7 +113,7 @@ export class Pending {
           for (let at = begin; at < end; at++) {
             const next = to[at]!;
             if (next === row && !this.#countsSelfLoops) continue;
-            // Under symmetry, an edge to the same row may lead to another state of its orbit.
+            // Under symmetry reduction, a self-loop may lead to another state of the same orbit.
             const changes = next !== row || this.#isSymmetric;
             if (changes && (flags[at]! & (FAULT | UNFAIR)) === 0) isStill = false;
             if (next < 0) this.mark(row, Mark.open);
@@ -128,7 +128,7 @@ export class Pending {
     );
   }
 
-  /** Finds the rows in which the promise is `owed`. */
+  /** Propagates pending obligations forward from their triggers, while the goal is false. */
   async findOwed(isOver: IsOver): Promise<void> {
     const marks = this.#marks;
     for (const row of this.rowsWith(Mark.due)) this.mark(row, Mark.owed | Mark.fresh);

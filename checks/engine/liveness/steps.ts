@@ -1,4 +1,4 @@
-/** The transitions of a stored state, with their fairness classes. */
+/** Lists the outgoing transitions of a state, labelled with their weak-fairness classes. */
 import type { Action } from "../../semantics/actions.ts";
 import type { Classes } from "../../semantics/fairness.ts";
 import { sendsOf, successors, type NumberedAction } from "../states/path.ts";
@@ -7,7 +7,7 @@ import type { Node } from "../../model/instance.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { Search } from "../search/search.ts";
 
-/** A transition that changes the state, or is a step for fairness although it does not. */
+/** A transition that changes the state, or a self-loop that counts as a step for fairness. */
 export interface Step extends NumberedAction, Classes {
   readonly to: number;
 }
@@ -28,8 +28,9 @@ export const stepsFrom = ({ found, tables }: Search, row: number): readonly Step
 };
 
 /**
- * For each node, one message of a traitor that it consumes without effect. Transition lists leave
- * them out, but they keep a node busy as the messages of a loyal peer would.
+ * Returns, for each node, one forged message that the node consumes without effect. Transition
+ * lists omit these, but for fairness they count as steps of the node, like messages of a loyal
+ * peer.
  */
 const idleLies = (tables: Tables, columns: readonly number[]): readonly Action[] =>
   tables.instance.traitors === 0

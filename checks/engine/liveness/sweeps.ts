@@ -1,25 +1,24 @@
-/** Visits the states of a search with their edges, again and again, until nothing changes. */
+/** Fixpoint iteration over the states and edges of the state graph. */
 import { Interrupted } from "../../base/errors.ts";
 import { AHEAD, type Edges } from "../expand/edge-reader.ts";
 import type { FoundStates } from "../search/found.ts";
 
-/** Returns true once a limit is reached. Called often. */
+/** Polled often; returns true once a time or memory limit is reached. */
 export type IsOver = () => Promise<boolean>;
 
-/** Rows between two calls of `isOver`, for work that takes long on each. */
+/** The number of states between two limit checks, in loops that are slow per state. */
 export const ROWS_APART = 64;
 
 export interface Visitor {
-  /** Whether to visit a row in this pass. */
+  /** Whether to visit a state in the current pass. */
   readonly isAsked: (row: number) => boolean;
-  /** Returns whether it has changed anything on which other visits depend. */
+  /** Visits a state; returns whether it changed a mark on which other visits depend. */
   readonly visit: (row: number, edges: Edges) => boolean;
 }
 
 /**
- * Passes over all rows, downwards and upwards in turn, until a pass changes nothing. Most edges
- * lead one level on, so that one pass carries most news all the way.
- * @throws Interrupted if `isOver` returns true.
+ * Sweeps over all states, alternating between BFS order and its reverse, until a pass changes
+ * nothing. Most edges lead to the next BFS level, so one pass propagates most marks completely.
  */
 export const sweep = async (
   found: FoundStates,
@@ -34,7 +33,7 @@ export const sweep = async (
     for (let at = 0; at < blocks; at++) {
       const block = isDown ? blocks - 1 - at : at;
       if (visitBlock(found, block * AHEAD, isDown, visitor)) hasChanged = true;
-      if (await isOver()) throw new Interrupted("judging promises");
+      if (await isOver()) throw new Interrupted("checking liveness");
     }
   }
 };
@@ -50,7 +49,7 @@ const visitBlock = (
   for (let row = from; row < to; row++) if (isAsked(row)) rows.push(row);
   const [lowest, highest] = [rows[0], rows.at(-1)];
   if (lowest === undefined || highest === undefined) return false;
-  // Reading rows that nobody asks for takes time, too.
+  // Reading a whole range of states pays off only if most of them are visited.
   const isDense = 2 * rows.length > highest - lowest;
   if (isDown) rows.reverse();
   let hasChanged = false;

@@ -11,10 +11,10 @@ import type { Trap } from "../../results/trace.ts";
 import type { Search } from "../search/search.ts";
 import { componentsOf } from "../../base/scc.ts";
 
-/** The most states that are looked at for each part of the story. */
+/** The maximum number of states explored for each part of the explanation. */
 const MAX_STATES = 5_000;
 
-/** @param path from the start into the trap. */
+/** @param path from an initial state to the first state from which the goal is unreachable. */
 export const trapOf = (
   search: Search,
   claim: Claim,
@@ -38,7 +38,7 @@ export const trapOf = (
   };
 };
 
-/** Finds out whether faults or traitors could lead from a trap to the goal. */
+/** Determines whether a fault or a traitor's message could still make the goal reachable. */
 const escapeFrom = (
   search: Search,
   trap: readonly number[],
@@ -51,7 +51,7 @@ const escapeFrom = (
   return way.some(isUpToTraitors) ? { escape: "lie" } : {};
 };
 
-/** The states on a path; null for one that goes on from a trace, whose actions have no numbers. */
+/** Returns the states along a path; null if it continues a trace and has no action indices. */
 const statesOn = (tables: Tables, path: Path): readonly (readonly number[])[] | null => {
   const states = [path.columns];
   for (const number of path.numbers ?? []) {
@@ -61,7 +61,7 @@ const statesOn = (tables: Tables, path: Path): readonly (readonly number[])[] | 
   return path.numbers === null ? null : states;
 };
 
-/** The shortest path to the goal; null if there is none, undefined if that is not known. */
+/** BFS for a shortest path to the goal; null if there is none, undefined if inconclusive. */
 const wayTo = (
   { found }: Search,
   from: readonly number[],
@@ -74,7 +74,7 @@ const wayTo = (
     const row = found.rowOf(columns);
     if (row >= 0 && goal.holds(columns)) return way;
     if (ways.size > MAX_STATES) return undefined;
-    // Beyond what the search has expanded, rules need not work and states may have no end.
+    // Stay within the expanded states: beyond them, rules may throw and states may be infinite.
     if (row < 0 || row >= found.expanded || found.isOutside(row)) {
       isWhole = false;
       continue;
@@ -87,7 +87,7 @@ const wayTo = (
   return isWhole ? null : undefined;
 };
 
-/** The rules that fire on loops which can be reached from a state without faults. */
+/** Returns the rules that fire on cycles reachable from a state without faults or lies. */
 const rulesOfLoops = (tables: Tables, from: readonly number[]): readonly string[] => {
   const places = new Map([[from.join(), 0]]);
   const states = [from];
@@ -104,7 +104,7 @@ const rulesOfLoops = (tables: Tables, from: readonly number[]): readonly string[
   const begins = new Int32Array(states.length + 1);
   for (const edge of edges) begins[edge.from + 1]!++;
   for (let place = 0; place < states.length; place++) begins[place + 1]! += begins[place]!;
-  // Edges are in the order of the states that they leave.
+  // The edges are already sorted by source state, as the adjacency array requires.
   const components = componentsOf({ begins, to: Int32Array.from(edges, ({ to }) => to) });
   const onLoops = edges.filter((edge) => components[edge.from] === components[edge.to]);
   return [...new Set(onLoops.map(({ rule }) => rule))];

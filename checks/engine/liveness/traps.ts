@@ -1,6 +1,6 @@
 /**
- * Judges `alwaysPossible`: finds the states from which no steps but faults lead to a good one. They
- * are a trap, since whoever is in it stays there.
+ * Checks `alwaysPossible` (AG EF goal in CTL) by backward reachability from the goal states, over
+ * all actions except faults. A state that is never reached violates the property.
  */
 import { FAULT, UNFAIR } from "../store/entries.ts";
 import { View } from "../evaluation/view.ts";
@@ -12,7 +12,7 @@ import { sweep, type IsOver } from "./sweeps.ts";
 import type { FoundStates } from "../search/found.ts";
 
 const GOOD = 1;
-/** The states that follow are beyond the bounds. */
+/** Marks a state that may reach the goal beyond the scenario's bounds or a limit. */
 const OPEN = 2;
 
 export const judgePossible = async (
@@ -36,7 +36,7 @@ export const judgePossible = async (
         isAsked: (row) => marks[row] === 0,
         visit: (row, { to, flags, begin, end }) => {
           for (let at = begin; at < end; at++) {
-            // A state that was not stored is beyond a limit.
+            // A successor that a search limit kept from being stored counts as unexplored.
             if (isFault(flags[at]!) || (to[at]! < 0 ? OPEN : marks[to[at]!]) !== mark) continue;
             marks[row] = mark;
             return true;
@@ -47,7 +47,7 @@ export const judgePossible = async (
       isOver,
     );
   await spread(GOOD);
-  // Rows outside the bounds are open, and are not judged themselves.
+  // States outside the bounds are marked as truncated, so they never violate the property.
   if (!marks.includes(0)) return { status: "holds" };
   const limited = new Limited(tables, false);
   let cut = -1;
@@ -56,7 +56,7 @@ export const judgePossible = async (
       marks[row] = OPEN;
       if (cut < 0) cut = row;
     }
-  // Also without an open row: a search budget leaves edges to states that were not stored.
+  // Needed even if no state is marked truncated: a search limit leaves edges to unstored states.
   await spread(OPEN);
   const row = marks.indexOf(0);
   if (row < 0) return { status: "undecided", reason: reasonOf(found, limited, cut) };
@@ -67,15 +67,16 @@ export const judgePossible = async (
 const isFault = (flags: number): boolean => (flags & (FAULT | UNFAIR)) === FAULT;
 
 /**
- * Confirms a trap by a forward search, which the plain interpreter can only do for small ones.
- * @throws Error if it reaches the goal or an unexplored state: that is an engine bug.
+ * Confirms by forward DFS that the goal is unreachable from a state. The replay in the interpreter
+ * can confirm that only for small subgraphs.
+ * @throws Error if the DFS reaches the goal or an unexplored state, which is an engine bug.
  */
 const expectTrap = (found: FoundStates, first: number, isGoal: (row: number) => boolean): void => {
   const isSeen = new Uint8Array(found.size).fill(1, first, first + 1);
   const stack = [first];
   for (let row = stack.pop(); row !== undefined; row = stack.pop()) {
     if (row < 0 || row >= found.expanded || found.isOutside(row) || isGoal(row))
-      throw new Error("a trap of the state graph is not closed");
+      throw new Error("a state reported as unable to reach the goal may reach it");
     const { to, flags, begin, end } = found.edges(row);
     for (let at = begin; at < end; at++) {
       if (isFault(flags[at]!) || isSeen[to[at]!] === 1) continue;

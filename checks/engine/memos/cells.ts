@@ -1,7 +1,7 @@
 /**
  * Interns the cells of one node: (local state, inbox, up or down, coalition) -> cell id. A global
- * state is a row of such ids, so whatever happens to a node changes one number. The coalition,
- * which is the set of traitors, is the same in all cells of a row and never changes.
+ * state is a vector of such ids, so any change to a node changes one number. The coalition (the set
+ * of traitors) is the same in all cells of a state, and never changes.
  */
 import { OutOfMemory } from "../../base/errors.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
@@ -11,8 +11,8 @@ import { ByteTable, grown } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 
 /**
- * A traitor shows only in what others hear from it. Its shadow is a loyal node in its place, beside
- * which lies are counted.
+ * A traitor has no modelled state, only messages. Its shadow is a loyal node that runs in its
+ * place, as the baseline against which lies are counted.
  */
 export type Loyalty = "loyal" | "traitor" | "shadow";
 
@@ -21,7 +21,9 @@ type ObsoleteFilter = (local: number, envelope: number) => boolean;
 export class CellTable {
   readonly #envelopes: EnvelopeTable;
   readonly #inboxes = new ByteTable();
-  /** In rounds: for each inbox, how many of its first envelopes are signatures of traitors. */
+  /**
+   * In rounds: the number of leading entries of each inbox that are signatures known to traitors.
+   */
   readonly #known: number[] = [];
   readonly #entered = new PairMap();
   readonly #left = new PairMap();
@@ -30,16 +32,16 @@ export class CellTable {
   readonly #loyalties: readonly Loyalty[];
   readonly #resetsLinks: boolean;
   readonly #isObsolete: ObsoleteFilter | null;
-  /** Local state, coalition and up bit of each cell, packed into one number. */
+  /** Each cell's local state id, traitor set and up flag, packed into one integer. */
   #standing = new Int32Array(64);
   #inbox = new Int32Array(64);
   #size = 0;
 
   /**
-   * @param loyalties of the node, for each coalition.
-   * @param resetsLinks whether a node that stops loses its inbox, and whatever is sent to it while
-   * it is down.
-   * @param isObsolete whether a message can no longer matter in a local state; null: all may.
+   * @param loyalties the node's loyalty under each coalition (set of traitors).
+   * @param resetsLinks whether a crashed node loses its inbox, and all messages sent while it is
+   * down.
+   * @param isObsolete whether a message can never matter again in a local state; null if all can.
    */
   constructor(
     envelopes: EnvelopeTable,
@@ -62,16 +64,16 @@ export class CellTable {
   local = (cell: number): number => Math.floor(this.#standing[cell]! / (2 * this.#coalitions));
   coalition = (cell: number): number => (this.#standing[cell]! >> 1) % this.#coalitions;
   isUp = (cell: number): boolean => (this.#standing[cell]! & 1) === 1;
-  /** Whether the node has crashed, and may restart. A traitor without a state has not. */
+  /** Whether the node has crashed, and may restart. False for a stateless traitor. */
   isDown = (cell: number): boolean => !this.isUp(cell) && !this.isStateless(this.coalition(cell));
   isStateless = (coalition: number): boolean => this.#loyalties[coalition] === "traitor";
   isLoyal = (cell: number): boolean => this.#loyalties[this.coalition(cell)] === "loyal";
-  /** Local state, coalition and up bit in one number. */
+  /** Returns a node's local state id, traitor set and up flag, packed into one integer. */
   standing = (cell: number): number => this.#standing[cell]!;
-  /** The inbox id; 0 is the empty inbox. */
+  /** Returns the intern id of a node's inbox; 0 is the empty inbox. */
   inbox = (cell: number): number => this.#inbox[cell]!;
 
-  /** The id of a cell, new or known. @throws OutOfMemory */
+  /** Interns a cell (a node's state and inbox), and returns its id. @throws OutOfMemory */
   intern(local: number, inbox: number, up: boolean, coalition = 0): number {
     const standing = 2 * (local * this.#coalitions + coalition) + (up ? 1 : 0);
     if (standing > 0x7fff_ffff) throw new OutOfMemory("a node has too many states for its table");
@@ -97,17 +99,17 @@ export class CellTable {
     return cell;
   }
 
-  /** The cell of the node after a change of its state, with the same traitors around it. */
+  /** Interns the node's next state and inbox, keeping the same set of traitors. */
   next(cell: number, local: number, inbox: number, isUp = true): number {
     return this.intern(local, inbox, isUp, this.coalition(cell));
   }
 
-  /** The envelopes of an inbox; a view, valid until a new inbox is interned. */
+  /** Returns the messages in an inbox, as an array view valid until a new inbox is interned. */
   envelopesIn(inbox: number): Int32Array {
     return this.#allIn(inbox).subarray(this.#known[inbox]);
   }
 
-  /** In rounds: the signed values that traitors may use in what they say; such a view, too. */
+  /** In rounds: the signed values that traitors can use in messages, as a temporary array view. */
   knownIn(inbox: number): Int32Array {
     return this.#allIn(inbox).subarray(0, this.#known[inbox]);
   }
@@ -118,8 +120,8 @@ export class CellTable {
   }
 
   /**
-   * The cell after an envelope has been sent to it. A node that is down reads it after its restart,
-   * unless links are reset. What is sent to a traitor without a state vanishes.
+   * Returns the receiver's cell (state and inbox) after a send. A crashed node receives the message
+   * after its restart, unless links are reset. Messages to a stateless traitor are dropped.
    */
   send(cell: number, envelope: number): number {
     if (this.isStateless(this.coalition(cell))) return cell;
@@ -139,7 +141,7 @@ export class CellTable {
     return this.intern(this.local(cell), next, this.isUp(cell), this.coalition(cell));
   }
 
-  /** The inbox after the envelope at index `at` has been delivered. Memoised. */
+  /** Returns the inbox after the message at index `at` is delivered. Memoised. */
   inboxAfter(inbox: number, at: number): number {
     let next = this.#left.get(inbox, at);
     if (next < 0) {
@@ -149,14 +151,14 @@ export class CellTable {
     return next;
   }
 
-  /** The inbox after the envelope at index `at` has been lost. */
+  /** Returns the inbox after the message at index `at` is lost. */
   inboxWithout = (inbox: number, at: number): number =>
     this.#changed(inbox, without(this.envelopesIn(inbox), at));
-  /** The inbox with a second copy of the envelope at index `at`. */
+  /** Returns the inbox after the message at index `at` is duplicated. */
   inboxTwice = (inbox: number, at: number): number =>
     this.#changed(inbox, twice(this.envelopesIn(inbox), at));
 
-  /** The inbox that a node keeps when it stops: none if links are reset. */
+  /** Returns the inbox that a node keeps when it crashes: empty if links are reset. */
   inboxWhenDown(inbox: number): number {
     return this.#resetsLinks ? this.#changed(inbox, []) : inbox;
   }
@@ -167,15 +169,15 @@ export class CellTable {
     return kept.length === all.length ? inbox : this.#changed(inbox, kept);
   }
 
-  /** The inbox with other messages in it. */
+  /** Interns an inbox with new messages and the same signatures known to traitors. */
   #changed(inbox: number, messages: Inbox): number {
     return this.internInbox(messages, this.knownIn(inbox));
   }
 
   /**
-   * The id of an inbox.
-   * @param messages in the order that `enter` gives them.
-   * @param known the signed values that traitors have, in any order.
+   * Interns an inbox, and returns its id.
+   * @param messages in the canonical order that `enter` produces.
+   * @param known the signed values that traitors know, in any order.
    */
   internInbox(messages: Inbox, known: Inbox = []): number {
     const all = Int32Array.from(

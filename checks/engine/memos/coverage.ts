@@ -1,6 +1,6 @@
 /**
- * Coverage: how often each kind of action was taken at each node, and how often each rule fired. It
- * is computed from the walkers' counts of used transition lists and passed gates.
+ * Action coverage: how often each kind of action was taken at each node, and how often each rule
+ * fired. It is computed from the inner loop's use counts of transition lists and gates (guards).
  */
 import { isPreceding } from "../../model/before-message.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -12,11 +12,11 @@ import type { ListPool } from "../store/list-pool.ts";
 export interface RuleCoverage {
   /** The rule's name: `role.Tag`, or `joint.Name`. */
   readonly rule: string;
-  /** Transitions in which it fired. */
+  /** The number of transitions in which the rule fired. */
   readonly times: number;
-  /** The first row in which it was enabled, or `Infinity`. */
+  /** The index of the first state in which the rule was enabled, or `Infinity`. */
   readonly first: number;
-  /** Distinct pairs of a local state and an event for which it was not enabled. */
+  /** The number of distinct (local state, event) pairs for which the rule was disabled. */
   readonly declined: number;
 }
 
@@ -26,7 +26,7 @@ export class Coverage implements Observer {
   readonly #times: number[] = [];
   readonly #first: number[] = [];
   readonly #declined: number[] = [];
-  /** Actions taken by kind, for each node; the last entry is for actions that belong to no node. */
+  /** Action counts by kind, for each node; the last entry counts actions that belong to no node. */
   readonly kinds: readonly Map<Kind, number>[];
   readonly #joint: readonly number[];
 
@@ -39,7 +39,7 @@ export class Coverage implements Observer {
     this.#joint = joint.map(({ name }) => this.rule(name));
   }
 
-  /** The id of a rule, new or known. */
+  /** Interns a rule name, and returns its id. */
   rule(name: string): number {
     const known = this.#numbers.get(name);
     if (known !== undefined) return known;
@@ -50,12 +50,12 @@ export class Coverage implements Observer {
     return this.#names.push(name) - 1;
   }
 
-  /** Records that a rule is enabled in an expanded row, and that its budget allows it. */
+  /** Records that a rule is enabled in an expanded state, and that its budget allows it. */
   fires(rule: number, row: number): void {
     if (row < this.#first[rule]!) this.#first[rule] = row;
   }
 
-  /** Records that a joint step is enabled in an expanded row. */
+  /** Records that a joint (multi-node) step is enabled in an expanded state. */
   firesJointly(step: number, row: number): void {
     this.fires(this.#joint[step]!, row);
   }
@@ -64,7 +64,7 @@ export class Coverage implements Observer {
     this.#declined[rule]!++;
   }
 
-  /** Forgets rules first enabled in `row` or later: the search ended before it. */
+  /** Rolls back rules first enabled in state `row` or later, when a limit cuts the search there. */
   retracted(row: number): void {
     this.#first.forEach((first, rule) => {
       if (first >= row) this.#first[rule] = Infinity;
@@ -80,7 +80,7 @@ export class Coverage implements Observer {
     }));
   }
 
-  /** Adds a walker's counts for all complete lists of a pool. */
+  /** Adds the inner loop's use counts of all complete transition lists to the coverage. */
   add({ words, complete }: ListPool, counts: Int32Array, ruleOf: (step: number) => number): void {
     const countAt = (place: number): number => counts[words[place]!]!;
     for (let start = 0; start < complete; start = words[start + 3]!) {

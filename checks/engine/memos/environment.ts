@@ -1,60 +1,62 @@
 /**
- * The environment: the part of a global state that belongs to no node. It holds remaining budgets,
- * cut links, which nodes are down if a rule of another node can depend on it, and the signatures
- * that traitors have. Actions test and change it only through gates, so the transition list of a
- * cell does not depend on it.
+ * The environment: the part of a global state that belongs to no node. It holds the remaining
+ * budgets, the partitioned links, the crashed nodes (if another node's rule can depend on them),
+ * and the signatures that traitors know. Actions test and update it only through gates (guarded
+ * updates), so a node's transition list does not depend on it.
  */
 import type { InvalidModel } from "../../base/errors.ts";
 import { grown } from "../../base/memory/byte-table.ts";
 
-/** In place of an environment id: the gate is shut. */
+/** Sentinel returned instead of an environment id when an action's gate (guard) is false. */
 export const FORBIDDEN = -1;
-/** Table entry: not computed yet. */
+/** Sentinel in the memo table: not computed yet. */
 const UNKNOWN = -2;
-/** Table entry: the gate is open, but the next environment is not interned yet. */
+/** Sentinel in the memo table: the guard holds, but the next environment is not interned yet. */
 const OPEN = -3;
 
-/** An action's precondition on the environment, and its effect on it. */
+/** An action's precondition on the environment (budgets, links, crashes), and its effect on it. */
 export interface Gate {
-  /** Budgets that are charged, as indices of pools; each must have something left. */
+  /** The indices of the budgets that the action decrements; each must be positive. */
   readonly spends?: readonly number[];
-  /** Links that must not be cut: `from * nodes + to`. */
+  /** Links that must not be partitioned, encoded as `from * nodes + to`. */
   readonly open?: readonly number[];
-  /** A node that must be down. */
+  /** A node that must be down for the action to be enabled. */
   readonly isDown?: number;
   readonly isUp?: number;
-  /** A link that must be cut. With `isDown`, one of the two conditions is enough. */
+  /** A link that must be partitioned. If `isDown` is set too, either condition suffices. */
   readonly isCut?: number;
   readonly goesDown?: number;
   readonly comesUp?: number;
-  /** Links to cut. At least one of them must not be cut yet. */
+  /** Links that the action partitions. At least one of them must still be connected. */
   readonly cuts?: readonly number[];
-  /** Restores all links. At least one must be cut. */
+  /** Heals the network partition. At least one link must be partitioned. */
   readonly heals?: true;
-  /** Signed values that traitors read. */
+  /** Signed values that traitors learn from the action's messages. */
   readonly learns?: readonly number[];
 }
 
 export interface EnvironmentState {
   readonly left: readonly number[];
-  /** Bit sets of nodes and of links. */
+  /** Bit sets of the crashed nodes and of the partitioned links. */
   readonly down: bigint;
   readonly cut: bigint;
-  /** The signed values of others that traitors have, as `Knowledge` lists them. */
+  /** The values signed by loyal nodes that traitors have learnt; see `Knowledge`. */
   readonly known: readonly number[];
 }
 
-/** Adds a signed value to those that traitors have. */
+/** Adds a signed value to the traitors' knowledge. */
 type Learn = (known: readonly number[], value: number) => readonly number[];
 
 export class Environment {
   readonly #known: EnvironmentState[] = [];
   readonly #numbers = new Map<string, number>();
   readonly #gates: Gate[] = [];
-  /** For each gate, the error that `pass` throws if it is open. */
+  /** For each gate (guard), a rule's deferred error, thrown if the guard ever holds. */
   readonly #errors: (InvalidModel | undefined)[] = [];
   readonly #gateNumbers = new Map<string, number>();
-  /** For each gate: environment id -> next environment id, `FORBIDDEN`, `OPEN` or `UNKNOWN`. */
+  /**
+   * Memo for each gate: environment id -> next environment id, `FORBIDDEN`, `OPEN` or `UNKNOWN`.
+   */
   readonly #next: Int32Array[] = [];
   readonly #spent = new Set<number>();
   readonly #learn: Learn;
@@ -64,12 +66,12 @@ export class Environment {
     this.intern(start);
   }
 
-  /** The number of environments seen; id 0 is the initial one. */
+  /** The number of interned environments; id 0 is the initial one. */
   get size(): number {
     return this.#known.length;
   }
 
-  /** Budgets that were charged at least once, as indices of pools. */
+  /** The indices of the budgets that some action has consumed at least once. */
   get spent(): ReadonlySet<number> {
     return this.#spent;
   }
@@ -79,9 +81,9 @@ export class Environment {
   }
 
   /**
-   * The id of a gate, new or known.
-   * @param error of the rule behind the gate, thrown when the gate is open. A rule that fails only
-   * where its budget is spent never runs, so it does not make the model invalid.
+   * Interns a gate (a guarded update of the environment), and returns its id.
+   * @param error the guarded rule's error, thrown only if the guard holds. A rule that fails only
+   * after its budget is exhausted never runs, so it does not make the model invalid.
    */
   gate(gate: Gate, error?: InvalidModel): number {
     const key = JSON.stringify(gate) + (error === undefined ? "" : ` ${this.#gates.length}`);
@@ -93,7 +95,7 @@ export class Environment {
     return this.#gates.push(gate) - 1;
   }
 
-  /** The environment id after passing a gate, or `FORBIDDEN`. @throws InvalidModel */
+  /** Applies a gate (guarded update): the next environment, or `FORBIDDEN`. @throws InvalidModel */
   pass(environment: number, gate: number): number {
     const known = this.#ask(environment, gate);
     if (known !== OPEN) return known;
@@ -105,17 +107,17 @@ export class Environment {
     return next;
   }
 
-  /** The environment after traitors have read signed values. */
+  /** Returns the environment after traitors have learnt some signed values. */
   learn(environment: number, learns: readonly number[]): number {
     return learns.length === 0 ? environment : this.pass(environment, this.gate({ learns }));
   }
 
-  /** Whether a gate is open. Charges no budget. @throws InvalidModel */
+  /** Whether a gate's guard holds. Consumes no budget. @throws InvalidModel */
   isOpen(environment: number, gate: number): boolean {
     return this.#ask(environment, gate) !== FORBIDDEN;
   }
 
-  /** Whether a gate is shut, and would be open if more were left of these budgets. */
+  /** Whether a gate's guard is false only because one of the given budgets is exhausted. */
   isShutBy(environment: number, gate: number, pools: ReadonlySet<number>): boolean {
     if (this.isOpen(environment, gate)) return false;
     const now = this.#known[environment]!;
@@ -148,7 +150,7 @@ export class Environment {
   }
 }
 
-/** The environment after passing a gate; null if the gate is shut. */
+/** Applies a gate (guarded update) to the environment; returns null if its guard is false. */
 const throughGate = (now: EnvironmentState, gate: Gate): EnvironmentState | null => {
   const { spends = [], open = [], isUp, goesDown, comesUp, cuts, heals } = gate;
   if (!hasReason(now, gate)) return null;
@@ -171,11 +173,11 @@ const hasReason = ({ down, cut }: EnvironmentState, { isDown, isCut }: Gate): bo
 };
 
 const bit = (at: number): bigint => 1n << BigInt(at);
-/** A bit set of nodes or links. */
+/** Builds a bit set from node or link indices. */
 export const bits = (places: readonly number[]): bigint =>
   places.reduce((set, at) => set | bit(at), 0n);
 
-/** A bit set whose members have moved. */
+/** Returns the image of a bit set under a mapping of its members. */
 export const moved = (set: bigint, to: (member: number) => number): bigint => {
   const members: number[] = [];
   for (let at = 0; set >> BigInt(at) !== 0n; at++)

@@ -1,6 +1,6 @@
 /**
- * The history: data that recorders collect from steps, for properties only. Recorders are pure
- * functions of a step, so they are memoised.
+ * The history variable: ghost state that recorders update at each step, and that only properties
+ * read. Recorders are pure functions, so they are memoised.
  */
 import type { Recorder } from "../../../models/language/protocol.ts";
 import { InvalidModel, type FaultPlace } from "../../base/errors.ts";
@@ -24,18 +24,18 @@ import type { Codec } from "../../model/schema/codec.ts";
 
 const KEPT_VALUES = 2 ** 12;
 
-/** Interns histories; id 0 is the initial one, and the only one without recorders. */
+/** Interns history values; id 0 is the initial value, and the only one if nothing is recorded. */
 export class History {
-  /** Called for each input that has just been memoised: a history, and a step or a joint one. */
+  /** Called after each new memo entry, with the old history id, the step and the new history id. */
   onInput: ((history: number, step: number | JointEffect, next: number) => void) | null = null;
   readonly #instance: Instance;
   readonly #steps: StepMemo;
   readonly #codec: Codec | null;
   readonly #known = new ByteTable();
-  /** Decoded histories: recorders are asked about the same ones again and again. */
+  /** Cache of decoded history values, since recorders often run on the same value. */
   readonly #values = new Map<number, object>();
   readonly #next = new PairMap();
-  /** (history, effect of a joint step) -> next history */
+  /** Memo: (history id, effect of a joint step) -> next history id. */
   readonly #nextJoint = new PairMap();
   readonly #isJoint: ReadonlySet<JointStep>;
   readonly #asked = new Sample<{
@@ -45,8 +45,8 @@ export class History {
   }>(SAMPLE_SIZE);
 
   /**
-   * @param kept whether a checked property reads the history; otherwise it is not part of the
-   * state.
+   * @param kept whether a checked property reads the history variable; if not, it is left out of
+   * the state.
    */
   constructor(instance: Instance, steps: StepMemo, kept: boolean) {
     this.#instance = instance;
@@ -63,7 +63,7 @@ export class History {
     );
   }
 
-  /** Whether a checked property reads the history, so that it is part of the state. */
+  /** Whether the history variable is part of the state, because a checked property reads it. */
   get isKept(): boolean {
     return this.#codec !== null;
   }
@@ -72,7 +72,7 @@ export class History {
     return this.#known.size;
   }
 
-  /** Whether a step may change the history. */
+  /** Whether a step may change the history variable. */
   records(step: number): boolean {
     return this.#codec !== null && this.#recorder(step).recorder !== undefined;
   }
@@ -86,12 +86,12 @@ export class History {
     return value;
   }
 
-  /** The id of a history given as a value, such as the end of a replayed trace. */
+  /** Interns a value of the history variable, such as that at the end of a replayed trace. */
   intern(value: object): number {
     return this.#known.intern(this.#codec!.encode(value));
   }
 
-  /** The id of the history after a step. @throws InvalidModel */
+  /** Returns the id of the history variable's value after a step. @throws InvalidModel */
   after(history: number, step: number): number {
     const known = this.#next.get(history, step);
     if (known >= 0) return known;
@@ -103,7 +103,7 @@ export class History {
     return next;
   }
 
-  /** The id of the history after a joint step. @throws InvalidModel */
+  /** Returns the id of the history variable's value after a joint step. @throws InvalidModel */
   afterJoint(history: number, effect: JointEffect): number {
     if (!this.#isJoint.has(effect.step)) return history;
     const known = this.#nextJoint.get(history, effect.id);
@@ -114,7 +114,7 @@ export class History {
     return next;
   }
 
-  /** Runs a sample of the recorders again; see `StepMemo`. @throws InvalidModel */
+  /** Reruns a sample of history updates, to detect nondeterminism. @throws InvalidModel */
   rerunSample(): void {
     for (const { history, step, next } of this.#asked.kept.toReversed())
       this.#expectSame(history, step, next);

@@ -1,6 +1,6 @@
 /**
- * Remembers the local states in which a node takes no joint step of a name, whoever the partners
- * are: its guard says no, or the rule declines before it looks at them.
+ * Memoises the local states in which a node cannot initiate a joint (multi-node) step with any
+ * partners: its guard is false, or the rule returns null before reading the partners' states.
  */
 import { grown } from "../../base/memory/byte-table.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -11,13 +11,13 @@ const OPEN = 1;
 const SHUT = 2;
 
 export class JointGuards {
-  /** Called for each input that has just been memoised. */
+  /** Called after each new memo entry. */
   onInput: ((number: number, local: number) => void) | null = null;
   readonly #instance: Instance;
   readonly #steps: StepMemo;
   /**
-   * For each joint step, by the local state of its node: 0, `OPEN` or `SHUT`. Steps that differ
-   * only in their partners share an entry.
+   * For each joint step, by its initiator's local state: 0 (unknown), `OPEN` or `SHUT`. Steps that
+   * differ only in their partners share an entry.
    */
   readonly #known: { answers: Int32Array }[] = [];
 

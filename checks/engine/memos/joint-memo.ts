@@ -1,4 +1,4 @@
-/** Memo of joint steps: (step, local states of its nodes) -> their next states and sends. */
+/** Memo of joint (multi-node atomic) steps: (step, local states) -> (next states, sends). */
 import { InvalidModel } from "../../base/errors.ts";
 import { ChoiceMap } from "../../base/memory/choice-map.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -14,9 +14,9 @@ import type { ObsoleteMessages } from "./obsolete.ts";
 import { SAMPLE_SIZE, Sample } from "./sample.ts";
 import type { StepMemo } from "./steps.ts";
 
-/** The effect of a joint step: the local states of `step.nodes` before it and after it. */
+/** The effect of a joint step: its participants' local states before and after, and their sends. */
 export interface JointEffect {
-  /** No other effect has this number. */
+  /** A unique id, used as a memo key. */
   readonly id: number;
   readonly step: JointStep;
   readonly before: readonly number[];
@@ -24,14 +24,14 @@ export interface JointEffect {
   readonly sends: readonly number[];
 }
 
-/** The size at which the memo is cleared, and rules run again. */
+/** The number of entries at which the memo is cleared, so that rules have to run again. */
 const MAX_KEPT = 2 ** 22;
 
 interface Sources {
   readonly instance: Instance;
   readonly envelopes: EnvelopeTable;
   readonly steps: StepMemo;
-  /** One table for each node. */
+  /** The intern table of (state, inbox) cells for each node. */
   readonly cells: readonly CellTable[];
   readonly obsolete: ObsoleteMessages;
 }
@@ -45,15 +45,15 @@ interface SampledRun {
 export class JointMemo {
   readonly #sources: Sources;
   readonly guards: JointGuards;
-  /** The envelopes sent by steps that change no local state. */
+  /** The messages sent by joint steps that change no local state. */
   readonly bareSends = new Set<number>();
-  /** Called for each input that has just been memoised, with the local states of its nodes. */
+  /** Called after each new memo entry, with the local states of the step's participants. */
   onInput:
     | ((number: number, locals: readonly number[], effect: JointEffect | null) => void)
     | null = null;
   /**
-   * By the number of partners: (step, local states of its nodes) -> 0, where the rule declines, or
-   * an index into `#effects`.
+   * One memo per number of participants: (step, local states) -> index into `#effects`, or 0 if the
+   * step is disabled.
    */
   #known: ChoiceMap[] = [];
   #size = 0;
@@ -67,16 +67,16 @@ export class JointMemo {
     this.guards = new JointGuards(instance, steps);
   }
 
-  /** The local state of a node, as `take` needs it; -1: it is down, or a traitor. */
+  /** Returns a node's local state id for `take`; -1 if the node is down or a traitor. */
   localOf(node: number, cell: number): number {
     const table = this.#sources.cells[node]!;
     return table.isUp(cell) && table.isLoyal(cell) ? table.local(cell) : -1;
   }
 
   /**
-   * The effect of a joint step in a global state; null if it is not enabled.
+   * Returns the effect of a joint step in a global state; null if it is not enabled.
    * @param number index of the step in `instance.joint`.
-   * @param locals `localOf` each node.
+   * @param locals the result of `localOf` for each node.
    */
   take(number: number, locals: Int32Array): JointEffect | null {
     const step = this.#sources.instance.joint[number]!;
@@ -98,7 +98,7 @@ export class JointMemo {
     return answer;
   }
 
-  /** Runs a sample of the memoised inputs again; see `StepMemo`. @throws InvalidModel */
+  /** Reruns a sample of the memoised calls, to detect nondeterminism. @throws InvalidModel */
   rerunSample(): void {
     for (const { step, locals, answer } of this.#sample.kept.toReversed())
       expectSame(step, answer, this.#run(step, locals));

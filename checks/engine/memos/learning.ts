@@ -1,4 +1,4 @@
-/** Finds what traitors learn from the messages that are sent to them: the signatures of others. */
+/** Adversary knowledge: the signed values that traitors learn from the messages they receive. */
 import { learntFrom } from "../../semantics/adversary/knowledge.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
@@ -19,8 +19,8 @@ export class Learning {
   }
 
   /**
-   * The signed values that traitors read in some sends. In rounds each loyal node has its own ids
-   * of them, for its inbox.
+   * Returns the signed values that traitors learn from some sent messages. In synchronous rounds
+   * each value has one id per loyal node, to be stored in that node's inbox.
    */
   from(traitors: ReadonlySet<number>, sends: readonly number[]): readonly number[] {
     const { instance, envelopes } = this.#sources;
@@ -44,7 +44,7 @@ export class Learning {
     for (const { schema } of instance.signatures.within(shape, envelopes.payload(sent)))
       this.schemas.add(schema);
     if (!instance.inRounds) return learnt.map((signed) => envelopes.internKnown(0, signed, 0));
-    // A traitor answers in the round after it has read something, as everybody does.
+    // Like any node, a traitor can use a received value only from the next round on.
     const round = envelopes.round(sent) + 1;
     const loyal = instance.nodes.filter(({ index }) => !traitors.has(index));
     return learnt.flatMap((signed) =>

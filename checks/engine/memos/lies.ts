@@ -1,4 +1,4 @@
-/** Messages that traitors make up, with the steps that follow. Of equal effects, one is kept. */
+/** Messages that traitors forge, with the steps that they cause; deduplicated by effect. */
 import type { Instance, Node } from "../../model/instance.ts";
 import { losesLinks } from "../../model/partitions.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
@@ -9,7 +9,7 @@ import type { StepMemo } from "./steps.ts";
 export interface Lie {
   readonly envelope: number;
   readonly step: number;
-  /** Names what the node does. Lies of equal effect lead to the same state. */
+  /** A key for the receiver's reaction. Forged messages with equal keys lead to the same state. */
   readonly effect: string;
 }
 
@@ -27,7 +27,9 @@ export class Lies {
     this.#sources = sources;
   }
 
-  /** Picks the messages that matter to a node, in their order. */
+  /**
+   * Filters forged messages to those with distinct effects on the receiver, keeping their order.
+   */
   among(said: readonly number[], node: Node, local: number): readonly Lie[] {
     const { instance, steps, envelopes, history } = this.#sources;
     const all = said.flatMap((envelope): readonly Lie[] => {
@@ -37,7 +39,7 @@ export class Lies {
       const [after, sends] = [steps.after(step), steps.sends(step)];
       const isRecorded = history.records(step);
       if (after === local && sends.length === 0 && !isRecorded) return [];
-      // Where links can be cut, one traitor may be heard while another is not.
+      // With partitions the sender matters: one traitor may be reachable while another is not.
       const link = losesLinks(instance) ? `from ${envelopes.sender(envelope)}: ` : "";
       const effect = link + (isRecorded ? `step ${step}` : [after, ...sends].join());
       return [{ envelope, step, effect }];
@@ -46,7 +48,7 @@ export class Lies {
   }
 }
 
-/** The first lie of each effect. */
+/** Deduplicates forged messages by effect, keeping the first of each. */
 export const distinct = (lies: readonly Lie[]): readonly Lie[] => {
   const found = new Map<string, Lie>();
   for (const lie of lies) if (!found.has(lie.effect)) found.set(lie.effect, lie);

@@ -3,19 +3,21 @@ import type { Arrivals, Store } from "../store/store.ts";
 
 export interface Observer {
   /**
-   * Called before successors are stored, including those already known. Null if it is not needed:
-   * then recent duplicates can be dropped early.
+   * Called with each batch of successors before it is stored, including visited states. If null,
+   * recent duplicates can be dropped early.
    */
   readonly stepping?: ((store: Store, arrivals: Arrivals) => void) | null;
   /**
-   * Called when the rows from `first` to the end of the store are new.
-   * @param outside all rows that violate the scenario's bounds, ascending.
+   * Called after new states are stored, from `first` to the end of the store.
+   * @param outside all states that violate the scenario's bounds, ascending.
    */
   found?(store: Store, first: number, outside: readonly number[]): void;
-  /** Called for a row in which no action but a fault changes anything. */
+  /** Called for a quiescent state, which only faults can change. */
   quiescent?(store: Store, row: number): void;
-  /** Voids all calls about expanding `row` or later ones: a limit ended the search before them. */
+  /**
+   * Rolls back all calls from expanding state `row` or later, when a limit cuts the search there.
+   */
   retracted?(row: number): void;
-  /** Whether the search may end. The current level is finished first. */
+  /** Whether the search may stop. The current BFS level is finished first. */
   readonly hasSeenEnough?: boolean;
 }

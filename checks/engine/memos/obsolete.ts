@@ -1,7 +1,7 @@
 /**
- * Messages that can never matter again, as the model claims them. They leave the inbox, so that two
- * states which differ only in such messages are one. The claims are verified against the rules, for
- * all local states and messages that a search has met.
+ * State-space reduction that drops messages which the model declares obsolete, so that states
+ * differing only in such messages are merged. The declarations are verified against the rules, for
+ * all local states and messages that the search has seen.
  */
 import { InvalidModel } from "../../base/errors.ts";
 import { FieldMemo } from "../../base/memory/field-memo.ts";
@@ -18,19 +18,19 @@ interface Sources {
   readonly steps: StepMemo;
 }
 
-/** A permutation of the nodes, with its effect on ids. */
+/** A permutation of the nodes, with its action on interned states and messages. */
 interface Images {
   readonly permutation: readonly number[];
   localOf(node: number, local: number): number;
   envelopeOf(envelope: number): number;
 }
 
-/** The claim for one kind of message at one node. */
+/** The model's `obsolete` predicate for one message type at one node. */
 interface Claim {
   readonly node: Node;
-  /** The number of the message's tag. */
+  /** The index of the message type among those that the node receives. */
   readonly tag: number;
-  /** By local state and envelope. `taken`: obsolete by the claim, although its rule is enabled. */
+  /** Memo by local state and message. `taken`: declared obsolete, but its rule is enabled. */
   readonly answers: FieldMemo<"matters" | "obsolete" | "taken">;
 }
 
@@ -42,11 +42,11 @@ interface Change {
 }
 
 export class ObsoleteMessages {
-  /** Whether any message was found obsolete. */
+  /** Whether any message was dropped as obsolete. */
   hasDropped = false;
   readonly #sources: Sources;
   readonly #claims: readonly Claim[];
-  /** Changes by joint steps, which the step memo does not keep, by node. */
+  /** For each node, its state changes by joint steps, which the step memo does not record. */
   readonly #joint: readonly Map<string, Change>[];
 
   constructor(sources: Sources) {
@@ -59,7 +59,7 @@ export class ObsoleteMessages {
     this.filters = nodes.map(({ index }) => this.#filterOf(index));
   }
 
-  /** The filter by which the cells of a node drop messages; null if they drop none. */
+  /** For each node, the predicate that drops obsolete messages from its inbox; null if none. */
   readonly filters: readonly (((local: number, envelope: number) => boolean) | null)[];
 
   #filterOf(node: number): ((local: number, envelope: number) => boolean) | null {
@@ -70,20 +70,21 @@ export class ObsoleteMessages {
     return (local, envelope) => answers.get(tag(envelope))?.answer(local, envelope) === "obsolete";
   }
 
-  /** Records a change by a joint step: `verify` has to see every step of a node. */
+  /** Records a state change by a joint step, since `verify` needs all steps of a node. */
   noteJoint(node: number, change: Change): void {
     if (this.#claims.length > 0) this.#joint[node]!.set(`${change.before},${change.after}`, change);
   }
 
   /**
-   * @param generators of the group, in a symmetric search.
-   * @throws InvalidModel if a rule takes an obsolete message, or a step makes it matter again.
-   * @throws NotReducible if a claim tells symmetric nodes apart.
+   * Verifies that obsolete messages are never handled, and stay obsolete.
+   * @param generators the generators of the symmetry group, under symmetry reduction.
+   * @throws InvalidModel if a rule accepts an obsolete message, or a step makes it relevant again.
+   * @throws NotReducible if an `obsolete` predicate distinguishes symmetric nodes.
    */
   verify(generators: readonly Images[]): void {
     if (this.#claims.length === 0) return;
     const { envelopes, steps, instance } = this.#sources;
-    // A message that was dropped as it was sent is in no inbox, so that it has no images yet.
+    // A message dropped at send time is in no inbox, so its permuted images are not interned yet.
     for (let envelope = 0; envelope < envelopes.size; envelope++)
       if (!envelopes.isKnown(envelope))
         for (const images of generators) images.envelopeOf(envelope);
@@ -100,7 +101,7 @@ export class ObsoleteMessages {
       let version: number;
       do {
         version = answers.version;
-        // Members of a class differ in no field that was read: one of them stands for all.
+        // Messages that agree in all fields read so far are equivalent: check one representative.
         const messages = distinct(own, answers.rightClass);
         this.#expectDeclined(claim, locals, messages);
         this.#expectLasting(claim, messages);
@@ -128,7 +129,7 @@ export class ObsoleteMessages {
     return [{ node, tag, answers }];
   }
 
-  /** Whether a claim gives equal answers for states and messages, and for their images. */
+  /** Whether an `obsolete` predicate is invariant under a permutation of the nodes. */
   #commutes(
     { node: { index }, tag, answers }: Claim,
     images: Images,
@@ -166,7 +167,7 @@ export class ObsoleteMessages {
     for (const local of distinct(locals, answers.leftClass))
       for (const envelope of messages)
         if (answers.answer(local, envelope) === "taken")
-          throw this.#refuted(claim, envelope, local, "and its rule takes it");
+          throw this.#refuted(claim, envelope, local, "but its rule accepts it");
   }
 
   #expectLasting(claim: Claim, messages: readonly number[]): void {
@@ -186,7 +187,7 @@ export class ObsoleteMessages {
     }
   }
 
-  /** Every change of a node's local state, by restarts and losses of power too. */
+  /** Yields every change of a node's local state, including restarts and power losses. */
   *#changesOf(node: Node): Generator<Change> {
     const { steps } = this.#sources;
     yield* this.#joint[node.index]!.values();
@@ -197,7 +198,7 @@ export class ObsoleteMessages {
       }
     if (node.faults.powerLoss < 0) return;
     for (let before = steps.locals(node.index) - 1; before >= 0; before--)
-      yield { before, after: steps.afterLoss(node, before), rule: "a loss of power" };
+      yield { before, after: steps.afterLoss(node, before), rule: "a power loss" };
   }
 
   #refuted({ node, tag }: Claim, envelope: number, local: number, why: string): InvalidModel {
@@ -211,7 +212,7 @@ export class ObsoleteMessages {
   }
 }
 
-/** The first of each class. */
+/** Returns the first id of each equivalence class. */
 const distinct = (
   ids: readonly number[],
   classOf: (id: number) => number | string,

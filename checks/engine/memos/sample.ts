@@ -1,4 +1,4 @@
-/** Runs of protocol code that are repeated at the end of a search, for each memo. */
+/** The number of calls per memo that are rerun after the search, to detect nondeterminism. */
 export const SAMPLE_SIZE: number = 1 << 10;
 
 /**
@@ -15,7 +15,7 @@ export class Sample<T> {
     this.#capacity = capacity;
   }
 
-  /** Advances the sequence, and returns whether the item is to be kept: then call `keep`. */
+  /** Advances to the next item, and returns whether to sample it; if so, pass it to `keep`. */
   takesNext(): boolean {
     if (this.#seen % this.#stride === 0 && this.#kept.length === this.#capacity) {
       this.#kept = this.#kept.filter((_, at) => at % 2 === 0);
@@ -33,13 +33,13 @@ export class Sample<T> {
   }
 }
 
-/** The first numerous calls are all repeated, and then each 16th. */
+/** Of high-volume calls, this many are all rerun to detect nondeterminism; later, every 16th. */
 const ALL_REPEATED = 2 ** 15;
 const REPEATED_EACH = 2 ** 4;
 
 /**
- * Decides which calls of protocol code are repeated at once, to notice code that is not
- * deterministic, and counts them for the report.
+ * Decides which calls of protocol code are immediately rerun to detect nondeterminism, and counts
+ * them for the report.
  */
 export class Repeats {
   runs = 0;
@@ -47,8 +47,8 @@ export class Repeats {
   #numerous = 0;
 
   /**
-   * @param isNumerous whether such calls can take most of the time of a search, as joint steps,
-   * recorders and rules in rounds do. All others are repeated: that costs a few percent.
+   * @param isNumerous whether such calls can dominate the search time, as joint steps, recorders
+   * and rules in rounds do. Those are sampled; all others are rerun, which costs a few percent.
    */
   takesNext(isNumerous: boolean): boolean {
     const takes =

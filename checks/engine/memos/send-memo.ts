@@ -1,16 +1,16 @@
-/** Memo of sends: (envelope, cell of the receiver) -> next cell of the receiver. */
+/** Memo of sends: (message, receiver's state and inbox) -> receiver's next state and inbox. */
 import type { Instance } from "../../model/instance.ts";
 import { grown } from "../../base/memory/byte-table.ts";
 import type { CellTable } from "./cells.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 
-/** Only cells with a lower id are in the direct tables. */
+/** The direct-indexed send tables cover only cell (state and inbox) ids below this bound. */
 const DIRECT_CELLS = 2 ** 17;
-/** Maximum size of all direct tables together, in words. Other sends go through a cache. */
+/** The maximum total size of the direct-indexed tables, in words. Other sends use a cache. */
 const DIRECT_WORDS = 2 ** 25;
 const CACHE_BITS = 18;
 
-/** The direct table of an envelope that has none. */
+/** The empty placeholder for a message that has no direct-indexed table yet. */
 export const NO_TABLE: Int32Array = new Int32Array(0);
 
 interface Sources {
@@ -20,10 +20,10 @@ interface Sources {
 }
 
 export class SendMemo {
-  /** Direct tables, by envelope: the receiver's next cell by its cell, or -1 if it is not known. */
+  /** Direct-indexed memo by message and receiver's cell id: the next cell id, or -1 if unknown. */
   readonly direct: Int32Array[] = [];
   #directWords = 0;
-  /** Direct-mapped cache for all other cells, of triples: envelope + 1, cell, next cell. */
+  /** Direct-mapped cache for sends outside the tables. Entries: envelope + 1, cell, next cell. */
   #cache: Int32Array | null = null;
   readonly #sources: Sources;
 
@@ -31,11 +31,11 @@ export class SendMemo {
     this.#sources = sources;
   }
 
-  /** The receiver's cell after an envelope has been sent to it. */
+  /** Returns the receiver's cell (state and inbox) after a message is sent to it. */
   send(envelope: number, cell: number): number {
     const { instance, envelopes } = this.#sources;
     const cells = this.#sources.cells[envelopes.receiver(envelope)]!;
-    // In rounds there are many envelopes, and each meets few cells: tables would be mostly empty.
+    // Skip the memo in synchronous rounds: with many short-lived messages it would be too sparse.
     if (instance.inRounds) return cells.send(cell, envelope);
     while (this.direct.length <= envelope) this.direct.push(new Int32Array(1 << 4).fill(-1));
     if (!this.#hasTable(envelope, cell)) return this.#cachedSend(cells, envelope, cell);
@@ -44,7 +44,7 @@ export class SendMemo {
     return table[cell]!;
   }
 
-  /** Whether a cell is within the envelope's direct table, which grows if its limits allow. */
+  /** Whether a message's direct-indexed table covers a cell id, growing it if the limits allow. */
   #hasTable(envelope: number, cell: number): boolean {
     const table = this.direct[envelope]!;
     if (cell < table.length) return true;

@@ -1,6 +1,7 @@
 /**
  * The step memo: (node, local state, event) -> (next local state, sends). A rule runs when its
- * input is first seen. Some of these runs are repeated: at once, and in `rerunSample`.
+ * input is first seen. To detect nondeterminism, some calls are repeated immediately, and a sample
+ * again after the search.
  */
 import { InvalidModel, type FaultPlace } from "../../base/errors.ts";
 import { callModel, applyRule, type RuleResult } from "../../model/apply.ts";
@@ -21,16 +22,16 @@ import { Repeats, SAMPLE_SIZE, Sample } from "./sample.ts";
 import { equal } from "../../../models/language/protocol.ts";
 import { uncheckedOf } from "../../model/genuine.ts";
 
-/** Decoded local states to cache for each node. */
+/** The capacity of each node's cache of decoded local states. */
 const KEPT_STATES = 1 << 12;
 
 export class StepMemo {
   /**
-   * Called before protocol code runs. One transition list can take very many runs, so the callee
-   * may throw `Interrupted` to end it.
+   * Called before each rule call. Expanding one state can take very many calls, so the callback may
+   * throw `Interrupted` to abort.
    */
   onRun: () => void = () => {};
-  /** Called for each input that has just been memoised. */
+  /** Called after each new memo entry. */
   onInput: ((node: number, local: number, event: number) => void) | null = null;
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
@@ -41,13 +42,13 @@ export class StepMemo {
   readonly #events: number[] = [];
   readonly #after: number[] = [];
   readonly #sends: (readonly number[])[] = [];
-  /** Rule id of each step, in `coverage`. */
+  /** The id of each step's rule in the coverage statistics. */
   readonly #rules: number[] = [];
-  /** Shared by all memos of protocol code. */
+  /** The policy for rerunning calls to detect nondeterminism, shared by all memos. */
   readonly repeats = new Repeats();
   readonly #asked = new Sample<Asked>(SAMPLE_SIZE);
   readonly coverage: Coverage;
-  /** By node and tag. */
+  /** Memos of the forged messages that rules reject, by node and message type. */
   readonly #declined: readonly Declined[][];
   readonly #values: readonly Map<number, object>[];
 
@@ -65,7 +66,7 @@ export class StepMemo {
     return this.#after.length;
   }
 
-  /** The id of the step's rule in `coverage`. */
+  /** Returns the id of a step's rule in the coverage statistics. */
   rule = (step: number): number => this.#rules[step]!;
   node = (step: number): number => this.#nodes[step]!;
   before = (step: number): number => this.#before[step]!;
@@ -74,8 +75,9 @@ export class StepMemo {
   sends = (step: number): readonly number[] => this.#sends[step]!;
 
   /**
-   * The id of the step that an event causes, or `NONE`. Runs the rule if the input is new. @throws
-   * InvalidModel
+   * Returns the id of the step that an event causes, or `NONE` if its rule is disabled. Runs the
+   * rule on a memo miss.
+   * @throws InvalidModel
    */
   step(node: number, local: number, event: number): number {
     const known = this.#memo[node]!.get(local, event);
@@ -92,8 +94,8 @@ export class StepMemo {
   }
 
   /**
-   * Like `step`, for a message that traitors make up. They can say so much, most of which a rule
-   * declines at a glance, that what it has looked at is remembered.
+   * Like `step`, for a message that traitors forge. There are very many, and rules reject most
+   * after reading a few fields, so rejections are memoised by the fields that were read.
    */
   stepOnLie(node: number, local: number, envelope: number): number {
     const event = messageEvent(envelope);
@@ -123,7 +125,9 @@ export class StepMemo {
     ));
   }
 
-  /** Like `step`, but caches no `NONE`: for callers that remember it themselves. */
+  /**
+   * Like `step`, but does not memoise disabled results: for callers that cache those themselves.
+   */
   stepUncached(node: number, local: number, event: number): number {
     const known = this.#memo[node]!.get(local, event);
     if (known >= 0) return known - 1;
@@ -132,17 +136,17 @@ export class StepMemo {
     return step;
   }
 
-  /** The cached step of an input that was tried before. Never runs the rule. */
+  /** Returns the memoised step for a state and event, or `NONE`. Never runs the rule. */
   cachedStep(node: number, local: number, event: number): number {
     return Math.max(NONE, this.#memo[node]!.get(local, event) - 1);
   }
 
-  /** The id of a local state. @throws OutsideSchema */
+  /** Interns a local state, and returns its id. @throws OutsideSchema */
   internState(node: number, state: unknown): number {
     return this.#locals[node]!.intern(this.#instance.nodes[node]!.state.encode(state));
   }
 
-  /** The number of local states of a node seen so far; their ids are below it. */
+  /** The number of local states interned for a node; ids range from 0 to this number - 1. */
   locals(node: number): number {
     return this.#locals[node]!.size;
   }
@@ -159,7 +163,7 @@ export class StepMemo {
     return this.#locals[node]!.get(local);
   }
 
-  /** A local state as a frozen value. */
+  /** Decodes an interned local state to a frozen value. */
   state(node: number, local: number): object {
     const values = this.#values[node]!;
     const known = values.get(local);
@@ -178,23 +182,23 @@ export class StepMemo {
     return node.roundEnd ?? node.inputs[number]!;
   }
 
-  /** The event as it is passed to a rule. */
+  /** Decodes an event id to the value that is passed to the rule. */
   value(node: Node, event: number): object {
     const number = event >> 1;
     if ((event & 1) === 0) return this.#envelopes.event(number);
     return node.roundEnd === null ? node.inputs[number]!.payload : Object.freeze({ round: number });
   }
 
-  /** The round in which messages sent at this event are read; 0 outside rounds. */
+  /** Returns the round in which an event's sends are received; 0 in asynchronous models. */
   #roundAfter(event: number): number {
     if (!this.#instance.inRounds) return 0;
     return 1 + ((event & 1) === 1 ? event >> 1 : this.#envelopes.round(event >> 1));
   }
 
   /**
-   * Runs a sample of all memoised inputs again, the latest first. A rule that depends on shared
-   * mutable state, such as a variable of its module, gives a different answer by now. @throws
-   * InvalidModel
+   * Reruns a sample of the memoised calls, latest first. This detects rules that depend on shared
+   * mutable state, such as a module variable.
+   * @throws InvalidModel
    */
   rerunSample(): void {
     for (const { node, local, event, step } of this.#asked.kept.toReversed()) {
@@ -212,7 +216,7 @@ export class StepMemo {
     const answer = this.#answer(call, node, local, event, place);
     const run = this.#interned(node, event, answer, place);
     if (this.repeats.takesNext(this.#instance.inRounds)) {
-      // Most of the cost of a call is in checking and encoding its answer.
+      // The repeated call skips validation and encoding of its result, which dominate the cost.
       const again = this.#answer(uncheckedOf(call), node, local, event, place);
       if (!equal(answer, again))
         this.#expectSame(node, run, this.#interned(node, event, again, place), place);
@@ -256,7 +260,7 @@ export class StepMemo {
     return { rule: name, event: () => `${tag} ${print(this.value(node, event))}` };
   }
 
-  /** Decodes a rule's result, to name the field that differs. */
+  /** Decodes a rule's result, so that a nondeterminism error can name the field that differs. */
   #shown(node: Node, run: Run): unknown {
     if (run === null) return null;
     const sends = run.sends.map((envelope) => ({
@@ -269,15 +273,15 @@ export class StepMemo {
 }
 
 export interface Handler {
-  /** The rule's name, `role.Tag`. */
+  /** The rule's qualified name, as `role.MessageType`. */
   readonly name: string;
   readonly tag: string;
   readonly rule: AnyRule;
-  /** For inputs, the rule as the author wrote it; null if there is none. */
+  /** For timers, requests and restarts: the unwrapped rule of the model; null if there is none. */
   readonly written?: AnyRule | null;
 }
 
-/** One run of a rule, to be repeated by `rerunSample`. */
+/** A sampled rule call, to be rerun after the search to detect nondeterminism. */
 interface Asked {
   readonly node: Node;
   readonly local: number;

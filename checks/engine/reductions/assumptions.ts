@@ -1,4 +1,4 @@
-/** The assumptions of a verdict, which no search verifies. Each text completes "assuming that". */
+/** The unverified assumptions behind a verdict. Each text completes the phrase "assuming that". */
 import type { Tables } from "../states/tables.ts";
 import type { Instance } from "../../model/instance.ts";
 import { askedOf, type Claim } from "../../model/properties/claims.ts";
@@ -7,12 +7,12 @@ import { stoppableSteps, stoppedSteps } from "./stopped-steps.ts";
 
 export const RECURSION = "the rules follow the recursion that the model declares";
 
-const IN_PART = "(verified in part; check --verify-reductions does all)";
+const IN_PART = "(partly verified; check --verify-reductions verifies it fully)";
 export const ONLY_COUNTING = `nodes only count votes ${IN_PART}`;
 
 /**
- * The assumptions of random schedules, which follow the reductions of a scenario and verify none.
- * @param isViolated whether a schedule violates a property. Only counted votes can add runs.
+ * Lists the assumptions of random simulation, which applies a scenario's reductions unverified.
+ * @param isViolated whether a run violates a property. Only `countsVotes` can add spurious runs.
  */
 export const assumptionsOfSchedules = (
   instance: Instance,
@@ -35,7 +35,7 @@ export const assumptionsOfSchedules = (
 
 const stopsText = (tag: string): string => `${tag} stops while a node cannot take part`;
 
-/** The assumptions that could hide a violation. */
+/** Lists the unverified assumptions that could hide a violation. */
 export const assumptionsOfHolding = (tables: Tables): readonly string[] => [
   ...(tables.equivariance?.isSampled === true ? [`the rules are symmetric ${IN_PART}`] : []),
   ...stoppableSteps(tables.instance).map(stopsText),
@@ -43,8 +43,8 @@ export const assumptionsOfHolding = (tables: Tables): readonly string[] => [
 ];
 
 /**
- * Whether traitors have seen a certificate that names nobody, whose single signatures they could
- * use: as votes, or in another certificate. They do not know whose these are.
+ * Whether traitors have seen a quorum certificate that hides its signers, and could reuse its
+ * individual signatures as votes or in another certificate. The checker does not explore that.
  */
 const hasOpaqueCertificates = ({ instance, learning }: Tables): boolean => {
   const { certificates } = instance.signatures;
@@ -66,9 +66,9 @@ const isSentSingly = ({ nodes, signatures }: Instance, votes: number): boolean =
 };
 
 /**
- * An obsolete message leaves its inbox. That shows to a failure detector and to `inboxEmpty`, and
- * makes a step stutter that only sends such messages.
- * @param violated the claim that decides the verdict, if one is violated.
+ * Lists the assumptions of dropping obsolete messages. A drop is visible to failure detectors and
+ * to `inboxEmpty`, and turns a step that only sends obsolete messages into stuttering.
+ * @param violated the violated property that determines the verdict, if any.
  */
 export const assumptionsOfObsolete = (
   tables: Tables,
@@ -91,7 +91,7 @@ export const assumptionsOfObsolete = (
     : [];
 };
 
-/** Whether a step leaves its node as it is, and sends a message that may be obsolete. */
+/** Whether some step leaves its node unchanged, and sends a message that may be obsolete. */
 const maySendInVain = ({ instance, steps, envelopes, joint }: Tables): boolean => {
   const mayBeObsolete = (envelope: number): boolean =>
     instance.nodes[envelopes.receiver(envelope)]!.receives[envelopes.tag(envelope)]!.obsolete !==

@@ -1,6 +1,6 @@
 /**
- * Confirms what a search with counted votes has found, by delivering the votes one by one. Counting
- * has runs of its own: it never uses a vote up, and a traitor may vote twice at one node.
+ * Confirms a trace found under the `countsVotes` reduction by delivering its votes one by one. The
+ * reduction over-approximates: it never consumes a vote, and lets a traitor vote twice at a node.
  */
 import { InvalidModel } from "../../base/errors.ts";
 import { breaksPromise, canReach, MAX_FOLLOWING } from "../../semantics/traces/lasso-check.ts";
@@ -15,9 +15,9 @@ import { askedOf, type Claim } from "../../model/properties/claims.ts";
 import { settles } from "../../model/properties/evaluate.ts";
 
 /**
- * @param path to where the claim is violated or met.
- * @param loop for a run without end, the number of actions before those that repeat.
- * @throws NotReducible if single deliveries do not settle the claim on this path.
+ * @param path ends where the property is violated or the witness is met.
+ * @param loop for a lasso, the length of its prefix.
+ * @throws NotReducible if the trace is spurious when votes are delivered one by one.
  */
 export const confirmPath = (tables: Tables, claim: Claim, path: Path, loop?: number): void => {
   if (tables.instance.scenario.countsVotes !== true) return;
@@ -26,7 +26,7 @@ export const confirmPath = (tables: Tables, claim: Claim, path: Path, loop?: num
   } catch (error) {
     if (!(error instanceof Impossible || error instanceof InvalidModel)) throw error;
   }
-  const reason = `the run that counting finds for ${claim.name} is not possible with single votes`;
+  const reason = `the run found for ${claim.name} is impossible if votes arrive one by one`;
   throw new NotReducible("countsVotes", reason);
 };
 

@@ -1,4 +1,4 @@
-/** Verifies after a search with counted votes that it has missed no run with single deliveries. */
+/** Verifies after the search that the `countsVotes` reduction missed no run of the full model. */
 import { Interrupted, InvalidModel } from "../../base/errors.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { kindOfNetwork } from "../../model/network-kinds.ts";
@@ -9,14 +9,15 @@ import type { Search } from "../search/search.ts";
 import { needProgress, type Pair, VoteSimulation } from "./vote-simulation.ts";
 import { ExclusiveVotes } from "./exclusive-votes.ts";
 
-/** The inputs that are tried: so many, or one for so many transitions of the search. */
+/** The verification budget, in rule inputs: this minimum, or 1/16 of the search's transitions. */
 const MIN_WORK = 2 ** 17;
 const TRANSITIONS_EACH = 16;
 
 /**
- * Returns whether all orders of votes were verified. The pairs with the fewest votes come first.
- * @param isExhaustive whether to go on however many orders there are.
- * @throws NotReducible if a node does more than count.
+ * Verifies the `countsVotes` reduction, state pairs with the fewest votes first. Returns whether
+ * all delivery orders were covered.
+ * @param isExhaustive whether to ignore the verification budget.
+ * @throws NotReducible if a node's behaviour depends on more than vote counts.
  * @throws Interrupted if `isOver` returns true.
  */
 export const verifyCountedVotes = async (
@@ -35,7 +36,7 @@ export const verifyCountedVotes = async (
   }
   const exclusive = new ExclusiveVotes(tables, found.starts);
   const simulations = counting.map((node) => new VoteSimulation(tables, node, claims, exclusive));
-  /** By the number of votes received. */
+  /** The worklist of state pairs, bucketed by the number of votes received. */
   const buckets: { readonly at: number; readonly pair: Pair }[][] = [];
   const seen = new Set<string>();
   const add = (at: number, pair: Pair): void => {
@@ -61,7 +62,7 @@ export const verifyCountedVotes = async (
   }
 };
 
-/** Whether a rule that fails on single votes is ever run so, the plain search has to tell. */
+/** If a rule throws on a single vote, only an unreduced search can show that this is reachable. */
 const successorsOf = (simulation: VoteSimulation, pair: Pair): readonly Pair[] => {
   try {
     return simulation.successors(pair);
@@ -71,7 +72,7 @@ const successorsOf = (simulation: VoteSimulation, pair: Pair): readonly Pair[] =
   }
 };
 
-/** Names a part of the scenario that notices single votes; null if there is none. */
+/** Describes a scenario feature that makes the `countsVotes` reduction unsound; null if none. */
 const obstacleAt = (
   { scenario, joint }: Instance,
   node: Node,

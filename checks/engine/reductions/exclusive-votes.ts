@@ -1,9 +1,11 @@
-/** Finds votes of one loyal node that no run has both of, from the graph of its local states. */
+/**
+ * Finds pairs of votes that a loyal node never both sends in one run, from its local state graph.
+ */
 import type { Tables } from "../states/tables.ts";
 import { withoutVotes } from "../../model/votes.ts";
 import type { Start } from "../states/starts.ts";
 
-/** A step of a node, by the local state after it. */
+/** An edge of a node's local state graph: the next local state, and the messages sent. */
 interface Edge {
   readonly to: number;
   readonly sends: readonly number[];
@@ -11,11 +13,11 @@ interface Edge {
 
 export class ExclusiveVotes {
   readonly #tables: Tables;
-  /** By node and local state, each without the votes of others. */
+  /** Each node's local state graph, with other nodes' votes removed from its states. */
   readonly #edges: readonly Map<number, Edge[]>[];
-  /** Votes that are in flight at the start. */
+  /** The votes that are in flight in an initial state. */
   readonly #initial: ReadonlySet<number>;
-  /** For a vote, all that its sender may send with it or after it. */
+  /** For each vote, all messages that its sender may send in the same step or later. */
   readonly #later = new Map<number, ReadonlySet<number>>();
 
   constructor(tables: Tables, starts: readonly Start[]) {
@@ -46,7 +48,7 @@ export class ExclusiveVotes {
     );
   }
 
-  /** Both are in the envelopes in which their signers send them. */
+  /** Whether two votes are mutually exclusive. Pass each as its signer sends it, not forwarded. */
   exclude(one: number, other: number): boolean {
     const { envelopes } = this.#tables;
     const isSent = (vote: number): boolean =>

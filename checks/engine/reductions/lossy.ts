@@ -1,6 +1,6 @@
 /**
- * Finds where `lossy` differs from `drop: Infinity` for safety properties. It leaves lost messages
- * in flight, which only shows where something counts them.
+ * Detects where the `lossy` reduction differs from `drop: Infinity` for safety properties. It
+ * leaves lost messages in flight, which is visible only to checks that count messages.
  */
 import { NotReducible } from "../../model/reductions.ts";
 import { isRetransmitting } from "../states/quiescence.ts";
@@ -8,7 +8,7 @@ import { askedOf } from "../../model/properties/claims.ts";
 import type { JudgedSearch } from "../search/judged-search.ts";
 
 /**
- * @param claimsMore whether the report says of any property that no run settles it.
+ * @param reportsAbsence whether the report says that a property holds or a witness is unreachable.
  * @throws NotReducible
  */
 export const verifyLossy = ({ tables, found, judge }: JudgedSearch, claimsMore: boolean): void => {

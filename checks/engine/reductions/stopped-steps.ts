@@ -1,13 +1,16 @@
 /**
- * Finds joint steps that a node stops by being down, cut off or a traitor. A model's clock is such
- * a step, and a lease that never ends breaks no invariant.
+ * Finds joint (multi-node) steps that a crashed, partitioned or Byzantine node blocks. A model's
+ * clock tick is such a step, and blocking it can hide bugs: a lease that never expires is safe.
  */
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { JointStep } from "../../model/joint-steps.ts";
 
-/** The tags of the joint steps that can never happen. `unused` of the scenario excuses them. */
+/**
+ * Returns the names of joint steps that are never enabled, unless the scenario lists them as
+ * `unused`.
+ */
 export const stoppedSteps = (instance: Instance): readonly string[] => {
   const { nodes, apart, partitions } = instance;
   const isStopped = (traitors: ReadonlySet<number>) => (step: JointStep) =>
@@ -20,7 +23,7 @@ export const stoppedSteps = (instance: Instance): readonly string[] => {
   );
 };
 
-/** The tags of the joint steps that need all their partners, of whom one may be missing. */
+/** Returns the names of joint steps that need all their partners, one of which may be faulty. */
 export const stoppableSteps = (instance: Instance): readonly string[] => {
   const { nodes, apart, partitions, traitors } = instance;
   const mayBeDown = ({ startsDown, faults: { crash, crashMidStep, powerLoss } }: Node): boolean =>

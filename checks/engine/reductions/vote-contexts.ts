@@ -1,6 +1,6 @@
 /**
- * Indexes a search with counted votes by the local states of one node: the votes that had been sent
- * to it in each, and the other events that were tried there.
+ * Indexes a `countsVotes` search by the local states of one node: the votes that had been sent to
+ * the node in each state, and the other events that were tried there.
  */
 import type { Tables } from "../states/tables.ts";
 import { Declined } from "../../base/memory/declined.ts";
@@ -11,31 +11,31 @@ import { print } from "../../model/schema/print.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { NotReducible } from "../../model/reductions.ts";
 
-/** The votes in one inbox. */
+/** The vote messages in one node's inbox. */
 export interface SentVotes {
   readonly inbox: readonly number[];
-  /** Each of them as its signer would send it. */
+  /** The same votes, normalised to the messages that their signers would send directly. */
   readonly direct: ReadonlySet<number>;
 }
 
-/** The events at a local state. */
+/** The events that the search tried in one local state of a node. */
 export interface Events {
-  /** Events that are not counted, and that may depend on the votes which the node holds. */
+  /** Events other than counted votes, whose effect may depend on the votes that the node holds. */
   readonly others: readonly number[];
-  /** One vote for each thing that anybody may vote for. */
+  /** One representative vote for each value that can be voted for. */
   readonly ballots: readonly number[];
 }
 
 export class VoteContexts {
   readonly node: Node;
   readonly #tables: Tables;
-  /** By coalition and local state; then by the text of the inbox. */
+  /** The inboxes' votes, keyed by traitor set and local state, then deduplicated by content. */
   readonly #sent = new Map<string, Map<string, SentVotes>>();
   readonly #tried = new Map<number, number[]>();
   readonly #events = new Map<number, Events>();
   /** All messages to the node that may become obsolete. */
   readonly #perishable: readonly number[];
-  /** By tag: the messages that are declined without a look at any votes. */
+  /** For each message type, the messages that the rule rejects without reading any votes. */
   readonly #ignored: readonly Declined[];
 
   constructor(tables: Tables, node: Node) {
@@ -82,7 +82,7 @@ export class VoteContexts {
     );
   }
 
-  /** Every set of votes that was in the inbox together with a local state. */
+  /** Returns every set of votes that the node's inbox held in a given local state. */
   sent(coalition: number, local: number): readonly SentVotes[] {
     return [...(this.#sent.get(`${coalition} ${local}`)?.values() ?? [])];
   }
@@ -116,7 +116,7 @@ export class VoteContexts {
     };
   }
 
-  /** A vote that is sent to a node stands for the copies that traitors could forward to it. */
+  /** Asserts that the copies of an obsolete vote that traitors could forward are obsolete too. */
   #expectObsoleteCopies(local: number, vote: number): void {
     const { instance, ballots, envelopes } = this.#tables;
     if (instance.traitors === 0 || !ballots.isCast(vote)) return;
@@ -134,7 +134,7 @@ export class VoteContexts {
     return ignored.has(local, envelope);
   }
 
-  /** A state whose sets of votes throw when they are read. */
+  /** Wraps a state in a proxy that throws when a set of votes is read. */
   #sealed(state: object): object {
     return new Proxy(state, {
       get: (target, name) => {
@@ -145,5 +145,5 @@ export class VoteContexts {
   }
 }
 
-/** One error for all, since each new one collects a stack. */
+/** A shared error instance, which avoids the cost of capturing a stack trace for each throw. */
 const SEALED = new InvalidModel("the votes are not known", { rule: "votes" });

@@ -1,7 +1,7 @@
 /**
- * Checks for one node that counted votes simulate single deliveries. It pairs each local state of
- * the search with the states that the node reaches if votes arrive one by one, in any order. Each
- * step from there must be invisible, or have the effect of steps of the search.
+ * Checks a stuttering simulation for one node: the `countsVotes` reduction must simulate delivery
+ * of votes one by one, in any order. Each reduced local state is paired with the concrete states it
+ * represents; each concrete step must be invisible, or match a sequence of reduced steps.
  */
 import type { Counted } from "../transitions/counted-votes.ts";
 import { attempt } from "../transitions/offers.ts";
@@ -18,26 +18,26 @@ import type { ExclusiveVotes } from "./exclusive-votes.ts";
 
 export interface Pair {
   readonly coalition: number;
-  /** The local state in the search. */
+  /** The node's local state in the reduced search, where votes are counted. */
   readonly counted: number;
-  /** The local state after single deliveries. */
+  /** The node's concrete local state, after votes were delivered one by one. */
   readonly single: number;
-  /** The delivered votes that are still held or not obsolete, as their signers send them. */
+  /** The delivered votes that are still held or not yet obsolete, as their signers send them. */
   readonly received: readonly number[];
 }
 
-/** Steps of the search, each with the local state after it. */
+/** A sequence of steps of the reduced search, each with the resulting local state. */
 type Steps = readonly Pick<Counted, "step" | "local">[];
 
-/** The most steps of the search that one delivery may stand for. */
+/** The maximum number of reduced steps that may simulate one vote delivery. */
 const MAX_STEPS = 6;
 
-/** Whether a property depends on what must happen, and not only on what may. */
+/** Whether any property depends on progress: quiescence, deadlock or liveness. */
 export const needProgress = (claims: readonly Claim[]): boolean =>
   claims.some((claim) => askedOf(claim) !== "state" && askedOf(claim) !== "step");
 
 export class VoteSimulation {
-  /** The inputs tried so far: a measure of time that does not depend on the machine. */
+  /** The number of rule inputs tried so far: a machine-independent measure of time. */
   work = 0;
   readonly #tables: Tables;
   readonly #node: Node;
@@ -57,12 +57,13 @@ export class VoteSimulation {
     this.#needsProgress = needProgress(claims);
   }
 
-  /** The pairs after each event. @throws NotReducible if one has no counterpart in the search. */
+  /** Returns the next (reduced, concrete) state pairs. @throws NotReducible if simulation fails. */
   successors(pair: Pair): readonly Pair[] {
     const { coalition, counted, single } = pair;
     const all = this.#contexts.sent(coalition, counted);
     this.work += all.length / 16;
-    // Votes of different runs never meet.
+    // Use only inboxes consistent with the delivered votes, to avoid mixing votes of different
+    // runs.
     const inboxes = all.filter((sent) => this.#contains(sent, pair));
     if (inboxes.length === 0) return [];
     const observer = this.#views.distinguishing(counted, single);
@@ -82,7 +83,7 @@ export class VoteSimulation {
     return [...this.#tables.coalitions[coalition]!];
   }
 
-  /** Whether an inbox may be there after these votes were delivered. It keeps all that are live. */
+  /** Whether an inbox is consistent with the delivered votes: it retains all non-obsolete ones. */
   #contains({ direct }: SentVotes, pair: Pair): boolean {
     const { coalitions, envelopes } = this.#tables;
     return pair.received.every(
@@ -94,14 +95,14 @@ export class VoteSimulation {
     );
   }
 
-  /** Whether a vote is obsolete as its signer sends it, or as a traitor forwards it. */
+  /** Whether a vote may have been dropped as obsolete, in its direct or its forwarded form. */
   #mayHaveLeft(pair: Pair, vote: number): boolean {
     const { ballots } = this.#tables;
     const forwarded = this.#traitorsOf(pair).flatMap((by) => ballots.forwardedBy(by, vote) ?? []);
     return [vote, ...forwarded].some((form) => this.#contexts.isObsolete(pair.counted, form));
   }
 
-  /** The votes that loyal nodes have sent, those of traitors, and all that traitors may forward. */
+  /** Returns the deliverable votes: sent by loyal nodes, or cast or forwarded by traitors. */
   #deliverable(pair: Pair, inboxes: readonly SentVotes[]): readonly number[] {
     const { ballots } = this.#tables;
     const traitors = this.#traitorsOf(pair);
@@ -118,11 +119,12 @@ export class VoteSimulation {
   #afterOther(pair: Pair, inboxes: readonly SentVotes[], event: number): readonly Pair[] {
     const { steps } = this.#tables;
     const first = attempt(() => steps.step(this.#node.index, pair.counted, event));
-    // The search has ended without an error, so that it never runs this rule here.
+    // The search finished without this error, so the event is unreachable in this state.
     if (first instanceof InvalidModel) return [];
     const step = this.#step(pair, event);
     if (first === NONE && step === NONE) return [];
-    // A step that only changes the votes stutters in the search, and still satisfies fairness.
+    // A step that changes only the vote sets stutters in the reduced search, yet counts for
+    // fairness.
     const isHidden = (): boolean =>
       this.#needsProgress &&
       steps.after(first) === pair.counted &&
@@ -171,8 +173,9 @@ export class VoteSimulation {
   }
 
   /**
-   * The pairs after a single step; null if the search cannot follow it with one of the inboxes.
-   * @param first the steps of the search for the event itself.
+   * Matches a concrete step with reduced steps, and returns the resulting state pairs; null if
+   * there is no match for some inbox.
+   * @param first the reduced steps for the event itself.
    */
   #follow(
     pair: Pair,
@@ -204,7 +207,7 @@ export class VoteSimulation {
   }
 
   /**
-   * Some steps, and all ways to go on by counting votes with at most so many sends; shortest first.
+   * Yields `first` and its extensions by vote-counting steps, in BFS order, up to `sends` sends.
    */
   *#continuations(pair: Pair, sent: SentVotes, first: Steps, sends: number): Generator<Steps> {
     const { steps } = this.#tables;
@@ -226,7 +229,9 @@ export class VoteSimulation {
     }
   }
 
-  /** The steps of the search in a local state with the votes of an inbox, and those of traitors. */
+  /**
+   * Returns the vote-counting steps enabled in a local state by an inbox and by traitors' votes.
+   */
   #counts(pair: Pair, { inbox }: SentVotes, local: number) {
     const { ballots, lists } = this.#tables;
     const traitors = this.#traitorsOf(pair);
@@ -244,7 +249,7 @@ export class VoteSimulation {
       }));
   }
 
-  /** Whether steps of the search have the effect of a single step. */
+  /** Whether a sequence of reduced steps has the same effect as one concrete step. */
   #matches(pair: Pair, single: number, some: Steps): boolean {
     const { steps, envelopes, history } = this.#tables;
     const all = some.map(({ step }) => step);
@@ -257,7 +262,7 @@ export class VoteSimulation {
     const after = (before: number, step: number): number =>
       history.records(step) ? history.after(before, step) : before;
     for (let before = 0; before < this.#histories; before++) {
-      // A history that never meets this step may leave its schema.
+      // A history value that never occurs with this step may overflow its schema; tolerate that.
       const [one, other] = [[single], all].map((taken) =>
         attempt(() => taken.reduce(after, before)),
       );
@@ -268,9 +273,9 @@ export class VoteSimulation {
   }
 
   /**
-   * Where the search must count some votes, the node must be able to take one of them: otherwise
-   * the search makes progress that single deliveries do not. Returns the pairs after counts that
-   * only note the node's own vote.
+   * Asserts that if a fair vote-counting step is enabled, the concrete node can accept one of its
+   * votes; otherwise the reduction adds progress. Returns the state pairs after counting steps that
+   * only record the node's own vote.
    */
   #expectProgress(pair: Pair, sent: SentVotes): readonly Pair[] {
     const { envelopes, steps } = this.#tables;
@@ -292,7 +297,7 @@ export class VoteSimulation {
     });
   }
 
-  /** A vote that is delivered again does not count: the node may lose it again, for ever. */
+  /** Whether the node accepts a new vote. Redelivery is no progress: it could repeat forever. */
   #canTake(pair: Pair, vote: number): boolean {
     return !pair.received.includes(vote) && this.#step(pair, messageEvent(vote)) !== NONE;
   }

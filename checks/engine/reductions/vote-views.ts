@@ -1,4 +1,4 @@
-/** Compares local states of a node apart from the votes that they hold. */
+/** Compares the local states of a node while ignoring the votes that they hold. */
 import {
   type Context,
   equal,
@@ -23,17 +23,17 @@ const STANDINGS: readonly Standing[] = [true, false].flatMap((up) =>
 interface Observer {
   readonly name: string;
   readonly observation: Observation;
-  /** Whether a state that lies between two others can change its result. */
+  /** Whether inserting an intermediate state into a run can change the property's result. */
   readonly seesSteps: boolean;
 }
 
 export class VoteViews {
-  /** Whether one step may stand for several: not if the history between them is observed. */
+  /** Whether several reduced steps may simulate one: not if intermediate history is observed. */
   readonly allowsSeveral: boolean;
   readonly #tables: Tables;
   readonly #node: Node;
   readonly #observers: readonly Observer[];
-  /** The fields that hold votes. */
+  /** The names of the state fields that hold sets of votes. */
   readonly #fields: ReadonlySet<string>;
   readonly #seen: (readonly string[])[] = [];
 
@@ -69,13 +69,13 @@ export class VoteViews {
     );
   }
 
-  /** Whether a state is another one without the votes of other nodes. */
+  /** Whether the reduced state equals the concrete state with other nodes' votes removed. */
   keepsOwn(counted: number, single: number): boolean {
     const stateOf = (local: number): object => this.#tables.steps.state(this.#node.index, local);
     return counted === single || equal(stateOf(counted), withoutVotes(this.#node, stateOf(single)));
   }
 
-  /** Whether a vote is in its set. */
+  /** Whether a local state has recorded a vote in its vote set. */
   holds(local: number, vote: number): boolean {
     const { steps, envelopes } = this.#tables;
     const { votes } = this.#node.receives[envelopes.tag(vote)]!;
@@ -83,15 +83,13 @@ export class VoteViews {
     return holdsVote(steps.state(this.#node.index, local), votes!, { by: from, payload });
   }
 
-  /**
-   * The name of a property or bound that sees a difference between two states; null if none does.
-   */
+  /** Returns the name of a property or state constraint that distinguishes two states, or null. */
   distinguishing(one: number, other: number): string | null {
     const [these, those] = [this.#seenOf(one), this.#seenOf(other)];
     return this.#observers.find((_, at) => these[at] !== those[at])?.name ?? null;
   }
 
-  /** Whether properties of steps and runs see at most one change along some states. */
+  /** Whether action and liveness properties observe at most one change in a sequence of states. */
   isOneStep(locals: readonly number[]): boolean {
     const seen = locals.map((local) =>
       this.#seenOf(local)

@@ -1,7 +1,7 @@
-/** Partial results of a turn, of which equal ones are merged. */
+/** Partial results of a node's turn in a synchronous round, deduplicated by effect. */
 import { isCheaper, openKey, type LieCount } from "../../semantics/adversary/lie-counter.ts";
 
-/** A partial result of a turn: what the node is and has sent after the messages read so far. */
+/** A partial result of a node's turn: its state and sends after the messages read so far. */
 export interface Draft {
   readonly local: number;
   readonly sends: readonly number[];
@@ -22,8 +22,8 @@ export const draftOf = (local: number, anyRuleFired: boolean): Draft => ({
 });
 
 /**
- * A set of drafts. Of those with the same result it keeps the one with the fewest lies, then the
- * fewest events, then the first.
+ * A set of partial turn results. Among equivalent ones it keeps the cheapest: by number of lies,
+ * then number of events, then insertion order.
  */
 export class Drafts {
   readonly #found = new Map<string, Draft>();

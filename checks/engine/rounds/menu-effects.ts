@@ -1,5 +1,6 @@
 /**
- * Memoises the effects of menus: (node, local state, menu) -> for each offer the step it leads to.
+ * Memoises the effects of a menu (the messages that a traitor can send): (node, local state, menu)
+ * -> the step that each message causes.
  */
 import type { Menu } from "../../semantics/adversary/menus.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
@@ -9,7 +10,7 @@ import type { Steps } from "./tables.ts";
 
 export class MenuEffects {
   readonly #steps: Steps;
-  /** For each node: (local state, menu key) -> index in `#lists`. */
+  /** Memo for each node: (local state, key of a traitor's message menu) -> index into `#lists`. */
   readonly #known: readonly PairMap[];
   readonly #lists: Int32Array[] = [];
 
@@ -18,7 +19,7 @@ export class MenuEffects {
     this.#known = nodes.map(() => new PairMap());
   }
 
-  /** Returns the step for each offer, or `NONE` where it changes nothing and sends nothing. */
+  /** Returns the step that each forgeable message causes, or `NONE` if it has no effect. */
   of({ index }: Node, local: number, { key, offers }: Menu): Int32Array {
     const known = this.#known[index]!.get(local, key);
     if (known >= 0) return this.#lists[known]!;

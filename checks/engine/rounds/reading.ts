@@ -1,7 +1,7 @@
 /**
- * Derives every result of a node's turn. Messages of loyal senders are fixed; each traitor may have
- * sent any subset of its menu. Messages without an effect are skipped, and of all choices with the
- * same result one is kept.
+ * Enumerates the results of a node's turn in a synchronous round. Messages of loyal senders are
+ * fixed; each traitor may send any subset of its menu (the messages that it can forge). Messages
+ * without effect are skipped, and choices with equal results are merged.
  */
 import { LieCounter, type LieCount } from "../../semantics/adversary/lie-counter.ts";
 import type { Adversary, Menu, Speaker } from "../../semantics/adversary/menus.ts";
@@ -20,21 +20,20 @@ export interface ReadingSources {
   readonly effects: MenuEffects;
   readonly learning: Learning;
   /**
-   * Whether lies are counted. If so, each traitor has a state as well, that of a loyal node in its
-   * place: it reads what it is sent, and its own sends are the truth that lies are measured
-   * against.
+   * Whether lies are counted. If so, each traitor also runs the protocol as a loyal node would, and
+   * lies are the deviations from the messages that this loyal copy sends.
    */
   readonly counting: boolean;
 }
 
-/** The input of a node's turn. */
+/** The input of one node's turn in a synchronous round. */
 export interface TurnInput {
   readonly node: Node;
   readonly traitors: ReadonlySet<number>;
   readonly round: number;
-  /** Messages sent to it for this round, by sender and in canonical order. */
+  /** The messages sent to the node for this round, sorted by sender and then canonically. */
   readonly messages: readonly number[];
-  /** The signed values that traitors have by this round. */
+  /** The signed values that traitors have learnt by this round. */
   readonly known: readonly number[];
   readonly start: Draft;
 }
@@ -42,8 +41,8 @@ export interface TurnInput {
 export class Reader {
   readonly #sources: ReadingSources;
   /**
-   * Called with the number of drafts made. May throw to end the turn at a limit, since a single
-   * turn can have millions of drafts.
+   * Called with the number of partial results built. May throw to abort at a limit, since a single
+   * turn can have millions of them.
    */
   onWork: (drafts: number) => void = () => {};
 
@@ -51,7 +50,7 @@ export class Reader {
     this.#sources = sources;
   }
 
-  /** Returns every distinct result of a turn, in a fixed order. */
+  /** Returns every distinct result of a node's turn, in a fixed order. */
   read({ node, traitors, round, messages, known, start }: TurnInput): readonly Draft[] {
     const { instance, envelopes, counting } = this.#sources;
     const isLoyal = !traitors.has(node.index);
@@ -104,8 +103,8 @@ export class Reader {
   }
 
   /**
-   * Branches on each message of a menu in order: read or not. Skips those without effect on any
-   * draft, unless a loyal node would have sent them.
+   * Branches on each message that a traitor can forge: sent or not. Skips messages that affect no
+   * partial result, unless a loyal node would have sent them.
    */
   #readMenu(
     node: Node,
@@ -130,8 +129,8 @@ export class Reader {
   }
 
   /**
-   * Branches on one message: read or not. A true message may be read even if it changes nothing,
-   * because leaving it out counts as a lie.
+   * Branches on one message of a traitor: sent or not. A truthful message is tried even if it has
+   * no effect, because omitting it counts as a lie.
    */
   #offer(
     { envelope, isTrue }: { readonly envelope: number; readonly isTrue: boolean },
@@ -171,8 +170,8 @@ export class Reader {
   }
 
   /**
-   * Merges equal results. Unless lies are counted, of sends to traitors only the signatures make a
-   * difference.
+   * Merges equal results. Unless lies are counted, messages to traitors matter only through the
+   * signatures that they reveal.
    */
   #merged(traitors: ReadonlySet<number>, drafts: readonly Draft[]): readonly Draft[] {
     const { envelopes, counting, learning } = this.#sources;

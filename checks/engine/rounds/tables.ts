@@ -1,22 +1,22 @@
-/** The parts of an exploration's tables that rounds depend on. */
+/** The interfaces of the memo tables that synchronous rounds depend on. */
 
 /** The step memo: results of rules, by intern id. */
 export interface Steps {
-  /** The id of the step that an event leads to, or `NONE` if no rule is enabled. */
+  /** Returns the id of the step that an event causes, or `NONE` if no rule is enabled. */
   step(node: number, local: number, event: number): number;
-  /** Answers like `step`, but does not cache that no rule is enabled: the caller does. */
+  /** Like `step`, but does not memoise disabled results: the caller caches those. */
   stepUncached(node: number, local: number, event: number): number;
   /** The local state that a step leads to. */
   after(step: number): number;
   sends(step: number): readonly number[];
 }
 
-/** Finds what traitors learn from the sends of a turn, as pseudo-messages to loyal nodes. */
+/** Returns the signatures that traitors learn from sends, as pseudo-messages to loyal nodes. */
 export interface Learning {
   from(traitors: ReadonlySet<number>, sends: readonly number[]): readonly number[];
 }
 
-/** The cells of one node, by intern id. */
+/** The intern table of one node's cells (local state and inbox). */
 export interface Cells {
   local(cell: number): number;
   coalition(cell: number): number;

@@ -1,10 +1,9 @@
 /**
- * Synchronous rounds as a token passed from node to node. The turn is an envelope of a kind of its
- * own: the node that has it in its inbox reads all messages of the round, takes its `Round` event,
- * and passes the turn on.
+ * Encodes synchronous rounds as token passing. The turn token is a special message: the node that
+ * holds it reads all messages of the round, handles its `Round` event, and passes the token on.
  *
- * So the possible actions depend on the cell of one node alone, and the independent receivers of a
- * round act in one order only.
+ * The enabled actions thus depend on one node's state and inbox only, and the independent receivers
+ * of a round are explored in a single order.
  */
 import type { Node } from "../../model/instance.ts";
 import { draftOf } from "./drafts.ts";
@@ -12,18 +11,18 @@ import { Reader, type ReadingSources } from "./reading.ts";
 import { leastRounds } from "../../semantics/rounds/run.ts";
 import type { Cells } from "./tables.ts";
 
-/** One result of a node's turn. */
+/** One possible result of a node's turn in a synchronous round. */
 export interface TurnOutcome {
   readonly node: number;
-  /** The cell of the node after the turn. */
+  /** The node's cell (state and inbox) after its turn. */
   readonly next: number;
-  /** Messages sent, and the envelope that passes the turn on, unless the run ends. */
+  /** The messages sent, plus the turn token for the next node unless the run ends. */
   readonly sends: readonly number[];
-  /** The steps that rules took, in order. */
+  /** The ids of the rule steps that fired during the turn, in order. */
   readonly fires: readonly number[];
-  /** Messages read from traitors. */
+  /** The messages that the node received from traitors. */
   readonly said: readonly number[];
-  /** The number of messages read from anyone, and of silences noticed. */
+  /** The number of messages received, plus the missing messages detected. */
   readonly events: number;
   readonly lies: number;
 }
@@ -37,9 +36,9 @@ export class Turns {
   readonly counting: boolean;
   readonly reader: Reader;
   readonly #sources: TurnSources;
-  /** For each coalition, the nodes that take turns, in order. */
+  /** For each set of traitors, the nodes that take turns in a round, in order. */
   readonly #players: readonly (readonly number[])[];
-  /** Memo of `of`: for each node, by cell. */
+  /** Memo of turn results, by node and cell (state and inbox). */
   readonly #known: readonly Map<number, readonly TurnOutcome[]>[];
 
   constructor(sources: TurnSources) {
@@ -54,13 +53,15 @@ export class Turns {
     );
   }
 
-  /** The envelope that gives the first node its turn in round 0. */
+  /** Returns the turn token for the first node in round 0. */
   first(coalition: number): number {
     const { envelopes } = this.#sources;
     return envelopes.internTurn(this.#players[coalition]![0]!, 0, false);
   }
 
-  /** Returns every result of a node's turn, in a fixed order; none if it is not its turn. */
+  /**
+   * Returns every result of a node's turn, in a fixed order; none unless it holds the turn token.
+   */
   of(node: Node, cell: number): readonly TurnOutcome[] {
     const known = this.#known[node.index]!;
     const found = known.get(cell) ?? this.ofUncached(node, cell);
@@ -68,7 +69,9 @@ export class Turns {
     return found;
   }
 
-  /** Derives the results that `of` returns, without caching them: a search keeps its own lists. */
+  /**
+   * Computes the results of a turn without memoising: the search caches its own transition lists.
+   */
   ofUncached(node: Node, cell: number): readonly TurnOutcome[] {
     const { envelopes, cells, coalitions } = this.#sources;
     const table = cells[node.index]!;
@@ -105,9 +108,9 @@ export class Turns {
   }
 
   /**
-   * Returns the envelope that passes the turn on, or null at the end of the run: after a round in
-   * which no rule fired. With traitors, a run lasts at least as long as a loyal one, since they may
-   * have held something back.
+   * Returns the turn token for the next node, or null if the run ends, which is after a round in
+   * which no rule fired. A run with traitors lasts at least as long as a fault-free one, since they
+   * may have withheld messages.
    */
   #nextTurn(index: number, coalition: number, round: number, anyRuleFired: boolean): number | null {
     const { envelopes, instance, coalitions } = this.#sources;

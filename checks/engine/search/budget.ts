@@ -1,21 +1,21 @@
-/** Limits of a search, and how long work inside a single turn notices them. */
+/** The resource limits of a search, and their enforcement inside one long-running step. */
 import { Interrupted } from "../../base/errors.ts";
 
 export interface Limits {
   readonly maxStates: number;
   readonly maxDepth: number;
-  /** Memory of the whole process, in bytes. */
+  /** The memory limit for the whole process, in bytes. */
   readonly maxMemory: number;
-  /** In seconds. */
+  /** The time limit, in seconds. */
   readonly timeout: number;
 }
 
-/** Work between two checks of the limits, in turn drafts. */
+/** The work between two limit checks, in units of one partial result of a round's turn. */
 const WORK_APART = 1 << 13;
 
 /**
- * Returns a callback for work that may take very long inside one turn. It is called with the work
- * done since its last call, and throws `Interrupted` once `isOver` returns true.
+ * Returns a callback that enforces limits during a long-running step. It takes the work done since
+ * its last call, and throws `Interrupted` once `isOver` returns true.
  */
 export const pacing = (isOver: () => boolean): ((work: number) => void) => {
   let done = 0;

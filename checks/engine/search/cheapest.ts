@@ -1,7 +1,6 @@
 /**
- * Uniform-cost search for the cheapest violation: fewest lies, then fewest events at loyal nodes.
- * Paths with more lies than the answer are never expanded. Of equal costs, the first in the order
- * of actions wins.
+ * Uniform-cost search for the cheapest violation: by number of lies, then by events at loyal nodes.
+ * Paths with more lies than the result are never expanded. Ties follow the order of actions.
  */
 import { Interrupted } from "../../base/errors.ts";
 import type { Action } from "../../semantics/actions.ts";
@@ -18,31 +17,31 @@ export interface Cheapest {
   readonly path: Path;
 }
 
-/** A node of the search tree: the state after some turns, and what it took to get there. */
+/** A node of the search tree: a state, with the cost of the path that reached it. */
 export interface SearchNode {
   readonly columns: readonly number[];
   readonly lies: number;
   readonly events: number;
   readonly start: Start;
-  /** The last action; null at the root. */
+  /** The action that leads from the parent to this search node; null at the root. */
   readonly action: Action | null;
-  /** Index of the action among all that are possible; at the root, index of the initial state. */
+  /** The action's index among the enabled actions; at the root, the index of the initial state. */
   readonly number: number;
   readonly parent: SearchNode | null;
   readonly depth: number;
 }
 
-/** Limits of a search by cost. */
+/** The limits of a uniform-cost search. */
 interface Within {
-  /** Limits the depth, for models whose runs do not end by themselves. */
+  /** The maximum number of rounds, for models whose runs do not terminate. */
   readonly mostRounds?: number;
-  /** Whether a move is tried at all. */
+  /** A filter on the transitions that the search follows. */
   readonly allows?: (from: SearchNode, move: Move) => boolean;
   readonly mostNodes?: number;
 }
 
 /**
- * The cheapest violation of any claim; null if there is none.
+ * Returns the violation of any property with the minimal number of lies; null if there is none.
  * @param tables must count lies; see `countingTables`.
  * @param stop is polled; returns whether to give up.
  * @throws Interrupted if the search was stopped, or has visited too many nodes.
@@ -56,7 +55,7 @@ export const cheapest = async (
   const stateJudge = new StateJudge(tables, claims);
   const isOutside = outsideOf(tables, stateJudge, within);
   let best: { readonly node: SearchNode; readonly claim: Claim } | null = null;
-  // Of violations with equal cost, the one whose claim is declared first is shown.
+  // Among violations of equal cost, report that of the property declared first.
   const consider = (node: SearchNode, claim: Claim | null): Cheapest | null => {
     if (best !== null && costsMore(node, best.node)) return cheapestTo(best);
     if (claim === null) return null;
@@ -71,7 +70,7 @@ export const cheapest = async (
   return found ?? (best === null ? null : cheapestTo(best));
 };
 
-/** Passes the violations of a claim to `isEnough`, the cheapest first, until it returns true. */
+/** Passes a property's violations to `isEnough` by ascending cost, until it returns true. */
 export const cheapestOf = async (
   tables: Tables,
   claim: Claim,
@@ -114,17 +113,17 @@ const cheapestTo = ({ node, claim }: { node: SearchNode; claim: Claim }): Cheape
 const costsMore = (a: SearchNode, b: SearchNode): boolean => a.lies > b.lies || a.events > b.events;
 
 export interface Visitor<T> {
-  /** Whether a node's successors are skipped. */
+  /** Whether to skip the successors of a search node. */
   readonly isOutside: (node: SearchNode) => boolean;
-  /** Called for each node. Any result but null ends the search. */
+  /** Called for each distinct state. A non-null result ends the search. */
   readonly judge: (node: SearchNode, standing: Standing) => T | null;
-  /** Called for each step, also to a state that is known. Any result but null ends the search. */
+  /** Called for each transition, even to a visited state. A non-null result ends the search. */
   readonly judgeStep?: (node: SearchNode) => T | null;
 }
 
 /**
- * Visits each distinct state once, by ascending cost, until the visitor has an answer. Null if it
- * has none.
+ * Uniform-cost search: visits each distinct state once, by ascending cost. Returns the visitor's
+ * first non-null result, or null.
  * @throws Interrupted if the search was stopped, or has visited too many nodes.
  */
 export const firstByCost = async <T>(
@@ -167,8 +166,8 @@ export const firstByCost = async <T>(
 };
 
 /**
- * Whether an inbox has more messages than a search by cost can carry along. What a traitor would
- * send if it were loyal costs nothing, and may never end.
+ * Whether an inbox has grown too large for the uniform-cost search. A traitor's truthful messages
+ * cost nothing, so they can accumulate without bound.
  */
 const isFlooded = ({ instance, cells }: Tables, columns: readonly number[]): boolean =>
   !instance.inRounds &&
@@ -190,15 +189,15 @@ const after = (
   depth: parent.depth + 1,
 });
 
-/** Visited nodes between two calls of `stop`. With symmetry, one may take tens of milliseconds. */
+/** The number of states between two polls of `stop`. With symmetry, each may take tens of ms. */
 const NODES_BETWEEN_STOPS = 1 << 6;
 /**
- * The most nodes to visit. Beyond them another counterexample is reported, with a note that fewer
- * lies may be enough.
+ * The maximum number of states for the uniform-cost search. Beyond it, the report shows an
+ * unminimised counterexample, with a note that fewer lies may suffice.
  */
 const MAX_NODES = 1 << 22;
 
-/** The path from the root to a node. */
+/** Returns the path from the root of the search tree to a node. */
 export const pathTo = (node: SearchNode): Path => {
   const taken: NumberedAction[] = [];
   let at = node;
@@ -206,7 +205,7 @@ export const pathTo = (node: SearchNode): Path => {
   return pathFrom(at.start, at.number, taken.toReversed());
 };
 
-/** Bucket queue, ordered by lies, then by events, then first in, first out. */
+/** A bucket priority queue, ordered by number of lies, then number of events, then FIFO. */
 class Queue {
   readonly #buckets: SearchNode[][][] = [];
   #lies = 0;

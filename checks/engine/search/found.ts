@@ -1,7 +1,7 @@
 /**
- * The state graph of a search. States are rows in breadth-first order. Edges are not stored, but
- * derived again when they are read. Those that were read first are kept, so that a small graph,
- * over which promises pass many times, is derived once.
+ * The state graph of a search. States are rows, numbered in BFS order. Edges are not stored, but
+ * recomputed on demand. The first edges read are cached, so that the many passes of liveness
+ * checking compute a small graph only once.
  */
 import { EdgeReader, type Edges } from "../expand/edge-reader.ts";
 import type { Expander } from "../expand/expander.ts";
@@ -13,24 +13,24 @@ import type { Start } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
 import { lastInside, levelOf, lowerBound } from "./levels.ts";
 
-/** The most edges that are kept. */
+/** The capacity of the edge cache, in edges. */
 const MAX_KEPT = 2 ** 20;
 
 const NO_EDGES: Edges = { to: new Int32Array(0), flags: new Uint8Array(0), begin: 0, end: 0 };
 
 export class FoundStates {
-  /** The initial states, which are the first rows, by row. */
+  /** The initial states, which occupy the first rows of the store in this order. */
   starts: readonly Start[] = [];
-  /** The first row of each level; the initial states are on level 1. */
+  /** The index of the first state of each BFS level; the initial states are level 1. */
   readonly levels: number[] = [];
-  /** All rows below this one are expanded, except those outside the bounds. */
+  /** All states below this index are expanded, except those outside the scenario's bounds. */
   expanded = 0;
-  /** Rows that violate the scenario's bounds, ascending. */
+  /** The indices of the states that violate the scenario's bounds, ascending. */
   readonly outside: readonly number[];
   readonly #tables: Tables;
   readonly #expander: Expander;
   #reader: EdgeReader | null = null;
-  /** By row. */
+  /** The cache of outgoing edges, by state index. */
   readonly #kept: Edges[] = [];
   #numberKept = 0;
 
@@ -45,7 +45,7 @@ export class FoundStates {
     return this.#expander.store.size;
   }
 
-  /** The number of levels that have a state within the bounds. */
+  /** The number of BFS levels that have a state within the scenario's bounds. */
   get depth(): number {
     return this.levelOf(lastInside(this.outside, this.size));
   }
@@ -54,7 +54,7 @@ export class FoundStates {
     return levelOf(this.levels, row);
   }
 
-  /** The level on which a claim was settled. */
+  /** Returns the BFS level at which a property was violated or a witness was met. */
   depthOf({ row, after }: Settlement): number {
     return this.levelOf(row) + (after === null ? 0 : 1);
   }
@@ -64,25 +64,25 @@ export class FoundStates {
     return this.outside[lowerBound(this.outside, row)] === row;
   }
 
-  /** The columns of a row: a cell for each node, the environment and the history. */
+  /** Unpacks a state vector: one id per node, then the environment and the history variable. */
   columns(row: number): readonly number[] {
     return this.#expander.store.columns(row);
   }
 
-  /** The row of a state; -1 if it was not found. */
+  /** Returns the index of a state; -1 if the search has not visited it. */
   rowOf(columns: readonly number[]): number {
     const { symmetry } = this.#tables;
     return this.#expander.store.rowOf(symmetry === null ? columns : symmetry.canonical(columns));
   }
 
-  /** The row from which a row was first reached; -1 for initial states. */
+  /** Returns a state's parent in the BFS tree; -1 for initial states. */
   parentOf(row: number): number {
     return this.#expander.store.parents.of(row);
   }
 
   /**
-   * The edges of a state, in the fixed order of actions, without those that change nothing. A state
-   * outside the bounds has none. Valid until the next call; fastest when rows are read in sequence.
+   * Returns a state's outgoing edges in the fixed order of actions, omitting no-op actions. A state
+   * outside the bounds has none. Valid until the next call; fastest for sequential access.
    */
   edges(row: number): Edges {
     const kept = this.#kept[row];
@@ -92,8 +92,8 @@ export class FoundStates {
   }
 
   /**
-   * The edges of a row, as `edges` returns them. It reads all rows from `first` to `end` at once,
-   * so that those around the row can be asked next in any order.
+   * Like `edges`, but computes the edges of all states from `first` to `end` in one batch, so that
+   * neighbouring states can then be read in any order.
    */
   edgesAmong(row: number, first: number, end: number): Edges {
     const kept = this.#kept[row];
@@ -106,7 +106,7 @@ export class FoundStates {
     return this.#keep(row, this.#edgesRead.of(row, this.#readableTo));
   }
 
-  /** Only an expanded row has all its edges: where others lead may still be stored. */
+  /** Caches edges only for expanded states: the successors of others may still be stored later. */
   #keep(row: number, edges: Edges): Edges {
     const { to, flags, begin, end } = edges;
     if (row >= this.expanded || this.#numberKept + end - begin > MAX_KEPT) return edges;
@@ -115,7 +115,7 @@ export class FoundStates {
     return (this.#kept[row] = { ...kept, begin: 0, end: end - begin });
   }
 
-  /** Evaluates predicates on a row, as `View` does. */
+  /** Evaluates a view's predicates on a state; returns a bit mask of those that hold. */
   holding(view: View, row: number): number {
     return view.holding(this.#expander.store, row);
   }
@@ -127,8 +127,8 @@ export class FoundStates {
   }
 
   /**
-   * The end of the range that can be read ahead from a row. A row that was not expanded is read
-   * alone, since that may run rules.
+   * Returns the end of the read-ahead range for a state's edges. An unexpanded state is read alone,
+   * since that may run rules.
    */
   readonly #readableTo = (row: number): number =>
     Math.min(
@@ -137,8 +137,8 @@ export class FoundStates {
     );
 
   /**
-   * The path on which a row was first reached.
-   * @param after columns of a successor of the row, to end there.
+   * Returns the path to a state in the BFS tree.
+   * @param after a successor of the state, to append as the last step.
    */
   pathTo(row: number, after: readonly number[] | null = null): Path {
     const { store } = this.#expander;

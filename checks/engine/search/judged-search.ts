@@ -1,4 +1,4 @@
-/** A search that checks claims on every state it finds. */
+/** A breadth-first search that checks properties on every state it finds. */
 import type { Host } from "../../base/host/host.ts";
 import type { Observer } from "../memos/observer.ts";
 import { tablesOf } from "../states/tables.ts";
@@ -12,8 +12,8 @@ export class JudgedSearch extends Search {
   readonly judge: Judge;
 
   /**
-   * @param others observers besides the judge.
-   * @param isSymmetric whether states that differ in an exchange of nodes count as one.
+   * @param others observers besides the property monitor.
+   * @param isSymmetric whether to apply symmetry reduction.
    */
   constructor(
     instance: Instance,

@@ -1,6 +1,6 @@
-/** The levels of a breadth-first search, given as the first row of each. */
+/** Helpers for BFS levels, which are represented by the index of the first state of each. */
 
-/** The level of a row; the first level is 1. */
+/** Returns the BFS level of a state; the first level is 1. */
 export const levelOf = (levels: readonly number[], row: number): number => {
   let level = levels.length;
   while (level > 0 && levels[level - 1]! > row) level--;
@@ -8,9 +8,9 @@ export const levelOf = (levels: readonly number[], row: number): number => {
 };
 
 /**
- * The number of states within the bounds on each level; empty levels are omitted.
- * @param outside rows that violate the bounds, ascending.
- * @param size the number of rows in all.
+ * Counts the states within the scenario's bounds on each BFS level; omits empty levels.
+ * @param outside the states that violate the bounds, ascending.
+ * @param size the total number of states.
  */
 export const statesByLevel = (
   levels: readonly number[],
@@ -23,14 +23,14 @@ export const statesByLevel = (
     .filter((states) => states > 0);
 };
 
-/** The last row within the bounds; -1 if there is none. */
+/** Returns the index of the last state within the scenario's bounds; -1 if there is none. */
 export const lastInside = (outside: readonly number[], size: number): number => {
   let row = size - 1;
   for (let at = outside.length - 1; at >= 0 && outside[at] === row; at--) row--;
   return row;
 };
 
-/** Binary search: the index of the first number that is at least `least`, in an ascending list. */
+/** Binary search: the index of the first number that is at least `target`, in a sorted list. */
 export const lowerBound = (numbers: readonly number[], least: number): number => {
   let [from, to] = [0, numbers.length];
   while (from < to) {

@@ -1,4 +1,4 @@
-/** Limits of a search: those that the user sets, and a default for memory. */
+/** Resolves the limits of a search from the user's options, with a default for memory. */
 import type { Limits } from "./budget.ts";
 import type { Host } from "../../base/host/host.ts";
 import type { AskedLimits } from "../../results/report.ts";
@@ -19,7 +19,7 @@ export const limitsOf = (
   timeout: asked.timeout ?? Infinity,
 });
 
-/** The memory limit in MiB for each of several searches that run at once. */
+/** Returns the memory limit in MiB for each of several concurrent searches. */
 export const partOfMemory = (
   searches: number,
   { memory, freeMemory }: Pick<Host, "memory" | "freeMemory">,

@@ -1,6 +1,6 @@
 /**
- * Breadth-first search, level by level, within limits. It runs in slices of some milliseconds,
- * yields between them, and ends when an observer has seen enough.
+ * Breadth-first search, level by level, within limits. It runs in time slices of a few
+ * milliseconds, yields to the event loop between them, and stops early when an observer allows it.
  */
 import { Interrupted, InvalidModel, OutOfMemory, unlessInterrupted } from "../../base/errors.ts";
 import type { Host } from "../../base/host/host.ts";
@@ -20,9 +20,9 @@ export type Watching = Pick<CheckOptions, "onProgress" | "signal" | "goOn">;
 
 type Yield = () => Promise<void>;
 
-/** Cost of a rule call for pacing, in turn drafts. */
+/** The work charged for a rule call between limit checks, relative to one partial turn result. */
 const RULE_COST = 1 << 6;
-/** Rows to reserve memory for: the most that can arrive between two memory checks. */
+/** The number of states to reserve memory for: the maximum added between two memory checks. */
 const ROWS_AHEAD = LOOKS_APART * BATCH;
 
 export class Search {
@@ -55,7 +55,7 @@ export class Search {
     return this.found.size - this.found.outside.length;
   }
 
-  /** Whether the search started from the end of a trace. */
+  /** Whether the search started from the last state of a trace instead of the initial states. */
   get goesOn(): boolean {
     return this.found.starts.some(({ past }) => past.length > 0);
   }
@@ -77,7 +77,7 @@ export class Search {
   }
 
   /**
-   * Searches until all states are explored, a level has a violation, or a limit is reached.
+   * Searches until all states are explored, a BFS level has a violation, or a limit is reached.
    * @param from replaces the initial states.
    */
   async run(watching: Watching, from?: Start): Promise<void> {
@@ -89,18 +89,18 @@ export class Search {
     });
   }
 
-  /** Expands one more level after a violation has ended the search; false if nothing is left. */
+  /** Expands one more BFS level after a violation has ended the search; false if none is left. */
   async deepen(watching: Watching): Promise<boolean> {
     if (!this.#canContinue) return false;
-    // Readers may have interned ids that no stored row contains yet.
+    // Code that read the state graph may have interned ids that need wider columns.
     this.#withinMemory(() => this.#expander.widen());
     await this.#work(watching, (yieldNow) => this.#expandLevel(yieldNow));
     return true;
   }
 
   /**
-   * Runs a part of the search with limits and yields in place. Afterwards it reruns a sample of all
-   * memoised calls, to find rules that are not deterministic.
+   * Runs a phase of the search with limit checks and yielding installed. Afterwards it reruns a
+   * sample of the memoised calls, to detect nondeterministic rules.
    */
   async #work(
     { onProgress, signal }: Watching,
@@ -118,7 +118,7 @@ export class Search {
     await body(yieldNow);
     turns.reader.onWork = () => {};
     steps.onRun = () => {};
-    // A violation that was found before a budget of states or depth ran out is reported, too.
+    // Verify after a state or depth limit too, since a violation found before it is reported.
     if (this.stopped === null || this.stopped === "states" || this.stopped === "depth") {
       for (const memo of [steps, joint, history]) memo.rerunSample();
       obsolete.verify(this.tables.symmetry?.generators ?? []);
@@ -162,8 +162,8 @@ export class Search {
   }
 
   /**
-   * Whether work after the search, such as minimising a counterexample, has to end. Call it often:
-   * it also yields.
+   * Whether post-processing, such as minimising a counterexample, must stop at a limit. Call it
+   * often: it also yields to the event loop.
    */
   async isOver({ signal, onProgress }: Watching): Promise<boolean> {
     if (!this.#pacer.isDue) return false;
@@ -174,7 +174,7 @@ export class Search {
     return signal?.aborted === true || this.isSpent();
   }
 
-  /** Does work after the search. Null if a limit ends it: then the search counts as stopped. */
+  /** Runs post-processing. If a limit aborts it, returns null and marks the search as stopped. */
   async finish<T>(
     watching: Watching,
     work: (isOver: () => Promise<boolean>) => Promise<T>,
@@ -186,7 +186,7 @@ export class Search {
     return done;
   }
 
-  /** Whether time or memory has run out, checked at once. */
+  /** Whether time or memory has run out, measured now instead of at the next periodic check. */
   isSpent = (): boolean => this.#pacer.runOut(true) !== null;
 
   /** Runs work, and treats a failed allocation as reaching the memory limit. */
@@ -204,8 +204,8 @@ export class Search {
   }
 
   /**
-   * Expands rows for one time slice, skipping those outside the scenario's bounds. At least one
-   * stretch of rows is begun, however short the slice, so that the search always progresses.
+   * Expands states for one time slice, skipping those outside the scenario's bounds. At least one
+   * range of states is started, however short the slice, so that the search always progresses.
    */
   #expandSlice(to: number): void {
     const { outside } = this.found;
@@ -225,7 +225,7 @@ export class Search {
   }
 
   /**
-   * Whether a limit is reached. Called inside a row too, since a row may have very many successors.
+   * Whether a limit is reached. Also polled within a state, which may have very many successors.
    */
   #isExhausted(): boolean {
     this.stopped ??= this.#pacer.runOut();
@@ -233,7 +233,7 @@ export class Search {
   }
 
   /**
-   * Makes the rows below `to` the last: they are expanded and judged, but nothing more is stored.
+   * Applies the depth limit: states below `to` are expanded and checked, but no more are stored.
    */
   #closeFrontier(to: number): void {
     this.#expander.limit = to;
@@ -267,7 +267,9 @@ export class Search {
       this.#endedBy(error);
     }
     if (found.size === 0 && this.stopped === null)
-      throw new InvalidModel("there is no way in which all nodes may start", { rule: "initially" });
+      throw new InvalidModel("no combination of initial states satisfies it", {
+        rule: "initially",
+      });
     this.found.starts = inOrder(found.values());
   }
 }

@@ -11,16 +11,16 @@ import { toJson } from "../../model/schema/to-json.ts";
 export interface ActionMultiset {
   readonly number: number;
   readonly faults: number;
-  /** Nodes that act, receive or fail. */
+  /** The number of distinct nodes that act, receive or fail. */
   readonly nodes: number;
-  /** Distinct values in the payloads of events, without ids of nodes. */
+  /** The number of distinct values in event payloads, excluding node ids. */
   readonly values: number;
 }
 
 interface Member {
   readonly number: number;
   readonly action: Action;
-  /** The acting node and partners of a joint step; none for faults of links. */
+  /** The acting node, plus its partners in a joint step; empty for link faults. */
   readonly nodes: readonly number[];
   readonly values: readonly string[];
 }
@@ -29,18 +29,18 @@ export class ActionMultisets {
   readonly empty: ActionMultiset = { number: 0, faults: 0, nodes: 0, values: 0 };
   readonly #tables: Tables;
   readonly #members = new Map<string, Member>();
-  /** A cache of `#members` by identity, since many paths share the action object of an edge. */
+  /** A cache keyed by action identity, since many paths share the action object of an edge. */
   readonly #ofActions = new Map<Action, Member>();
   readonly #contents: (readonly Member[])[] = [[]];
   readonly #known = new Map<string, ActionMultiset>();
-  /** For each multiset, its successors by the number of the added member. */
+  /** Memo of insertions: (multiset id, added action id) -> resulting multiset. */
   readonly #grown: Map<number, ActionMultiset>[] = [];
 
   constructor(tables: Tables) {
     this.#tables = tables;
   }
 
-  /** The multiset with one more action. */
+  /** Returns the interned multiset with one action added. */
   with({ number }: ActionMultiset, action: Action): ActionMultiset {
     const member = this.#ofActions.get(action) ?? this.#memberOf(action);
     this.#ofActions.set(action, member);

@@ -1,6 +1,6 @@
 /**
- * Finds the least of all shortest counterexamples: the one with the fewest faults, then nodes, then
- * values, then switches between nodes; then the first in the order of actions.
+ * Finds the minimal counterexample among the shortest ones: by number of faults, then of nodes, of
+ * distinct values, and of context switches between nodes; ties follow the order of actions.
  */
 import { pathFrom, type Path } from "../states/path.ts";
 import type { Start } from "../states/starts.ts";
@@ -12,11 +12,10 @@ import { MAX_COMPARED, shortestGraph, type IsOver } from "./shortest-graph.ts";
 import { unfolded } from "./unfolded.ts";
 
 /**
- * Paths that settle the claim, in rising order of length and then of cost. Of several paths with
- * the same actions and the same last state, only the least is yielded. Yields nothing if the search
- * has more than `MAX_COMPARED` transitions, or goes on from a trace and counts symmetric states as
- * one.
- * @param depth the last level to look at.
+ * Yields the paths that violate the property (or meet the witness), by length and then cost. Among
+ * paths with the same actions and last state, only the cheapest is yielded. Yields nothing if the
+ * search has over `MAX_COMPARED` transitions, or continues a trace under symmetry reduction.
+ * @param depth the last BFS level to consider.
  * @throws Interrupted if `isOver` returns true.
  */
 export async function* leastPaths(
@@ -35,7 +34,7 @@ export async function* leastPaths(
   const shown = new Set<string>();
   for await (const alike of settlingPaths(search.tables, graph, isOver))
     for (const partial of alike) {
-      // Paths with equal actions may differ in their last node. The first has the fewest switches.
+      // Among reorderings of the same actions, keep the first: it has the fewest context switches.
       const name = `${partial.row} ${partial.actions.number}`;
       if (shown.has(name)) continue;
       shown.add(name);

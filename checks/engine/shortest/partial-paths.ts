@@ -1,7 +1,7 @@
 /**
- * Extends paths through the graph of shortest paths, level by level. Of all orders of the same
- * actions that lead to the same state, one is kept for each last node: the one with the fewest
- * switches between nodes, and of these the first in the order of actions.
+ * Dynamic programming over the DAG of shortest paths, level by level. Among reorderings of the same
+ * actions that reach the same state, one is kept per last acting node: that with the fewest context
+ * switches between nodes, with ties following the order of actions.
  */
 import { Interrupted } from "../../base/errors.ts";
 import { groupedBy } from "../../base/grouped.ts";
@@ -9,26 +9,27 @@ import type { Tables } from "../states/tables.ts";
 import { ActionMultisets, type ActionMultiset } from "./action-multisets.ts";
 import { SETTLED_BY_STEP, type Edge, type IsOver, type ShortestGraph } from "./shortest-graph.ts";
 
-/** A path from an initial state, as a linked list that shares its beginning with others. */
+/** A path from an initial state, as a linked list that shares its prefix with other paths. */
 export interface PartialPath {
   readonly row: number;
   readonly actions: ActionMultiset;
-  /** The node of the last action; -1 for the network, and before the first action. */
+  /** The node that took the last action; -1 for a network action or an empty path. */
   readonly node: number;
   readonly switches: number;
-  /** The position in its level, in the order of actions. */
+  /** The lexicographic rank of the path among those of the same length. */
   rank: number;
   readonly from: PartialPath | null;
   readonly edge: Edge | null;
 }
 
-/** Paths that are extended between two calls of `isOver`. */
+/** The number of paths extended between two limit checks. */
 const PATHS_BETWEEN_PAUSES = 64;
-/** The most multisets on one level; but each state keeps its least one, however many there are. */
+/** The beam width: action multisets kept per level. Each state still keeps at least one. */
 const MAX_KEPT = 50_000;
 
 /**
- * Paths that settle the claim: one or two lists for each level, each in rising order of cost.
+ * Yields the paths that violate the property (or meet the witness): up to two lists per BFS level,
+ * each sorted by cost.
  * @throws Interrupted if `isOver` returns true.
  */
 export async function* settlingPaths(
@@ -55,29 +56,29 @@ export async function* settlingPaths(
   }
 }
 
-/** Compares by faults, then nodes, values, switches, and the order of actions. */
+/** Compares paths by number of faults, nodes, values and context switches, then by action order. */
 const compareCosts = (a: PartialPath, b: PartialPath): number =>
   compareMultisets(a.actions, b.actions) || a.switches - b.switches || a.rank - b.rank;
 
 const compareMultisets = (a: ActionMultiset, b: ActionMultiset): number =>
   a.faults - b.faults || a.nodes - b.nodes || a.values - b.values;
 
-/** Extends the paths of one level by one action, and keeps the best. */
+/** Extends the paths of one BFS level by one action, and keeps the cheapest. */
 const extended = async (
   multisets: ActionMultisets,
   here: readonly PartialPath[],
   rows: ShortestGraph["levels"][number],
   isOver: IsOver,
 ): Promise<readonly PartialPath[]> => {
-  // Keyed by the state reached, then by the multiset of actions, then by the last node.
+  // The best paths, keyed by the state reached, the multiset of actions, and the last acting node.
   const places = new Map<string | number, Map<number, Map<number, PartialPath>>>();
   for (const [at, from] of here.entries()) {
     if (at % PATHS_BETWEEN_PAUSES === 0 && (await isOver()))
-      throw new Interrupted("finding the least");
+      throw new Interrupted("minimising a counterexample");
     for (const edge of rows.get(from.row) ?? []) {
       const partial = afterEdge(multisets, from, edge);
       const { row, actions, node } = partial;
-      // The state after a settling step has no row: the last state and the action identify it.
+      // A violating transition's target has no index, so key it by its source state and action.
       const place = row === SETTLED_BY_STEP ? `${from.row}/${edge.number}` : row;
       const best = inside(inside(places, place), actions.number);
       const known = best.get(node);
@@ -115,7 +116,7 @@ const afterEdge = (multisets: ActionMultisets, from: PartialPath, edge: Edge): P
 const compareOrders = (a: PartialPath, b: PartialPath): number =>
   a.switches - b.switches || comparePaths(a, b);
 
-/** Compares the action numbers of two paths lexicographically, by the rank of their beginnings. */
+/** Compares two paths lexicographically by action index, using the ranks of their prefixes. */
 const comparePaths = (a: PartialPath, b: PartialPath): number =>
   (a.from?.rank ?? 0) - (b.from?.rank ?? 0) || (a.edge?.number ?? 0) - (b.edge?.number ?? 0);
 
@@ -125,7 +126,9 @@ const ranked = (some: readonly PartialPath[]): readonly PartialPath[] => {
   return inOrder;
 };
 
-/** Limits a level to `MAX_KEPT` multisets: each state keeps its least ones, in equal shares. */
+/**
+ * Prunes a level to `MAX_KEPT` action multisets: each state keeps an equal share, cheapest first.
+ */
 const pruned = (some: readonly PartialPath[]): readonly PartialPath[] => {
   const rows = groupedBy(some, ({ row }) => String(row));
   const most = Math.max(1, Math.floor(MAX_KEPT / rows.size));

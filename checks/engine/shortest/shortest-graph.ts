@@ -1,7 +1,7 @@
 /**
- * The subgraph of all shortest paths that settle a claim. It is built backwards, from the last
- * level: a state belongs to it if it settles the claim, or has a transition to a state of the next
- * level that belongs to it.
+ * The DAG of all shortest paths that violate a property or meet a witness. It is built backwards
+ * from the last BFS level: a state belongs to it if it is such a target, or has a transition to a
+ * member on the next level.
  */
 import { Interrupted } from "../../base/errors.ts";
 import type { Action } from "../../semantics/actions.ts";
@@ -11,33 +11,33 @@ import type { FoundStates } from "../search/found.ts";
 import type { Search } from "../search/search.ts";
 import type { ClaimChecker } from "../evaluation/claim-checker.ts";
 
-/** The most transitions of a search for which this subgraph is built. */
+/** Counterexamples are minimised only if the search generated at most this many transitions. */
 export const MAX_COMPARED = 500_000;
 
-/** Rows between two calls of `isOver`. */
+/** The number of states between two limit checks. */
 export const ROWS_BETWEEN_PAUSES = 64;
 
-/** The target row of a transition that itself settles the claim. */
+/** Sentinel for the target state of a transition that violates an action property. */
 export const SETTLED_BY_STEP = -1;
 
 export interface Edge {
   readonly action: Action;
-  /** The position among all enabled actions. */
+  /** The action's index among the enabled actions of its source state. */
   readonly number: number;
   readonly to: number;
 }
 
 export interface ShortestGraph {
-  /** Rows and their edges, by level from the first. Rows that settle the claim have no edges. */
+  /** The states and their edges, by BFS level. Violating or witness states have no edges. */
   readonly levels: readonly ReadonlyMap<number, readonly Edge[]>[];
 }
 
-/** Returns true once a limit is reached. Called often. */
+/** Polled often; returns true once a time or memory limit is reached. */
 export type IsOver = () => Promise<boolean>;
 
 /**
- * Builds the subgraph of shortest paths.
- * @param depth the last level on which the claim may be settled. Initial states are on level 1.
+ * Builds the DAG of shortest paths to a violation or witness.
+ * @param depth the last BFS level to consider. Initial states are on level 1.
  * @throws Interrupted if `isOver` returns true.
  */
 export const shortestGraph = async (
@@ -48,7 +48,7 @@ export const shortestGraph = async (
 ): Promise<ShortestGraph> => {
   const levels: Map<number, readonly Edge[]>[] = [];
   let next: ReadonlyMap<number, readonly Edge[]> = new Map();
-  // A claim about transitions is settled on the way to the last level.
+  // An action property is violated by a transition into the last level, so start one level earlier.
   for (let level = depth - (checker.isOfSteps ? 1 : 0); level >= 1; level--) {
     const onPaths = new Map<number, readonly Edge[]>();
     for (const row of rowsOf(search.found, level)) {
@@ -68,7 +68,7 @@ function* rowsOf({ levels, size }: FoundStates, level: number): Generator<number
   for (let row = levels[level - 1] ?? size; row < end; row++) yield row;
 }
 
-/** The edges of a row within the subgraph; null if the row does not belong to it. */
+/** Returns a state's edges within the shortest-path DAG; null if the state is not in it. */
 const edgesOf = (
   { found, tables }: Search,
   checker: ClaimChecker,

@@ -1,7 +1,6 @@
 /**
- * The shortest paths of a search that counts symmetric states as one. Its own graph says which
- * classes of states lie on them, so that only members of these are visited, and not all that a
- * search without symmetry would find.
+ * Unfolds the shortest-path DAG of a symmetry-reduced search into concrete states. Only members of
+ * the orbits on shortest paths are visited, far fewer than an unreduced search would find.
  */
 import { Interrupted } from "../../base/errors.ts";
 import { successors, type Successor } from "../states/path.ts";
@@ -16,25 +15,25 @@ import {
   type ShortestGraph,
 } from "./shortest-graph.ts";
 
-/** The most transitions to look at: each takes as long as many that the search has found. */
+/** The maximum number of transitions to unfold; each costs far more than one in the search. */
 const MAX_UNFOLDED = 100_000;
 
-/** A state on a shortest path. */
+/** A concrete state on a shortest path. */
 interface Member {
-  /** Stands for the row that it has in a search without symmetry. */
+  /** A fresh index, which stands in for the state's index in an unreduced search. */
   readonly row: number;
   readonly columns: readonly number[];
-  /** The row of its class. */
+  /** The index of the state's orbit representative in the reduced search. */
   readonly ofClass: number;
 }
 
 interface Unfolded extends ShortestGraph {
-  /** The initial states, by row. */
+  /** The concrete initial states, by state index. */
   readonly starts: readonly Start[];
 }
 
 /**
- * Replaces the classes in a graph of shortest paths by their members. Null if these have more than
+ * Replaces the orbits in a shortest-path DAG by their members. Returns null if these have more than
  * `MAX_UNFOLDED` transitions.
  * @throws Interrupted if `isOver` returns true.
  */

@@ -1,11 +1,13 @@
-/** Whether a state is a deadlock: no action is enabled, except those that a run may end without. */
+/**
+ * Deadlock detection: no action is enabled, except faults, lossy deliveries and traitors' steps.
+ */
 import { isOptional, kindOf, subjectOf } from "../../semantics/actions.ts";
 import { isEnabled } from "./enabled.ts";
 import { entriesOf } from "../store/entries.ts";
 import { traitorsAct } from "./quiescence.ts";
 import type { Tables } from "./tables.ts";
 
-/** @param columns of the state: a cell for each node, the environment and the history. */
+/** @param columns the state vector: one id per node, the environment and the history variable. */
 export const isStuck = (tables: Tables, columns: readonly number[]): boolean => {
   const { lists, envelopes } = tables;
   const isOfTraitor = traitorsAct(tables, columns);
@@ -19,7 +21,7 @@ export const isStuck = (tables: Tables, columns: readonly number[]): boolean => 
     const { words } = lists.pool;
     for (const entry of entriesOf(words, start))
       if (isLasting(entry.action) && isEnabled(tables, columns, entry)) return false;
-    // Actions without an effect have no entry, but they are enabled too.
+    // No-op actions are stored after the list's entries, and count as enabled too.
     for (let at = words[start + 1]!; at < words[start + 3]!; at += 2)
       if (words[at]! >= 0 && isLasting(words[at]!)) return false;
   }

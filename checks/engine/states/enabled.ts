@@ -1,4 +1,4 @@
-/** Whether an action that a cell's list contains is enabled in a global state. */
+/** Whether an action from a memoised transition list is enabled in a given global state. */
 import { subjectOf } from "../../semantics/actions.ts";
 import type { ReadEntry } from "../store/entries.ts";
 import type { Tables } from "./tables.ts";

@@ -1,8 +1,8 @@
 /**
- * Verifies that the rules of a symmetric search commute with permutations of its nodes. Each new
- * input of a memo is run again under generators of the group. These runs are new inputs in turn, so
- * every memo is closed under the group, and the check is exact. It calls rules as often as a plain
- * search would, which for joint steps of five nodes can be ten times the cost of the search.
+ * Verifies symmetry reduction: rules must commute with permutations of the nodes. Each new memo
+ * input is rerun under the generators of the group. These runs are new inputs in turn, so every
+ * memo is closed under the group, and the check is exact. It calls rules as often as an unreduced
+ * search would, which for joint steps of five nodes can cost ten times as much as the search.
  */
 import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
 import type { JointStep } from "../../model/joint-steps.ts";
@@ -24,26 +24,26 @@ type Sources = ImageSources & {
   readonly lists: { readonly votes: CountedVotes };
 };
 
-/** A new input of a memo. */
+/** A newly memoised call whose symmetry has yet to be verified. */
 interface Pending {
-  /** The function of the model that was called. */
+  /** Returns the name of the model function that was called, for error messages. */
   readonly name: () => string;
-  /** Whether the permuted input gives the permuted result. */
+  /** Whether the call commutes with a permutation: permuted input gives the permuted result. */
   readonly commutes: (generator: GroupGenerator) => boolean;
 }
 
-/** The inputs that are verified exactly. Of later ones it is each 16th, without its orbit. */
+/** Symmetry is verified exactly for this many inputs; later for every 16th, without its orbit. */
 const MAX_EXACT = 2 ** 21;
 const SAMPLED_EACH = 2 ** 4;
 
-/** The extent of the check. */
+/** Whether the symmetry of rules is verified on all inputs or on a sample. */
 export interface Equivariance {
-  /** Set to verify all inputs, however many. */
+  /** Set to verify symmetry on all inputs, however many there are. */
   isExhaustive: boolean;
   isSampled: boolean;
 }
 
-/** From now on the memos throw `NotReducible` for a function that tells symmetric nodes apart. */
+/** Hooks the memos, to throw `NotReducible` for a function that distinguishes symmetric nodes. */
 export const verifyEquivariance = (sources: Sources, images: readonly Images[]): Equivariance => {
   const { instance, steps, joint, history } = sources;
   const generators = images.map((one) => new GroupGenerator(sources, one));
@@ -99,7 +99,7 @@ export const verifyEquivariance = (sources: Sources, images: readonly Images[]):
   return extent;
 };
 
-/** A function that fails only on the permuted input does not commute either. */
+/** A function that throws only on the permuted input does not commute with the permutation. */
 const commutesWith = ({ commutes }: Pending, generator: GroupGenerator): boolean => {
   try {
     return commutes(generator);
@@ -109,13 +109,13 @@ const commutesWith = ({ commutes }: Pending, generator: GroupGenerator): boolean
   }
 };
 
-/** Runs the memoised functions of a model on inputs under one permutation. */
+/** Runs the memoised functions of a model on the images of inputs under one permutation. */
 class GroupGenerator {
   readonly images: Images;
   readonly #sources: Sources;
-  /** For each node and input, the inputs of the node's image that may correspond to it. */
+  /** For each node and each of its timers, requests and restarts: the candidates for its image. */
   readonly #inputs: readonly (readonly (readonly number[])[])[];
-  /** The number of the image of each joint step; -1 if it has none. */
+  /** The index of each joint step's image under the permutation; -1 if it has none. */
   readonly #joint: ReadonlyMap<JointStep, number>;
 
   constructor(sources: Sources, images: Images) {
@@ -151,7 +151,7 @@ class GroupGenerator {
     );
   }
 
-  /** The step on the permuted input, or `NONE`; null if it is not the image of the input's step. */
+  /** Returns the step (or `NONE`) on the permuted input; null if the rule does not commute. */
   step(node: number, local: number, event: number): number | null {
     const { steps } = this.#sources;
     const step = steps.step(node, local, event);
@@ -168,7 +168,7 @@ class GroupGenerator {
     return candidates.find(isImage) ?? null;
   }
 
-  /** Votes are counted in the order of their senders, which a permutation changes. */
+  /** Whether vote counting commutes with the permutation, which reorders the votes' senders. */
   keepsCounts(
     node: Node,
     local: number,

@@ -1,4 +1,4 @@
-/** The images of all ids of a search under one permutation of its nodes. */
+/** Applies one permutation of the nodes to interned states, inboxes and messages, memoised. */
 import type { Instance } from "../../model/instance.ts";
 import { type Permutation, imagesOfSets, movedLink } from "../../model/permutations.ts";
 import { enter, type Inbox } from "../../semantics/network/inbox.ts";
@@ -24,12 +24,12 @@ export interface ImageSources {
 export class Images {
   readonly #sources: ImageSources;
   readonly permutation: Permutation;
-  /** For each node: inbox -> its image, and local state -> its image. */
+  /** Memos for each node: inbox -> permuted inbox, and local state -> permuted local state. */
   readonly #inboxes: readonly Map<number, number>[];
   readonly #locals: readonly Map<number, number>[];
   readonly #envelopes = new Map<number, number>();
   readonly #histories = new Map<number, number>();
-  /** For each coalition, the number of its image. */
+  /** For each set of traitors, the index of its image under the permutation. */
   readonly #coalitions: readonly number[];
   #historyShape: Shape | null = null;
 
@@ -42,7 +42,7 @@ export class Images {
     this.#coalitions = imagesOfSets(sources.coalitions, permutation);
   }
 
-  /** The image of an id of a column, interned where the permutation moves it. */
+  /** Permutes the value of one state column, and interns it in the column that it maps to. */
   of(column: number, id: number): number {
     const { cells, environment, history } = this.#sources;
     if (column === cells.length) {

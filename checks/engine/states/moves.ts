@@ -1,6 +1,6 @@
 /**
- * Lists what can happen in a state, with its cost: the number of lies, then the number of events at
- * loyal nodes. Only tables that keep a shadow of each traitor count lies; see `countingTables`.
+ * Lists the transitions of a state with their costs: the number of lies, then the number of events
+ * at loyal nodes. Lies are counted only with the tables from `countingTables`.
  */
 import type { Action } from "../../semantics/actions.ts";
 import { afterTurn, successors, type NumberedAction } from "./path.ts";
@@ -12,11 +12,11 @@ export interface Move extends NumberedAction {
   readonly events: number;
 }
 
-/** All moves in a state, in the fixed order of actions. */
+/** Returns all transitions of a state with their costs, in the fixed order of actions. */
 export const movesIn = (tables: Tables, columns: readonly number[]): readonly Move[] =>
   tables.instance.inRounds ? turnsIn(tables, columns) : actionsIn(tables, columns);
 
-/** Each possible turn of the node whose turn it is. */
+/** In synchronous rounds: returns each possible turn of the node that holds the turn token. */
 const turnsIn = (tables: Tables, columns: readonly number[]): readonly Move[] =>
   tables.instance.nodes.flatMap((node) =>
     tables.turns.of(node, columns[node.index]!).map((turn, number) => ({
@@ -37,7 +37,7 @@ const actionsIn = (tables: Tables, columns: readonly number[]): readonly Move[] 
     number,
     columns: after,
     lies: action.said === "lie" ? 1 : 0,
-    // No rule sees what is discarded, and no trace shows it of a traitor.
+    // A discarded message of a traitor costs no event: it reaches no rule, and traces omit it.
     events: traitors.has(action.node) || isUnread(action) ? 0 : 1,
   }));
 };

@@ -1,4 +1,4 @@
-/** Replays paths of a search. Nothing else has to choose between actions and rounds. */
+/** Replays a search's paths as traces, for both asynchronous and synchronous-round models. */
 import { pathText, type Path } from "./path.ts";
 import type { Tables } from "./tables.ts";
 import { readsHistory, type Claim } from "../../model/properties/claims.ts";
@@ -10,12 +10,13 @@ import { withFewestLies, withoutShadows } from "./shadows.ts";
 import { strategyOf } from "./strategies.ts";
 
 /**
- * @param tables the tables that the paths refer to.
- * @param claims all that are judged: some may read the history.
+ * @param tables the intern tables that the paths refer to.
+ * @param properties all checked properties, since any of them may read the history variable.
  */
 export const replayerOf = (tables: Tables, claims: readonly Claim[]): Replayer<Path> => {
   const { instance, envelopes, turns } = tables;
-  // Typed paths number actions as counting tables do, if there are any.
+  // With traitors or rounds, the action indices of `replay --path` refer to the lie-counting
+  // tables.
   const hasNumbers =
     withoutIn(instance).without === undefined &&
     (turns.counting || (!instance.inRounds && instance.traitors === 0));

@@ -7,23 +7,23 @@ import type { TurnOutcome } from "../rounds/turns.ts";
 import type { JointEffect } from "../memos/joint-memo.ts";
 
 export interface Path extends Pick<Start, "outcomes" | "columns" | "traitors"> {
-  /** Index of the initial state. */
+  /** The index of the path's initial state. */
   readonly initial: number;
   readonly actions: readonly Action[];
   /**
-   * The index of each action among all that are enabled there. Null for a path that continues a
-   * trace, whose actions have no indices.
+   * The index of each action among those enabled in its source state. Null for a path that
+   * continues a trace, whose actions have no indices.
    */
   readonly numbers: readonly number[] | null;
 }
 
-/** An action, and its index among all that are enabled. */
+/** An action, and its index among the enabled actions of its source state. */
 export interface NumberedAction {
   readonly action: Action;
   readonly number: number;
 }
 
-/** @param initial index of the start. */
+/** @param initial the index of the initial state. */
 export const pathFrom = (
   { outcomes, columns, traitors, past }: Start,
   initial: number,
@@ -37,14 +37,14 @@ export const pathFrom = (
   numbers: past.length > 0 ? null : taken.map(({ number }) => number),
 });
 
-/** A path that goes on with more actions. */
+/** Returns a path extended by more actions. */
 export const continued = (path: Path, taken: readonly NumberedAction[]): Path => ({
   ...path,
   actions: [...path.actions, ...taken.map(({ action }) => action)],
   numbers: path.numbers && [...path.numbers, ...taken.map(({ number }) => number)],
 });
 
-/** The columns after a node's turn, with its sends delivered to the inboxes. */
+/** Returns the state after a node's turn in a round, with its sends added to the inboxes. */
 export const afterTurn = (
   { envelopes, sending }: Tables,
   columns: readonly number[],
@@ -59,19 +59,19 @@ export const afterTurn = (
   return next;
 };
 
-/** A path as users type it, such as `0.2.1`; null if its actions have no indices. */
+/** Formats a path for `replay --path`, such as `0.2.1`; null if its actions have no indices. */
 export const pathText = ({ initial, numbers }: Pick<Path, "initial" | "numbers">): string | null =>
   numbers === null ? null : [initial, ...numbers].join(".");
 
-/** An enabled action, and the columns of the state after it. */
+/** An enabled action, and the state vector after it. */
 export interface Successor {
   readonly action: Action;
   readonly columns: readonly number[];
 }
 
 /**
- * All successors of a state, in the fixed order of actions. Like the inner loop, but on unpacked
- * columns, and slower.
+ * Yields all successors of a state, in the fixed order of actions. Equivalent to the search's inner
+ * loop, but on unpacked state vectors, and slower.
  */
 export function* successors(
   tables: Tables,
@@ -91,13 +91,11 @@ export function* successors(
   }
 }
 
-/**
- * Joint steps are listed with the environment, but are reported at the node that initiates them.
- */
+/** Attributes a joint step, which the environment's transition list holds, to its initiator. */
 const ownedBy = ({ instance }: Tables, action: Action): Action =>
   action.kind === "joint" ? { ...action, node: instance.joint[action.subject]!.node } : action;
 
-/** The columns after an entry's action; null if its gate is shut or its joint step not enabled. */
+/** Returns the state vector after an action; null if the action is not enabled. */
 export const afterEntry = (
   tables: Tables,
   from: readonly number[],
@@ -117,7 +115,7 @@ export const afterEntry = (
   return columns;
 };
 
-/** The envelopes that the action of an entry sends in a state. */
+/** Returns the messages that an action sends in a state. */
 export const sendsOf = (
   tables: Tables,
   from: readonly number[],
@@ -127,7 +125,7 @@ export const sendsOf = (
     ? (jointEffectIn(tables, from, subjectOf(action))?.sends ?? [])
     : sends.map(({ envelope }) => envelope);
 
-/** The effect of a joint step in a state, whatever its gate; null if its nodes cannot take it. */
+/** Returns a joint step's effect, ignoring budgets and links; null if its nodes cannot take it. */
 export const jointEffectIn = (
   { cells, joint }: Tables,
   columns: readonly number[],
@@ -138,7 +136,7 @@ export const jointEffectIn = (
     Int32Array.from(cells, (_, node) => joint.localOf(node, columns[node]!)),
   );
 
-/** Applies a joint step to the columns; false if it is not enabled. */
+/** Applies a joint step to a state vector in place; returns false if it is not enabled. */
 const join = (tables: Tables, columns: number[], number: number): boolean => {
   const { cells, envelopes, environment, sending, history, learning } = tables;
   const effect = jointEffectIn(tables, columns, number);

@@ -1,4 +1,4 @@
-/** Quiescence: no action changes the state, except those that a run may end without. */
+/** Quiescence: no action changes the state, except faults, lossy deliveries and traitors' steps. */
 import { isLeftToChance, type Action, type Kind } from "../../semantics/actions.ts";
 import { sendsOf, successors, type Successor } from "./path.ts";
 import { traitorsOf, type Tables } from "./tables.ts";
@@ -21,7 +21,7 @@ export const isAtRest = (
   );
 };
 
-/** Whether a state that `isAtRest` would not be if lost messages left the network. */
+/** Whether a state is quiescent only because lost messages stay in flight, masking a resend. */
 export const isRetransmitting = (tables: Tables, from: readonly number[]): boolean =>
   tables.envelopes.isLossy &&
   retransmits(
@@ -32,14 +32,16 @@ export const isRetransmitting = (tables: Tables, from: readonly number[]): boole
     })),
   );
 
-/** Whether a run may end in a state. In rounds it ends when nobody has a turn any more. */
+/** Whether a run may end in a state: it is quiescent or, in rounds, no node has a turn left. */
 export const mayEndIn = (
   tables: Sources & Pick<Tables, "instance">,
   columns: readonly number[],
   next: readonly Successor[],
 ): boolean => (tables.instance.inRounds ? next.length === 0 : isAtRest(tables, columns, next));
 
-/** Tells actions of traitors' shadows, and what becomes of their messages, from all others. */
+/**
+ * Returns a predicate for traitors' own steps, and for deliveries or discards of their messages.
+ */
 export const traitorsAct = (
   tables: Sources,
   columns: readonly number[],

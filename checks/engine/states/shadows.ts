@@ -1,7 +1,7 @@
 /**
- * Decides which messages of traitors on a given path are lies. A search that does not count lies
- * takes all of them for lies. Here the path is run again beside the shadows of its traitors, loyal
- * nodes in their place, whose steps are chosen so that they send as many of them as possible.
+ * Determines which messages of traitors on a path are lies; the main search treats all as lies. The
+ * path is rerun alongside a shadow of each traitor (a loyal node in its place), scheduled to send
+ * as many of those messages as possible.
  */
 import { InvalidModel } from "../../base/errors.ts";
 import { groupedBy } from "../../base/grouped.ts";
@@ -14,26 +14,27 @@ import { toJson } from "../../model/schema/to-json.ts";
 import { movesIn, type Move } from "./moves.ts";
 
 /**
- * The most states that steps of shadows are followed to, before a message of a traitor and before
- * any other action. Shadows have no limits, so their states may be infinite.
+ * The maximum number of states explored by steps of shadows (traitors' loyal copies): before a
+ * traitor's message, and before any other action. Shadows have no action limits, so their state
+ * space may be infinite.
  */
 const MAX_BEFORE_MESSAGE = 500;
 const MAX_BEFORE_OTHERS = 50;
 
-/** A prefix of the path with steps of shadows in it, and the state after it. */
+/** A path prefix interleaved with steps of traitors' loyal shadows, and the state after it. */
 interface Prefix {
   readonly path: Path;
   readonly columns: readonly number[];
 }
 
 /**
- * Returns the run with as few lies as were found, as a path of counting tables; null if none was.
- * A lie may be replaced by a true message with the same effect.
+ * Reruns a path with the lie-counting tables, and returns the variant with the fewest lies found,
+ * or null. A lie may be replaced by a truthful message with the same effect.
  */
 export const withShadows = (tables: Tables, path: Path): Path | null =>
   new Shadows(countingTables(tables), path.traitors).along(path);
 
-/** Returns the path of `withShadows` if that has fewer lies, and otherwise the path itself. */
+/** Returns an equivalent path with fewer lies if one is found; otherwise the path itself. */
 export const withFewestLies = (tables: Tables, path: Path): Path => {
   if (liesIn(path) === 0) return path;
   const shadowed = withShadows(tables, path);
@@ -43,7 +44,7 @@ export const withFewestLies = (tables: Tables, path: Path): Path => {
 export const liesIn = ({ actions }: Path): number =>
   actions.filter(({ said }) => said === "lie").length;
 
-/** The path without the steps of shadows, which only decide what is true. */
+/** Removes the steps of shadows (traitors' loyal copies), which serve only to identify lies. */
 export const withoutShadows = ({ envelopes }: Tables, path: Path): Path => {
   const isTold = ({ kind, subject }: Action): boolean =>
     (kind === "deliver" || kind === "discard") && path.traitors.includes(envelopes.sender(subject));
@@ -57,7 +58,7 @@ export const withoutShadows = ({ envelopes }: Tables, path: Path): Path => {
 class Shadows {
   readonly #tables: Tables;
   readonly #traitors: readonly number[];
-  /** Moves by state: most states are expanded more than once. */
+  /** Memo of transitions by state, since most states are expanded more than once. */
   readonly #moves = new Map<string, readonly Move[]>();
 
   constructor(counting: Tables, traitors: readonly number[]) {
@@ -65,14 +66,16 @@ class Shadows {
     this.#traitors = traitors;
   }
 
-  /** A beam search along the actions of loyal nodes; null if it loses the path. */
+  /**
+   * Beam search for a schedule of shadows that fits the loyal nodes' actions; null if none found.
+   */
   along(path: Path): Path | null {
     let beam = this.#startsLike(path);
     for (const action of withoutShadows(this.#tables, path).actions) {
       const most = action.said === undefined ? MAX_BEFORE_OTHERS : MAX_BEFORE_MESSAGE;
       const closure = this.#closureOf(beam, most);
-      // Of a closure that was cut off, only what leads to a true message is kept: the other steps
-      // of shadows can still be taken later.
+      // If the closure was truncated, keep only the prefixes that lead to a truthful message: the
+      // shadows' other steps can still be taken later.
       const isKept = (prefix: Prefix, { said }: Action): boolean =>
         closure.length < most || said === "truth" || beam.includes(prefix);
       const next = closure.flatMap((prefix) =>
@@ -85,7 +88,7 @@ class Shadows {
     return beam[0]?.path ?? null;
   }
 
-  /** The initial states in which loyal nodes start as on the path, and shadows in any way. */
+  /** Returns the initial states that agree with the path on all loyal nodes. */
   #startsLike(path: Path): readonly Prefix[] {
     const keyOf = ({ traitors, outcomes }: Pick<Path, "traitors" | "outcomes">): string =>
       JSON.stringify([traitors, toJson(outcomes.filter((_, node) => !traitors.includes(node)))]);
@@ -95,7 +98,7 @@ class Shadows {
     );
   }
 
-  /** The prefixes, and those that steps of shadows lead to, breadth-first, up to about `most`. */
+  /** BFS closure of the prefixes under steps of traitors' shadows, up to about `most` prefixes. */
   #closureOf(beam: readonly Prefix[], most: number): readonly Prefix[] {
     const closure = [...beam];
     const keyOf = ({ path, columns }: Prefix): string => `${liesIn(path)} ${columns.join()}`;
@@ -112,7 +115,7 @@ class Shadows {
     return closure;
   }
 
-  /** The action itself, and for a message of a traitor all true ones with the same effect. */
+  /** Returns the matching transition and, for a lie, all truthful messages with the same effect. */
   #movesLike(prefix: Prefix, action: Action): readonly Move[] {
     const moves = this.#movesAfter(prefix);
     const same = moves.find((move) => isSameAction(move.action, action));
@@ -130,14 +133,17 @@ class Shadows {
     const key = columns.join();
     const known = this.#moves.get(key);
     if (known !== undefined) return known;
-    // A shadow may get where no loyal node does. A rule that fails there is no fault of the model.
+    // A traitor's shadow can reach states that no loyal node does; a rule may validly throw there.
     const found = attempt(() => movesIn(this.#tables, columns));
     const moves = found instanceof InvalidModel ? [] : found.map((it) => this.#marked(it, columns));
     this.#moves.set(key, moves);
     return moves;
   }
 
-  /** Marks the delivery of what a shadow has sent as true. Tables take counted votes for lies. */
+  /**
+   * Marks a delivery as truthful if the traitor's shadow sent the message. The tables label all
+   * counted votes of traitors as lies.
+   */
   #marked(move: Move, before: readonly number[]): Move {
     const { kind, node, subject, said } = move.action;
     const { envelopes, cells, ballots } = this.#tables;
@@ -153,7 +159,7 @@ const after = ({ path }: Prefix, move: Move): Prefix => ({
   columns: move.columns,
 });
 
-/** One prefix for each state, sorted by lies and then by length. */
+/** Keeps the cheapest prefix for each state, sorted by number of lies and then by length. */
 const cheapestOf = (prefixes: readonly Prefix[]): readonly Prefix[] => {
   const sorted = prefixes.toSorted(
     ({ path: a }, { path: b }) => liesIn(a) - liesIn(b) || a.actions.length - b.actions.length,

@@ -1,4 +1,4 @@
-/** Initial states as columns of a row, in the order of canonical bytes. */
+/** Enumerates the initial states as state vectors, sorted by their canonical encoding. */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { combinations, initialOutcomes, mayStart } from "../../model/initial.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
@@ -9,9 +9,9 @@ import type { Tables } from "./tables.ts";
 
 export interface Start {
   readonly columns: readonly number[];
-  /** The initial outcome of each node; arbitrary for a traitor without a state. */
+  /** Each node's initial state and sends; arbitrary for a stateless traitor. */
   readonly outcomes: readonly Outcome<object>[];
-  /** Node indices, ascending. */
+  /** The node indices of the traitors, ascending. */
   readonly traitors: readonly number[];
   /** The actions before this state, if the search continues a trace; otherwise empty. */
   readonly past: readonly Action[];
@@ -19,12 +19,12 @@ export interface Start {
   readonly key: readonly Uint8Array[];
 }
 
-/** All combinations of initial outcomes and coalitions. The same state may occur more than once. */
+/** Yields every combination of initial node states and traitor sets, possibly with duplicates. */
 export function* startsOf(tables: Tables): Generator<Start> {
   const { cells } = tables;
   const choices = initialOutcomes(tables.instance);
   for (const coalition of tables.coalitions.keys()) {
-    // `initially` speaks of all nodes, so that a traitor's outcome matters where there is one.
+    // An `initially` predicate reads all nodes, so it makes the traitors' initial states relevant.
     const isFree = tables.instance.model.initially === undefined;
     const counts = choices.map(({ length }, node) =>
       isFree && cells[node]!.isStateless(coalition) ? 1 : length,
@@ -36,9 +36,7 @@ export function* startsOf(tables: Tables): Generator<Start> {
   }
 }
 
-/**
- * The initial state for a coalition and the nodes' outcomes, with their first sends in the inboxes.
- */
+/** Builds the initial state for a set of traitors, with the nodes' first sends in the inboxes. */
 export const startFrom = (
   tables: Tables,
   coalition: number,
@@ -83,7 +81,7 @@ const keyOf = (tables: Tables, node: number, cell: number): readonly Uint8Array[
 export const inOrder = (starts: Iterable<Start>): readonly Start[] =>
   [...starts].toSorted((a, b) => compareKeys(a.key, b.key));
 
-/** All distinct initial states, in order. */
+/** Returns all distinct initial states, in canonical order. */
 export const distinctStarts = (tables: Tables): readonly Start[] => {
   const found = new Map<string, Start>();
   for (const start of startsOf(tables)) {

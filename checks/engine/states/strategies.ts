@@ -1,4 +1,4 @@
-/** Converts paths of a search in rounds to strategies: the traitors, and what they say. */
+/** Converts a path in synchronous rounds to a strategy: the traitors and their messages. */
 import type { Said, Strategy, StrategyPrefix } from "../../semantics/adversary/strategy.ts";
 import { afterTurn, type Path } from "./path.ts";
 import type { Tables } from "./tables.ts";
@@ -6,7 +6,7 @@ import { combinations, initialOutcomes } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
 import { RoundRun } from "../../semantics/rounds/run.ts";
 
-/** The strategy of a path, with initial states of the traitors that make the fewest lies of it. */
+/** Returns a path's traitor strategy, with the traitors' initial states chosen to minimise lies. */
 export const strategyOf = (
   tables: Tables,
   { columns, outcomes, traitors, actions }: Omit<Path, "initial" | "numbers">,
@@ -22,7 +22,7 @@ export const strategyOf = (
     strategy: { traitors, outcomes, said },
     turns: actions.filter(({ node }) => !traitors.includes(node)).length,
   };
-  // Paths of counting tables already contain the initial states of the traitors.
+  // A path from the lie-counting search already includes the traitors' initial states.
   return turns.counting ? found : { ...found, strategy: mostTruthful(instance, found) };
 };
 
@@ -35,8 +35,8 @@ const saidBy = ({ envelopes }: Tables, envelope: number): Said => ({
 });
 
 /**
- * Chooses the initial states of the traitors: a lie is what a loyal node in that state would not
- * have said, so the choice with the fewest lies is taken.
+ * Chooses the traitors' initial states that minimise the number of lies. A lie is a deviation from
+ * the messages that a loyal node with that initial state would send.
  */
 const mostTruthful = (instance: Instance, { strategy, turns }: StrategyPrefix): Strategy => {
   const choices = initialOutcomes(instance).map((outcomes, node) =>

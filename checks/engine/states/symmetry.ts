@@ -1,7 +1,6 @@
 /**
- * Symmetry: states that differ only in which of several interchangeable nodes is which count as
- * one. Of each such class the search keeps the state whose columns come first; all others are its
- * images under a permutation of the nodes.
+ * Symmetry reduction: states that differ only by a permutation of interchangeable nodes form an
+ * orbit. The search stores one representative per orbit, the lexicographically smallest vector.
  */
 import {
   generatorsOf,
@@ -15,10 +14,10 @@ import { Images, type ImageSources } from "./images.ts";
 import type { Layout } from "../store/layout.ts";
 import type { Arrivals } from "../store/store.ts";
 
-/** In place of an image that is not known yet. */
+/** Sentinel for a permuted id that has not been computed yet. */
 const UNKNOWN = -1;
 
-/** A permutation, and for each column of a state the column from which its value comes. */
+/** A permutation of the nodes, with the source column of each column of the permuted state. */
 interface Exchange {
   readonly permutation: Permutation;
   readonly source: Int32Array;
@@ -28,16 +27,16 @@ interface Exchange {
 export class Symmetry {
   readonly #sources: ImageSources;
   readonly #exchanges: readonly Exchange[];
-  /** By two permutations, the number of the one that does the first and then the second. */
+  /** The group's multiplication table: `[a][b]` is the index of permutation `a` followed by `b`. */
   readonly #products: readonly Int32Array[];
   /**
-   * For each column: the images of an id under all permutations, side by side. An image is an id of
-   * the column to which it moves.
+   * For each state column, the images of each id under all permutations, stored contiguously. An
+   * image is an id in the column that the permutation maps this column to.
    */
   readonly #ids: Int32Array[];
-  /** For each column, the number of ids whose images are known. */
+  /** For each state column, the number of ids whose permuted images have been computed. */
   readonly #closed: Int32Array;
-  /** Columns of the state that is being compared, and of its least image. */
+  /** Scratch buffers for the state being canonicalised, and for its smallest image so far. */
   readonly #given: Int32Array;
   readonly #least: Int32Array;
 
@@ -65,7 +64,7 @@ export class Symmetry {
     return this.#exchanges.map(({ permutation }) => permutation);
   }
 
-  /** The images under some permutations whose products are all others. */
+  /** The generators of the symmetry group, as mappings on interned ids. */
   get generators(): readonly Images[] {
     return generatorsOf(this.#sources.instance).map(
       (generator) =>
@@ -73,7 +72,9 @@ export class Symmetry {
     );
   }
 
-  /** The images of an id of a column, by permutation. Each is an id of the column it moves to. */
+  /**
+   * Returns the images of a column's id under all permutations; each is an id in its target column.
+   */
   orbit(column: number, id: number): Int32Array {
     if (!this.#hasImages(column, id)) this.closeAll();
     const count = this.#exchanges.length;
@@ -81,8 +82,8 @@ export class Symmetry {
   }
 
   /**
-   * Interns the images of all new ids, if a column has any; they may be in other columns. Returns
-   * whether it had.
+   * If a column has new ids, closes all intern tables under the symmetry group, which may add ids
+   * to other columns. Returns whether it had new ids.
    */
   close(column: number): boolean {
     if (this.#closed[column] === this.#sizeOf(column)) return false;
@@ -90,7 +91,7 @@ export class Symmetry {
     return true;
   }
 
-  /** Interns the images of all ids that have none yet, and then those of the images. */
+  /** Closes the intern tables under the symmetry group, by interning images to a fixpoint. */
   closeAll(): void {
     let isClosed: boolean;
     do {
@@ -105,7 +106,7 @@ export class Symmetry {
     } while (!isClosed);
   }
 
-  /** Replaces each arriving row by the least of its images. */
+  /** Replaces each successor in the batch by its orbit representative, its smallest image. */
   canonicalise({ items, pending }: Arrivals, layout: Layout): void {
     // phase: symmetry
     const { words, word, shift, mask } = layout;
@@ -124,14 +125,14 @@ export class Symmetry {
     }
   }
 
-  /** The representative of a state's class. */
+  /** Returns the canonical representative of a state's orbit. */
   canonical(columns: readonly number[]): readonly number[] {
     this.closeAll();
     this.#given.set(columns);
     return [...(this.#findLeast() ? this.#least : columns)];
   }
 
-  /** The state with its nodes exchanged. */
+  /** Applies the permutation with the given index to a state. */
   image(columns: readonly number[], number: number): readonly number[] {
     this.closeAll();
     const { source } = this.#exchanges[number]!;
@@ -139,14 +140,14 @@ export class Symmetry {
     return Array.from(source, (from) => this.#ids[from]![columns[from]! * count + number]!);
   }
 
-  /** The number of a permutation that turns one state into another; -1 if there is none. */
+  /** Returns the index of a permutation that maps one state to another; -1 if there is none. */
   between(from: readonly number[], to: readonly number[]): number {
     return this.#exchanges.findIndex((_, number) =>
       this.image(from, number).every((id, column) => id === to[column]),
     );
   }
 
-  /** Finds the least image of `#given`. False if it is the state itself. */
+  /** Finds the lexicographically smallest image of `#given`; false if it is already canonical. */
   #findLeast(): boolean {
     const given = this.#given;
     const least = this.#least;
@@ -186,15 +187,15 @@ export class Symmetry {
   }
 
   /**
-   * Interns the images of an id under all permutations, and enters the images of these too: each of
-   * them is an image of the id itself.
+   * Interns the orbit of an id, and fills in the images of all its members from the group's
+   * multiplication table.
    */
   #setImages(column: number, id: number): void {
     const all = Int32Array.from(this.#exchanges, ({ images }) => images.of(column, id));
     const count = all.length;
     this.#exchanges.forEach(({ permutation }, first) => {
       const [place, image] = [permutation[column] ?? column, all[first]!];
-      // Several permutations may lead to one image, which has the same images whoever asks.
+      // Several permutations may yield the same image, whose entry needs filling only once.
       if (this.#hasImages(place, image)) return;
       const end = (image + 1) * count;
       if (end > this.#ids[place]!.length) this.#ids[place] = grown(this.#ids[place]!, end, UNKNOWN);

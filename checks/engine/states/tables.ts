@@ -28,7 +28,7 @@ export interface Tables {
   readonly envelopes: EnvelopeTable;
   readonly ballots: Ballots;
   readonly steps: StepMemo;
-  /** One table for each node. */
+  /** The intern table of (state, inbox) cells for each node. */
   readonly cells: readonly CellTable[];
   readonly environment: Environment;
   readonly history: History;
@@ -46,21 +46,21 @@ export interface Tables {
   readonly forwarding: Forwarding;
   readonly obsolete: ObsoleteMessages;
   readonly fairness: Fairness;
-  /** Whether an observation was seen to depend on `inboxEmpty`, which some reductions falsify. */
+  /** Whether an observation has depended on `inboxEmpty`, which some reductions do not preserve. */
   readonly observed: { dependsOnInbox: boolean };
-  /** Null unless states that differ in an exchange of nodes count as one. */
+  /** The symmetry reduction; null if it is off. */
   readonly symmetry: Symmetry | null;
-  /** Set where the memos verify the symmetry. */
+  /** Present if the memos verify that the rules are symmetric. */
   readonly equivariance?: Equivariance;
 }
 
-/** The traitors of a state, which are the same in all its cells. Without nodes there are none. */
+/** Returns the set of traitors in a state, which is stored in every node's cell. */
 export const traitorsOf = (
   { cells, coalitions }: Pick<Tables, "cells" | "coalitions">,
   columns: readonly number[],
 ): ReadonlySet<number> => coalitions[cells[0]?.coalition(columns[0]!) ?? 0]!;
 
-/** @param isSymmetric whether states that differ in an exchange of nodes count as one. */
+/** @param isSymmetric whether to apply symmetry reduction. */
 export const tablesOf = (
   instance: Instance,
   keepsHistory: boolean,
@@ -78,8 +78,8 @@ export const tablesOf = (
 };
 
 /**
- * Tables for the second search, which counts lies. They share the step memo, but here traitors have
- * local states, too.
+ * Returns the tables for the second search, which minimises lies. They share the step memo, but
+ * give each traitor a local state: that of a loyal node in its place.
  */
 export const countingTables = (tables: Tables): Tables => {
   const counting = tablesOver(tables, tables.history.isKept, true);

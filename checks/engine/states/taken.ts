@@ -1,19 +1,20 @@
-/** Finds the actions on which a search has reached a state: it stores rows, and no actions. */
+/**
+ * Reconstructs the actions on the path to a state, since the search stores only parent pointers.
+ */
 import { successors, type NumberedAction } from "./path.ts";
 import type { Store } from "../store/store.ts";
 import type { Symmetry } from "./symmetry.ts";
 import type { Tables } from "./tables.ts";
 
 interface Taken {
-  /** The row of the initial state. */
+  /** The index of the path's initial state. */
   readonly initial: number;
   readonly taken: readonly NumberedAction[];
 }
 
 /**
- * The actions on which the search first reached a row: of the shortest paths, the least in the
- * order of actions.
- * @param after columns of a successor of the row, to end there; null to end at the row.
+ * Reconstructs the actions on the BFS path to a state: the lexicographically first shortest path.
+ * @param after a successor of the state, to append as the last step; or null.
  */
 export const takenTo = (
   store: Store,
@@ -41,14 +42,14 @@ export const stepBetween = (
     if (columns.every((value, column) => value === to[column])) return { action, number };
     number++;
   }
-  throw new Error("a stored state does not follow from the one it was found from");
+  throw new Error("a stored state is not a successor of its parent");
 };
 
 /**
- * `takenTo` for a search that keeps one state of each symmetric class. A stored row follows from an
- * image of its parent, so the path is walked forwards, with the permutation that leads from stored
- * rows to the states on the path.
- * @param start returns the columns of an initial state, by row.
+ * Reconstructs a concrete path under symmetry reduction. A stored representative is only a
+ * permutation of its parent's successor, so the path is built forwards, tracking the permutation
+ * from stored states to concrete ones.
+ * @param start returns the concrete initial state with a given index.
  */
 export const takenAmongAlike = (
   store: Store,

@@ -4,32 +4,32 @@
  */
 import type { Layout } from "./layout.ts";
 
-/** Capacity of a batch, in rows. */
+/** The capacity of a batch of successors, in states. */
 export const BATCH = 1024;
 /** The filter of recent duplicates has 2^12 entries. */
 export const FILTER_BITS = 12;
 
 export class Batch {
-  /** The pending rows. An item has the words of a row, its hash, and its parent. */
+  /** The buffered successors. Each item holds a packed state, its hash, and its parent's index. */
   items = new Int32Array(0);
-  /** Recently seen rows, indexed by hash. */
+  /** A direct-mapped cache of recently generated states, for dropping duplicates early. */
   filter = new Int32Array(0);
-  /** The low bits of each pending row's entry: its flags. Only where nothing is filtered. */
+  /** The action flags of each buffered successor. Valid only when duplicate filtering is off. */
   readonly flags = new Uint8Array(BATCH);
-  /** `generated` as it was before the row whose successors begin at this index. */
+  /** Checkpoints of `generated` for rollback, at the index of each state's first successor. */
   readonly #counts = new Float64Array(BATCH);
   pending = 0;
-  /** Whether recent duplicates are dropped. Off where an observer needs every transition. */
+  /** Whether recently seen successors are dropped early. Off if every transition is needed. */
   isFiltering = true;
   #stride = 0;
-  /** Transitions generated from expanded rows. */
+  /** The number of transitions generated from expanded states. */
   generated = 0;
-  /** Index of the current row's first successor. */
+  /** The index in the batch of the current state's first successor. */
   #rowBegins = 0;
 
   /**
-   * Clears the batch for another layout. The filter starts with all-ones rows, which cannot occur,
-   * since no column ever holds its own mask.
+   * Resets the batch for a new bit layout. The duplicate filter starts with all-ones states, which
+   * cannot occur, since no column ever holds its maximum value.
    */
   adopt({ words }: Layout): void {
     this.#stride = words + 2;
@@ -37,7 +37,7 @@ export class Batch {
     this.filter = new Int32Array(words << FILTER_BITS).fill(-1);
   }
 
-  /** Marks the start of a row's successors. Call it before a row is expanded. */
+  /** Marks the start of a state's successors in the batch. Call it before expanding the state. */
   begin(): void {
     this.#rowBegins = this.pending;
     this.#counts[this.pending] = this.generated;
@@ -49,13 +49,13 @@ export class Batch {
     this.generated += counted;
   }
 
-  /** Drops the successors of the current row, and reverts its count. */
+  /** Drops the current state's successors from the batch, and rolls back their count. */
   retreat(): void {
     this.pending = this.#rowBegins;
     this.generated = this.#counts[this.pending]!;
   }
 
-  /** Empties the batch after its rows were stored, also in the middle of a row. */
+  /** Empties the batch after a flush, which may happen in the middle of a state's expansion. */
   clear(): void {
     this.#counts[0] = this.#counts[this.#rowBegins]!;
     this.#rowBegins = 0;
@@ -63,7 +63,7 @@ export class Batch {
   }
 
   /**
-   * Reverts the counts of the row that produced the successor at `place`, and of all later rows.
+   * Rolls back the transition counts of the parent of successor `place`, and of all later states.
    */
   endBefore(place: number): void {
     let first = place;
@@ -71,7 +71,7 @@ export class Batch {
     this.generated = this.#counts[first]!;
   }
 
-  /** The parent of the pending row at `place`. */
+  /** Returns the parent of the buffered successor at index `place`. */
   origin(place: number): number {
     return this.items[place * this.#stride + this.#stride - 1]!;
   }

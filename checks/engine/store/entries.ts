@@ -1,60 +1,58 @@
 /**
- * Binary format of transition lists, in one `Int32Array`. A list is
+ * The binary format of memoised transition lists, in one `Int32Array`. A list is
  *
  *     [counted, end, counter, next list, node, entry... (to `end`), idle... (to `next list`)]
  *
- * `counted` is the number of actions without a gate. Those that change nothing have no entry; for
- * the coverage alone they are recorded behind the entries, as pairs `[action or -1, rule or -1]`.
- * An entry is
+ * `counted` is the number of actions without a gate (a guard on the environment). No-op actions
+ * have no entry; they follow the entries as pairs `[action or -1, rule or -1]`, for coverage and
+ * deadlock detection. An entry is
  *
  *     [flags | sends << 8, next cell - cell, step, action, gate and counter (if GATED),
  *      (receiver, envelope)...]
  *
- * Entries are in the fixed order of actions. A complete list is read-only. Each walker has its own
- * array of counts: at index `counter` it counts the rows that use a list, or pass a gate.
+ * Entries are in the fixed order of actions. A complete list is read-only. Each `RowWalker` has its
+ * own array of counts, which holds at index `counter` the number of states that used the list or
+ * passed the gate.
  */
-/** Length of a list's header, and the offset of `counter` in it. */
+/** The length of a transition list's header, and the offset of its coverage counter. */
 export const HEADER = 5;
 export const COUNTER = 2;
 
-/** Flags of an entry. */
+/** Bit flags of an entry in a transition list. */
 export const GATED = 1;
 export const RECORDED = 2;
-/** A fault, or the delivery of a message that may be lost: a run may end without it. */
+/** Flags a fault or a lossy delivery: an optional action, which does not prevent quiescence. */
 export const FAULT = 4;
 export const JOINT = 8;
-/**
- * No fault, but nothing that a promise can count on: a message that may be lost, or what the
- * scenario calls unfair.
- */
+/** Flags a non-fault action without fairness: a lossy delivery, or one listed in `unfair`. */
 export const UNFAIR = 16;
 export const SENDS_SHIFT = 8;
-/** Offsets of the gate and of its counter in an entry that has the flag `GATED`. */
+/** The offsets of the gate (guard) id and of its coverage counter in a `GATED` entry. */
 export const GATE = 4;
 export const GATE_COUNTER = 5;
 
-/** The length of an entry, given its first word. */
+/** Returns the length in words of a transition entry, given its first word. */
 export const entryLength = (flags: number): number =>
   4 + 2 * (flags & GATED) + 2 * (flags >>> SENDS_SHIFT);
 
-/** A decoded entry, for code outside the inner loop. */
+/** A decoded entry of a transition list, for code outside the inner loop. */
 export interface ReadEntry {
-  /** Offset of the entry in the pool. */
+  /** The offset of the entry in the arena of transition lists. */
   readonly at: number;
-  /** Next cell id - current cell id. */
+  /** The change to the acting node's cell (state and inbox) id: next id minus current id. */
   readonly delta: number;
-  /** The step's id; `NONE` if no rule runs. */
+  /** The id of the memoised rule step; `NONE` if no rule runs. */
   readonly step: number;
   readonly action: number;
   readonly gate: number | null;
-  /** Whether a recorder updates the history. */
+  /** Whether the action updates the history variable. */
   readonly isRecorded: boolean;
-  /** Whether it is a joint step, which depends on the states of several nodes. */
+  /** Whether the action is a joint step, which depends on the states of several nodes. */
   readonly isJoint: boolean;
   readonly sends: readonly { readonly receiver: number; readonly envelope: number }[];
 }
 
-/** Decodes the entries of the list at offset `start`. */
+/** Decodes the entries of the transition list at offset `start`. */
 export function* entriesOf(pool: Int32Array, start: number): Generator<ReadEntry> {
   const end = pool[start + 1]!;
   for (let at = start + HEADER; at < end;) {

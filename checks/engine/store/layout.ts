@@ -1,7 +1,7 @@
-/** Packs the columns of a row into 32-bit words. */
+/** The bit layout that packs the columns of a state vector into 32-bit words. */
 
 export interface Layout {
-  /** Number of words in a row. */
+  /** The number of 32-bit words in a packed state. */
   readonly words: number;
   /** For each column: the index of its word, its shift in that word, and the mask of its width. */
   readonly word: Int32Array;
@@ -9,19 +9,18 @@ export interface Layout {
   readonly mask: Int32Array;
 }
 
-/** Two words are enough for nearly all models, and have the fastest inner loop. */
+/** Two words per state suffice for nearly all models, and have the fastest inner loop. */
 const MIN_WORDS = 2;
 
-/** Bits for ids below `count`, with room for one more: no column ever holds its own mask. */
+/** The bit width for ids below `count`, plus one spare value: a column is never all ones. */
 const bitsFor = (count: number): number => Math.min(31, 32 - Math.clz32(count));
-/** Bits for ids below `count`, with room to grow by half. */
+/** The bit width for ids below `count`, with 50% headroom. */
 const roomyBitsFor = (count: number): number => bitsFor(count + (count >> 1) + 1);
 
 /**
- * Assigns columns to words, none across two words, and gives them the spare bits of their word. All
- * columns get room to grow if that takes no more words; otherwise only those marked as `full`. Room
- * matters, since each change of layout rewrites all rows, and the nodes of one role outgrow their
- * bits together.
+ * Packs columns into words without straddling, and distributes each word's spare bits. All columns
+ * get headroom if that takes no more words; otherwise only those marked as `full`. Headroom
+ * matters: each layout change rewrites all states, and the nodes of one role overflow together.
  */
 export const layoutFor = (
   counts: readonly number[],
@@ -39,8 +38,8 @@ export const layoutFor = (
 };
 
 /**
- * Assigns each column to a word, the widest column first, always to the emptiest word. Null if the
- * words are not enough.
+ * Greedy bin packing: assigns each column, widest first, to the emptiest word. Returns null if the
+ * columns do not fit.
  */
 const place = (widths: readonly number[], words: number): readonly number[] | null => {
   const used = Array.from({ length: words }, () => 0);
@@ -56,7 +55,7 @@ const place = (widths: readonly number[], words: number): readonly number[] | nu
   return placed;
 };
 
-/** The widths after the spare bits of each word are shared among its columns. */
+/** Returns the column widths after each word's spare bits are shared among its columns. */
 const withSpareBits = (widths: readonly number[], placed: readonly number[]): readonly number[] => {
   const wider = [...widths];
   for (const word of new Set(placed)) {
@@ -88,7 +87,7 @@ const layoutOf = (widths: readonly number[], placed: readonly number[], words: n
   };
 };
 
-/** Packs columns into a row at the start of an array. */
+/** Packs a state vector into the first words of an array. */
 export const packInto = (
   rows: Int32Array,
   columns: readonly number[],
@@ -100,7 +99,7 @@ export const packInto = (
   });
 };
 
-/** Unpacks the columns of the row at offset `base`. */
+/** Unpacks the state vector at offset `base`. */
 export const columnsAt = (
   rows: Int32Array,
   base: number,
@@ -108,7 +107,7 @@ export const columnsAt = (
 ): readonly number[] =>
   Array.from(word, (at, column) => (rows[base + at]! >>> shift[column]!) & mask[column]!);
 
-/** Copies rows from one layout to another. Works in place if both have the same number of words. */
+/** Converts packed states to another bit layout; works in place if the word counts are equal. */
 export const repackRows = (
   source: Int32Array,
   from: Layout,

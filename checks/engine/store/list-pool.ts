@@ -1,39 +1,41 @@
 /**
- * The arena of all transition lists, with an index by cell. Its size is bounded, since a node that
- * talks to all others may have as many cells as there are states. Walkers may share it: a complete
- * list is read-only.
+ * The arena of memoised transition lists, indexed by cell (a node's state and inbox). Its size is
+ * bounded, since a node that talks to all others may have as many cells as there are global states.
+ * Complete lists are read-only, so several readers may share them.
  */
 import { grown } from "../../base/memory/byte-table.ts";
 
 /**
- * Words after which all lists are cleared, to be derived again on demand. Where lists are often
- * reused the limit doubles, up to `MAX_WORDS`. It is checked between rows, so that no list moves
- * while a row that uses it is expanded.
+ * The arena size in words at which all transition lists are evicted, to be recomputed on demand. If
+ * lists are reused often, the limit doubles instead, up to `MAX_WORDS`. It is checked between
+ * states, so that no list moves while in use.
  */
 const MIN_WORDS = 2 ** 22;
 const MAX_WORDS = 2 ** 25;
-/** Expanded rows per derived list from which lists count as reused. */
+/** The reuse threshold: expanded states per derived list at which the arena grows, not evicts. */
 const USED_AGAIN = 2;
 const FIRST_CELLS = 2 ** 6;
 
 export class ListPool {
   words = new Int32Array(2 ** 10);
-  /** Index by `firsts[node] + cell`: the offset of the cell's list in `words`, or -1. */
+  /**
+   * The offset in `words` of each cell's transition list, or -1; indexed by `firsts[node] + cell`.
+   */
   starts: Int32Array;
   readonly firsts: Int32Array;
-  /** Words in use, and words in use by complete lists. */
+  /** The number of arena words in use: in total, and by complete lists. */
   top = 0;
   complete = 0;
-  /** Counters given to lists and gates. */
+  /** The number of coverage counters allocated to transition lists and gates (guards). */
   counters = 0;
   #completeCounters = 0;
-  /** Words in use above which `makeRoom` is due. */
+  /** The arena size in words above which `growOrEvict` must be called. */
   softLimit = MIN_WORDS;
-  /** Called before all lists are cleared, while their counters can still be read. */
+  /** Called before all transition lists are evicted, while their coverage counters are valid. */
   onForget: () => void = () => {};
-  /** For each node, the number of cells that `starts` has room for. */
+  /** The capacity of the list index for each node, in cell (state and inbox) ids. */
   readonly #cells: number[];
-  /** Lists derived since `makeRoom` last ran, and the row at which it did. */
+  /** The number of lists derived since the last `growOrEvict`, and the state index at that time. */
   #derived = 0;
   #since = 0;
 
@@ -43,7 +45,7 @@ export class ListPool {
     this.starts = new Int32Array(nodes * FIRST_CELLS).fill(-1);
   }
 
-  /** Makes room in the index for `cells` cells of a node. */
+  /** Grows the list index to hold at least `cells` entries for a node. */
   reserve(node: number, cells: number): void {
     const before = this.#cells[node]!;
     if (cells <= before) return;
@@ -60,8 +62,8 @@ export class ListPool {
   }
 
   /**
-   * Begins a list with a header of `words` words, and returns its offset. Overwrites a list that an
-   * error left incomplete.
+   * Begins a transition list with a header of `words` words, and returns its offset. Overwrites a
+   * list that an error left incomplete.
    */
   begin(words: number): number {
     this.#derived++;
@@ -70,7 +72,7 @@ export class ListPool {
     return this.take(words);
   }
 
-  /** Marks the list as complete, and adds it to the index. */
+  /** Marks the current transition list as complete, and adds it to the index. */
   end(node: number, cell: number, start: number): void {
     this.complete = this.top;
     this.#completeCounters = this.counters;
@@ -85,14 +87,14 @@ export class ListPool {
     return at;
   }
 
-  /** Allocates a counter. */
+  /** Allocates a coverage counter, and returns its index. */
   counter(): number {
     return this.counters++;
   }
 
   /**
-   * Raises the limit if lists are reused enough, and otherwise clears them all. Call it between
-   * rows.
+   * Doubles the arena's size limit if transition lists are reused enough; otherwise evicts them
+   * all. Call it only between the expansions of two states.
    */
   makeRoom(row: number): void {
     const areUsed = row - this.#since >= USED_AGAIN * this.#derived;

@@ -1,13 +1,13 @@
 /**
- * Parent of each row, -1 for initial states. Rows are stored in the order in which their parents
- * are expanded, so parents ascend and are delta-encoded in one byte each.
+ * The parent pointers of the BFS tree, -1 for initial states. States are stored in the order in
+ * which their parents are expanded, so parent indices ascend, and are delta-encoded in one byte.
  */
 import { resized } from "../../base/memory/capacity.ts";
 
-/** Rows are in blocks of 64; the first parent of each block is stored in full. */
+/** Parent pointers form blocks of 64; the first of each block is stored in full, not as a delta. */
 const BLOCK_BITS = 6;
 const IN_BLOCK = (1 << BLOCK_BITS) - 1;
-/** In place of a delta that does not fit into a byte: the parent is in `#escaped`. */
+/** Escape code for a delta that does not fit in a byte: the parent is stored in `#escaped`. */
 const ESCAPE = 255;
 
 export class Parents {
@@ -21,7 +21,7 @@ export class Parents {
     this.#firsts = resized(this.#firsts, this.#firsts.length, (rows >> BLOCK_BITS) + 1);
   }
 
-  /** Sets the parent of the next row. Rows must be set in ascending order. */
+  /** Appends the parent pointer of the next state. States must be set in ascending order. */
   set(row: number, parent: number): void {
     // phase: appending
     const step = parent - this.#last;

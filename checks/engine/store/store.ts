@@ -1,6 +1,6 @@
 /**
- * All states found: packed rows in breadth-first order, their parents, and the visited set that
- * indexes them. Append-only, except that a change of layout rewrites all rows.
+ * The state store: packed states (rows) in BFS order, their parent pointers, and the visited set
+ * that indexes them. Append-only, except that a change of bit layout rewrites all states.
  */
 import { OutOfMemory } from "../../base/errors.ts";
 import { hashRow, hashTwo } from "../../base/memory/hash.ts";
@@ -14,7 +14,7 @@ const FIRST_BITS = 10;
  * The visited set has at most 2^30 slots: hashes have 32 bits, and a slot needs some for its tag.
  */
 const MAX_BITS = 30;
-/** Rows per prefetch when the visited set is rebuilt. */
+/** The number of states per prefetch when the visited set is rehashed. */
 const CHUNK = 1024;
 /**
  * Maximum load factor of the visited set: probe sequences stay short, and always end at a free
@@ -24,7 +24,7 @@ const MAX_LOAD = 0.65;
 
 const maxRows = (bits: number): number => MAX_LOAD * 2 ** bits;
 
-/** Candidates for insertion. An item has the words of a row, its hash, and its parent. */
+/** Candidate states for insertion. Each item holds a packed state, its hash, and its parent. */
 export interface Arrivals {
   readonly items: Int32Array;
   readonly pending: number;
@@ -35,19 +35,19 @@ export class Store {
   rows: Int32Array;
   readonly parents = new Parents();
   size = 0;
-  /** Rows that the arrays have room for. */
+  /** The capacity of the arrays, in states. */
   #capacity = 0;
   /** The result of the last prefetch, kept so that the compiler cannot remove its reads. */
   prefetched = 0;
   /**
    * The visited set: a hash table with open addressing and linear probing. A free slot is 0.
-   * Otherwise its low bits are row + 1, and the bits above them a tag, taken from the low bits of
-   * the row's hash; the high bits of the hash are the slot where probing starts. Only the first
-   * 2^bits slots of the array are in use.
+   * Otherwise its low bits are the state index + 1, and the bits above them a tag from the low bits
+   * of the state's hash; the hash's high bits select the first slot to probe. Only the first 2^bits
+   * slots of the array are in use.
    */
   #slots = new Int32Array(1 << FIRST_BITS);
   #bits = FIRST_BITS;
-  /** Rows at which the visited set has to grow. */
+  /** The number of states at which the visited set has to grow. */
   #maxRows = maxRows(FIRST_BITS);
   readonly #hashes = new Int32Array(CHUNK);
 
@@ -57,7 +57,7 @@ export class Store {
     this.#reserve(CHUNK);
   }
 
-  /** Bytes to allocate for `more` more rows, including temporary copies. */
+  /** Returns the bytes needed to store `more` additional states, including temporary copies. */
   bytesFor(more: number): number {
     const size = this.size + more;
     const rows = size > this.#capacity ? size : more;
@@ -66,8 +66,8 @@ export class Store {
   }
 
   /**
-   * Inserts the new rows among the arrivals, in order, while fewer than `limit` rows are stored.
-   * Returns the number of arrivals processed: all, unless the limit was reached.
+   * Inserts the unvisited states of a batch, in order, while fewer than `limit` states are stored.
+   * Returns the number of candidates processed: all, unless the limit was reached.
    */
   insert(arrivals: Arrivals, limit: number): number {
     const { items, pending } = arrivals;
@@ -155,8 +155,8 @@ export class Store {
   }
 
   /**
-   * Looks up a batch of rows, and writes their row numbers to `numbers` from index `place` on; -1
-   * for rows that are not stored.
+   * Looks up a batch of states in the visited set, and writes their indices to `numbers`, starting
+   * at offset `place`; -1 for states that are not stored.
    */
   find({ items, pending }: Arrivals, numbers: Int32Array, place: number): void {
     const { rows } = this;
@@ -185,7 +185,7 @@ export class Store {
     }
   }
 
-  /** The row with these columns; -1 if it is not stored. */
+  /** Returns the index of a state vector; -1 if it is not stored. */
   rowOf(columns: readonly number[]): number {
     const { words, mask } = this.layout;
     if (columns.some((number, column) => number >= mask[column]!)) return -1;
@@ -197,19 +197,19 @@ export class Store {
     return found[0]!;
   }
 
-  /** The value of one column of a row. */
+  /** Unpacks one column of a stored state. */
   read(row: number, column: number): number {
     // phase: other
     const { words, word, shift, mask } = this.layout;
     return (this.rows[row * words + word[column]!]! >>> shift[column]!) & mask[column]!;
   }
 
-  /** All columns of a row. */
+  /** Unpacks all columns of a stored state. */
   columns(row: number): number[] {
     return Array.from(this.layout.word, (_, column) => this.read(row, column));
   }
 
-  /** Rewrites all rows in another layout, and rebuilds the visited set. */
+  /** Rewrites all states in another bit layout, and rehashes the visited set. */
   repack(layout: Layout): void {
     // phase: growing
     const from = this.rows;
@@ -227,8 +227,8 @@ export class Store {
   }
 
   /**
-   * Makes room for `count` more rows. Called before inserting: probing would never end in a full
-   * table.
+   * Ensures capacity for `count` more states. Called before inserting: probing would never end in a
+   * full hash table.
    */
   #makeRoom(count: number): void {
     const needed = this.size + count;
@@ -258,7 +258,7 @@ export class Store {
       this.#place(from, Math.min(CHUNK, this.size - from));
   }
 
-  /** Inserts stored rows into the visited set. They are distinct, so none are compared. */
+  /** Rehashes stored states into the visited set. They are distinct, so none are compared. */
   #place(from: number, count: number): void {
     const { rows } = this;
     const { words } = this.layout;

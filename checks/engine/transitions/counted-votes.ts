@@ -1,7 +1,6 @@
 /**
- * Lists what a node can do on the votes that have been sent: on the first, on the first two, and so
- * on. Each number of votes that leads to something new is one action, and its message the last of
- * them.
+ * The `countsVotes` reduction: instead of delivering votes one by one, a node processes the first k
+ * equal votes in one action. Each k with a new effect is an action, labelled with the k-th vote.
  */
 import type { Node } from "../../model/instance.ts";
 import { withoutVotes, withVotes } from "../../model/votes.ts";
@@ -24,34 +23,34 @@ interface Sources {
   readonly coalitions: readonly ReadonlySet<number>[];
 }
 
-/** Numbers of groups are above those of local states. */
+/** Ids of interned vote lists start here, above all local state ids. */
 const FIRST_GROUP = 2 ** 30;
 
-/** A step on some votes, and the local state after it, without the votes of others. */
+/** A step that counts several votes, and the resulting local state without other nodes' votes. */
 export interface Counted {
   readonly step: number;
   readonly local: number;
-  /** The last vote. */
+  /** The last of the counted votes, which labels the action. */
   readonly vote: number;
 }
 
-/** The steps of a node on votes for one thing. */
+/** The steps that a node can take by counting the votes for one value. */
 export interface Ballot {
-  /** Its number in `Ballots`. */
+  /** The id of the value that is voted for. */
   readonly number: number;
   readonly counted: readonly Counted[];
 }
 
 const NOTHING: readonly Ballot[] = [];
 
-/** The traitors among whom the node in a cell is. */
+/** Returns the set of traitors that is stored in a node's cell. */
 export const traitorsAround = (
   { cells, coalitions }: Pick<Sources, "cells" | "coalitions">,
   { index }: Node,
   cell: number,
 ): readonly number[] => [...coalitions[cells[index]!.coalition(cell)]!];
 
-/** Lists the votes that loyal nodes have sent to a node, with those of traitors for the same. */
+/** Lists the votes in a node's inbox, grouped by value, with the traitors' votes for each value. */
 export const votesSentTo = (
   sources: Pick<Sources, "ballots" | "cells" | "coalitions">,
   node: Node,
@@ -63,13 +62,13 @@ export const votesSentTo = (
 };
 
 export class CountedVotes {
-  /** Called for each list of votes that is new to a local state among these traitors. */
+  /** Called for each new combination of local state, list of votes and set of traitors. */
   onInput:
     | ((node: Node, local: number, cast: readonly number[], traitors: readonly number[]) => void)
     | null = null;
   readonly #announced = new Set<string>();
   readonly #sources: Sources;
-  /** For each node, by the numbers of a local state and of votes for one thing. */
+  /** Memo of vote-counting steps for each node, keyed by the interned (local state, votes) pair. */
   readonly #steps: readonly Map<number, readonly Counted[]>[];
   readonly #groups = new PairMap();
   #groupCount = 0;
@@ -79,7 +78,7 @@ export class CountedVotes {
     this.#steps = sources.cells.map(() => new Map<number, readonly Counted[]>());
   }
 
-  /** Votes that loyal nodes have sent, and those of traitors for the same. */
+  /** Returns the vote-counting steps for each value that has a vote in the node's inbox. */
   sentTo(node: Node, cell: number): readonly Ballot[] {
     if (node.receives.every(({ votes }) => votes === null)) return [];
     const local = this.#sources.cells[node.index]!.local(cell);
@@ -90,8 +89,8 @@ export class CountedVotes {
   }
 
   /**
-   * Votes that only traitors cast.
-   * @param said messages of one of them. What one can vote for, all can.
+   * Returns the vote-counting steps for values that only traitors vote for.
+   * @param said the messages that one traitor can forge; all traitors can cast the same votes.
    */
   among(said: readonly number[], node: Node, cell: number): readonly Ballot[] {
     const { ballots, cells } = this.#sources;
@@ -104,7 +103,7 @@ export class CountedVotes {
       .filter(({ counted }) => counted.length > 0);
   }
 
-  /** The steps of a node on some ballots, as offers. */
+  /** Converts a node's vote-counting steps to candidate actions. */
   offers(node: Node, cell: number, on: readonly Ballot[]): readonly Offer[] {
     const inbox = this.#sources.cells[node.index]!.inbox(cell);
     const traitors = traitorsAround(this.#sources, node, cell);
@@ -117,7 +116,9 @@ export class CountedVotes {
     );
   }
 
-  /** The steps of a node on votes for one thing, in the order of `Ballots.like`. */
+  /**
+   * Returns a node's steps on the votes for one value, which must be in canonical counting order.
+   */
   ballotOf(
     node: Node,
     local: number,
@@ -135,7 +136,7 @@ export class CountedVotes {
     return { number: this.#sources.ballots.of(cast[0]!)!, counted };
   }
 
-  /** A number for a local state and a list of votes. */
+  /** Interns a local state together with a list of votes. */
   #groupOf(local: number, cast: readonly number[]): number {
     let group = local;
     for (const vote of cast) {
@@ -146,7 +147,7 @@ export class CountedVotes {
     return group;
   }
 
-  /** The steps on the first of these votes, on the first two, and so on, as far as they differ. */
+  /** Runs the rule on each prefix of the votes, and returns the steps with distinct effects. */
   #stepsOn(node: Node, local: number, cast: readonly number[]): readonly Counted[] {
     const { envelopes, ballots, steps, history } = this.#sources;
     const { votes } = node.receives[envelopes.tag(cast[0]!)]!;

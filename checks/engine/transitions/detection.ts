@@ -1,5 +1,6 @@
 /**
- * Failure detectors: timers that expire only if a peer is down or its link is cut, unless they err.
+ * Failure detectors: timers that expire only if a peer is down or partitioned away, apart from
+ * false suspicions.
  */
 import type { Gate } from "../memos/environment.ts";
 import type { Node } from "../../model/instance.ts";
@@ -8,15 +9,15 @@ import type { ListSources } from "./list-sources.ts";
 type Detection = NonNullable<Node["inputs"][number]["detects"]>;
 type Sources = Pick<ListSources, "instance" | "envelopes" | "cells" | "coalitions">;
 
-/** A way in which a timer expires rightly. */
+/** A condition under which a failure detector correctly suspects its peer. */
 export interface Reason {
   readonly kind: "timer" | "induced";
   readonly gate: Gate;
 }
 
 /**
- * The ways for a timer to expire rightly: its peer is down, the link is cut, or its peer is a
- * traitor that chooses to be silent. At most one of their gates is open in a state.
+ * Lists the conditions for a correct suspicion: the peer is down, partitioned away, or a traitor
+ * that stays silent. At most one of them holds in any state.
  */
 export const reasonsOf = (
   sources: Sources,
@@ -39,8 +40,8 @@ export const reasonsOf = (
 };
 
 /**
- * The gate for a timer to expire wrongly: its peer is up, and the link is not cut. Null if its peer
- * is a traitor, about which it is never wrong.
+ * Returns the condition for a false suspicion: the peer is up and reachable. Null if the peer is a
+ * traitor, since suspecting a traitor is always correct.
  */
 export const noReasonOf = (
   sources: Sources,

@@ -1,4 +1,4 @@
-/** Transition lists of the environment: joint steps, partitions and heals. */
+/** Writes the transition list of actions that belong to no node: joint steps, partitions, heals. */
 import { FORBIDDEN } from "../memos/environment.ts";
 import { actionOf } from "../../semantics/actions.ts";
 import type { ListWriter } from "./list-writer.ts";

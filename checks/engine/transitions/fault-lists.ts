@@ -1,4 +1,4 @@
-/** The faults that can happen at a running node, as entries of its cell's transition list. */
+/** Writes the faults that can occur at a running node into its transition list. */
 import type { Node } from "../../model/instance.ts";
 import { deliverable } from "../../semantics/network/inbox.ts";
 import { InvalidModel } from "../../base/errors.ts";
@@ -9,10 +9,12 @@ import { answerTo, attempt, sending, writeOffer } from "./offers.ts";
 import { inputEvent, NONE } from "../../semantics/network/events.ts";
 import type { ListSources, Offer } from "./list-sources.ts";
 
-/** The most sends in a step that may crash half-way: any subset of them may leave. */
+/**
+ * The maximum number of sends in a step that may crash half-way, since all subsets are explored.
+ */
 const MAX_SENDS = 12;
 
-/** Writes the entries of all faults, in their fixed order. */
+/** Writes the transitions for all faults at a node, in their fixed order. */
 export const writeFaults = (
   sources: ListSources,
   writer: ListWriter,
@@ -27,7 +29,7 @@ export const writeFaults = (
   writeMidSteps(at, offers);
 };
 
-/** Crashes of the node in the middle of what it can do. */
+/** Writes a mid-step crash variant of each action that the node can take. */
 export const writeMidSteps = (at: At, offers: readonly Offer[]): void => {
   if (at.node.faults.crashMidStep < 0) return;
   for (const offer of offers) if (offer.step !== NONE) writeMidStep(at, offer);
@@ -107,15 +109,15 @@ const writeCrashes = ({ sources, writer, node, cell }: At): void => {
   else write("power-loss", powerLoss, left);
 };
 
-/** One entry for each subset of the sends, in binary order. */
+/** Writes one mid-step crash for each subset of the step's sends, in binary counting order. */
 const writeMidStep = ({ sources, writer, node, cell }: At, offer: Offer): void => {
   const { steps, midSteps } = sources;
   const cells = sources.cells[node.index]!;
   const sends = steps.sends(offer.step);
   if (sends.length > MAX_SENDS)
     throw new InvalidModel(
-      `one step sends ${sends.length} messages: if it crashes in the middle, any subset of them ` +
-        `leaves, and more than ${MAX_SENDS} have too many`,
+      `one step sends ${sends.length} messages: a mid-step crash may send any subset of them, ` +
+        `so at most ${MAX_SENDS} are supported`,
       { rule: steps.handler(node, steps.event(offer.step)).name },
     );
   const spends = [node.faults.crashMidStep, ...(offer.gate?.spends ?? [])];

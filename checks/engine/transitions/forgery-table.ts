@@ -1,7 +1,7 @@
 /**
- * Finds what traitors can tell each node. Where they need signatures of others, it depends on the
- * environment, which lists these signatures; but most of them make no difference to a node. So each
- * cell has few such lists, beside the list of its own.
+ * Memoises the messages that traitors can forge for each node. These depend on the signatures that
+ * traitors have learnt, but most signatures make no difference to a given node. So each cell (a
+ * node's state and inbox) has only a few forgery lists, besides its regular transition list.
  */
 import type { Menu } from "../../semantics/adversary/menus.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
@@ -10,10 +10,10 @@ import type { Ballot, CountedVotes } from "./counted-votes.ts";
 import { distinct, type Lie } from "../memos/lies.ts";
 import type { ListSources } from "./list-sources.ts";
 
-/** Messages that traitors can make up for a node in one local state. */
+/** The messages that traitors can forge for a node in one local state. */
 export interface Told {
   readonly lies: readonly Lie[];
-  /** Votes that only traitors cast. */
+  /** The vote-counting steps for values that only traitors vote for. */
   readonly ballots: readonly Ballot[];
 }
 
@@ -22,16 +22,16 @@ type Sources = Pick<
   "adversary" | "cells" | "coalitions" | "environment" | "lies" | "obsolete"
 > & { readonly votes: CountedVotes };
 
-/** Memos of one node. `Told` stands for an index in `#told`. */
+/** The forgery memos of one node. A forgery set is stored as an index into `#forgeries`. */
 interface Hearing {
-  /** (coalition, environment) -> index in `menus`: all menus of the traitors. */
+  /** Memo: (traitor set, environment) -> index into `menus`, the lists of forgeable messages. */
   readonly coalitions: PairMap;
   readonly menus: (readonly Menu[])[];
-  /** (local state, menu) -> `Told`. */
+  /** Memo: (local state, list of forgeable messages) -> the set of those that affect the node. */
   readonly parts: PairMap;
-  /** (local state, environment) -> `Told`. */
+  /** Memo: (local state, environment) -> the set of all forged messages that affect the node. */
   readonly all: PairMap;
-  /** (cell, `Told`) -> number, and both of them by number. */
+  /** Interns (cell, forgery set) pairs; the two arrays below map an id back to its pair. */
   readonly numbers: PairMap;
   readonly cells: number[];
   readonly told: number[];
@@ -44,7 +44,7 @@ export class ToldTable {
   readonly #hearings: readonly Hearing[];
   readonly #told = [NOTHING_TOLD];
   readonly #known = new Map<string, number>();
-  /** Two of `#told` -> both together. */
+  /** Memo of the unions of two sets of forged messages. */
   readonly #sums = new PairMap();
 
   constructor(sources: Sources) {
@@ -60,7 +60,9 @@ export class ToldTable {
     }));
   }
 
-  /** A number for a cell and what the node can be told there; 0 if that is nothing. */
+  /**
+   * Interns a node's cell with the messages that traitors can forge for it; 0 if there are none.
+   */
   numberOf(node: Node, cell: number, environment: number): number {
     const { all, numbers, cells, told } = this.#hearings[node.index]!;
     const table = this.#sources.cells[node.index]!;
@@ -83,9 +85,9 @@ export class ToldTable {
   cellOf = (node: number, number: number): number => this.#hearings[node]!.cells[number]!;
   toldBy = (node: number, number: number): Told => this.#told[this.#hearings[node]!.told[number]!]!;
 
-  /** Answers for traitors who have no signatures of others. */
+  /** Returns the messages that traitors can forge without any signature of a loyal node. */
   withoutSignatures(node: Node, cell: number): Told {
-    // In the first environment they have none.
+    // In environment 0, the initial one, traitors have learnt no signatures yet.
     return this.#told[this.#derive(node, cell, 0)]!;
   }
 
@@ -110,7 +112,7 @@ export class ToldTable {
     );
   }
 
-  /** Picks from a menu what matters to a node. */
+  /** Filters a menu (the messages that a traitor can forge) to those that affect the node. */
   #partOf(node: Node, cell: number, menu: Menu): number {
     const { cells, lies, votes } = this.#sources;
     const { parts } = this.#hearings[node.index]!;
@@ -124,7 +126,7 @@ export class ToldTable {
       .map(({ envelope }) => envelope)
       .filter((one) => isObsolete?.(local, one) !== true);
     const part = this.#intern({
-      // A traitor's shadow hears no lies.
+      // Traitors do not lie to each other, so a traitor's shadow receives no forged messages.
       lies: table.isLoyal(cell) ? lies.among(said, node, local) : [],
       ballots: votes.among(said, node, cell),
     });
@@ -146,7 +148,7 @@ export class ToldTable {
     return sum;
   }
 
-  /** Keeps the first of all that lead to the same steps. */
+  /** Interns a set of forged messages; sets that cause the same steps share an id. */
   #intern(told: Told): number {
     const { lies, ballots } = told;
     if (lies.length + ballots.length === 0) return 0;

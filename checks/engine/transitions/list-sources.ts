@@ -1,4 +1,4 @@
-/** The tables from which transition lists are derived. */
+/** The intern tables and memos from which each node's list of transitions is derived. */
 import type { InvalidModel } from "../../base/errors.ts";
 import type { Environment, Gate } from "../memos/environment.ts";
 import type { Adversary } from "../../semantics/adversary/menus.ts";
@@ -28,17 +28,17 @@ export interface ListSources extends WriterSources {
   readonly obsolete: ObsoleteMessages;
 }
 
-/** An action that a node can take: its step, and the inbox that it leaves. */
+/** A candidate action of a node: its rule step, and the resulting inbox. */
 export interface Offer {
-  /** The step's id; `NONE` for a message that is discarded at the head of a queue. */
+  /** The id of the memoised rule step; `NONE` for a message discarded at the head of a queue. */
   readonly step: number;
   readonly action: number;
-  /** The local state after the action, where it is not that of the step. */
+  /** The local state after the action, if it differs from the rule's result. */
   readonly local?: number;
-  /** The inbox id after the action. */
+  /** The intern id of the acting node's inbox after the action. */
   readonly inbox: number;
-  /** Null if the action does not depend on the environment. */
+  /** The action's guard on the environment (budgets, links, crashes); null if it has none. */
   readonly gate: Gate | null;
-  /** The error of an invalid rule behind a gate. It is thrown if the gate ever opens. */
+  /** The deferred error of a guarded rule, thrown only if the guard ever holds. */
   readonly error?: InvalidModel;
 }

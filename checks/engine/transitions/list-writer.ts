@@ -1,4 +1,4 @@
-/** Encodes transition lists into the pool. One list is written at a time. */
+/** Encodes transition lists into their arena, one list at a time. */
 import type { History } from "../memos/ghost-state.ts";
 import { FAULTS, isOptional, kindOf, subjectOf } from "../../semantics/actions.ts";
 import type { Coverage } from "../memos/coverage.ts";
@@ -18,27 +18,27 @@ import type { ListPool } from "../store/list-pool.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { StepMemo } from "../memos/steps.ts";
 
-/** A possible action and its effect on the cell. */
+/** A candidate action and its effect on the acting node's cell (state and inbox). */
 export interface Entry {
   readonly action: number;
   readonly next: number;
-  /** The step's id; `NONE` if no rule runs. */
+  /** The id of the memoised rule step; `NONE` if no rule runs. */
   readonly step: number;
-  /** The gate's id; -1 if there is none. */
+  /** The id of the action's gate (guard on the environment); -1 if there is none. */
   readonly gate: number;
   readonly sends: readonly number[];
 }
 
-/** Where a list belongs. */
+/** The index key and the context of the transition list that is being written. */
 export interface ListHead {
   readonly place: number;
-  /** Its number at this place. */
+  /** The list's key within its place in the index: a cell, environment or forgery id. */
   readonly number: number;
   readonly node: number;
   readonly cell: number;
-  /** The state for which it is derived. */
+  /** The index of the state whose expansion needs this transition list. */
   readonly row: number;
-  /** Whether the history hears of the node's steps. */
+  /** Whether the node's steps update the history variable. */
   readonly isRecorded: boolean;
 }
 
@@ -70,7 +70,7 @@ export class ListWriter {
     this.#idle.length = 0;
   }
 
-  /** Completes the list, and returns its offset. */
+  /** Completes the current transition list, and returns its offset. */
   end(): number {
     const end = this.#pool.top;
     const at = this.#pool.take(this.#idle.length);
@@ -82,14 +82,14 @@ export class ListWriter {
     return this.#start;
   }
 
-  /** Records for the coverage a rule that fires within an action, such as a node's turn. */
+  /** Records coverage for a rule that fires inside a compound action, such as a turn in a round. */
   note(step: number): void {
     const { steps, coverage } = this.#sources;
     coverage.fires(steps.rule(step), this.#list.row);
     this.#idle.push(-1, steps.rule(step));
   }
 
-  /** Counts an action, and writes its entry unless it has no effect. */
+  /** Counts an action as generated, and appends it to the transition list unless it is a no-op. */
   write({ action, next, step, gate, sends }: Entry): void {
     const { steps, history, coverage } = this.#sources;
     const { cell, row } = this.#list;
@@ -113,7 +113,7 @@ export class ListWriter {
     this.#put(flags, next - cell, step, action, gate, sends);
   }
 
-  /** Writes the entry of a joint step, whose effect depends on the cells of several nodes. */
+  /** Writes the entry of a joint step, whose effect depends on the states of several nodes. */
   writeJoint(action: number, gate: number): void {
     const flags = GATED | JOINT | (this.#isUnfair(action) ? UNFAIR : 0);
     this.#put(flags, 0, NONE, action, gate, NOTHING);

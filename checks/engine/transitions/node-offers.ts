@@ -1,4 +1,4 @@
-/** Lists what a node can do in a cell, faults apart. */
+/** Lists the candidate actions of a node, given its state and inbox, excluding faults. */
 import type { Node } from "../../model/instance.ts";
 import { losesLinks } from "../../model/partitions.ts";
 import { deliverable, isDeliverable } from "../../semantics/network/inbox.ts";
@@ -20,7 +20,7 @@ export class NodeOffers {
     this.#votes = votes;
   }
 
-  /** Deliveries, and discards of declined messages at the head of a queue. */
+  /** Lists message deliveries, and discards of rejected messages at the head of a FIFO queue. */
   deliveries(node: Node, cell: number): readonly Offer[] {
     const { envelopes } = this.#sources;
     const cells = this.#sources.cells[node.index]!;
@@ -44,14 +44,14 @@ export class NodeOffers {
     return offers;
   }
 
-  /** Votes that loyal nodes have sent, and those of traitors for the same. */
+  /** Lists the vote-counting actions for the values that have a vote in the node's inbox. */
   votes(node: Node, cell: number): readonly Offer[] {
     return this.#votes.offers(node, cell, this.#votes.sentTo(node, cell));
   }
 
   /**
-   * Messages that traitors make up, unless a loyal node in the place of one has sent the same, or
-   * others vote for it.
+   * Lists deliveries of forged messages. Skips those that the traitor's loyal shadow has really
+   * sent, and votes for values that already have a vote in the inbox.
    */
   told(node: Node, cell: number, { lies, ballots }: Told): readonly Offer[] {
     if (lies.length === 0 && ballots.length === 0) return [];
@@ -59,7 +59,7 @@ export class NodeOffers {
     const table = cells[node.index]!;
     const inbox = table.inbox(cell);
     const list = table.envelopesIn(inbox).slice();
-    // What waits in a queue cannot be read yet, unless it is made up.
+    // Only deliverable messages count as sent: one further back in a queue can still be forged.
     const sent = new Set(deliverable(list, envelopes).map((at) => list[at]!));
     const made = lies
       .filter(({ envelope }) => !sent.has(envelope))
@@ -72,14 +72,14 @@ export class NodeOffers {
     return [...made, ...this.#votes.offers(node, cell, cast)];
   }
 
-  /** The gate of a delivery: its link must not be cut. */
+  /** Returns the guard of a delivery: its link must not be partitioned. */
   #linkTo(node: Node, envelope: number): Gate | null {
     const { instance, envelopes } = this.#sources;
     if (!losesLinks(instance)) return null;
     return { open: [envelopes.sender(envelope) * instance.nodes.length + node.index] };
   }
 
-  /** Timers and requests. */
+  /** Lists the enabled timers and client requests of a node. */
   inputs(node: Node, cell: number): readonly Offer[] {
     const inbox = this.#sources.cells[node.index]!.inbox(cell);
     const isLoyal = this.#sources.cells[node.index]!.isLoyal(cell);
@@ -89,7 +89,7 @@ export class NodeOffers {
       const reasons =
         detects === null ? [{ kind, gate: {} }] : reasonsOf(this.#sources, node, cell, detects);
       for (const reason of reasons) {
-        // What would be the truth costs a traitor nothing.
+        // A traitor's shadow (its loyal copy) consumes no budget for timers and requests.
         const conditions = { ...(budget >= 0 && isLoyal && { spends: [budget] }), ...reason.gate };
         const gate = Object.keys(conditions).length === 0 ? null : conditions;
         const asked = answerTo(this.#sources, node, cell, inputEvent(number), gate);
@@ -100,7 +100,7 @@ export class NodeOffers {
     return offers;
   }
 
-  /** The restarts of a node that is down. */
+  /** Lists the restart actions of a crashed node. */
   restarts(node: Node, cell: number): readonly Offer[] {
     if (node.faults.restart < 0) return [];
     const table = this.#sources.cells[node.index]!;

@@ -1,4 +1,4 @@
-/** Runs the rules behind a cell's possible actions, and writes their list entries. */
+/** Runs the rules of a node's candidate actions, and writes their transition entries. */
 import type { Gate } from "../memos/environment.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { Node } from "../../model/instance.ts";
@@ -7,9 +7,10 @@ import type { Entry, ListWriter } from "./list-writer.ts";
 import { NONE } from "../../semantics/network/events.ts";
 
 /**
- * The step of a node at an event. With a gate, an invalid rule is returned as `error` and not
- * thrown, since the gate may never open. The shadow of a traitor has no limits, and may be where no
- * node ever is: it does nothing there. @throws InvalidModel for a loyal node, without a gate
+ * Runs a node's rule for an event. If the action has a gate (guard), a rule's error is returned
+ * instead of thrown, since the guard may never hold. Errors of a traitor's shadow are ignored: it
+ * has no action limits, and can reach states that no real node does.
+ * @throws InvalidModel if an unguarded rule of a loyal node fails.
  */
 export const answerTo = (
   { steps, cells }: ListSources,
@@ -26,7 +27,7 @@ export const answerTo = (
   return step instanceof InvalidModel ? { step: NONE, error: step } : { step };
 };
 
-/** The result of `ask`, or the `InvalidModel` that it throws. */
+/** Returns the result of `run`, or the `InvalidModel` error that it throws. */
 export const attempt = <T>(ask: () => T): T | InvalidModel => {
   try {
     return ask();
@@ -37,8 +38,8 @@ export const attempt = <T>(ask: () => T): T | InvalidModel => {
 };
 
 /**
- * The parts of an entry that follow from what its action sends: traitors learn what is sent to them
- * through its gate (-1: none), and may forward it.
+ * Returns an action's sends, including copies that traitors may forward, and its gate id (-1 if
+ * none). The gate also adds the signatures sent to traitors to their knowledge.
  */
 export const sending = (
   { environment, cells, coalitions, learning, forwarding }: ListSources,

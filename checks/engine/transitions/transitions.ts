@@ -1,10 +1,10 @@
 /**
- * The transition memo: cell -> list of all actions that the cell allows, with their effects. Lists
- * are derived from the step memo; the inner loop reads them millions of times.
+ * The transition memo: cell (a node's state and inbox) -> list of its actions with their effects.
+ * Lists are derived from the step memo; the inner loop reads them millions of times.
  *
- * The lists of a state have *places*, in the order of their actions: one for each node, one for the
- * environment, if any action belongs to no node, and one more for each node if what traitors can
- * tell it depends on the environment, too.
+ * A state's lists occupy *places*, in the order of actions: one per node; one for the environment,
+ * if any action belongs to no node; and one more per node for forged messages, if these depend on
+ * the signatures that traitors have learnt.
  */
 import type { Node } from "../../model/instance.ts";
 import { actionOf } from "../../semantics/actions.ts";
@@ -26,9 +26,9 @@ export class TransitionMemo {
   readonly #sources: ListSources;
   readonly #offers: NodeOffers;
   readonly #told: ToldTable;
-  /** Whether what traitors can tell depends on the environment, and has lists of its own. */
+  /** Whether forged messages depend on learnt signatures, and so need separate transition lists. */
   readonly hasTold: boolean;
-  /** The first place of what traitors can tell; that of the first node. */
+  /** The position of the first node's forged-message list among a state's transition lists. */
   readonly firstTold: number;
 
   constructor(sources: ListSources) {
@@ -44,13 +44,10 @@ export class TransitionMemo {
     this.#writer = new ListWriter(this.pool, sources);
   }
 
-  /** The column whose id an action at a place changes. */
+  /** Returns the state column that the actions of the transition list at `place` change. */
   columnOf = (place: number): number => (place < this.firstTold ? place : place - this.firstTold);
 
-  /**
-   * Returns the number of a state's list among those of a place.
-   * @param columns of the state.
-   */
+  /** Returns the key of a state's transition list at `place`: a cell, environment or forgery id. */
   numberAt(place: number, columns: readonly number[]): number {
     if (place < this.firstTold) return columns[place]!;
     const { nodes } = this.#sources.instance;
@@ -58,20 +55,20 @@ export class TransitionMemo {
     return this.numberTold(node, columns[node]!, columns[nodes.length]!);
   }
 
-  /** The number of the list of what traitors can tell a node. */
+  /** Returns the key of the list of messages that traitors can forge for a node. */
   numberTold(node: number, cell: number, environment: number): number {
     return this.#told.numberOf(this.#sources.instance.nodes[node]!, cell, environment);
   }
 
-  /** The offset of the list of a state at a place. */
+  /** Returns the arena offset of a state's transition list at position `place`. */
   listAt(place: number, columns: readonly number[]): number {
     return this.list(place, this.numberAt(place, columns));
   }
 
   /**
-   * The offset of a list in the pool, derived if it is missing.
-   * @param number of the list: the id of a cell or environment, or as `numberTold` returns it.
-   * @param row the row that is being expanded, for the coverage; omitted by mere readers.
+   * Returns the arena offset of a transition list, deriving the list if it is missing.
+   * @param number the list's key: a cell id, an environment id, or a `forgeryListNumber`.
+   * @param row the state being expanded, for coverage; omitted outside the search.
    */
   list(place: number, number: number, row = Infinity): number {
     this.pool.reserve(place, number + 1);
@@ -115,7 +112,7 @@ export class TransitionMemo {
 
   #writeAll(node: Node, cell: number): void {
     const isLoyal = this.#sources.cells[node.index]!.isLoyal(cell);
-    // What depends on signatures of others has a list of its own.
+    // Forged messages that depend on learnt signatures go into a separate transition list.
     const told = isLoyal && this.hasTold ? NOTHING_TOLD : this.#told.withoutSignatures(node, cell);
     const offers = [
       ...this.#offers.deliveries(node, cell),

@@ -1,7 +1,6 @@
 /**
- * Evaluates the recursion by brute force: named nodes, every path, every message of a traitor, and
- * the outcome of one assignment of orders to these messages. Shares nothing with the code under
- * test.
+ * A brute-force oracle for OM(m): enumerates every relay path and every message of a traitor, and
+ * evaluates each assignment of orders to these messages. Shares no code with the implementation.
  */
 export interface Tree {
   /** The number of nodes. Node 0 is the commander; the last of the others are the traitors. */
@@ -9,10 +8,10 @@ export interface Tree {
   readonly traitors: number;
   readonly commanderLies: boolean;
   readonly relays: number;
-  /** The commander's order, and the number of orders. */
+  /** The index of the commander's order, and the number of distinct orders. */
   readonly order: number;
   readonly orders: number;
-  /** `said` is ascending. */
+  /** The voting function; `said` holds the relayed orders, sorted. */
   readonly vote: (own: number, said: readonly number[]) => number;
 }
 
@@ -47,7 +46,7 @@ const pathsOf = (tree: Tree, relays: number): readonly (readonly number[])[] => 
 
 const speakerOf = (path: readonly number[]): number => path.at(-1) ?? 0;
 
-/** Lists the slots of a strategy: every message from a traitor to a loyal node. */
+/** Lists every message from a traitor to a loyal node, as a relay path and a receiver. */
 export const slotsOf = (tree: Tree): readonly { path: readonly number[]; to: number }[] =>
   pathsOf(tree, tree.relays)
     .filter((path) => isTraitor(tree, speakerOf(path)))
@@ -57,9 +56,7 @@ export const slotsOf = (tree: Tree): readonly { path: readonly number[]; to: num
         .map((to) => ({ path, to })),
     );
 
-/**
- * Returns the order that a node hears along a path. Traitors hear what a loyal node there would.
- */
+/** Returns the order that a node receives along a relay path. Traitors do not lie to traitors. */
 const toldAlong = (tree: Tree, said: Assignment, path: readonly number[], to: number): number => {
   const speaker = speakerOf(path);
   if (isTraitor(tree, speaker) && !isTraitor(tree, to)) return said.get(slotOf(path, to))!;
@@ -77,7 +74,7 @@ const resolve = (tree: Tree, said: Assignment, path: readonly number[], node: nu
   );
 };
 
-/** Returns the decisions of the loyal nodes, in their order. */
+/** Returns the decisions of the loyal nodes, in node order. */
 export const outcomeOf = (tree: Tree, said: Assignment): readonly number[] =>
   loyalOf(tree).map((node) => resolve(tree, said, [], node));
 
@@ -88,7 +85,7 @@ export const liesOf = (tree: Tree, said: Assignment): number =>
     return said.get(slotOf(path, to)) !== truth;
   }).length;
 
-/** Returns the fewest lies for every tuple of decisions that some assignment leads to. */
+/** Returns the minimal number of lies for every reachable tuple of decisions. */
 export const fewestLies = (tree: Tree): ReadonlyMap<string, number> => {
   const slots = slotsOf(tree).map(({ path, to }) => slotOf(path, to));
   const best = new Map<string, number>();

@@ -14,8 +14,8 @@ import { decisionsOf } from "./rounds.ts";
 const TIE = "keeps-own-order-on-a-tie";
 const TOO_FEW = "one-round-too-few";
 
-describe("the least violation", () => {
-  it("takes one lie and two messages among three generals", async () => {
+describe("the minimal violation found by composition", () => {
+  it("needs one lie and two messages among three generals", async () => {
     const { worst, initial, depth, stopped } = await composed(generals({ nodes: 3, traitors: 1 }));
     expect(worst).toMatchObject({
       claim: { name: "ic2" },
@@ -35,7 +35,7 @@ describe("the least violation", () => {
     [{ nodes: 5, traitors: 1 }, TIE, 16],
     [{ nodes: 4, traitors: 1 }, TOO_FEW, 3],
     [{ nodes: 6, traitors: 2 }, undefined, 51],
-  ])("takes with %o and the bug %s so many messages: %i", async (size, bug, length) => {
+  ])("with %o and the bug %s has %i messages", async (size, bug, length) => {
     const { worst } = await composed(generals(size, bug));
     expect(worst?.length).toBe(length);
   });
@@ -53,7 +53,7 @@ describe("the least violation", () => {
     [{ nodes: 7, traitors: 1 }, TIE],
     [{ nodes: 4, traitors: 1 }, TOO_FEW],
     [{ nodes: 7, traitors: 2 }, TOO_FEW],
-  ])("happens by the rules themselves: %o %s", async (size, bug?: string) => {
+  ])("is reproduced by running the model's rules: %o %s", async (size, bug?: string) => {
     const instance = generals(size, bug);
     const { worst } = await composed(instance);
     const { traitors, outcomes, said } = worst!.strategy;
@@ -73,11 +73,11 @@ describe("the least violation", () => {
     );
   });
 
-  it("is null if all claims hold", async () => {
+  it("is null if all properties hold", async () => {
     expect((await composed(generals({ nodes: 7, traitors: 2 }))).worst).toBeNull();
   });
 
-  it("is found quickly for all sizes", async () => {
+  it("is found within seconds for up to ten generals and three traitors", async () => {
     const since = host.now();
     for (const traitors of [0, 1, 2, 3])
       for (const nodes of [3, 4, 5, 6, 7, 8, 9, 10]) await composed(generals({ nodes, traitors }));
@@ -85,7 +85,7 @@ describe("the least violation", () => {
   });
 });
 
-describe("claims", () => {
+describe("properties checked by composition", () => {
   const all = Object.keys(model.properties);
   const statuses = async (instance = generals({ nodes: 4, traitors: 1 }), names = all) =>
     Object.fromEntries(
@@ -95,7 +95,7 @@ describe("claims", () => {
       ]),
     );
 
-  it("report the fewest lies with which a witness is met", async () => {
+  it("report the minimal number of lies with which a witness is met", async () => {
     expect(await statuses()).toEqual({
       ic1: [null, null],
       ic2: [null, null],
@@ -104,7 +104,7 @@ describe("claims", () => {
     });
   });
 
-  it("are violated by a witness that is declared out of reach", async () => {
+  it("are violated if a witness that is declared unreachable is met", async () => {
     const instance = generals({ nodes: 4, traitors: 1 });
     const claims = claimsOf(instance, ["all-attack"], true).map((claim) => ({
       ...claim,
@@ -118,7 +118,7 @@ describe("claims", () => {
     ]);
   });
 
-  it("that do not decide are judged, but never reported as the least violation", async () => {
+  it("that do not determine the verdict are checked, but yield no counterexample", async () => {
     const instance = generals({ nodes: 3, traitors: 1 }, TIE);
     const claims = claimsOf(instance, undefined, true);
     const { worst, statuses } = await compose(
@@ -131,7 +131,7 @@ describe("claims", () => {
     expect(statuses[0]).toMatchObject({ settled: "violated", lies: 1 });
   });
 
-  it("about the history or about steps are refused", async () => {
+  it("are rejected if they read the history variable or constrain transitions", async () => {
     const instance = generals({ nodes: 3, traitors: 1 });
     const [claim] = claimsOf(instance, ["ic1"], true);
     const past = { ...claim!.property, observation: { history: () => 0 } };
@@ -162,7 +162,7 @@ describe("claims", () => {
   });
 });
 
-describe("limits", () => {
+describe("limits of composition", () => {
   const large = generals({ nodes: 10, traitors: 4 });
   const claims = claimsOf(large, ["ic1", "ic2"], true);
 
@@ -170,13 +170,13 @@ describe("limits", () => {
     ["states", { maxStates: 100 }],
     ["time", { timeout: 0.01 }],
     ["memory", { maxMemory: 1 }],
-  ] as const)("of %s stop the composition", async (stopped, limit) => {
+  ] as const)("a limit on %s stops the composition", async (stopped, limit) => {
     const composition = await compose(large, claims, { ...UNLIMITED, ...limit }, host);
     expect(composition.stopped).toBe(stopped);
     expect(composition.worst).toBeNull();
   });
 
-  it("of states stop it only when exceeded", async () => {
+  it("a state limit stops the composition only when exceeded", async () => {
     const { states } = await composed(generals({ nodes: 5, traitors: 1 }));
     const instance = generals({ nodes: 5, traitors: 1 });
     const few = claimsOf(instance, ["ic1"], true);
@@ -185,7 +185,7 @@ describe("limits", () => {
     expect((await within(states - 1)).stopped).toBe("states");
   });
 
-  it("include an abort signal, which is noticed while composing", async () => {
+  it("an abort signal interrupts the composition", async () => {
     const controller = new AbortController();
     const watching = { onProgress: () => controller.abort(), signal: controller.signal };
     let seconds = 0;
@@ -195,7 +195,7 @@ describe("limits", () => {
   });
 });
 
-describe("a recursion", () => {
+describe("a model's declared recursion", () => {
   const size = { nodes: 3, traitors: 1 };
 
   it.each([
@@ -216,7 +216,7 @@ describe("a recursion", () => {
     ["shows.commander", { shows: {} }],
     ["shows.commander", { shows: { commander: () => ({ order: "attack" }), lieutenant: Object } }],
     ["shows.commander.order", { shows: { commander: () => ({}), lieutenant: Object } }],
-  ])("is an invalid model if a part is wrong: %s %o", async (field, part) => {
+  ])("makes the model invalid if a field is malformed: %s %o", async (field, part) => {
     const instance = generals(size, undefined, generalsWith(part));
     await expect(composed(instance)).rejects.toMatchObject({
       name: "InvalidModel",
@@ -225,20 +225,20 @@ describe("a recursion", () => {
     });
   });
 
-  it("may list its orders in any order", async () => {
+  it("may list the commander's orders in any sequence", async () => {
     const orders = ["retreat", "attack"];
     const { worst } = await composed(generals(size, undefined, generalsWith({ orders })));
     expect([worst?.lies, worst?.claim.name]).toEqual([1, "ic2"]);
     expect(worst?.strategy.said[0]?.payload).toMatchObject({ order: "retreat" });
   });
 
-  it("takes the parts that a bug replaces from the bug", () => {
+  it("is overridden field by field by the selected bug", () => {
     const parts = recursionOf(generals({ nodes: 4, traitors: 1 }, TOO_FEW));
     expect(parts?.relays({ m: 2 })).toBe(1);
     expect(parts?.orders).toEqual(model.recursion?.orders);
   });
 
-  it("is refused for a bug that replaces rules but not the recursion", () => {
+  it("is rejected for a bug that replaces rules but not the recursion", () => {
     expect(refusalOf(generals({ nodes: 4, traitors: 1 }, "believes-any-relayer"))).toMatch(
       /believes-any-relayer replaces rules/,
     );

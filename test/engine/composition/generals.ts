@@ -1,4 +1,4 @@
-/** Composes instances of the model of oral messages. */
+/** Helpers that check instances of the oral-messages model by composition. */
 import { compose, type Composition } from "../../../checks/engine/composition/compose.ts";
 import { host } from "../../../checks/base/host/host.ts";
 import { instanceOf, type Instance } from "../../../checks/model/instance.ts";
@@ -26,7 +26,7 @@ export const composed = (
   properties: readonly string[] = ["ic1", "ic2"],
 ): Promise<Composition> => compose(instance, claimsOf(instance, properties, true), UNLIMITED, host);
 
-/** The model with parts of its recursion replaced. */
+/** Returns the oral-messages model with some fields of its `recursion` replaced. */
 export const generalsWith = (part: Partial<Record<keyof Recursion, unknown>>): Model => ({
   ...model,
   recursion: { ...model.recursion!, ...(part as Partial<Recursion>) },

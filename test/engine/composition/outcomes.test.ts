@@ -32,9 +32,7 @@ const MOST = sized({ nodes: 5, traitors: 3, relays: 3 }, { nodes: 6, traitors: 3
 const small = (vote: Vote, slots: number): readonly Tree[] =>
   treesOf(vote, MOST).filter((tree) => slotsOf(tree).length <= slots);
 
-/**
- * The fewest lies for every tuple, by composition. Tuples of the same orders have the same number.
- */
+/** Computes the minimal number of lies for every tuple of decisions, by composition. */
 const composed = (tree: Tree): Record<string, number> => {
   const reaches = finished(new Outcomes(votingOf(tree)), partOf(tree));
   const tuples = arrangements(loyalOf(tree).length, tree.orders);
@@ -58,8 +56,8 @@ const VOTES: readonly (readonly [string, Vote, number])[] = [
   ["the only order that others say, of three", stubborn, 8],
 ];
 
-describe.each(VOTES)("composition with a vote for %s", (_, vote, slots) => {
-  it("finds the same outcomes and fewest lies as an enumeration of all assignments", () => {
+describe.each(VOTES)("composition with the voting rule: %s", (_, vote, slots) => {
+  it("finds the same outcomes and minimal lie counts as brute-force enumeration", () => {
     const trees = small(vote, slots);
     expect(trees.length).toBeGreaterThan(50);
     for (const tree of trees)
@@ -69,7 +67,7 @@ describe.each(VOTES)("composition with a vote for %s", (_, vote, slots) => {
       ]);
   });
 
-  it("rebuilds for every outcome an assignment with exactly as many lies", () => {
+  it("reconstructs traitor messages for every outcome, with exactly the computed number of lies", () => {
     for (const tree of treesOf(vote, MOST)) expectRebuilt(tree);
   });
 });
@@ -95,8 +93,8 @@ const expectRebuilt = (tree: Tree): void => {
     }
 };
 
-describe("the number of slots", () => {
-  it("is the number of messages from traitors to loyal nodes along all paths", () => {
+describe("the closed-form count of traitor messages", () => {
+  it("equals the number of messages from traitors to loyal nodes over all relay paths", () => {
     for (const tree of treesOf(majority, { nodes: 6, traitors: 6, relays: 6 })) {
       const { commander, loyal, traitors, relays } = partOf(tree);
       expect([nameOf(tree), slotCount(commander, loyal, traitors, relays)]).toEqual([
@@ -121,7 +119,7 @@ describe("the computation of outcomes", () => {
     expect(finished(outcomes, part).get("0,0,0,0,0")?.lies).toBe(0);
   });
 
-  it("calls the vote once for each ballot", () => {
+  it("calls the voting function once for each distinct multiset of votes", () => {
     const asked: string[] = [];
     const voting = votingOf(majority);
     const outcomes = new Outcomes({
@@ -137,7 +135,7 @@ describe("the computation of outcomes", () => {
     expect(asked).toContain("0:4,0");
   });
 
-  it("ignores relays in excess of the lieutenants", () => {
+  it("ignores recursion depth beyond the number of lieutenants", () => {
     for (const tree of small(majority, 3))
       expect([nameOf(tree), composed({ ...tree, relays: 50 })]).toEqual([
         nameOf(tree),

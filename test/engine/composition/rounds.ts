@@ -1,5 +1,5 @@
 /**
- * Runs a strategy through the rules of the model alone, and returns what loyal lieutenants decide.
+ * Runs a traitor strategy on the model's rules, without the engine; returns the loyal decisions.
  */
 import type { Strategy } from "../../../checks/semantics/adversary/strategy.ts";
 import type { Instance } from "../../../checks/model/instance.ts";

@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
 import { choose, strategiesOf } from "../../../checks/engine/composition/strategies.ts";
 
-describe("the number of strategies", () => {
+describe("the number of traitor strategies", () => {
   it.each([
     [3, 1, 1, 12],
     [4, 1, 1, 32],
     [5, 2, 2, 65_536],
     [7, 2, 1, 13_824],
-    // Three coalitions, two orders and four messages; or a lying commander and three messages.
+    // 3 choices of traitor, 2 orders and 4 forged messages; or a lying commander and 3 messages.
     [4, 1, 2, 3 * 2 * 2 ** 4 + 2 ** 3],
     // Without traitors, only the commander's order is left to choose.
     [6, 0, 3, 2],
-    // Without loyal lieutenants, nobody reads what is said.
+    // Without loyal lieutenants, no forged message has a receiver, so there is one strategy.
     [3, 3, 1, 1],
   ])("for %i generals with %i traitors and %i relays is %i", (nodes, traitors, relays, count) => {
     expect(strategiesOf({ nodes, traitors, relays, orders: 2 })).toBe(count);
@@ -23,11 +23,11 @@ describe("the number of strategies", () => {
     expect(Math.log2(count)).toBeLessThan(563);
   });
 
-  it("grows with the number of orders", () => {
+  it("grows with the number of orders that a commander can give", () => {
     expect(strategiesOf({ nodes: 3, traitors: 1, relays: 1, orders: 3 })).toBe(2 * 3 * 3 + 3 ** 2);
   });
 
-  it("does not change with relays in excess of the lieutenants", () => {
+  it("does not change with recursion depth beyond the number of lieutenants", () => {
     const size = { nodes: 5, traitors: 1, orders: 2 };
     expect(strategiesOf({ ...size, relays: 40 })).toBe(strategiesOf({ ...size, relays: 5 }));
   });

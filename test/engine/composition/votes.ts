@@ -1,6 +1,4 @@
-/**
- * Votes over the numbers of orders, and helpers that compute the outcomes of recursions with them.
- */
+/** Voting functions over order indices, and helpers that compute OM(m) outcomes with them. */
 import type { Voting } from "../../../checks/engine/composition/ballots.ts";
 import type {
   Outcomes,
@@ -17,7 +15,7 @@ export interface Vote {
 const count = (votes: readonly number[], order: number): number =>
   votes.filter((vote) => vote === order).length;
 
-/** Order 0 needs more than half. */
+/** Majority vote: order 0 wins with more than half of the votes, and order 1 otherwise. */
 export const majority: Vote = {
   orders: 2,
   vote: (own, said) => (2 * count([own, ...said], 0) > said.length + 1 ? 0 : 1),
@@ -29,7 +27,7 @@ export const ownOnTie: Vote = {
     2 * count([own, ...said], 0) === said.length + 1 ? own : majority.vote(own, said),
 };
 
-/** The first of the most frequent of three orders. */
+/** Plurality vote over three orders; ties go to the lowest index. */
 export const plurality: Vote = {
   orders: 3,
   vote: (own, said) => {
@@ -38,7 +36,7 @@ export const plurality: Vote = {
   },
 };
 
-/** Gives up its own order, one of three, only for one that all others agree on. */
+/** A vote over three orders: a node keeps its own unless all other nodes agree on another. */
 export const stubborn: Vote = {
   orders: 3,
   vote: (own, said) => (said.length > 0 && new Set(said).size === 1 ? said[0]! : own),
@@ -72,7 +70,7 @@ export const finished = (outcomes: Outcomes, part: Part): ReachableOutcomes => {
   }
 };
 
-/** Lists every tree up to a size, with every order and both kinds of commanders. */
+/** Lists every OM(m) instance up to a size, with every order and a loyal or lying commander. */
 export const treesOf = (
   { orders, vote }: Vote,
   most: { readonly nodes: number; readonly traitors: number; readonly relays: number },

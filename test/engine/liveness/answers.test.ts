@@ -1,4 +1,4 @@
-/** Promises on small graphs, whose answers can be seen at a glance. */
+/** Liveness checking on small state graphs whose results are evident by inspection. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import {
@@ -26,7 +26,7 @@ const answer = async (property: Property, edges: Edges, scenario: Partial<Scenar
 const reaches = (...goal: readonly number[]): Property => eventually(seen, isIn(...goal));
 
 describe("eventually", () => {
-  it("is broken by a run that stops, and by one that goes round", async () => {
+  it("is violated by a run that stutters forever, and by a cycle", async () => {
     expect(await answer(reaches(2), { Walk: { 0: 1 } })).toMatchObject({
       status: "violated",
       steps: 1,
@@ -39,25 +39,25 @@ describe("eventually", () => {
     });
   });
 
-  it("counts on whatever could happen all the time, and on nothing else", async () => {
+  it("assumes weak fairness: only continuously enabled actions must occur", async () => {
     const round = { 0: 1, 1: 0 };
     expect(await answer(reaches(2), { Walk: round, Run: { 0: 2, 1: 2 } })).toMatchObject({
       status: "holds",
     });
-    // At place 1 it cannot run, so that it may always be too late.
+    // Run is disabled at position 1, so weak fairness does not force it.
     expect(await answer(reaches(2), { Walk: round, Run: { 0: 2 } })).toMatchObject({
       status: "violated",
       loop: 0,
     });
   });
 
-  it("looks at the loop before the goal alone, though runs could go on from there", async () => {
-    // The whole graph is one loop, in which both timers expire; but not before the goal.
+  it("computes SCCs only among states in which the goal is false", async () => {
+    // The whole graph is one fair SCC, but the cycle that avoids the goal starves Run.
     const edges = { Walk: { 0: 1, 1: 0, 2: 0 }, Run: { 0: 2, 1: 2, 2: 0 } };
     expect(await answer(reaches(2), edges)).toMatchObject({ status: "holds" });
   });
 
-  it("takes a step that changes nothing for none", async () => {
+  it("treats a step that changes nothing as stuttering", async () => {
     const idle = { 0: 0, 1: 1 };
     expect(await answer(reaches(1), { Walk: { 0: 1 }, Rest: idle })).toMatchObject({
       status: "holds",
@@ -69,13 +69,13 @@ describe("eventually", () => {
     });
   });
 
-  it("shows a loop in which every timer that has to expire does", async () => {
+  it("reports a cycle in which every continuously enabled timer fires", async () => {
     const edges = { Walk: { 0: 1, 1: 0 }, Run: { 0: 2, 1: 2, 2: 0 }, Rest: { 0: 0 } };
     const { status, steps, loop } = await answer(reaches(3), edges);
     expect({ status, steps, loop }).toEqual({ status: "violated", steps: 2, loop: 0 });
   });
 
-  it("does not count on what the scenario calls unfair, nor on a node that is down", async () => {
+  it("assumes no fairness for actions listed as unfair, or for a crashed node", async () => {
     const walk = { Walk: { 0: 1 } };
     expect(await answer(reaches(1), walk, { unfair: ["Walk"] })).toMatchObject({
       status: "violated",
@@ -92,19 +92,23 @@ describe("eventually", () => {
   });
 });
 
-describe("where runs are cut short", () => {
+describe("liveness on truncated runs", () => {
   const walk = { Walk: { 0: 1, 1: 2 } };
 
-  it("nothing is said of a run that ends at a limit, or leaves the bounds", async () => {
+  it("is undecided if a run ends at an action limit, or leaves the bounds", async () => {
     expect(await answer(reaches(2), walk, { limits: { Walk: 1 } })).toMatchObject({
       status: "undecided",
-      vacuity: ["promise is undecided: some runs end at the limit of Walk before that"],
+      vacuity: [
+        "promise is undecided: some runs end at the limit of Walk before reaching the goal",
+      ],
     });
     const further = { Walk: { 0: 1, 1: 2, 2: 3 } };
     const bound = within(seen, isIn(0, 1));
     expect(await answer(reaches(3), further, { within: bound })).toMatchObject({
       status: "undecided",
-      vacuity: ["promise is undecided: some runs leave the scenario's bounds before that"],
+      vacuity: [
+        "promise is undecided: some runs leave the scenario's bounds before reaching the goal",
+      ],
     });
     const possible = alwaysPossible(seen, isIn(2));
     expect(await answer(possible, walk, { limits: { Walk: 1 } })).toMatchObject({
@@ -112,7 +116,7 @@ describe("where runs are cut short", () => {
     });
   });
 
-  it("a scenario can say so, and is told if it is wrong", async () => {
+  it("can be declared out of reach, with a warning if the property holds after all", async () => {
     const outOfReach = { outOfReach: ["promise"] };
     const { status, vacuity } = await answer(reaches(2), walk, {
       ...outOfReach,
@@ -124,14 +128,14 @@ describe("where runs are cut short", () => {
     ]);
   });
 
-  it("a limit of what is unfair is a fact", async () => {
+  it("is violated if the run ends at the limit of an unfair action", async () => {
     const scenario = { limits: { Walk: 1 }, unfair: ["Walk"] };
     expect(await answer(reaches(2), walk, scenario)).toMatchObject({ status: "violated" });
   });
 });
 
 describe("leadsTo and infinitelyOften", () => {
-  it("ask again whenever it is due", async () => {
+  it("require the goal again after each trigger", async () => {
     const there = leadsTo(seen, isIn(1), isIn(2));
     expect(await answer(there, { Walk: { 0: 1, 1: 2 } })).toMatchObject({ status: "holds" });
     const once = { Walk: { 0: 1, 1: 2, 2: 3, 3: 1 }, Run: { 3: 4, 4: 3 } };
@@ -143,7 +147,7 @@ describe("leadsTo and infinitelyOften", () => {
     });
   });
 
-  it("are vacuous where they are never due", async () => {
+  it("are vacuous if they are never triggered", async () => {
     expect(await answer(leadsTo(seen, isIn(5), isIn(2)), { Walk: { 0: 1 } })).toMatchObject({
       status: "holds",
       vacuity: ["promise is never due"],
@@ -152,7 +156,7 @@ describe("leadsTo and infinitelyOften", () => {
 });
 
 describe("alwaysPossible", () => {
-  it("finds the first step into a trap, what goes on there, and the way past it", async () => {
+  it("reports the step that makes the goal unreachable, the rules that still fire, and a detour", async () => {
     const edges = { Walk: { 0: 1, 1: 2 }, Run: { 1: 3, 3: 4, 4: 3 } };
     const { status, steps, trap } = await answer(alwaysPossible(seen, isIn(2)), edges);
     expect({ status, steps }).toEqual({ status: "violated", steps: 2 });
@@ -162,7 +166,7 @@ describe("alwaysPossible", () => {
     });
   });
 
-  it("counts on restarts where there are any, and on no fault", async () => {
+  it("may reach the goal through restarts, but not through faults", async () => {
     const up = alwaysPossible(seen, isIn(0));
     expect(await answer(up, {}, { faults: { crash: 1 } })).toMatchObject({ status: "violated" });
     const faults = { crash: 1, restart: 1 };
@@ -171,13 +175,13 @@ describe("alwaysPossible", () => {
     expect(await answer(down, {}, { faults })).toMatchObject({ status: "violated", steps: 0 });
   });
 
-  it("does not need fairness, unlike a promise", async () => {
+  it("does not depend on fairness, unlike a liveness property", async () => {
     const edges = { Walk: { 0: 1, 1: 0 }, Run: { 0: 2 } };
     expect(await answer(alwaysPossible(seen, isIn(2)), edges)).toMatchObject({ status: "holds" });
   });
 });
 
-it("promises are judged beside other properties, whose violations come first", async () => {
+it("liveness is checked alongside safety properties, whose violations take precedence", async () => {
   const edges = { Walk: { 0: 1 } };
   const properties = {
     promise: reaches(2),
@@ -191,7 +195,7 @@ it("promises are judged beside other properties, whose violations come first", a
   expect([property, all[0]!.status]).toEqual(["stays", "unknown"]);
 });
 
-it("alike states are told apart for fairness, and counted as one all the same", async () => {
+it("symmetry reduction lowers the state count without changing liveness results", async () => {
   const edges = { Walk: { 0: 1, 1: 0 }, Run: { 0: 2, 1: 2 } };
   const isAt = (place: number): Property =>
     eventually(seen, ({ walker }) => walker.includes(place));

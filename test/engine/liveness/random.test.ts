@@ -1,4 +1,4 @@
-/** Promises about random models, against brute force: all ways back to each state. */
+/** Compares liveness results on random models with a brute-force enumeration of cycles. */
 import { expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import { runAllPromises } from "../../fuzz/promises/runs.ts";
@@ -11,7 +11,7 @@ const ANSWERS = ["alwaysPossible", "eventually", "infinitelyOften", "leadsTo"].f
 it.each([
   ["graphs", sized(80, 5_000)],
   ["models", sized(80, 5_000)],
-] as const)("agree with brute force on random %s", async (drawn, compared) => {
+] as const)("liveness results agree with brute force on random %s", async (drawn, compared) => {
   const span = { seed: 1, from: 1, compared };
   const { difference, features } = await runAllPromises(drawn, { ...span, engine: check });
   expect(difference?.differences).toBeUndefined();

@@ -1,4 +1,4 @@
-/** How a broken promise is told, stored, and replayed. */
+/** Rendering, serialisation and replay of liveness counterexamples. */
 import { describe, expect, it } from "vitest";
 import { check, replay, type CheckReport } from "../../../checks/index.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
@@ -19,7 +19,7 @@ import { isIn, seen, walkOn } from "../../fuzz/promises/graphs.ts";
 import { viewOf } from "../../pages/views.ts";
 
 const kept = eventually(seen, isIn(3));
-/** From place 0 to 1, then round and round between 1 and 2. */
+/** A lasso-shaped model: one step from 0 to 1, then a cycle between 1 and 2. */
 const round: Model = walkOn({ edges: { Walk: { 0: 1, 1: 2, 2: 1 } }, properties: { kept } });
 const trapped = walkOn({
   edges: { Walk: { 0: 1 }, Run: { 0: 2, 2: 4, 4: 2 } },
@@ -28,8 +28,8 @@ const trapped = walkOn({
 
 const stored = (report: CheckReport): Trace => recordedOf(report, ["kept"])!;
 
-describe("a run without end", () => {
-  it("is replayed as long as it closes, is fair, and keeps nothing", async () => {
+describe("a lasso counterexample", () => {
+  it("replays as a violation only if its cycle closes, is fair, and avoids the goal", async () => {
     const report = await check(round);
     const trace = stored(report);
     expect(trace.counterexample).toMatchObject({ loop: 1, steps: { length: 3 } });
@@ -46,7 +46,7 @@ describe("a run without end", () => {
     expect(replay({ ...round, properties: other }, trace).outcome).toBe("holds");
   });
 
-  it("is drawn as a loop wherever it is told", async () => {
+  it("is rendered with its loop in every output format", async () => {
     const report = await check(round);
     const trace = report.counterexample!;
     expect(replay(round, stored(report)).story).toContain("steps 2 and 3 repeat for ever");
@@ -62,7 +62,7 @@ describe("a run without end", () => {
     expect(headings).toEqual([null, null, "for ever, again and again:", null]);
   });
 
-  it("may begin late, where its promise falls due", async () => {
+  it("has a prefix that extends to the state that triggers the property", async () => {
     const answered = leadsTo(seen, isIn(2), isIn(0));
     const model = { ...round, properties: { kept: answered } };
     const { counterexample } = await check(model);
@@ -70,8 +70,8 @@ describe("a run without end", () => {
   });
 });
 
-describe("a trap", () => {
-  it("is told with what goes on there, and replayed for as long as nothing leads out", async () => {
+describe("an alwaysPossible counterexample", () => {
+  it("is explained, and replays as a violation only while the goal stays unreachable", async () => {
     const trace = stored(await check(trapped));
     const { outcome, story } = replay(trapped, trace);
     expect(outcome).toBe("violates");
@@ -82,7 +82,7 @@ describe("a trap", () => {
   });
 });
 
-it("two-phase commit leaves participants without an answer, and three-phase does not", async () => {
+it("a coordinator crash blocks two-phase commit, but not three-phase commit", async () => {
   const scenario = "coordinator-crashes";
   const two = await check(twoPhaseCommit, { scenario, properties: ["learns-the-decision"] });
   expect([two.verdict, two.counterexample?.steps.at(-2)?.action]).toEqual(["violated", "crash"]);

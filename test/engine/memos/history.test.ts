@@ -30,7 +30,9 @@ const lights = observe({ light: ({ on }) => on });
 const beats = observe({ history: (history) => history.beats });
 const both = observe({ light: ({ on }) => on, history: ({ who }) => [...who] });
 
-/** A light that is switched on and off for ever, or only pressed in vain, and who counts that. */
+/**
+ * A light that can be flipped forever or pressed without effect; a history variable counts flips.
+ */
 const lamp = (over: Partial<Parameters<typeof model>[0]> = {}, nodes = 1) =>
   model({
     name: "lamp",
@@ -60,13 +62,13 @@ const lamp = (over: Partial<Parameters<typeof model>[0]> = {}, nodes = 1) =>
     ...over,
   });
 
-describe("history that no property reads", () => {
+describe("a history variable that no property reads", () => {
   it("is not part of the state", async () => {
     const report = await check(lamp());
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states: 2, generated: 5 });
   });
 
-  it("is not part of the state if the property that reads it is not chosen", async () => {
+  it("is not part of the state if the property that reads it is not selected", async () => {
     const properties = {
       lit: sometimes(lights, ({ light }) => light.includes(true)),
       counts: sometimes(beats, ({ history }) => history === 2),
@@ -75,7 +77,7 @@ describe("history that no property reads", () => {
     expect((await check(lamp({ properties }), { properties: ["lit"] })).states).toBe(2);
   });
 
-  it("does not keep a state from being quiescent", async () => {
+  it("does not prevent quiescence", async () => {
     const pressed = lamp({
       rules: { light: rules.light({ Flip: () => null, Press: (node) => become(node) }) },
       history: {
@@ -88,11 +90,11 @@ describe("history that no property reads", () => {
   });
 });
 
-describe("history that a property reads", () => {
-  it("distinguishes states: two of the light times three of the count", async () => {
+describe("a history variable that a property reads", () => {
+  it("multiplies the states: two light states times three counter values", async () => {
     const properties = { counts: sometimes(beats, ({ history }) => history === 2) };
     const report = await check(lamp({ properties }));
-    // The set of who flipped it is the same in all but the first.
+    // The set of nodes that flipped the light is the same in all states but the initial one.
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states: 7, generated: 15 });
   });
 
@@ -143,7 +145,7 @@ describe("history that a property reads", () => {
     expect(statusOf(report)).toEqual({ ordered: "holds", all: "met at 4" });
   });
 
-  it("has that order in replays, too", async () => {
+  it("lists set members in canonical order in replays too", async () => {
     const newestFirst = lamp(
       {
         history: {
@@ -163,7 +165,7 @@ describe("history that a property reads", () => {
   });
 });
 
-describe("a recorder for a role", () => {
+describe("a history recorder for a whole role", () => {
   const crashes = { only: { parameters: {}, faults: { crash: 1, restart: 1 } } };
   const told = (record: NonNullable<Model["history"]>["record"]) => {
     const steps = new Set<string>();
@@ -178,7 +180,7 @@ describe("a recorder for a role", () => {
     return { steps, model: { ...lamp({ properties, scenarios: crashes }, 2), history } };
   };
 
-  it("is told of all of its steps, restarts too, with the context of their rules", async () => {
+  it("is called for every step of the role, including restarts, with the rule's context", async () => {
     const { steps, model } = told({});
     await check(model);
     const [off, on, nodes] = [{ on: false }, { on: true }, ["light1", "light2"]];
@@ -196,7 +198,7 @@ describe("a recorder for a role", () => {
     expect([...steps].toSorted()).toEqual(expected.map((step) => JSON.stringify(step)).toSorted());
   });
 
-  it("counts as one for each tag does, in replays and on random runs too", async () => {
+  it("is equivalent to one recorder per event type, in search, replay and simulation", async () => {
     const counting: Recorder = (history, _, { self }) => ({
       ...history,
       who: add((history as { who: ReadonlySet<NodeId> }).who, self),
@@ -218,7 +220,7 @@ describe("a recorder for a role", () => {
     expect((await simulate(one!, { runs: 20 })).verdict).toBe("violated");
   });
 
-  it("has to belong to a role of the model", async () => {
+  it("must name a role of the model", async () => {
     const { model } = told({ lihgt: (history) => history });
     expect((await check(model)).problem).toMatchObject({
       rule: "history.lihgt",
@@ -227,8 +229,8 @@ describe("a recorder for a role", () => {
   });
 });
 
-describe("history that only bounds the exploration", () => {
-  it("is read by within", async () => {
+describe("a history variable used only in the state constraint", () => {
+  it("bounds the search through `within`", async () => {
     const few = within(beats, ({ history }) => history < 2);
     const report = await check(lamp({ scenarios: { only: { parameters: {}, within: few } } }));
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states: 2, cut: 1, depth: 2 });

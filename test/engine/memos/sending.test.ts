@@ -1,14 +1,14 @@
-/** Memoised sends to a node with more cells than the direct table holds. */
+/** Tests the send memo on a node with more (state, inbox) cells than its direct table holds. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { become, int, vocabulary } from "../../../models/language/protocol.ts";
 import { tablesOf, type Tables } from "../../../checks/engine/states/tables.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 
-/** Cells below it have their places in tables; all others go through the cache. */
+/** Cell ids below this bound use the direct-indexed tables; all others use the cache. */
 const tabled = 2 ** 17;
 const notes = 2 ** 17;
-/** Places of the cache: of one cell more, two share a place. */
+/** The number of cache slots: with one more key than this, two keys must collide. */
 const places = 2 ** 18;
 
 const { model, rules } = vocabulary({
@@ -25,15 +25,15 @@ const hub = model({
   scenarios: { only: { parameters: {} } },
 });
 
-/** Tables in which the hub has a cell with an empty inbox for each of so many local states. */
+/** Builds tables in which the hub node has `locals` local states, each with an empty inbox. */
 const hubOf = (locals: number): Tables => {
   const tables = tablesOf(instanceOf(hub, {}), false);
   for (let local = 0; local < locals; local++) tables.cells[0]!.intern(local, 0, true);
   return tables;
 };
 
-describe("a send to a cell outside the direct table", () => {
-  it("adds its own envelope, whatever was sent to that cell before", () => {
+describe("a send that is memoised in the direct-mapped cache", () => {
+  it("adds the right message, whichever messages were cached for that receiver before", () => {
     const { cells, envelopes, sending } = hubOf(tabled + 1);
     const table = cells[0]!;
     const wrong: number[] = [];
@@ -45,7 +45,7 @@ describe("a send to a cell outside the direct table", () => {
     expect(wrong).toEqual([]);
   });
 
-  it("leaves the local state unchanged, whichever cells the envelope was sent to before", () => {
+  it("keeps the receiver's local state, whichever receiver states were cached before", () => {
     const { cells, envelopes, sending } = hubOf(tabled + places + 1);
     const table = cells[0]!;
     const envelope = envelopes.intern(0, 0, 0, { n: 0 });

@@ -1,4 +1,4 @@
-/** A rule answers for what can happen to its node, and not for what a spent budget forbids. */
+/** A rule's errors are reported only for reachable steps, not for those beyond an action limit. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import type { StartNode } from "../../../impl/adapter.ts";
@@ -16,7 +16,7 @@ const { model, rules } = vocabulary({
   },
 });
 
-/** Its schema has room for one tick and one restart; its rules know of no end. */
+/** A model whose schema allows one tick and one restart, but whose rules count without bound. */
 const tight = (Tick: number, faults: Faults = {}) =>
   model({
     name: "tight",
@@ -47,20 +47,20 @@ const started =
     };
   };
 
-describe("a rule that leaves its schema", () => {
-  it("is reported only if its limit allows it to run", async () => {
+describe("a rule whose result violates the state schema", () => {
+  it("is reported only if its action limit allows that step", async () => {
     expect(await check(tight(1))).toMatchObject({ states: 2, generated: 2 });
     expect((await check(tight(2))).problem).toMatchObject({ rule: "node.Tick" });
   });
 
-  it("is reported only if its node may restart", async () => {
-    // Up, down, up again, down again.
+  it("is reported for a restart only if the fault budget allows that restart", async () => {
+    // The four states: up, crashed, restarted, crashed again.
     expect((await check(tight(0, { crash: 2, restart: 1 }))).states).toBe(4);
     const twice = await check(tight(0, { crash: 2, restart: 2 }));
     expect(twice.problem).toMatchObject({ rule: "node.Restart" });
   });
 
-  it("is not run in conformance checks either", async () => {
+  it("is not run beyond its limit in conformance checks either", async () => {
     const adapter = { roles: { node: started(0, 0) } };
     const once = tight(1, { crash: 1, restart: 1 });
     for (const options of [{}, { random: { runs: 20 } }])

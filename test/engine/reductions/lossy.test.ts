@@ -1,4 +1,4 @@
-/** Scenarios in which any message may never arrive, on models that can be counted by hand. */
+/** Tests the `lossy` reduction, in which any message may be lost, on small countable models. */
 import { describe, expect, it } from "vitest";
 import { check, replay, type Trace } from "../../../checks/index.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
@@ -14,7 +14,7 @@ import { figures, logged, mail, statusOf, stepsOf } from "../../support/toys.ts"
 const lossy = true;
 const inOrder = ["fifo", "queue"] as const;
 
-/** Checks two-phase commit in one scenario, and goes on beyond a violation. */
+/** Checks two-phase commit in one scenario, and continues the search after a violation. */
 const commit = (scenario: object) => {
   const only = { parameters: { participants: 3 }, ...scenario };
   return check({ ...twoPhaseCommit, bugs: {}, scenarios: { only } }, { goOn: true });
@@ -22,27 +22,30 @@ const commit = (scenario: object) => {
 
 describe("a lossy queue", () => {
   it.each(inOrder)(
-    "may deliver any of its messages, and never those before: %s",
+    "may deliver any queued message, losing all earlier ones: %s",
     async (network) => {
-      // Nothing read, 1, 2, and both in order.
+      // The four states: the reader's log is [], [1], [2] or [1, 2].
       expect(await figures(mail([[1, 2]], { network, lossy }))).toEqual([4, 4, 3]);
-      // Where each loss is an action, what is left of the queue counts, too.
+      // With explicit drop actions, states also differ in the remaining queue contents.
       const faults = { drop: Infinity };
       expect(await figures(mail([[1, 2]], { network, faults }))).toEqual([7, 7, 3]);
     },
   );
 
-  it("delivers the first of equal messages, after which all else can still happen", async () => {
-    // Nothing, 1, 2, 12, 11, 21 and 121.
+  it("delivers the first of equal messages, which subsumes delivering a later copy", async () => {
+    // The seven reachable logs: empty, 1, 2, 12, 11, 21 and 121.
     expect(await figures(mail([[1, 2, 1]], { network: "queue", lossy }))).toEqual([7, 7, 4]);
   });
 
-  it.each(inOrder)("is not held up by a message that its rule declines: %s", async (network) => {
-    const takes = (_: readonly number[], note: number): boolean => note === 2;
-    expect(await figures(mail([[1, 2]], { network, lossy, takes }))).toEqual([2, 2, 2]);
-  });
+  it.each(inOrder)(
+    "has no head-of-line blocking by a message that its rule rejects: %s",
+    async (network) => {
+      const takes = (_: readonly number[], note: number): boolean => note === 2;
+      expect(await figures(mail([[1, 2]], { network, lossy, takes }))).toEqual([2, 2, 2]);
+    },
+  );
 
-  it("says in a trace what a delivery has lost, and no loss is an action", async () => {
+  it("lists lost messages on the delivery that skips them, not as separate actions", async () => {
     const properties = { first: always(logged, ({ reader: [log = []] }) => log[0] !== 3) };
     const letters = mail([[1, 2, 3]], { network: "queue", lossy, properties });
     const report = await check(letters);
@@ -60,7 +63,7 @@ describe("a lossy queue", () => {
   });
 });
 
-describe("a message that may never arrive", () => {
+describe("a message in flight on a lossy network", () => {
   const unread = ({ reader }: { readonly reader: readonly (readonly number[])[] }): boolean =>
     reader[0]!.length === 1;
   const properties = {
@@ -70,7 +73,7 @@ describe("a message that may never arrive", () => {
   };
 
   it.each<NetworkKind>(["bag", "set", "fifo", "queue", "latest"])(
-    "keeps no run from its end: %s",
+    "does not prevent quiescence or deadlock: %s",
     async (network) => {
       const takes = ({ length }: readonly number[]): boolean => length === 0;
       const sure = await check(mail([[1]], { network, takes, properties }));
@@ -88,14 +91,14 @@ describe("a message that may never arrive", () => {
     ["bag", 6_623],
     ["set", 2_967],
     ["latest", 6_623],
-  ])("blocks two-phase commit without one more state: %s", async (network, states) => {
+  ])("can block two-phase commit, without adding any states: %s", async (network, states) => {
     expect(await commit({ network })).toMatchObject({ verdict: "holds-within-bounds", states });
     expect(await commit({ network, lossy })).toMatchObject({ property: "nobody-blocked", states });
   });
 });
 
-describe("a lossy scenario is refused", () => {
-  it("with a timer that would wait for what is lost", async () => {
+describe("a lossy scenario is rejected", () => {
+  it("with a perfect failure detector, which would wait for lost messages", async () => {
     await expect(commit({ lossy, perfect: ["CoordinatorTimeout"] })).rejects.toThrow(
       "scenario only: lossy: a lost message stays in flight, so a timer in perfect",
     );
@@ -104,7 +107,7 @@ describe("a lossy scenario is refused", () => {
   it.each([
     [{ faults: { drop: 1 } }, "lossy: any message may be lost already; leave out faults.drop"],
     [{ lossy: false }, "lossy: expected true, actual false"],
-  ])("with %j", async (more, message) => {
+  ])("with the invalid setting %j", async (more, message) => {
     await expect(check(mail([[1]], { lossy, ...(more as object) }))).rejects.toThrow(message);
   });
 });

@@ -22,7 +22,7 @@ const { model, observe, rules, to } = vocabulary({
     },
   },
 });
-/** Each node counts its terms and tells the others, who heed the newest term alone. */
+/** Each node increments its term and pings its peers, which ignore pings from older terms. */
 const node = rules.node({
   Next: ({ term }, _, { peers }) =>
     term < 3 ? become({ term: term + 1, heard: false }, to(peers, "Ping", { term })) : null,
@@ -60,8 +60,8 @@ const problemOf = async (subject: Model, options = {}) => {
   return { verdict, rule: problem?.rule, message: problem?.message };
 };
 
-describe("a message that is obsolete", () => {
-  it("makes no state differ from another, and changes no answer", async () => {
+describe("an obsolete message", () => {
+  it("is dropped, which merges states without changing any result", async () => {
     const [whole, lean] = [
       await check(terming, { goOn: true }),
       await check(claiming(older), { goOn: true }),
@@ -71,14 +71,14 @@ describe("a message that is obsolete", () => {
     expect(lean.counterexample?.length).toBe(whole.counterexample?.length);
   });
 
-  it("may be told by its tag alone", async () => {
+  it("can be declared per message type as well as per role", async () => {
     const [byRole, byTag] = [claiming(older), claiming({ Ping: older } as Claims[string])];
     expect((await check(byTag, { goOn: true })).states).toBe(
       (await check(byRole, { goOn: true })).states,
     );
   });
 
-  it("is kept in a queue, where it holds up those behind it", async () => {
+  it("is kept in a queue, where it blocks later messages", async () => {
     const scenarios = { only: { parameters: { nodes: 2 }, network: "queue" } } as const;
     const [whole, lean] = [terming, claiming(older)].map((one) => ({
       ...one,
@@ -91,25 +91,25 @@ describe("a message that is obsolete", () => {
   });
 });
 
-describe("a claim that does not hold", () => {
-  it("is found out where the rule takes the message", async () => {
+describe("an incorrect `obsolete` declaration", () => {
+  it("is detected if the rule accepts the message", async () => {
     const all = (() => true) as Claims[string];
     expect(await problemOf(claiming(all))).toEqual({
       verdict: "invalid-model",
       rule: "obsolete.node.Ping",
       message:
-        "the message is obsolete in the state {term: 0, heard: false}, and its rule takes it",
+        "the message is obsolete in the state {term: 0, heard: false}, but its rule accepts it",
     });
   });
 
-  it("is found out where the message matters again after a step", async () => {
+  it("is detected if the message becomes relevant again after a step", async () => {
     const whileHeard = ((state: { heard: boolean }) => state.heard) as unknown as Claims[string];
     const { verdict, message } = await problemOf(claiming(whileHeard));
     expect(verdict).toBe("invalid-model");
     expect(message).toMatch(/^the message is obsolete in the state .*, but no longer after node\./);
   });
 
-  it("is found out after a restart with a bug, which may take the claim back", async () => {
+  it("is detected after a buggy restart, unless the bug overrides the declaration", async () => {
     const bug = { bug: "forgets-its-term" };
     const { message } = await problemOf(claiming(older), bug);
     expect(message).toMatch(/but no longer after node\.Restart$/);
@@ -124,7 +124,10 @@ describe("a claim that does not hold", () => {
     [{ nod: older }, 'terms: unknown role in obsolete "nod"; did you mean "node"?'],
     [{ node: { Pin: older } }, 'unknown message in obsolete.node "Pin"; did you mean "Ping"?'],
     [{ node: 7 }, "terms: obsolete.node: expected"],
-  ])("is refused where it names nothing: %o", async (obsolete, message) => {
-    await expect(check({ ...terming, obsolete } as unknown as Model)).rejects.toThrow(message);
-  });
+  ])(
+    "is rejected if it is malformed or names an unknown role or message: %o",
+    async (obsolete, message) => {
+      await expect(check({ ...terming, obsolete } as unknown as Model)).rejects.toThrow(message);
+    },
+  );
 });

@@ -25,7 +25,7 @@ const { model, observe, rules, to } = vocabulary({
     },
   },
 });
-/** Each node may call all others, who remember whom they have heard. */
+/** Each node may broadcast one call; receivers record the set of callers. */
 const node = rules.node({
   Begin: (state, _, { self, peers }) =>
     state.called ? null : become({ ...state, called: true }, to(peers, "Call", { of: self })),
@@ -64,7 +64,7 @@ const calling = model({
 const inAlike = { scenario: "alike" };
 
 describe("a symmetric scenario", () => {
-  it("has one state for each way to call, whoever calls", async () => {
+  it("stores one state per orbit", async () => {
     const counted = { properties: ["two-are-silent"], goOn: true };
     const calls = {
       ...calling,
@@ -72,12 +72,12 @@ describe("a symmetric scenario", () => {
     } as Model;
     const plain = await check(calls, { ...counted, scenario: "plain" });
     const alike = await check(calls, { ...counted, ...inAlike });
-    // Any of three nodes has called or not; then only how many have.
+    // Unreduced, a state is the subset of nodes that have called; reduced, only its size.
     expect([plain.states, alike.states]).toEqual([2 ** 3, 3 + 1]);
   });
 
   it.each(["two-are-silent", "one-is-deaf", "hears-one-at-a-time"])(
-    "has the counterexample of the plain search for %s",
+    "has the same counterexample as the unreduced search for %s",
     async (property) => {
       const options = { properties: [property] };
       const plain = await check(calling, { ...options, scenario: "plain" });
@@ -87,7 +87,7 @@ describe("a symmetric scenario", () => {
     },
   );
 
-  it("keeps who is in the history apart by what else is known of them", async () => {
+  it("permutes node ids in the history variable together with the nodes", async () => {
     const options = { properties: ["somebody-is-first"], goOn: true };
     const plain = await check(calling, { ...options, scenario: "plain" });
     const alike = await check(calling, { ...options, ...inAlike });
@@ -95,7 +95,7 @@ describe("a symmetric scenario", () => {
     expect(alike.states).toBeGreaterThanOrEqual(plain.states / 6);
   });
 
-  it("is searched plainly where rules tell its nodes apart, and names the rule", async () => {
+  it("falls back to an unreduced search if a rule distinguishes nodes, and names the rule", async () => {
     const first = (state: object, _: unknown, { self }: { self: string }) =>
       self === "node1" ? null : become(state as never);
     const partial = {
@@ -108,8 +108,8 @@ describe("a symmetric scenario", () => {
     expect(states).toBe((await check(partial, { scenario: "plain" })).states);
   });
 
-  it("is searched plainly where a rule tells a node apart that no stored state has", async () => {
-    // One leads: of three such states, which differ in who that is, the search has only one.
+  it("falls back even if a rule is asymmetric only outside the stored representatives", async () => {
+    // Of the three states in which exactly one node has called, the search stores only one.
     const Begin = (state: object) => become({ ...state, called: true } as never);
     const Call = () => null;
     const Stop = (state: { called: boolean }, _: unknown, { self }: { self: string }) =>
@@ -128,7 +128,7 @@ describe("a symmetric scenario", () => {
     expect((await check(stopping, inAlike)).fallbacks?.[0]?.reason).toMatch(/^node.Stop /);
   });
 
-  it("is searched plainly where a property tells its nodes apart", async () => {
+  it("falls back to an unreduced search if a property distinguishes nodes", async () => {
     const byPlace = always(called, (seen) => !seen.node[0]);
     const partial = { ...calling, properties: { "first-is-silent": byPlace } } as Model;
     expect((await check(partial, inAlike)).fallbacks?.[0]?.reason).toMatch(
@@ -136,14 +136,14 @@ describe("a symmetric scenario", () => {
     );
   });
 
-  it("is refused where nobody can be exchanged, or too many can", async () => {
+  it("is rejected if no nodes are interchangeable, or too many are", async () => {
     const withNodes = (nodes: number) => check(calling, { ...inAlike, parameters: { nodes } });
     await expect(withNodes(7)).rejects.toThrow();
     const alike = calling.scenarios["alike"]!;
     const alone = { alike: { ...alike, parameters: { ...alike.parameters, nodes: 1 } } };
     const refused = "no two nodes are interchangeable";
     await expect(check({ ...calling, scenarios: alone })).rejects.toThrow(refused);
-    // Where other parameters are asked about, as by \`bounds\`, one node alone is as good as any.
+    // A single node is accepted if the parameters are overridden, as the `bounds` command does.
     expect((await withNodes(1)).verdict).not.toBe("invalid-model");
     const sides = { partition: { times: 1, sides: [["node1"]] } };
     const scenario = { ...alike, faults: sides };

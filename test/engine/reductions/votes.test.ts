@@ -1,4 +1,4 @@
-/** Votes that are counted at once lead to the same verdicts as votes that are delivered. */
+/** The `countsVotes` reduction gives the same verdicts as delivering votes one by one. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import type { Model, Scenario } from "../../../models/language/protocol.ts";
@@ -7,7 +7,7 @@ import { sized } from "../../support/night.ts";
 
 const { "counted-votes": counted, "four-nodes": delivered } = reliableBroadcast.scenarios;
 
-/** What a scenario finds: the verdict, and the status of each property. */
+/** Checks a scenario, and returns the verdict and the status of each property. */
 const found = async (scenario: string, parameters: Record<string, number>) => {
   const options = { scenario, parameters, goOn: true };
   const { verdict, properties } = await check(reliableBroadcast, options);
@@ -18,14 +18,17 @@ describe("counted votes", () => {
   const thresholds = [1, 2, 3].flatMap((echo) =>
     [1, 2, 3].flatMap((join) => [1, 2, 3].map((deliver) => ({ echo, join, deliver }))),
   );
-  it.each(thresholds)("agree with delivered ones among three nodes: %o", async (thresholds) => {
-    for (const traitors of [0, 1]) {
-      const parameters = { nodes: 3, traitors, ...thresholds };
-      expect(await found("counted-votes", parameters)).toEqual(
-        await found("four-nodes", parameters),
-      );
-    }
-  });
+  it.each(thresholds)(
+    "give the same verdicts as individual deliveries among three nodes: %o",
+    async (thresholds) => {
+      for (const traitors of [0, 1]) {
+        const parameters = { nodes: 3, traitors, ...thresholds };
+        expect(await found("counted-votes", parameters)).toEqual(
+          await found("four-nodes", parameters),
+        );
+      }
+    },
+  );
 
   it.each(
     sized([{ traitors: 0 }], [
@@ -35,7 +38,7 @@ describe("counted votes", () => {
       { join: 4 },
       { echo: 2 },
     ] as object[]),
-  )("agree with delivered ones among four nodes: %o", async (thresholds) => {
+  )("give the same verdicts as individual deliveries among four nodes: %o", async (thresholds) => {
     const parameters = { nodes: 4, traitors: 1, ...thresholds };
     const [one, other] = [
       await found("counted-votes", parameters),
@@ -54,7 +57,7 @@ describe("a scenario with counted votes", () => {
       scenarios: { counted: { ...counted!, ...scenario } },
     });
 
-  it("takes no faults of single messages", async () => {
+  it("rejects faults that affect individual messages", async () => {
     await expect(asked({ faults: { drop: 1 } })).rejects.toThrow(
       "scenario counted: countsVotes: leave out faults.drop, which concerns single votes",
     );
@@ -62,7 +65,7 @@ describe("a scenario with counted votes", () => {
     await expect(asked({ apart: ["relay1"] })).rejects.toThrow("leave out apart");
   });
 
-  it("needs a model that declares them, by names that it has", async () => {
+  it("requires the model to declare votes, with valid message and field names", async () => {
     const refusal = (votes: Model["votes"]) => asked({}, { votes } as Partial<Model>);
     await expect(refusal(undefined)).rejects.toThrow("reliable-broadcast declares no votes");
     await expect(refusal({ relay: { Vote: "echoes" } })).rejects.toThrow("Vote");
@@ -71,7 +74,7 @@ describe("a scenario with counted votes", () => {
     );
   });
 
-  it("counts fewer states than one that delivers them", () => {
+  it("has over 1,000 times fewer states than one that delivers votes individually", () => {
     const statesOf = (scenario: Scenario | undefined): number =>
       scenario?.expect?.verdict === "holds-within-bounds" ? scenario.expect.states! : NaN;
     expect(statesOf(counted)).toBeLessThan(statesOf(delivered) / 1_000);

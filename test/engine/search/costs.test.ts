@@ -1,4 +1,4 @@
-/** The fewest lies, and then messages read, of every end of a run: against all strategies. */
+/** Compares the uniform-cost search's minimal costs with an enumeration of traitor strategies. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import type { Said, Strategy } from "../../../checks/semantics/adversary/strategy.ts";
@@ -13,13 +13,13 @@ import { readsIn, RoundRun } from "../../../checks/semantics/rounds/run.ts";
 import { always, become, int, vocabulary, type Model } from "../../../models/language/protocol.ts";
 import { calls } from "../../semantics/round-toys.ts";
 
-/** By who the traitors are and how the loyal nodes end, `lies, messages`. */
+/** The cost `lies, messages` of each outcome, keyed by traitor set and loyal final states. */
 type Costs = Readonly<Record<string, string>>;
 
 const endOf = (traitors: ReadonlySet<number>, states: readonly object[]): string =>
   JSON.stringify([[...traitors], states.filter((_, node) => !traitors.has(node))]);
 
-/** Costs that the engine finds. It visits by rising cost, so the first is the cheapest. */
+/** Returns the engine's cost for each outcome. Uniform-cost search visits the cheapest first. */
 const found = async (model: Model): Promise<Costs> => {
   const tables = countingTables(tablesOf(instanceOf(model, {}), false));
   const costs: Record<string, string> = {};
@@ -37,7 +37,7 @@ const found = async (model: Model): Promise<Costs> => {
 };
 type Visit = Parameters<typeof firstByCost>[1]["judge"];
 
-/** Costs by brute force: every choice of what traitors say in the given rounds. */
+/** Returns the minimal costs by brute force, over all traitor messages in the given rounds. */
 const tried = (model: Model, rounds: readonly number[]): Costs => {
   const instance = instanceOf(model, {});
   const costs = new Map<string, readonly [number, number]>();
@@ -51,7 +51,7 @@ const tried = (model: Model, rounds: readonly number[]): Costs => {
   return Object.fromEntries([...costs].map(([end, cost]) => [end, cost.join(", ")]));
 };
 
-/** All strategies, for models with one initial state. */
+/** Enumerates all traitor strategies, for models with one initial state. */
 function* strategiesOf(instance: Instance, rounds: readonly number[]): Generator<Strategy> {
   const outcomes = initialOutcomes(instance).map(([only]) => only!);
   for (const coalition of coalitionsOf(instance)) {
@@ -75,7 +75,7 @@ function* strategiesOf(instance: Instance, rounds: readonly number[]): Generator
   }
 }
 
-// ── A switch: it goes on and off in round 0, and takes a note in round 1, if it is off then ──────
+// Model of a switch: it toggles in round 0, and accepts a note in round 1 if it is off.
 
 const language = vocabulary({
   parameters: S.Struct({ traitors: int(0, 1) }),
@@ -118,7 +118,7 @@ const switches: Model = language.model({
   scenarios: { only: { parameters: { traitors: 1 } } },
 });
 
-// ── A bell: it counts how often it is rung in round 1, and forgets it in round 2 ─────────────────
+// Model of a bell: it counts the rings in round 1, and resets the count in round 2.
 
 const bells = vocabulary({
   parameters: S.Struct({ traitors: int(0, 1) }),
@@ -151,7 +151,7 @@ const bell: Model = bells.model({
   scenarios: { only: { parameters: { traitors: 1 } } },
 });
 
-describe("every outcome has the least cost that exhaustive enumeration of strategies finds", () => {
+describe("every outcome has the minimal cost that exhaustive enumeration of strategies finds", () => {
   const first = (before: readonly object[], _: number, round: number): boolean =>
     round === 1 && before.length === 0;
   const large = (_: readonly object[], note: number, round: number): boolean =>
@@ -160,35 +160,44 @@ describe("every outcome has the least cost that exhaustive enumeration of strate
     round === 1 && note === 0;
 
   it.each([
-    ["all is read", calls({ notes: [[1], [0]], traitors: 1 })],
-    ["all is read, by its number", calls({ notes: [[1], [0]], traitors: 1, isMarked: true })],
-    ["one of two is read", calls({ notes: [[1], [0]], traitors: 1, takes: first })],
-    ["one is read", calls({ notes: [[1], [0]], traitors: 1, takes: first, isMarked: true })],
+    ["all messages are accepted", calls({ notes: [[1], [0]], traitors: 1 })],
+    [
+      "all messages are accepted, with position fields",
+      calls({ notes: [[1], [0]], traitors: 1, isMarked: true }),
+    ],
+    ["one of two messages is accepted", calls({ notes: [[1], [0]], traitors: 1, takes: first })],
+    [
+      "one is accepted, with position fields",
+      calls({ notes: [[1], [0]], traitors: 1, takes: first, isMarked: true }),
+    ],
     ["the last is ignored", calls({ notes: [[0], [0], [1]], traitors: 2, takes: small })],
     ["the first is ignored", calls({ notes: [[0], [1], [1]], traitors: 2, takes: large })],
-    ["two are due", calls({ notes: [[0, 1], [1]], traitors: 1, takes: large })],
-    ["none is due", calls({ notes: [[], [1]], listeners: 2, traitors: 1 })],
+    [
+      "a loyal sender sends two messages",
+      calls({ notes: [[0, 1], [1]], traitors: 1, takes: large }),
+    ],
+    ["a loyal sender sends nothing", calls({ notes: [[], [1]], listeners: 2, traitors: 1 })],
   ])("where %s", async (_, model) => {
     const costs = await found(model);
     expect(Object.keys(costs).length).toBeGreaterThan(4);
     expect(costs).toEqual(tried(model, [1]));
   });
 
-  it("where only a traitor keeps a run going", async () => {
+  it("where only a traitor's messages prolong the run", async () => {
     const costs = await found(switches);
     expect(Object.keys(costs)).toHaveLength(7);
     expect(costs).toEqual(tried(switches, [0, 1]));
   });
 
-  it("where fewer messages are possible, but with more lies", async () => {
+  it("where a run with fewer messages needs more lies", async () => {
     const costs = await found(bell);
     expect(Object.values(costs)).toEqual(["0, 0", "0, 4", "0, 4"]);
     expect(costs).toEqual(tried(bell, [1]));
   });
 });
 
-describe("a rule that fires keeps a run going, though it leaves no other trace", () => {
-  it("and so a note comes after an up and a down", async () => {
+describe("a rule that fires prolongs a synchronous run, even if the round's net effect is nil", () => {
+  it("so a traitor can toggle a switch on and off to reach the next round", async () => {
     const { verdict, counterexample } = await check(switches);
     expect(verdict).toBe("violated");
     expect(counterexample).toMatchObject({ lies: 3, length: 3, minimal: true });

@@ -1,4 +1,4 @@
-/** The graph that a search has found, against its transitions worked out column by column. */
+/** Compares the edges of the state graph with successors computed on unpacked states. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { host } from "../../../checks/base/host/host.ts";
@@ -25,7 +25,7 @@ const searched = async (
   return search;
 };
 
-/** By text, which shares nothing with the visited set. */
+/** Computes the expected edges with a string-keyed map, independently of the visited set. */
 const expectedEdges = ({ found, tables }: JudgedSearch): readonly (readonly number[])[] => {
   const rows = Array.from({ length: found.size }, (_, row) => row);
   const byText = new Map(rows.map((row) => [found.columns(row).join(), row]));
@@ -44,7 +44,7 @@ const edgesOf = ({ found }: JudgedSearch, row: number): readonly number[] => {
 };
 
 const expectEdges = (search: JudgedSearch): void => {
-  // First those that are read: reading must not depend on what others have derived.
+  // Read the edges before computing the expected ones, so that reading starts with cold memos.
   const rows = Array.from({ length: search.found.size }, (_, row) => row);
   const inOrder = rows.map((row) => edgesOf(search, row));
   const backwards = rows.toReversed().map((row) => edgesOf(search, row));
@@ -52,29 +52,29 @@ const expectEdges = (search: JudgedSearch): void => {
   expect(backwards.toReversed()).toEqual(inOrder);
 };
 
-describe("the edges of a graph", () => {
+describe("the edges of the state graph", () => {
   const scenarios = catalogue.flatMap((model) =>
     Object.keys(model.scenarios)
       .slice(0, sized(2, Infinity))
       .map((scenario) => [`${model.name} ${scenario}`, model, scenario]),
   ) as readonly (readonly [string, Model, string])[];
 
-  it.each(scenarios)("lead where the actions of %s lead", async (_, model, scenario) => {
+  it.each(scenarios)("match the successor states in %s", async (_, model, scenario) => {
     expectEdges(await searched(model, scenario, { maxStates: sized(200, 1_500) }));
   });
 
-  it("are told of rows that take more than two words", async () => {
+  it("are correct for states that take more than two words", async () => {
     const search = await searched(counter({ nodes: 24, tick: 1 }), undefined, { maxStates: 4_000 });
     expect(search.tables.cells.length).toBe(24);
     expectEdges(search);
   });
 
-  it("are as many as fill many batches", async () => {
+  it("are correct when they span many batches", async () => {
     expectEdges(await searched(binary(), undefined));
   });
 });
 
-/** Many nodes, so that their columns are narrow, and each has new states at every step. */
+/** A model with many nodes, so that state columns are narrow and overflow at every step. */
 const dials = (): Model => {
   const { model, observe, rules } = vocabulary({
     parameters: S.Struct({}),
@@ -92,14 +92,14 @@ const dials = (): Model => {
   });
 };
 
-describe("a search that goes on", () => {
-  it("finds the same after others have derived what comes next", async () => {
+describe("a resumed search", () => {
+  it("finds the same states if other code has computed successors in between", async () => {
     const sizes = [];
     for (const isDisturbed of [false, true]) {
       const instance = instanceOf(dials(), {});
       const search = new JudgedSearch(instance, claimsOf(instance, undefined, true), NONE, host);
       await search.run({});
-      // Nodes have more states than their columns had room for.
+      // Computing these successors interns more local states than the columns' bit widths hold.
       if (isDisturbed)
         for (let row = 0; row < search.found.size; row++)
           expect([...successors(search.tables, search.found.columns(row))]).toHaveLength(180);
@@ -110,8 +110,8 @@ describe("a search that goes on", () => {
   });
 });
 
-describe("a state", () => {
-  it("is found by its columns, and no other is", async () => {
+describe("the visited set", () => {
+  it("finds each stored state by its vector, and no unstored state", async () => {
     const { found } = await searched(graph({ a: ["b", "c"], c: ["d"] }, { walkers: 2 }), undefined);
     for (let row = 0; row < found.size; row++) expect(found.rowOf(found.columns(row))).toBe(row);
     const [first, ...others] = found.columns(0);

@@ -1,4 +1,4 @@
-/** Searches that are given up on machines of our own making: what they tell is what they found. */
+/** Interrupts searches on fake hosts, and checks that the partial results are accurate. */
 import { describe, expect, it } from "vitest";
 import { always, type Model } from "../../../models/language/protocol.ts";
 import { findCounterexamples } from "../../../checks/analyses/check/counterexamples.ts";
@@ -12,11 +12,11 @@ import { claimsOf } from "../../../checks/model/properties/claims.ts";
 import { election, observe } from "../../semantics/adversary/signed-toys.ts";
 import { binary, BRANCHING, counter, graph, seen } from "../../support/toys.ts";
 
-/** The number of states of the tree. */
+/** The number of states of the binary-tree model. */
 const PLACES = 2 * BRANCHING + 1;
 const NONE = { maxStates: Infinity, maxDepth: Infinity, maxMemory: Infinity, timeout: Infinity };
 
-/** A machine on which a second passes at every look at the clock. */
+/** A fake host whose clock advances by one second at every read. */
 const slow = (memory = 0): Host => {
   let time = 0;
   return {
@@ -40,8 +40,8 @@ const searchOf = (
   ]);
 };
 
-describe("a search that is interrupted between two rows", () => {
-  it("keeps its states and counts, and reports its level", async () => {
+describe("a search that is interrupted between two states", () => {
+  it("keeps its states and counts, and reports its BFS depth", async () => {
     const sizes = new Set<number>();
     for (let pauses = 1; pauses <= 80; pauses++) {
       const search = searchOf(binary(), {}, slow());
@@ -54,7 +54,7 @@ describe("a search that is interrupted between two rows", () => {
       const { states, generated } = search;
       const { depth } = search.found;
       sizes.add(states);
-      // In a tree every action leads to a state of its own.
+      // In a tree, every transition leads to a new state.
       expect(generated).toBe(states);
       expect(depth).toBe(search.found.pathTo(states - 1).actions.length + 1);
       expect(depth).toBe(1 + Math.floor(Math.log2(states)));
@@ -63,8 +63,8 @@ describe("a search that is interrupted between two rows", () => {
   });
 });
 
-describe("a search that times out within a row", () => {
-  it.each([6, 60])("stops before the end of the row, with %i nodes", async (nodes) => {
+describe("a search that times out while expanding a state", () => {
+  it.each([6, 60])("stops before generating all successors, with %i nodes", async (nodes) => {
     const seen = new Set<number>();
     for (let timeout = 1; timeout < 3 * nodes + 40; timeout++) {
       const search = searchOf(counter({ nodes, tick: 1 }), { timeout, maxDepth: 2 }, slow());
@@ -74,13 +74,13 @@ describe("a search that times out within a row", () => {
       if (states <= nodes)
         expect({ generated, stopped }).toEqual({ generated: states, stopped: "time" });
     }
-    // Where a node's column has to be made wider the row begins anew, with lists that are known.
+    // Not every count occurs: after a column is widened, expansion restarts from memoised lists.
     expect(seen.size).toBeGreaterThan(nodes / 3);
   });
 });
 
-describe("the search for the least counterexample", () => {
-  // Two ways of two actions: the first takes both walkers, the least only one.
+describe("counterexample minimisation", () => {
+  // Two counterexamples of length 2: BFS finds one with both nodes; the minimal has one node.
   const broken = new Set(["b,c", "a,d", "d,a"]);
   const holds = always(seen, ({ walker }) => !broken.has(walker.join()));
   const model = graph({ a: ["b", "c"], c: ["d"] }, { walkers: 2, properties: { holds } });
@@ -96,13 +96,13 @@ describe("the search for the least counterexample", () => {
     return [notLeast, counterexample.steps.map(({ node }) => node)];
   };
 
-  it("reports the first one found if it is interrupted, and says so", async () => {
+  it("falls back to the first counterexample if interrupted, and reports that", async () => {
     expect(await shownWith({})).toEqual([null, ["walker1", "walker1"]]);
     const interrupted = { signal: AbortSignal.abort() };
     expect(await shownWith(interrupted)).toEqual(["limit", ["walker1", "walker2"]]);
   });
 
-  it("is soon interrupted where lies are counted: a state may take long", async () => {
+  it("can be interrupted promptly while minimising lies, where each state is expensive", async () => {
     const proved = observe({ voter: ({ proved }) => proved.has(0) });
     const never = always(proved, ({ voter }) => !voter.includes(true));
     const model = election({
@@ -118,26 +118,26 @@ describe("the search for the least counterexample", () => {
   });
 });
 
-describe("a search whose memory is nearly used up", () => {
-  it("stops before the next allocation would exceed it", async () => {
+describe("a search near its memory limit", () => {
+  it("stops before the next allocation would exceed the limit", async () => {
     const used = 2 ** 30;
     const withLeft = async (left: number): Promise<JudgedSearch> => {
       const search = searchOf(binary(), { maxMemory: used + left }, slow(used));
       await search.run({});
       return search;
     };
-    // 2^16 rows of nine bytes, and 2^17 slots of four: neither of these is all.
+    // The estimate must sum 2^16 states of 9 bytes and 2^17 hash slots of 4; either alone fits.
     expect(await withLeft(1_000_000)).toMatchObject({ stopped: "memory" });
     expect(await withLeft(1_200_000)).toMatchObject({ stopped: null, states: PLACES });
   });
 });
 
 describe("a search that runs out of memory", () => {
-  it("within a row ends as at a limit, with the results so far", async () => {
+  it("while expanding a state stops as at a limit, with partial results", async () => {
     const quiet: number[] = [];
     const search = searchOf(binary(), {}, slow(), (row) => {
       quiet.push(row);
-      if (quiet.length === 700) throw new OutOfMemory("there is no room for another row");
+      if (quiet.length === 700) throw new OutOfMemory("cannot allocate another row");
     });
     await search.run({});
     const { states, generated, stopped, isComplete } = search;
@@ -151,9 +151,9 @@ describe("a search that runs out of memory", () => {
     });
   });
 
-  it("differs from one that throws", async () => {
+  it("is distinguished from other exceptions, which propagate", async () => {
     const search = searchOf(binary(), {}, slow(), () => {
-      throw new TypeError("this is a mistake");
+      throw new TypeError("this is a bug");
     });
     await expect(search.run({})).rejects.toThrow(TypeError);
   });

@@ -1,4 +1,4 @@
-/** A limit that is reached within a row: the counts end with the row before it. */
+/** If the state limit is reached while expanding a state, the counts exclude that state. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { become, int, vocabulary } from "../../../models/language/protocol.ts";
@@ -7,16 +7,16 @@ import { binary } from "../../support/toys.ts";
 
 const upTo = (last: number): readonly number[] => Array.from({ length: last }, (_, at) => at + 1);
 
-describe("a limit of states that is met within a row", () => {
-  it("discards the counts of that row, at its first successor and at its second", async () => {
+describe("a state limit that is reached while expanding a state", () => {
+  it("discards that state's transition counts, whichever successor hits the limit", async () => {
     const counts = await Promise.all(
       upTo(70).map(async (maxStates) => (await check(binary(), { maxStates })).generated),
     );
-    // Row r leads to rows 2r + 1 and 2r + 2; the first state counts as generated too.
+    // State r leads to states 2r + 1 and 2r + 2; the initial state counts as generated too.
     expect(counts).toEqual(upTo(70).map((maxStates) => 1 + 2 * Math.floor((maxStates - 1) / 2)));
   });
 
-  it("reports rules as unfired that fired only in that row or later", async () => {
+  it("reports rules as unfired if they fired only in that state or later", async () => {
     const fired = await Promise.all(
       upTo(70).map(async (maxStates) => {
         const { rules } = await check(binary(20), { maxStates });
@@ -24,13 +24,13 @@ describe("a limit of states that is met within a row", () => {
       }),
     );
     const climbs = ["climber.Left", "climber.Right"];
-    // The bell rings in row 20, which leads to row 42.
+    // The rule Ring fires in state 20, whose last successor is state 42.
     const expected = (maxStates: number): readonly string[] =>
       maxStates < 3 ? [] : maxStates < 43 ? climbs : [...climbs, "climber.Ring"];
     expect(fired).toEqual(upTo(70).map(expected));
   });
 
-  it("counts the rows before it, although successors of the row itself are stored", async () => {
+  it("counts only earlier states' transitions, even if some of its successors were stored", async () => {
     const { model, rules } = vocabulary({
       parameters: S.Struct({}),
       roles: {

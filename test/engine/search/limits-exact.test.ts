@@ -16,7 +16,7 @@ import twoPhase from "../../reference/two-phase.ts";
 
 const NONE = { maxStates: Infinity, maxDepth: Infinity, maxMemory: Infinity, timeout: Infinity };
 
-/** A search on a machine whose clock advances by so many seconds at every look. */
+/** Runs a search on a fake host whose clock advances by `pace` seconds at every read. */
 const searchedAt = async (pace: number, limits: Partial<typeof NONE>): Promise<object> => {
   const instance = instanceOf(twoPhase, { scenario: "rms-5" });
   let time = 0;
@@ -35,9 +35,9 @@ const searchedAt = async (pace: number, limits: Partial<typeof NONE>): Promise<o
   return { states, generated, depth: found.depth, stopped, settled };
 };
 
-describe("a search that a limit ends", () => {
+describe("a search that stops at a limit", () => {
   it.each([{ maxStates: 3_001 }, { maxStates: 8_831 }, { maxDepth: 9 }])(
-    "counts the same with %j on a slow machine and on a fast one",
+    "has the same counts with %j on a slow and on a fast machine",
     async (limits) => {
       const fast = await searchedAt(0, limits);
       expect(fast).toMatchObject({ stopped: "maxDepth" in limits ? "depth" : "states" });
@@ -46,7 +46,7 @@ describe("a search that a limit ends", () => {
     },
   );
 
-  it("counts the transitions of the rows before the limit only", async () => {
+  it("counts only the transitions of states expanded before the limit", async () => {
     const all = await check(twoPhase, { scenario: "rms-5" });
     const most = await check(twoPhase, { scenario: "rms-5", maxStates: all.states - 1 });
     expect(most.generated).toBeLessThan(all.generated);
@@ -54,7 +54,7 @@ describe("a search that a limit ends", () => {
     expect(next.generated).toBe(all.generated);
   });
 
-  it("judges every row of the last level that it expands, however long the level is", async () => {
+  it("checks every state of the last BFS level, however large the level is", async () => {
     const { model, observe, rules } = vocabulary({
       parameters: S.Struct({ last: int(1, 1_200) }),
       roles: {
@@ -87,7 +87,7 @@ describe("a search that a limit ends", () => {
   });
 });
 
-describe("a budget", () => {
+describe("an action limit", () => {
   const { model, observe, rules } = vocabulary({
     parameters: S.Struct({}),
     history: S.Struct({ ticks: int(0, 1) }),
@@ -118,13 +118,13 @@ describe("a budget", () => {
       scenarios: { only: { parameters: {}, limits: { Tick: limit } } },
     });
 
-  it("that is used up prevents the recorder of its step from running, in replays too", async () => {
+  it("that is exhausted keeps the action's history recorder from running, in replays too", async () => {
     const report = await check(clock(1));
     expect(report).toMatchObject({ verdict: "violated", property: "early", problem: null });
     expect(report.counterexample?.length).toBe(3);
   });
 
-  it("that exceeds 32 bits is refused", async () => {
+  it("that exceeds 32 bits is rejected", async () => {
     await expect(check(clock(2 ** 32))).rejects.toThrow(
       "limits.Tick: expected a whole number from 0 to 4294967295, or Infinity, actual 4294967296",
     );

@@ -1,4 +1,4 @@
-/** Limits of states, levels, time and memory, and interrupts. */
+/** Tests the search's limits on states, depth, time and memory, and interrupts. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
@@ -21,17 +21,20 @@ const abortable = () => {
 
 const chain = { a: ["b"], b: ["c"], c: ["d"] } as const;
 
-describe("a limit of states", () => {
-  it.each([1, 2, 100, 287])("stores exactly %i, and reports the limit", async (maxStates) => {
-    const report = await check(twoPhase, { scenario: "rms-3", maxStates });
-    expect(report).toMatchObject({
-      verdict: "budget-exceeded",
-      stopped: "states",
-      states: maxStates,
-    });
-  });
+describe("a state limit", () => {
+  it.each([1, 2, 100, 287])(
+    "stores exactly %i states, and reports the limit",
+    async (maxStates) => {
+      const report = await check(twoPhase, { scenario: "rms-3", maxStates });
+      expect(report).toMatchObject({
+        verdict: "budget-exceeded",
+        stopped: "states",
+        states: maxStates,
+      });
+    },
+  );
 
-  it("that is exactly what there is, is not exceeded", async () => {
+  it("is not exceeded if the state space fits exactly", async () => {
     const report = await check(twoPhase, { scenario: "rms-3", maxStates: 288 });
     expect(report).toMatchObject({
       verdict: "holds-within-bounds",
@@ -40,10 +43,10 @@ describe("a limit of states", () => {
     });
   });
 
-  it("discards quiescence that was found after it", async () => {
+  it("discards quiescent states found after the limit was hit", async () => {
     const properties = { ends: atQuiescence(seen, ({ walker }) => walker.includes("d")) };
     const forked = graph({ a: ["b", "c"], b: ["d"] }, { properties });
-    // On the last level that is stored, c leads nowhere; but the search ends with b, before it.
+    // State c is quiescent and stored, but the limit stops the search at b, before c is expanded.
     const report = await check(forked, { maxStates: 3 });
     expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: "states", generated: 3 });
     expect(statusOf(report)).toEqual({ ends: "unknown" });
@@ -57,13 +60,20 @@ describe("a limit of states", () => {
   });
 });
 
-describe("a limit of levels", () => {
-  it.each([1, 2, 5, 10])("explores the first %i, and reports the limit", async (maxDepth) => {
-    const report = await check(twoPhase, { scenario: "rms-3", maxDepth });
-    expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: "depth", depth: maxDepth });
-  });
+describe("a depth limit", () => {
+  it.each([1, 2, 5, 10])(
+    "explores the first %i BFS levels, and reports the limit",
+    async (maxDepth) => {
+      const report = await check(twoPhase, { scenario: "rms-3", maxDepth });
+      expect(report).toMatchObject({
+        verdict: "budget-exceeded",
+        stopped: "depth",
+        depth: maxDepth,
+      });
+    },
+  );
 
-  it("that is exactly what there is, is not exceeded", async () => {
+  it("is not exceeded if the state space fits exactly", async () => {
     const report = await check(twoPhase, { scenario: "rms-3", maxDepth: 11 });
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states: 288, generated: 1_146 });
   });
@@ -74,7 +84,7 @@ describe("a limit of levels", () => {
     expect(await check(graph({ a: ["a"] }), { maxDepth: 1 })).toMatchObject({ stopped: null });
   });
 
-  it("still judges the last level", async () => {
+  it("still checks invariants on the last level", async () => {
     const report = await check(graph(chain, { properties: { dry: avoids("c") } }), { maxDepth: 3 });
     expect(report).toMatchObject({ verdict: "violated", property: "dry" });
     const before = await check(graph(chain, { properties: { dry: avoids("c") } }), { maxDepth: 2 });
@@ -82,48 +92,48 @@ describe("a limit of levels", () => {
   });
 });
 
-describe("a limit of time, of memory, or an interrupt", () => {
-  it("of 0 seconds stops at once, with the results so far", async () => {
+describe("time limits, memory limits and interrupts", () => {
+  it("a timeout of 0 seconds stops the search immediately, with partial results", async () => {
     const report = await check(twoPhase, { scenario: "rms-9", timeout: 0 });
     expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: "time" });
     expect(report.states).toBeGreaterThan(0);
   });
 
-  it("of time stops soon after it is reached", async () => {
+  it("a timeout stops the search soon after it expires", async () => {
     const report = await check(twoPhase, { scenario: "rms-9", timeout: 0.2 });
     expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: "time" });
     expect(report.seconds).toBeGreaterThanOrEqual(0.2);
     expect(report.seconds).toBeLessThan(20);
   });
 
-  it("of time stops even between the actions of one state", async () => {
+  it("a timeout stops the search even between the actions of one state", async () => {
     const report = await check(slowFan, { timeout: 0.1 });
     expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: "time", states: 1 });
     expect(report.seconds).toBeLessThan(20);
   });
 
-  it("of memory stops the search", async () => {
+  it("a memory limit stops the search", async () => {
     const report = await check(twoPhase, { scenario: "rms-9", maxMemory: 1 });
     expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: "memory" });
   });
 
-  it("of memory is reported in MiB", async () => {
+  it("the memory limit is reported in MiB", async () => {
     const { memoryLimit } = await check(twoPhase, { scenario: "rms-9", maxMemory: 1 });
     expect(memoryLimit).toBe(1);
   });
 
-  it("of memory defaults to three quarters of free memory", () => {
+  it("the memory limit defaults to three quarters of free memory", () => {
     const host = { memory: () => 100, freeMemory: () => 400 };
     expect(limitsOf({}, host).maxMemory).toBe(400);
     expect(limitsOf({ maxMemory: 7 }, host).maxMemory).toBe(7 * 2 ** 20);
   });
 
-  it("of memory that suffices changes nothing", async () => {
+  it("a sufficient memory limit changes nothing", async () => {
     const report = await check(twoPhase, { scenario: "rms-3", maxMemory: 1 << 20 });
     expect(report).toMatchObject({ verdict: "holds-within-bounds", stopped: null, states: 288 });
   });
 
-  it("by a signal stops with the results so far", async () => {
+  it("an abort signal stops the search, with partial results", async () => {
     const { signal, abort } = abortable();
     const seenStates: number[] = [];
     const report = await check(twoPhase, {
@@ -140,7 +150,7 @@ describe("a limit of time, of memory, or an interrupt", () => {
   });
 });
 
-describe("a row with a hundred thousand successors", () => {
+describe("a state with a hundred thousand successors", () => {
   const { model, observe, rules } = vocabulary({
     parameters: S.Struct({}),
     roles: {
@@ -160,26 +170,26 @@ describe("a row with a hundred thousand successors", () => {
     bugs: {},
   });
 
-  it("is abandoned at the limit of states", async () => {
+  it("is left half-expanded at the state limit", async () => {
     const report = await check(dial, { maxStates: 5_000 });
     expect(report).toMatchObject({ verdict: "budget-exceeded", states: 5_000, depth: 2 });
   });
 
-  it("yields its violation, and the whole level", async () => {
+  it("is fully expanded even if one successor is a violation", async () => {
     const report = await check(dial);
     expect(report).toMatchObject({ verdict: "violated", states: 100_000, generated: 100_001 });
     expect(report.counterexample?.steps[0]?.message?.payload).toEqual({ to: 70_000 });
   });
 
-  it("is abandoned when time runs out", async () => {
+  it("is left half-expanded when time runs out", async () => {
     const report = await check(dial, { timeout: 0.05 });
     expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: "time" });
     expect(report.states).toBeLessThan(70_000);
   });
 
-  it("yields to an abort signal between two rows", async () => {
+  it("lets an abort signal through before the next state is expanded", async () => {
     const { signal, abort } = abortable();
-    // A timer: it comes only where others have their turn.
+    // Abort from a timer, which fires only if the search yields to the event loop.
     const onProgress = () => void setTimeout(abort);
     expect(await check(dial, { properties: [], signal, onProgress })).toMatchObject({
       stopped: "interrupt",
@@ -222,7 +232,7 @@ describe("the worst of several verdicts is reported", () => {
   });
 });
 
-/** Its one state has a hundred thousand actions, each of which takes its time: some ten seconds. */
+/** A model whose initial state has 100,000 slow actions, about ten seconds in total. */
 const slowFan = (() => {
   const { model, rules } = vocabulary({
     parameters: S.Struct({}),

@@ -1,6 +1,6 @@
 /**
- * All sequences of actions of one length, tried one by one in the plain interpreter, and what each
- * of those that settle a claim costs.
+ * A brute-force oracle for counterexample minimisation: runs all action sequences of one length in
+ * the interpreter, and computes the cost of each that violates the property.
  */
 import { eventOf } from "../../../checks/semantics/traces/counterexample.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
@@ -20,7 +20,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 
 export type Cost = readonly number[];
 
-/** Faults, nodes, values, switches. */
+/** A trace's cost: its numbers of faults, nodes, distinct values and context switches. */
 export const costOf = ({ steps, faults, initial }: Counterexample): Cost =>
   costOfTold(
     steps.map(({ node, message, partners }) => ({
@@ -79,19 +79,19 @@ const compare = (a: Cost, b: Cost): number =>
 export interface Question extends Choice {
   readonly property: string;
   readonly length: number;
-  /** The properties that are judged besides: whether history is kept depends on them. */
+  /** All checked properties, which determine whether the history variable is part of the state. */
   readonly judged?: readonly string[];
-  /** Worlds that are looked at, at most. */
+  /** The maximum number of states to visit. */
   readonly most?: number;
 }
 
 export interface Least {
   readonly best: Cost | null;
-  /** The number of paths that settle the claim. */
+  /** The number of paths that violate the property or meet the witness. */
   readonly found: number;
 }
 
-/** The least cost of all paths that settle a property; null if there are too many to try. */
+/** Returns the minimal cost of all violating or witness paths; null if there are too many. */
 export const bruteForce = (model: Model, question: Question): Least | null => {
   const { property, length, judged, most = Infinity, ...choice } = question;
   const instance = instanceOf(model, choice);
@@ -128,7 +128,7 @@ interface Trial {
   left: number;
 }
 
-/** The sequences after which a claim is settled; null where there are too many worlds. */
+/** Yields the action sequences that end in a violation or witness; null at the state limit. */
 function* settling(
   trial: Trial,
   world: World,
@@ -152,7 +152,7 @@ function* settling(
   }
 }
 
-/** Whether the scenario's bounds do not leave out what follows. */
+/** Whether a state satisfies the scenario's state constraint, so that it is expanded. */
 const isWithin = (interpreter: Interpreter, world: World): boolean => {
   const { within, caps: { inFlight = Infinity, copies = Infinity } = {} } =
     interpreter.instance.scenario;
@@ -185,7 +185,7 @@ function* movesIn(
     for (let leaving = 0; leaving < 2 ** taken.sends.length; leaving++) {
       const cut = { ...action, leaving };
       const stopped = after(interpreter, world, cut);
-      // Which messages leave does not matter to whether any may.
+      // Whether a mid-step crash is enabled does not depend on which messages it lets out.
       if (stopped === null) break;
       yield { action: cut, next: stopped.world };
     }
@@ -198,7 +198,7 @@ const OF_RULES: ReadonlySet<string> = new Set(["deliver", "timer", "request", "r
 const mayCrashIn = ({ instance }: Interpreter, { kind, node }: Action): boolean =>
   OF_RULES.has(kind) && instance.nodes[node]!.faults.crashMidStep >= 0;
 
-/** All conceivable actions in a world, most of which are not enabled. */
+/** Lists all candidate actions in a state, most of which are not enabled. */
 const candidates = ({ instance }: Interpreter, world: World): readonly Action[] => [
   ...instance.nodes.flatMap(({ index, inputs }) => [
     ...[...new Set(world.inboxes[index])].flatMap((subject) =>

@@ -1,6 +1,6 @@
 /**
- * The counterexample that is shown is the least of the shortest: held against all sequences of
- * actions of that length, which are tried one by one in the plain interpreter.
+ * Checks that the reported counterexample is minimal among the shortest, by running all action
+ * sequences of that length in the interpreter.
  */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
@@ -27,40 +27,43 @@ describe("the reported counterexample", () => {
     ["presumed-abort", "commits-when-uncertain", 8, [0, 2, 0, 1]],
     ["three-phase-commit", "nobody-takes-over", 20, [1, 3, 0, 2]],
     ["token-ring-election", "initiator-leads", 5, [1, 4, 0, 4]],
-  ])("of %s with %s has the least cost of all %i of its length", async (name, bug, count, cost) => {
-    const model = catalogue.find((one) => one.name === name)!;
-    const { counterexample } = await check(model, { bug });
-    const { length } = counterexample!;
-    const property = model.bugs[bug]!.breaks;
-    const least = bruteForce(model, { bug, property, judged: [property], length });
-    expect(costOf(counterexample!)).toEqual(cost);
-    expect(least).toEqual({ best: cost, found: count });
-  });
+  ])(
+    "of %s with %s has the minimal cost among all %i of its length",
+    async (name, bug, count, cost) => {
+      const model = catalogue.find((one) => one.name === name)!;
+      const { counterexample } = await check(model, { bug });
+      const { length } = counterexample!;
+      const property = model.bugs[bug]!.breaks;
+      const least = bruteForce(model, { bug, property, judged: [property], length });
+      expect(costOf(counterexample!)).toEqual(cost);
+      expect(least).toEqual({ best: cost, found: count });
+    },
+  );
 });
 
-describe("of equally short counterexamples, the one is reported", () => {
+describe("among equally short counterexamples, the checker prefers", () => {
   const shown = async (model: Model) => stepsOf(await check(model));
 
-  it("with fewer faults, though a crash comes first in the order of actions", async () => {
+  it("fewer faults, even though a crash comes first in the order of actions", async () => {
     const holds = always(standing, ({ walker }) => walker[0] !== "down" && walker[1] !== "b");
     const model = graph({ a: ["b"] }, { walkers: 2, faults: { crash: 1 }, properties: { holds } });
     expect(await shown(model)).toEqual(["walker2 request Go b"]);
   });
 
-  it("with fewer nodes, though another starts with an earlier action", async () => {
+  it("fewer nodes, even though another trace starts with an earlier action", async () => {
     const broken = new Set(["b,c", "a,d", "d,a"]);
     const holds = always(seen, ({ walker }) => !broken.has(walker.join()));
     const model = graph({ a: ["b", "c"], c: ["d"] }, { walkers: 2, properties: { holds } });
     expect(await shown(model)).toEqual(["walker1 request Go c", "walker1 request Go d"]);
   });
 
-  it("with fewer values", async () => {
+  it("fewer distinct payload values", async () => {
     const holds = always(seen, ({ walker }) => !["b,c", "c,c"].includes(walker.join()));
     const model = graph({ a: ["b", "c"] }, { walkers: 2, properties: { holds } });
     expect(await shown(model)).toEqual(["walker1 request Go c", "walker2 request Go c"]);
   });
 
-  it("with fewer switches between nodes", async () => {
+  it("fewer context switches between nodes", async () => {
     const holds = always(seen, ({ walker }) => walker.join() !== "c,c");
     const model = graph({ a: ["b"], b: ["c"] }, { walkers: 2, properties: { holds } });
     const steps = await shown(model);
@@ -72,7 +75,7 @@ describe("of equally short counterexamples, the one is reported", () => {
     ]);
   });
 
-  it("with the least cost for claims about transitions and quiescence, too", async () => {
+  it("the minimal cost for action properties and quiescence properties too", async () => {
     const goesUp = alwaysStep(seen, (before, after) => before.walker[0]! <= after.walker[0]!);
     const rests = atQuiescence(seen, ({ walker }) => !walker.includes("d"));
     const edges = { a: ["b", "c"], b: ["a"], c: ["d"] } as const;
@@ -86,7 +89,7 @@ describe("of equally short counterexamples, the one is reported", () => {
     ]);
   });
 
-  it("with fewer values, however many paths lead to a state", async () => {
+  it("fewer distinct payload values, however many paths lead to a state", async () => {
     const { model, observe, rules } = vocabulary({
       parameters: S.Struct({}),
       roles: {
@@ -112,7 +115,7 @@ describe("of equally short counterexamples, the one is reported", () => {
     expect(await shown(last)).toEqual(Array.from({ length: 3 }, () => "clock request Tick 40"));
   });
 
-  it("with fewer partners of a joint step, though the other is declared first", async () => {
+  it("a joint step with fewer partners, even though another is declared first", async () => {
     const { model, observe, rules } = vocabulary({
       parameters: S.Struct({}),
       roles: { peer: { state: S.Struct({ met: S.Boolean }), requests: { Rest: {} } } },

@@ -1,4 +1,4 @@
-/** On random models, with every fault there is: what is shown costs as little as anything could. */
+/** Checks on random models with all fault kinds that counterexamples have minimal cost. */
 import { expect, it } from "vitest";
 import { check, type CheckReport } from "../../../checks/index.ts";
 import { follow } from "../../../checks/analyses/simulate/follow.ts";
@@ -8,7 +8,7 @@ import { randomRecipe } from "../../fuzz/models.ts";
 import { sized } from "../../support/night.ts";
 import { bruteForce, costOf } from "./brute-force.ts";
 
-/** Beyond these, trying takes too long. */
+/** Bounds on states and trace length, beyond which brute force takes too long. */
 const MAX_WORLDS = 1_500;
 const MAX_STEPS = 5;
 
@@ -18,7 +18,9 @@ interface Tried {
   readonly differences: readonly string[];
 }
 
-/** Null: nothing is violated after a few steps, or there is too much to try. */
+/**
+ * Compares one random model with brute force; null if it has no short violation or is too large.
+ */
 const tried = async (run: number): Promise<Tried | null> => {
   const { judged, goesOn, ...recipe } = randomRecipe(diceOf(11, run));
   const model = modelOf({ judged, goesOn, ...recipe });
@@ -28,7 +30,7 @@ const tried = async (run: number): Promise<Tried | null> => {
   const { property, counterexample } = report;
   if (property === null || counterexample === null) return null;
   const { length, path } = counterexample;
-  // Without a path it is a run of another scenario, in which each loss is an action.
+  // A counterexample without a path comes from the unreduced scenario, with explicit drop actions.
   if (path === null || length === 0 || length > MAX_STEPS) return null;
   const question = { property, length, most: MAX_WORLDS, ...(judged === null ? {} : { judged }) };
   const least = bruteForce(model, question);
@@ -45,7 +47,7 @@ const tried = async (run: number): Promise<Tried | null> => {
 
 const MODELS = sized(25, 200);
 
-it("counterexamples of random models have the least cost of all of their length", async () => {
+it("counterexamples of random models have the minimal cost for their length", async () => {
   const all: Tried[] = [];
   for (let run = 1; all.length < MODELS; run++) {
     const one = await tried(run);

@@ -1,4 +1,4 @@
-/** More than one counterexample: each of another causal shape, and the shortest of its shape. */
+/** Multiple counterexamples: each has a distinct causal structure, and is the shortest with it. */
 import { describe, expect, it } from "vitest";
 import { check, replay, type CheckOptions, type CheckReport } from "../../../checks/index.ts";
 import { follow } from "../../../checks/analyses/simulate/follow.ts";
@@ -18,7 +18,7 @@ import {
 const shownIn = ({ counterexample, others }: CheckReport) =>
   counterexample === null ? others : [counterexample, ...others];
 
-/** The paths of all that are shown. Each is what it says, and the figures are those without it. */
+/** Returns the counterexamples' paths. Asserts that each replays, and that counts are unchanged. */
 const several = async (model: Model, options: CheckOptions = {}): Promise<readonly string[]> => {
   const report = await check(model, { counterexamples: 5, ...options });
   const { scenario, bug } = options;
@@ -41,7 +41,7 @@ const several = async (model: Model, options: CheckOptions = {}): Promise<readon
 const bothAt = (place: string) => always(seen, ({ walker }) => !walker.every((at) => at === place));
 
 describe("several counterexamples", () => {
-  it("differ if their actions differ in kind", async () => {
+  it("are distinct if their actions differ in kind", async () => {
     const holds = always(standing, ({ walker: [at] }) => at === "a");
     const model = graph({ a: ["b"] }, { faults: { crash: 1 }, properties: { holds } });
     expect(await several(model)).toEqual(["0.0", "0.1"]);
@@ -62,8 +62,8 @@ describe("several counterexamples", () => {
     expect(await several(mail([[1], [2]], { properties: { holds } }))).toEqual(["0.0"]);
   });
 
-  it("have three shapes if two steps are each a timer or a request", async () => {
-    // Twice the timer; once each, in the order that comes first; twice the request.
+  it("number three if each of two steps can be a timer or a request", async () => {
+    // The three traces: two timer steps; one timer step and one request; two requests.
     const low = always(counted, ({ counter: [count] }) => count! < 2);
     const model = counter({ tick: 2, add: 2, properties: { low } });
     const paths = await several(model);
@@ -72,8 +72,8 @@ describe("several counterexamples", () => {
     expect(await several(model, { goOn: true })).toEqual(paths);
   });
 
-  it("may come from deeper levels", async () => {
-    // One walker goes to d, or both are at c.
+  it("may come from deeper BFS levels", async () => {
+    // The invariant is violated if the first node moves to d, or both nodes reach c.
     const holds = always(seen, ({ walker }) => !["d,a", "c,c"].includes(walker.join()));
     const model = graph({ a: ["b", "d"], b: ["c"] }, { walkers: 2, properties: { holds } });
     const report = await check(model, { counterexamples: 5 });
@@ -82,7 +82,7 @@ describe("several counterexamples", () => {
     expect((await several(model)).length).toBe(2);
   });
 
-  it("of a claim about transitions are distinguished, too", async () => {
+  it("are distinguished for action properties too", async () => {
     const rises = alwaysStep(
       counted,
       (before, after) => after.counter[0]! - before.counter[0]! < 1,
@@ -93,16 +93,16 @@ describe("several counterexamples", () => {
     ]);
   });
 
-  it("can also be paths to a witness that is sought", async () => {
+  it("can also be paths to a witness selected with `seek`", async () => {
     const two = sometimes(counted, ({ counter: [count] }) => count === 2);
     const model = counter({ tick: 2, add: 2, properties: { two } });
     expect(await several(model, { seek: "two" })).toEqual(["0.0.0", "0.0.1", "0.1.1"]);
   });
 
-  it("are sorted by cost in rounds", async () => {
+  it("are sorted by cost in synchronous rounds", async () => {
     const generals = catalogue.find(({ name }) => name === "oral-messages")!;
     const scenario = "three-generals-one-traitor";
-    // Whoever is the traitor, and whom it lies to: alike nodes make no other shape.
+    // The lieutenants are symmetric, so the choice of traitor yields no distinct counterexample.
     expect(await several(generals, { scenario })).toEqual(["4.0.0.0.0.0.0.0.1"]);
     expect(await several(generals, { bug: "one-round-too-few" })).toEqual([
       "0.0.0.0.0.0.0.0.1",

@@ -1,4 +1,4 @@
-/** Lists of transitions that do not fit are forgotten, and derived again when they are needed. */
+/** Transition lists are evicted when their arena is full, and recomputed on demand. */
 import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { become, int, vocabulary, within } from "../../../models/language/protocol.ts";
@@ -10,7 +10,7 @@ import { sized } from "../../support/night.ts";
 
 const notes = sized(8, 12);
 const values = sized(40, 1_100);
-/** Words that the lists get; at night as many as ever. */
+/** The arena limit in words: tiny in the default test run, the real limit nightly. */
 const room = sized(2 ** 12, 2 ** 25);
 const minutes = 20;
 const { model, observe, rules, to } = vocabulary({
@@ -30,8 +30,8 @@ const { model, observe, rules, to } = vocabulary({
 });
 
 /**
- * A dial with two cells for each set of notes, turned in many ways; thanks to a clock each is met
- * twice. Its first two are met for as long as the clock goes, when all others were long passed.
+ * A model with many large transition lists: a dial has two (state, inbox) cells for each set of
+ * notes, each visited twice. The first two recur at every clock tick, long after their eviction.
  */
 const house = model({
   name: "house",
@@ -85,7 +85,7 @@ it("counts stay exact when transition lists are evicted from memory", async () =
   await search.run({});
   const cells = 2 * 2 ** notes;
   const states = 2 * (cells - 2) + 2 * (minutes + 1);
-  // Of the others the clock at its bound; and one note, posted from the first two after that.
+  // States outside the bounds: notes posted when the clock reaches 2, or a first note after that.
   const cut = cells - 2 + 2 * notes * (minutes - 2);
   const posts = 2 * (2 * notes * 2 ** (notes - 1) - 2 * notes) + 2 * (minutes + 1) * notes;
   expect(values * 4 * cells).toBeGreaterThan(room);
@@ -93,7 +93,7 @@ it("counts stay exact when transition lists are evicted from memory", async () =
   expect(search.found.outside.length).toBe(cut);
   const generated = 1 + states * (values + 1) - 2 + posts;
   expect(search).toMatchObject({ states, generated });
-  // What was counted of lists that are forgotten is covered too.
+  // Coverage includes the counts of evicted transition lists.
   const taken = search.tables.steps.coverage.kinds.flatMap((kinds) => [...kinds.values()]);
   expect(taken.reduce((sum, times) => sum + times, 1)).toBe(generated);
 });

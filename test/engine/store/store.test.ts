@@ -1,4 +1,6 @@
-/** The store of states against a Map of texts: through growth, re-packing and equal hashes. */
+/**
+ * Tests the state store against a string-keyed map, under growth, repacking and hash collisions.
+ */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { layoutFor } from "../../../checks/engine/store/layout.ts";
@@ -8,7 +10,7 @@ import { Store } from "../../../checks/engine/store/store.ts";
 
 type Columns = readonly number[];
 
-/** A plain reference: each row once, in order of arrival, with its first parent. */
+/** The reference store: each distinct state once, in insertion order, with its first parent. */
 class Reference {
   readonly rows: { readonly columns: Columns; readonly origin: number }[] = [];
   readonly #known = new Set<string>();
@@ -21,7 +23,7 @@ class Reference {
   }
 }
 
-/** Inserts rows in one batch; answers how many were looked at. */
+/** Inserts states in one batch; returns the number of candidates processed. */
 const insert = (
   store: Store,
   rows: readonly Columns[],
@@ -51,7 +53,7 @@ const rows = fc.array(fc.tuple(...sizes.map((size) => fc.oneof(fc.nat(1), fc.nat
   maxLength: 120,
 });
 const batches = fc.array(rows, { maxLength: 20 });
-/** Layouts of the same columns in 1 to 5 words. */
+/** Bit layouts of the same state columns in 1 to 5 words. */
 const layouts = [1, 2, 3, 5].map((words) =>
   layoutFor(
     sizes,
@@ -60,8 +62,8 @@ const layouts = [1, 2, 3, 5].map((words) =>
   ),
 );
 
-describe("a store", () => {
-  test("agrees with a Map of strings, in order and in parents", () => {
+describe("the state store", () => {
+  test("agrees with a Map of strings on insertion order and parents", () => {
     fc.assert(
       fc.property(batches, fc.constantFrom(...layouts), (arrivals, layout) => {
         const [store, expected] = [new Store(layout), new Reference()];
@@ -75,7 +77,7 @@ describe("a store", () => {
     );
   });
 
-  test("still does after any number of layout changes", () => {
+  test("agrees with a Map of strings after any number of repackings", () => {
     const changes = fc.array(fc.tuple(rows, fc.constantFrom(...layouts)), { maxLength: 10 });
     fc.assert(
       fc.property(changes, (arrivals) => {
@@ -92,7 +94,7 @@ describe("a store", () => {
     );
   });
 
-  test("grows to a hundred thousand rows, and finds every one of them again", () => {
+  test("grows to a hundred thousand states, and finds each of them again", () => {
     const all = Array.from({ length: 100_000 }, (_, i) => [
       i & 3,
       i >> 2,
@@ -121,11 +123,11 @@ describe("a store", () => {
     expect(store.parents.of(77_777)).toBe(77_000);
   });
 
-  test.each(layouts)("with $words words per row stops exactly at its limit", (layout) => {
+  test.each(layouts)("with $words words per state stops exactly at its limit", (layout) => {
     const store = new Store(layout);
     const numbered = (i: number): Columns => [0, i, 0, 0, 0, 0];
     const batch = [0, 1, 0, 1, 2, 0, 3].map(numbered);
-    // Known ones are still looked at.
+    // Already visited states are still processed at the limit; only a new state stops insertion.
     expect(
       insert(
         store,
@@ -154,7 +156,7 @@ describe("a store", () => {
     ).toBe(6);
   });
 
-  test("reads single columns as it reads whole rows", () => {
+  test("unpacks single columns consistently with whole states", () => {
     fc.assert(
       fc.property(rows, fc.constantFrom(...layouts), (batch, layout) => {
         const store = new Store(layout);
@@ -171,7 +173,7 @@ describe("a store", () => {
 });
 
 describe("the hash", () => {
-  test("of two words equals that of a row of two words", () => {
+  test("specialised for two words equals the general hash", () => {
     fc.assert(
       fc.property(fc.integer(), fc.integer(), (first, second) => {
         expect(hashTwo(first, second)).toBe(hashRow(Int32Array.of(first, second), 0, 2));
@@ -180,7 +182,7 @@ describe("the hash", () => {
   });
 });
 
-describe("parents", () => {
+describe("delta-encoded parent pointers", () => {
   const steps = fc.array(fc.oneof(fc.nat(3), fc.nat(300), fc.nat(2 ** 20)), { maxLength: 300 });
 
   test("are stored exactly, however large their deltas are", () => {
@@ -198,11 +200,12 @@ describe("parents", () => {
   });
 });
 
-describe("rows whose hashes are equal", () => {
+describe("states with colliding hashes", () => {
   test("are distinguished by their contents, even if all hashes are equal", () => {
     fc.assert(
       fc.property(rows, fc.integer(), fc.constantFrom(...layouts), (batch, same, layout) => {
-        // Few enough for the first table: when it grows, hashes are computed anew.
+        // Few enough states to avoid a rehash, which would replace the forced hash with the real
+        // one.
         const [store, expected] = [new Store(layout), new Reference()];
         batch.forEach((columns, i) => expected.insert(columns, i));
         insert(store, batch, [...batch.keys()], { hash: () => same });
@@ -212,7 +215,7 @@ describe("rows whose hashes are equal", () => {
   });
 
   test.each(layouts)(
-    "are distinguished with $words words per row if one column differs",
+    "are distinguished with $words words per state if one column differs",
     (layout) => {
       const some = sizes.map((_, at) => sizes.map((__, column) => (column === at ? 1 : 0)));
       const store = new Store(layout);
@@ -245,14 +248,14 @@ const twoWords = layoutFor([2 ** 30, 2 ** 30], [false, false]);
 const many = (count: number): readonly Columns[] =>
   Array.from({ length: count }, (_, i) => [i, 2 ** 29 + i]);
 
-/** By the paradox of birthdays: pairs of different rows of two words that have one hash. */
+/** Finds pairs of distinct two-word states with equal hashes, by a birthday search. */
 const rowsOfEqualHash = (): readonly (readonly [Columns, Columns])[] => {
   const { word, shift } = twoWords;
   const byHash = new Map<number, Columns>();
   const twins: (readonly [Columns, Columns])[] = [];
   const row = new Int32Array(2);
   for (let i = 0; i < 300_000; i++) {
-    // Scattered, since the hashes of neighbours never collide.
+    // Use scattered values, since the hashes of consecutive values never collide.
     const columns = [(i * 268_435_399) % 2 ** 30, (i * 179_424_673) % 2 ** 30];
     row.fill(0);
     columns.forEach((number, at) => (row[word[at]!]! |= number << shift[at]!));

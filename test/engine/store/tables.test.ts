@@ -1,11 +1,11 @@
-/** The engine's own tables against the maps of the language. */
+/** Tests the engine's hash tables against JavaScript's `Map`, and the bit layout of states. */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ByteTable, grown } from "../../../checks/base/memory/byte-table.ts";
 import { layoutFor, type Layout } from "../../../checks/engine/store/layout.ts";
 import { PairMap } from "../../../checks/base/memory/pair-map.ts";
 
-describe("a map of pairs", () => {
+describe("a hash map keyed by integer pairs", () => {
   const keys = fc.oneof(fc.nat(5), fc.nat(1_000), fc.nat(2 ** 31 - 2));
 
   test("agrees with a Map of strings while it grows", () => {
@@ -35,7 +35,7 @@ describe("a map of pairs", () => {
   });
 });
 
-describe("a table of bytes", () => {
+describe("an intern table of byte strings", () => {
   const strings = fc.oneof(
     fc.uint8Array({ maxLength: 3, max: 1 }),
     fc.uint8Array({ maxLength: 40 }),
@@ -82,7 +82,7 @@ test("a grown array keeps its contents, followed by the fill value", () => {
   expect(grown(Uint8Array.of(1), 9)).toHaveLength(9);
 });
 
-describe("a layout", () => {
+describe("the bit layout of a packed state", () => {
   const counts = fc.array(
     fc.oneof(fc.integer({ min: 1, max: 9 }), fc.integer({ min: 1, max: 2 ** 30 })),
     { minLength: 1, maxLength: 40 },
@@ -102,7 +102,7 @@ describe("a layout", () => {
   const bitsOf = ({ shift, mask }: Layout, column: number): bigint =>
     BigInt(mask[column]!) << BigInt(shift[column]!);
 
-  test("has room for every number of a column, and for one more", () => {
+  test("fits every id of a column, plus one spare value", () => {
     fc.assert(
       fc.property(layouts, ({ sizes, layout }) => {
         sizes.forEach((size, column) => expect(size).toBeLessThanOrEqual(layout.mask[column]!));
@@ -110,7 +110,7 @@ describe("a layout", () => {
     );
   });
 
-  test("has that room for any number of equal columns", () => {
+  test("fits all ids for any number of equally sized columns", () => {
     const sizes = Array.from({ length: 70 }, (_, at) => at + 1);
     const narrow = sizes.flatMap((size) =>
       sizes.map((count) => ({ size, masks: layoutFor(Array<number>(count).fill(size), []).mask })),
@@ -149,7 +149,7 @@ describe("a layout", () => {
     );
   });
 
-  test("gives a full column more room than it needs now", () => {
+  test("gives an overflowing column at least 50% headroom", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 2 ** 20 }), (size) => {
         const { mask } = layoutFor([size, 1, 1], [true, false, false]);

@@ -1,4 +1,4 @@
-/** Models that need more room than the first layout gives them. */
+/** Tests models whose states outgrow the initial bit layout. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
@@ -15,21 +15,21 @@ import { check } from "../../../checks/index.ts";
 import { sized } from "../../support/night.ts";
 import { counted, counter, graph, seen, statusOf, stepsOf } from "../../support/toys.ts";
 
-describe("a row of more than two words", () => {
-  it("holds twelve nodes, each in one of two places", async () => {
+describe("a packed state of more than two words", () => {
+  it("holds twelve nodes with two local states each", async () => {
     const inPairs = { a: ["b"] } as const;
     const few = await check(graph(inPairs, { walkers: 12 }));
     expect(few).toMatchObject({ states: 2 ** 12, generated: 1 + 12 * 2 ** 11, depth: 13 });
   });
 
-  it("holds twenty nodes, of which three may move", async () => {
+  it("holds twenty nodes with a shared limit of three moves", async () => {
     const report = await check(graph({ a: ["b"], b: ["c"] }, { walkers: 20, limits: { Go: 3 } }));
-    // All multisets of at most three moves, of which two may be of one node.
+    // One state per multiset of at most three moves, with at most two moves per node.
     const states = 1 + 20 + (190 + 20) + (1140 + 20 * 19);
     expect(report).toMatchObject({ states, depth: 4 });
   });
 
-  it("holds forty nodes with a shared limit of three, whatever is judged", async () => {
+  it("holds forty nodes with a shared limit of three, whichever properties are checked", async () => {
     const low = always(counted, ({ counter }) => counter.every((count) => count <= 3));
     const rises = alwaysStep(counted, (before, after) =>
       before.counter.every((count, at) => count <= after.counter[at]!),
@@ -41,20 +41,20 @@ describe("a row of more than two words", () => {
     }
   });
 
-  it("holds sixty nodes, and one crash of each", async () => {
+  it("holds sixty nodes, any two of which may crash", async () => {
     const report = await check(graph({}, { walkers: 60, faults: { crash: 2 } }));
     const pairs = (60 * 59) / 2;
     expect(report).toMatchObject({ states: 1 + 60 + pairs, generated: 1 + 60 + 60 * 59 });
   });
 });
 
-describe("quiescence in a row of more than two words", () => {
+describe("quiescence in a packed state of more than two words", () => {
   const rests = atQuiescence(seen, ({ walker }) => walker.every((place) => place === "b"));
   it("is not delayed by a crash that is still possible", async () => {
     const report = await check(
       graph({}, { walkers: 80, faults: { crash: 1 }, properties: { rests } }),
     );
-    // The least counterexample is sought anew, and is right wherever the search has found one.
+    // Assert the depth too: minimisation recomputes the trace, and would mask a late detection.
     expect(report).toMatchObject({ properties: [{ depth: 1 }], counterexample: { length: 0 } });
   });
 
@@ -66,7 +66,7 @@ describe("quiescence in a row of more than two words", () => {
   });
 });
 
-describe("a column that outgrows its bits", () => {
+describe("a state column that outgrows its bit width", () => {
   const { model, observe, rules, to } = vocabulary({
     parameters: S.Struct({ letters: int(1, 8), words: int(1, 8) }),
     roles: {
@@ -105,16 +105,16 @@ describe("a column that outgrows its bits", () => {
     bugs: {},
   });
 
-  it("is widened in the middle of a row without losing states", async () => {
+  it("is widened during a state's expansion without losing states", async () => {
     const report = await check(writing, { properties: ["writes-it-all"] });
-    // Of k notes that were posted, in some order, from 0 to k have been read.
+    // With k messages posted to a FIFO queue, there is one state for each of 0 to k delivered.
     const states = [0, 1, 2, 3, 4].reduce((sum, k) => sum + (k + 1) * 6 ** k, 0);
     const posts = [0, 1, 2, 3].reduce((sum, k) => sum + (k + 1) * 6 ** (k + 1), 0);
     const reads = [1, 2, 3, 4].reduce((sum, k) => sum + k * 6 ** k, 0);
     expect(report).toMatchObject({ states, generated: 1 + posts + reads, depth: 9 });
   });
 
-  it("is widened at the limit of states, too", async () => {
+  it("is widened correctly at the state limit too", async () => {
     const limits = [1, 2, 3, 4, 7, 8, 9, 15, 16, 17, 100, 511, 512, 513, 1_024, 2_000, 5_000];
     for (const maxStates of limits) {
       const report = await check(writing, { properties: ["writes-it-all"], maxStates });
@@ -122,14 +122,17 @@ describe("a column that outgrows its bits", () => {
     }
   });
 
-  it.runIf(sized(false, true))("may have more values than direct tables hold", async () => {
-    const asked = { properties: ["writes-it-all"], parameters: { words: 6 } };
-    const report = await check(writing, asked);
-    const states = [0, 1, 2, 3, 4, 5, 6].reduce((sum, k) => sum + (k + 1) * 6 ** k, 0);
-    expect(report).toMatchObject({ verdict: "holds-within-bounds", states, depth: 13 });
-  });
+  it.runIf(sized(false, true))(
+    "may have more values than the direct-indexed send tables hold",
+    async () => {
+      const asked = { properties: ["writes-it-all"], parameters: { words: 6 } };
+      const report = await check(writing, asked);
+      const states = [0, 1, 2, 3, 4, 5, 6].reduce((sum, k) => sum + (k + 1) * 6 ** k, 0);
+      expect(report).toMatchObject({ verdict: "holds-within-bounds", states, depth: 13 });
+    },
+  );
 
-  it("still yields the least of the shortest traces", async () => {
+  it("still yields the minimal shortest counterexample", async () => {
     const report = await check(writing);
     expect(report.property).toBe("never-writes-the-last");
     expect(stepsOf(report)).toEqual([
@@ -141,8 +144,8 @@ describe("a column that outgrows its bits", () => {
 
 const total = (counts: readonly number[]) => counts.reduce((sum, count) => sum + count, 0);
 
-describe("a projection whose combinations take more than 22 bits", () => {
-  it("is judged exactly", async () => {
+describe("an observation whose memo key exceeds 22 bits", () => {
+  it("is evaluated exactly", async () => {
     const properties = {
       few: always(counted, ({ counter: counts }) => total(counts) < 5 || counts[8] !== 2),
       "three-of-one": sometimes(counted, ({ counter: counts }) => counts.includes(3)),
@@ -157,7 +160,7 @@ describe("a projection whose combinations take more than 22 bits", () => {
     expect(stepsOf(report)).toEqual(movers.map((id) => `${id} request Add`));
   });
 
-  it("distinguishes all combinations: each is met on the level of its sum", async () => {
+  it("distinguishes all value tuples: each witness is met at the depth given by its sum", async () => {
     const tuples = Array.from({ length: 40 }, (_, seed) =>
       Array.from({ length: 9 }, (__, at) => [0, 0, 1, 0, 2, 0, 0, 3][(seed * (at + 3) + at) % 8]!),
     ).filter((tuple) => total(tuple) < 6);
