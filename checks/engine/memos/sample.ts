@@ -33,7 +33,7 @@ export class Sample<T> {
   }
 }
 
-/** Of high-volume calls, this many are all rerun to detect nondeterminism; later, every 16th. */
+/** The number of high-volume calls that are all rerun to detect nondeterminism; then every 16th. */
 const ALL_REPEATED = 2 ** 15;
 const REPEATED_EACH = 2 ** 4;
 

@@ -127,8 +127,9 @@ export class FoundStates {
   }
 
   /**
-   * Returns the end of the read-ahead range for a state's edges. An unexpanded state is read alone,
-   * since that may run rules.
+   * Returns the end of the range of states whose edges may be computed in one batch with this
+   * state's. An unexpanded state gets a batch to itself, since computing its edges may run protocol
+   * code.
    */
   readonly #readableTo = (row: number): number =>
     Math.min(
