@@ -14,7 +14,7 @@ import { NotReducible } from "../../model/reductions.ts";
 /** The vote messages in one node's inbox. */
 export interface SentVotes {
   readonly inbox: readonly number[];
-  /** The same votes, normalised to the messages that their signers would send directly. */
+  /** The inbox's votes, normalised to the messages that their signers would send directly. */
   readonly direct: ReadonlySet<number>;
 }
 
