@@ -2,28 +2,30 @@
 import { ACTION_KINDS, type ActionKind } from "../results/trace.ts";
 
 /**
- * `subject` depends on the kind: the envelope that is delivered, discarded, lost or copied; the
- * input of the node; the joint step or the partition. `node` is -1 where an action belongs to no
- * node.
+ * One scheduler choice. Depending on the kind, `subject` is the id of a message (delivered,
+ * discarded, dropped or duplicated), a node's input, a joint step or a partition. `node` is -1 for
+ * actions that belong to no node.
  */
 export interface Action {
   readonly kind: ActionKind;
   readonly node: number;
   readonly subject: number;
-  /** Set if the node crashes during the step: a bit for each of its sends that still leaves. */
+  /** Set if the node crashes mid-step: a bit set of the step's messages that are still sent. */
   readonly leaving?: number;
   /**
-   * Set if a traitor has sent the message: whether a loyal node in its place would have, too. Such
-   * a message is delivered without being in flight.
+   * Set if the sender is a traitor: whether an honest node would have sent the same message. Such
+   * messages are delivered without ever being in flight.
    */
   readonly said?: "truth" | "lie";
-  /** Set for a failure detector that expires only if its peer, a traitor, chooses to be silent. */
+  /**
+   * Set for a failure detector that fires only because its peer, a traitor, chooses to stay silent.
+   */
   readonly isInduced?: true;
 }
 
 /**
- * All kinds of actions, plus `mid-step`: a step during which the node crashes; `lie`: the delivery
- * of a message that a traitor makes up; and `induced`: a timer that a traitor lets expire.
+ * All action kinds, plus three internal ones: `mid-step` (the node crashes during a step), `lie`
+ * (delivery of a forged message) and `induced` (a timeout provoked by a traitor).
  */
 const KINDS = [...ACTION_KINDS, "mid-step", "lie", "induced"] as const;
 export type Kind = (typeof KINDS)[number];
@@ -31,7 +33,7 @@ const BITS = 5;
 if (KINDS.length > 1 << BITS)
   throw new Error(`${KINDS.length} kinds of actions do not fit into ${BITS} bits: raise BITS`);
 
-/** Kinds that are faults. Quiescence and deadlocks ignore them. */
+/** The action kinds that are faults. Quiescence and deadlock checks ignore them. */
 export const FAULTS: ReadonlySet<Kind> = new Set([
   "drop",
   "duplicate",
@@ -48,21 +50,24 @@ export const FAULTS: ReadonlySet<Kind> = new Set([
 export const isFault = ({ kind, leaving }: Action): boolean =>
   leaving !== undefined || FAULTS.has(kind);
 /**
- * Whether a run may end where an action of this kind is enabled: no fault has to happen, and in a
- * lossy network no message has to arrive.
+ * Whether a run may end while an action of this kind is enabled: faults are never required, and
+ * neither are deliveries in a lossy network.
  */
 export const isOptional = (kind: Kind, isLossy: boolean): boolean =>
   FAULTS.has(kind) || (isLossy && kind === "deliver");
 
-/** Whether traitors decide if an action happens. */
+/** Whether traitors control whether an action happens. */
 export const isUpToTraitors = ({ said, isInduced }: Action): boolean =>
   said !== undefined || isInduced === true;
 
-/** Whether a run may end where this action is enabled. */
+/**
+ * Whether a run may end while this action is enabled: a fault, a traitor's choice, or a lossy
+ * delivery.
+ */
 export const isLeftToChance = (action: Action, isLossy: boolean): boolean =>
   isUpToTraitors(action) || isFault(action) || isOptional(action.kind, isLossy);
 
-/** Whether two actions are equal, whether they are marked as lies or not. */
+/** Whether two actions are equal, ignoring whether they are marked as lies. */
 export const isSameAction = (one: Action, other: Action | undefined): boolean =>
   one.kind === other?.kind &&
   one.node === other.node &&
@@ -74,13 +79,16 @@ export const subjectOf = (action: number): number => action >> BITS;
 export const actionOf = (kind: Kind, subject: number): number =>
   (subject << BITS) | KINDS.indexOf(kind);
 
-/** Interns steps during which the node crashes: (action, sends that leave) -> action `mid-step`. */
+/** Interns mid-step crashes: maps (action, messages still sent) to an encoded `mid-step` action. */
 export class MidSteps {
   readonly #actions: number[] = [];
   readonly #leaving: number[] = [];
   readonly #numbers = new Map<string, number>();
 
-  /** Encodes `action` with a crash in its middle. `leaving` has a bit for each send that leaves. */
+  /**
+   * Encodes `action` interrupted by a crash. `leaving` is a bit set of the messages that are still
+   * sent.
+   */
   intern(action: number, leaving: number): number {
     const key = `${action} ${leaving}`;
     const known = this.#numbers.get(key);

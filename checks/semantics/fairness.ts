@@ -1,13 +1,13 @@
 /**
- * The definition of a fair run, from which the liveness checker and the replay are derived.
+ * The definition of a fair run, shared by the liveness checker and trace replay.
  *
  * Actions are grouped into fairness classes. For a class C, let Required(C) be its actions that the
- * scenario counts on. A run is fair if, for every class, in the terms of TLA+:
+ * scenario assumes to be fair. A run is fair if, for every class, in TLA+ notation:
  *
  *     <>[] ENABLED <<Required(C)>>_state  =>  []<> <<C>>_<<state, traitors>>
  *
- * This is WF(C) if all actions of C are required and there are no traitors. Loss, `unfair` and
- * traitors shrink the left side and never the right one, so they cannot remove a fair run.
+ * This is weak fairness, WF(C), if all actions of C are required and there are no traitors. Loss,
+ * `unfair` and traitors shrink only the left side, so they cannot remove a fair run.
  */
 import type { Instance } from "../model/instance.ts";
 import type { EnvelopeTable } from "./network/envelopes.ts";
@@ -22,23 +22,29 @@ export interface Transition {
   readonly sends: readonly number[];
 }
 
-/** The part that a transition has in the two sides of the definition, as names of classes. */
+/** The weak fairness classes that a transition enables, and those it is a step of. */
 export interface Classes {
-  /** The classes that it enables: the left side. */
+  /** The fairness classes that are enabled because this transition is. */
   readonly enables: readonly string[];
-  /** The classes of which it is a step: the right side. */
+  /** The fairness classes that take a step when this transition is taken. */
   readonly serves: readonly string[];
 }
 
-/** A state of a cycle: the classes that are enabled in it, and those served on leaving it. */
+/**
+ * One state of a cycle: the fairness classes enabled in it, and those that its outgoing step
+ * belongs to.
+ */
 export interface Visit {
   readonly enabled: readonly string[];
   readonly served: readonly string[];
 }
 
-/** Folds the states of a cycle into the classes that it starves. It is fair if there are none. */
+/**
+ * Accumulates the fairness classes that a cycle starves: always enabled but never taken. The cycle
+ * is fair if there are none.
+ */
 export class Starvation {
-  /** Null before the first visit. */
+  /** The fairness classes starved so far; null before the first state is visited. */
   #starved: readonly string[] | null = null;
 
   visit({ enabled, served }: Visit): void {
@@ -46,7 +52,7 @@ export class Starvation {
     this.#starved = candidates.filter((name) => enabled.includes(name) && !served.includes(name));
   }
 
-  /** Whether the states visited so far make the cycle fair. More of them cannot change that. */
+  /** Whether the states visited so far make the cycle fair. Visiting more cannot make it unfair. */
   get isFair(): boolean {
     return this.#starved?.length === 0;
   }
@@ -63,7 +69,10 @@ export class Fairness {
     this.#unfair = new Set(instance.scenario.unfair);
   }
 
-  /** Whether the scenario counts on an action: it is no fault, no lie, not lossy and not unfair. */
+  /**
+   * Whether weak fairness applies to an action: it is not a fault, a lie, a lossy delivery, or
+   * listed as `unfair`.
+   */
   isRequired(action: Action): boolean {
     return !isLeftToChance(action, this.#envelopes.isLossy) && !this.isCalledUnfair(action);
   }
@@ -73,7 +82,10 @@ export class Fairness {
     return this.#unfair.size > 0 && this.#unfair.has(this.#nameOf(action));
   }
 
-  /** An exchange with a traitor is a step although it stutters: traitors have no modelled state. */
+  /**
+   * Returns the fairness classes that a transition enables and takes. A message to or from a
+   * traitor counts as a step even if it stutters, since traitors have no modelled state.
+   */
   classify({ action, changesState, sends }: Transition, traitors: readonly number[]): Classes {
     const classes = this.classesOf(action);
     const isStep =
@@ -87,9 +99,9 @@ export class Fairness {
   }
 
   /**
-   * The classes of an action: its own, and that of all steps of its node. Each message and each
-   * value of a timer has a class. The values of a request share one, as do those of a joint step
-   * with the same partners: which value is chosen is not subject to fairness.
+   * Returns an action's fairness classes: its own, and the class of all steps of its node. Each
+   * message and each timer value has a separate class. All values of a request share one, as do
+   * those of a joint step with the same partners: the choice of value is not subject to fairness.
    */
   classesOf({ kind, node, subject }: Action): readonly string[] {
     const { nodes, joint } = this.#instance;
@@ -121,8 +133,8 @@ export class Fairness {
   }
 
   /**
-   * The limit of an action if using it up leaves open how a run goes on; otherwise -1. A used-up
-   * limit of a request or of an unfair action ends a run legitimately.
+   * Returns the budget whose exhaustion would truncate a run artificially, or -1. Exhausting the
+   * budget of a request or of an unfair action ends a run legitimately.
    */
   limitOf(action: Action): number {
     const { kind, node, subject } = action;
@@ -132,8 +144,8 @@ export class Fairness {
   }
 
   /**
-   * Whether a message can be sent and lost again and again without a trace in the state. A fair run
-   * can repeat a step that only sends such messages, so a limit of that step hides nothing.
+   * Whether a message can be sent and lost repeatedly without changing the state. A fair run can
+   * repeat a step that sends only such messages, so bounding that step hides no behaviour.
    */
   isRepeatable = (envelope: number): boolean => {
     const { nodes, budgets } = this.#instance;

@@ -1,11 +1,14 @@
-/** Tells a quiescent state of a lossy network from one in which a node retransmits for ever. */
+/**
+ * Distinguishes a quiescent state of a lossy network from a state in which a node retransmits
+ * forever.
+ */
 import { isLeftToChance } from "./actions.ts";
 import type { Transition } from "./fairness.ts";
 
 /**
- * Whether a node repeats a message whose delivery would change the state. Lost messages stay in
- * flight, so that repeating one only seems to change nothing.
- * @param transitions all of a state in which only deliveries and faults change anything.
+ * Whether a node retransmits a message whose delivery would change the state. A lossy network keeps
+ * lost messages in flight, so a retransmission only appears to stutter.
+ * @param transitions all transitions of a state that only deliveries and faults can change.
  */
 export const retransmits = (transitions: readonly Transition[]): boolean => {
   const own = transitions.filter(({ action }) => !isLeftToChance(action, true));

@@ -57,14 +57,14 @@ const calling = model({
 });
 
 describe("the rule BeforeMessage", () => {
-  it("changes the state that the rule of a message sees, and both send", async () => {
+  it("changes the state that the message's rule sees, and both rules can send", async () => {
     const { counterexample } = await check(calling, { properties: ["nobody-hears"] });
     const last = counterexample?.steps.at(-1);
     expect(last).toMatchObject({ rule: "node.Call", state: { term: 1, heard: 1 } });
     expect(last?.sends.map(({ payload }) => payload)).toEqual([{ term: 0 }, { term: 1 }]);
   });
 
-  it("has its effect where the rule of the message declines", async () => {
+  it("takes effect even if the message's rule is disabled", async () => {
     const declining = {
       ...calling,
       rules: { node: { ...calling.rules["node"], Call: () => null } },
@@ -78,12 +78,12 @@ describe("the rule BeforeMessage", () => {
     expect([verdict, counterexample?.length]).toEqual(["violated", 2]);
   });
 
-  it("is no rule that has to fire", async () => {
+  it("is not listed in rule coverage", async () => {
     const { rules: fired } = await check(calling, { goOn: true });
     expect(fired.map(({ rule }) => rule)).toEqual(["node.Begin", "node.Call", "node.Answer"]);
   });
 
-  it("may not change its input, as no rule may", async () => {
+  it("must not mutate its input, like any other rule", async () => {
     const writing = ((state: { term: number }) => {
       state.term = 1;
       return null;
@@ -95,7 +95,7 @@ describe("the rule BeforeMessage", () => {
     expect((await check(faulty)).problem).toMatchObject({ rule: "node.Call", field: "state.term" });
   });
 
-  it("is an ordinary message where a role declares one of this name", async () => {
+  it("is an ordinary message rule if the role declares a message of that name", async () => {
     const { roles } = calling.vocabulary;
     const receives = { ...roles["node"]!.receives, BeforeMessage: {} };
     const named = {

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import { always, become, vocabulary, within } from "../../models/language/protocol.ts";
 
-it("initially sees whether a message waits for a node", async () => {
+it("the `initially` constraint can observe whether a node's inbox is empty", async () => {
   const { model, observe, rules, to } = vocabulary({
     parameters: S.Struct({}),
     roles: { one: { state: S.Struct({}), receives: { Hello: {} } } },

@@ -1,4 +1,7 @@
-/** Joint steps as parts of a protocol: with a history, with bugs that replace them, with fields. */
+/**
+ * Tests joint (atomic multi-node) steps with history variables, with bugs that replace them, and
+ * with fields.
+ */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, replay, type Trace } from "../../checks/index.ts";
@@ -24,7 +27,7 @@ const { model, observe, rules } = vocabulary({
 const terms = observe({ server: ({ term }) => term });
 const steps = observe({ history: ({ steps: all }) => [...all] });
 
-/** A majority of three moves to a new term together. */
+/** Toy model in which two of three servers move to a new term in one atomic step. */
 const election = model({
   name: "election",
   source: "a market",
@@ -87,12 +90,12 @@ const election = model({
 });
 
 describe("a joint step", () => {
-  it("is recorded for each of its nodes", async () => {
+  it("updates the history variable for each participant", async () => {
     const report = await check(election);
     expect(report.verdict).toBe("holds-within-bounds");
   });
 
-  it("is replaced by a bug, in its rule or its guard", async () => {
+  it("can have its rule or its guard replaced by a bug", async () => {
     const alone = await check(election, { bug: "alone" });
     expect(alone).toMatchObject({ verdict: "violated", property: "together" });
     expect(alone.counterexample?.length).toBe(1);
@@ -100,7 +103,7 @@ describe("a joint step", () => {
     expect(statusOf(never)["second-term"]).toBe("not-met");
   });
 
-  it("that a bug replaces has to exist", async () => {
+  it("must exist for a bug to replace it", async () => {
     const { alone } = election.bugs;
     const bugs = { alone: { ...alone!, joint: { Elct: {} } } };
     await expect(check({ ...election, bugs }, { bug: "alone" })).rejects.toThrow(
@@ -118,7 +121,9 @@ describe("a joint step with fields", () => {
     },
   });
   const prices = market.observe({ trader: ({ price }) => price, board: ({ shown }) => shown });
-  /** Either trader names a price, which all others hear, whatever their role. */
+  /**
+   * Toy model: either trader announces a price to all other nodes, of any role, in one atomic step.
+   */
   const trade = market.model({
     name: "trade",
     source: "a market",
@@ -150,11 +155,11 @@ describe("a joint step with fields", () => {
   });
 
   it("is one action for each value, with partners of any role", async () => {
-    // Nothing named yet; one of two prices named by one of two traders.
+    // Five states: the initial state, and one of two prices announced by one of two traders.
     expect(await figures(trade, { properties: ["fair"] })).toEqual([1 + 4, 1 + 5 * 4, 2]);
   });
 
-  it("is told with its values, and found again by them", async () => {
+  it("is recorded in a trace with its field values, and replayed from them", async () => {
     const report = await check(trade);
     const { steps } = report.counterexample!;
     expect(steps[0]!.message).toEqual({ tag: "Name", payload: { price: 2 } });

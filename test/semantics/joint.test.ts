@@ -1,4 +1,7 @@
-/** Steps of several nodes at once, bounds on what is on its way, and how nodes start together. */
+/**
+ * Tests joint (atomic multi-node) steps, caps on messages in flight, and constraints on initial
+ * states.
+ */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it, vi } from "vitest";
 import { check } from "../../checks/index.ts";
@@ -24,7 +27,7 @@ const news = observe({ gossip: ({ news }) => news });
 
 type Bounds = Pick<Scenario, "faults" | "limits">;
 
-/** Nodes with some news each; whoever knows less learns from another. */
+/** Toy gossip model: each node holds a number, and copies a larger number from its partners. */
 const gossip = (
   known: readonly number[],
   {
@@ -61,19 +64,20 @@ const gossip = (
 
 describe("a joint step", () => {
   it("changes its nodes atomically, and is one action per node and set of partners", async () => {
-    // Two of three know nothing: each may learn from the third, and then from the other as well.
+    // Two of three nodes start at 0. Each can copy from the third, or from the other once that has
+    // copied.
     expect(await figures(gossip([0, 0, 1]))).toEqual([4, 7, 3]);
-    // Both others at once: the sets of two, of which one is there for each node.
+    // With two partners out of three nodes, each node has exactly one set of partners.
     expect(await figures(gossip([0, 0, 1], { partners: 2 }))).toEqual([4, 5, 3]);
   });
 
-  it("with all others of a role is one action per node", async () => {
+  it('is one action per node if its partners are "all"', async () => {
     expect(await figures(gossip([0, 0, 1], { partners: "all" }))).toEqual([4, 5, 3]);
-    // Of these there are 2^13 sets.
+    // Enumerating subsets of the 13 partners would give 2^13 actions.
     const crowd = gossip([0, ...Array.from({ length: 13 }, () => 1)], { partners: "all" });
     expect(await figures(crowd)).toEqual([2, 2, 2]);
     expect(await figures(gossip([0], { partners: "all" }))).toEqual([1, 1, 1]);
-    // None of them may be down.
+    // All partners must be up.
     const down = gossip([0, 1], { partners: "all", faults: { crash: 1 } });
     expect(await figures(down)).toEqual([6, 6, 3]);
   });
@@ -85,7 +89,7 @@ describe("a joint step", () => {
     expect(await figures(angry)).toEqual([1, 1, 1]);
   });
 
-  it("asks its guard once for each state, and its rule only where that says yes", async () => {
+  it("evaluates its guard once per state, and its rule only if the guard holds", async () => {
     const open = gossip([0, 1, 2]);
     const { Learn } = open.joint!;
     const asked: string[] = [];
@@ -94,17 +98,17 @@ describe("a joint step", () => {
       asked.push(`${self} ${Reflect.get(node, "news")}`);
       return Reflect.get(node, "news") === 0;
     };
-    // The first learns from the second or the third, and then nobody is without news.
+    // The first node copies from the second or the third; after that no node is at 0.
     const report = await check({ ...open, joint: { Learn: { ...Learn!, when, rule } } });
     expect(report).toMatchObject({ states: 3, generated: 3, depth: 2 });
     const states = ["gossip1 0", "gossip1 1", "gossip1 2", "gossip2 1", "gossip3 2"];
     expect([...new Set(asked)].toSorted()).toEqual(states);
-    // Twice each, since guards are pure.
+    // Each guard call is made twice, as a purity check.
     expect(asked).toHaveLength(2 * states.length);
     expect(rule.mock.calls.every(([node]) => Reflect.get(node, "news") === 0)).toBe(true);
   });
 
-  it("reports a guard that gives no answer, and one that throws", async () => {
+  it("reports a guard that returns a non-boolean, or throws", async () => {
     const open = gossip([0, 1]);
     const asking = (when: unknown) =>
       check({ ...open, joint: { Learn: { ...open.joint!["Learn"]!, when } as never } });
@@ -121,7 +125,7 @@ describe("a joint step", () => {
     );
   });
 
-  it("may decline for any reason, and catch what it likes", async () => {
+  it("may be disabled by its rule for any reason, and the rule may catch exceptions", async () => {
     const open = gossip([0, 0, 1]);
     const { Learn } = open.joint!;
     const asking = (rule: Joint["rule"]) =>
@@ -134,7 +138,7 @@ describe("a joint step", () => {
       }
     };
     expect(await asking(careful)).toEqual([4, 7, 3]);
-    // Only from the third: each of the others does so once, in any order.
+    // Copying only from the third node: each of the other two does so once, in any order.
     const choosy: Joint["rule"] = (node, others, together, context) =>
       together.partners[0] === "gossip3" ? Learn!.rule(node, others, together, context) : null;
     expect(await asking(choosy)).toEqual([4, 5, 3]);
@@ -160,7 +164,7 @@ describe("a joint step", () => {
     const all = sometimes(news, ({ gossip }) => gossip.every((it) => it === 1));
     const learns = sometimes(news, ({ gossip: [one] }) => one === 1);
     expect(await figures(gossip([0, 1], { hints: true }))).toEqual([3, 3, 3]);
-    // Either may be down before, and then nothing is learnt.
+    // Either node may crash first, which disables the joint step.
     const crashing = gossip([0, 1], { faults: { crash: 1 } }, { all, learns });
     expect(await figures(crashing)).toEqual([6, 6, 3]);
     const faults = { oneWay: { times: 1, sides: [["gossip2"]] } };
@@ -174,8 +178,8 @@ describe("a joint step", () => {
   });
 });
 
-describe("caps", () => {
-  it("exclude states with more messages in flight, or more copies of one", async () => {
+describe("caps on messages in flight", () => {
+  it("exclude states with too many messages, or too many copies of one message", async () => {
     const read = { "reads-one": sometimes(logged, ({ reader: [log] }) => log!.length === 1) };
     const two = [[1, 2]];
     const inFlight = (most: number) =>
@@ -188,7 +192,7 @@ describe("caps", () => {
     expect(copies).toMatchObject({ states: 2, cut: 1, generated: 3 });
   });
 
-  it.each([-1, 0.5])("of %d are refused", async (inFlight) => {
+  it.each([-1, 0.5])("are rejected if they are %d", async (inFlight) => {
     await expect(check(mail([[1]], { caps: { inFlight } }))).rejects.toThrow(
       /^scenario only: caps\.inFlight: expected a whole number/,
     );
@@ -220,14 +224,14 @@ describe("a constraint on initial states", () => {
     expect(await figures(inRing(isRing))).toEqual([2, 2, 1]);
   });
 
-  it("has to allow at least one combination", async () => {
+  it("must allow at least one combination", async () => {
     expect(await check(inRing(() => false))).toMatchObject({
       verdict: "invalid-model",
       problem: { rule: "initially", message: "there is no way in which all nodes may start" },
     });
   });
 
-  it("determines the initial state of a trace: the first that is allowed", async () => {
+  it("makes a trace start in the first allowed initial state", async () => {
     const report = await check(
       ring.model({
         ...inRing(isRing),

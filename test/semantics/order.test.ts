@@ -1,4 +1,7 @@
-/** The order of actions decides which trace and property are reported, but not the counts. */
+/**
+ * Tests that the canonical action order determines the reported trace and property, but not the
+ * state counts.
+ */
 import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -29,7 +32,7 @@ describe("the reported trace", () => {
     expect(stepsOf(report)).toEqual(["walker request Go d"]);
   });
 
-  it("is the least of the shortest by the values of a request", async () => {
+  it("breaks ties between shortest traces by the smallest request values", async () => {
     const report = await check(graph(wide, { properties: { dry: avoids("g") } }));
     expect(stepsOf(report)).toEqual(["b", "d", "g"].map((to) => `walker request Go ${to}`));
     const through = await check(graph(wide, { properties: { dry: avoids("e") } }));
@@ -48,7 +51,7 @@ describe("the reported trace", () => {
     expect(stepsOf(report)).toEqual(["counter timer Tick"]);
   });
 
-  it("prefers the message of the first sender, and then the least message", async () => {
+  it("prefers the first sender, and then the smallest message", async () => {
     const unread = always(logged, ({ reader }) => reader[0]!.length === 0);
     const report = await check(mail([[], [3, 1, 2], [0]], { properties: { unread } }));
     expect(stepsOf(report)).toEqual(["reader deliver Note 1 from sender2"]);
@@ -61,7 +64,7 @@ describe("the reported trace", () => {
     expect(stepsOf(report)).toEqual(["reader deliver Note 3 from sender2"]);
   });
 
-  it("starts from the least initial state, in whatever order they are declared", async () => {
+  it("starts from the smallest initial state, regardless of declaration order", async () => {
     const properties = { dry: avoids("d") };
     const both = { b: ["d"], c: ["d"] } as const;
     const reports = await Promise.all(
@@ -74,7 +77,7 @@ describe("the reported trace", () => {
   });
 });
 
-describe("deliver, timer, request, crash", () => {
+describe("the action order deliver, timer, request, crash", () => {
   const { model, observe, rules, to } = vocabulary({
     parameters: S.Struct({ from: int(0, 3) }),
     roles: {
@@ -114,12 +117,12 @@ describe("deliver, timer, request, crash", () => {
     [1, "cat timer Alarm"],
     [2, "cat request Stretch"],
     [3, "cat crash"],
-  ])("are tried in this order: from number %i on it is %s", async (from, step) => {
+  ])("picks the first enabled kind: starting at kind %i, the step is %s", async (from, step) => {
     expect(stepsOf(await check(cat, { parameters: { from } }))).toEqual([step]);
   });
 });
 
-/** The least of the shortest ways from a to a place, or null: a search by hand. */
+/** Naive BFS: returns the lexicographically smallest shortest path from a to the goal, or null. */
 const wayTo = (edges: Edges, goal: Place): readonly Place[] | null => {
   const ways = new Map<Place, readonly Place[]>([["a", []]]);
   for (const [place, way] of ways)
@@ -128,13 +131,13 @@ const wayTo = (edges: Edges, goal: Place): readonly Place[] | null => {
   return ways.get(goal) ?? null;
 };
 
-describe("any graph of eight places", () => {
+describe("a random graph of eight vertices", () => {
   const drawings = fc.record(
     Object.fromEntries(places.map((place) => [place, fc.subarray([...places], { maxLength: 3 })])),
     { noNullPrototype: true },
   ) as fc.Arbitrary<Edges>;
 
-  it("has the trace of a naive search", async () => {
+  it("has the same counterexample as a naive BFS", async () => {
     await fc.assert(
       fc.asyncProperty(drawings, async (edges) => {
         const report = await check(graph(edges, { properties: { dry: avoids("h") } }));
@@ -146,15 +149,15 @@ describe("any graph of eight places", () => {
   });
 });
 
-describe("the counts of a check that is violated", () => {
+describe("the state counts of a violated check", () => {
   const figuresOf = ({ states, generated, depth }: Awaited<ReturnType<typeof check>>) => ({
     states,
     generated,
     depth,
   });
 
-  it("do not depend on where in its level the violation was found", async () => {
-    // All pairs of places where two walkers may be after two steps.
+  it("do not depend on where in its BFS level the violation was found", async () => {
+    // All pairs of positions that the two nodes can reach in two steps.
     const level: readonly string[] = ["da", "ea", "fa", "bb", "bc", "cb", "cc", "ad", "ae", "af"];
     const reports = await Promise.all(
       level.map(async (pair) => {
@@ -168,13 +171,13 @@ describe("the counts of a check that is violated", () => {
     }
   });
 
-  it("include the whole level before the violation, and nothing of its own level", async () => {
+  it("expand the whole BFS level before the violation, and nothing later", async () => {
     const report = await check(graph(wide, { properties: { dry: avoids("d") } }));
     // From a, b and c: two edges each; d, e and f are not expanded.
     expect(figuresOf(report)).toEqual({ states: 6, generated: 1 + 6, depth: 3 });
   });
 
-  it("include the whole level of a violation that depends on enabled actions", async () => {
+  it("expand the violation's whole BFS level if it depends on enabled actions", async () => {
     const ends = atQuiescence(seen, () => false);
     const edges = { a: ["b", "c", "d"], c: ["e"], d: ["f", "g"] } as const;
     const report = await check(graph(edges, { properties: { ends } }));
@@ -192,14 +195,14 @@ describe("the reported property", () => {
     expect(statusOf(report)).toEqual({ deep: "unknown", flat: "violated at 2" });
   });
 
-  it("is the first declared, not the first found, of those on one level", async () => {
+  it("is the first declared, not the first found, within one BFS level", async () => {
     const report = await check(graph(wide, { properties: { second: dry("c"), first: dry("b") } }));
     expect(report.property).toBe("second");
     expect(stepsOf(report)).toEqual(["walker request Go c"]);
     expect(statusOf(report)).toEqual({ second: "violated at 2", first: "violated at 2" });
   });
 
-  it("is that of a quiescent state before those of later states", async () => {
+  it("is a quiescence violation rather than an invariant violation on a deeper level", async () => {
     const properties = {
       dry: dry("c"),
       ends: atQuiescence(seen, ({ walker }) => walker[0] !== "b"),

@@ -1,4 +1,7 @@
-/** Speakers read out their notes in round 0, listeners write down what they hear, and from whom. */
+/**
+ * Toy synchronous model: speakers send their notes in round 0, and listeners log each note with its
+ * sender.
+ */
 import { Schema as S } from "@effect/schema";
 import {
   become,
@@ -40,9 +43,9 @@ interface Calls extends Omit<Scenario, "parameters" | "perfect" | "silence" | "u
   readonly notes: readonly (readonly number[])[];
   readonly listeners?: number;
   readonly traitors?: number;
-  /** The largest note there is. */
+  /** The largest value of a note. */
   readonly most?: number;
-  /** Whether the note itself says which message it is. */
+  /** Whether the note is a `position` field, so that each value is a separate message slot. */
   readonly isMarked?: boolean;
   readonly takes?: (before: readonly Heard[], note: number, round: number) => boolean;
   /** The last round that listeners wait for. */

@@ -1,4 +1,4 @@
-/** Synchronous rounds in which nobody lies: what is delivered when, and read in which order. */
+/** Tests synchronous rounds without traitors: when messages are delivered, and in which order. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
@@ -23,7 +23,7 @@ const sometimes1 = (...log: readonly string[]) =>
   sometimes(heard, ({ listener }) => JSON.stringify(listener[0]) === JSON.stringify(log));
 
 describe("a round", () => {
-  it("delivers the messages of the one before", async () => {
+  it("delivers the messages sent in the previous round", async () => {
     const properties = {
       next: always(hears, ({ listener }) => listener.flat().every((round) => round === 1)),
       some: sometimes(hears, ({ listener }) => listener.flat().length === 2),
@@ -53,8 +53,9 @@ describe("a round", () => {
     expect(report.verdict).toBe("holds-within-bounds");
   });
 
-  it("gives every node one turn, and ends after one in which no rule fires", async () => {
-    // Three rounds of two turns, and the state before them: 0 speaks, 1 hears, 2 is silent.
+  it("gives every node one turn, and is the last if no rule fires", async () => {
+    // The initial state plus three rounds of two turns: round 0 sends, round 1 receives, round 2 is
+    // idle.
     expect(await figures(calls({ notes: [[1]] }))).toEqual([7, 7, 7]);
     expect(await figures(calls({ notes: [[1], [1]], until: 4 }))).toEqual([19, 19, 19]);
   });
@@ -69,8 +70,8 @@ describe("a round", () => {
   });
 });
 
-describe("a counterexample in rounds", () => {
-  it("has all turns as its steps, and the number of messages read as its length", async () => {
+describe("a counterexample in synchronous rounds", () => {
+  it("has all turns as its steps, and the number of received messages as its length", async () => {
     const properties = { deaf: always(heard, ({ listener }) => listener[1]!.length === 0) };
     const { counterexample } = await check(calls({ notes: [[1, 0]], listeners: 2, properties }));
     expect(counterexample).toMatchObject({ length: 4, lies: 0, traitors: [], minimal: true });
@@ -88,7 +89,7 @@ describe("a counterexample in rounds", () => {
     ]);
   });
 
-  it("includes a message that its rule declined", async () => {
+  it("includes a message whose rule was disabled", async () => {
     const properties = { deaf: always(heard, ({ listener }) => listener[0]!.length === 0) };
     const takes = (_: unknown, note: number) => note === 1;
     const { counterexample } = await check(calls({ notes: [[0, 1]], takes, properties }));
@@ -97,7 +98,7 @@ describe("a counterexample in rounds", () => {
   });
 });
 
-describe("a model in rounds", () => {
+describe("a synchronous model", () => {
   const over = (scenario: object): Model => calls({ notes: [[1]], ...scenario });
 
   it.each([
@@ -107,7 +108,7 @@ describe("a model in rounds", () => {
     ["lossy", { lossy: true }],
     ["nodes that are down", { down: ["listener"] }],
     ["nodes that are apart", { apart: ["listener"] }],
-  ])("takes no %s", async (part, scenario) => {
+  ])("rejects a scenario with %s", async (part, scenario) => {
     await expect(check(over(scenario))).rejects.toThrow(
       `scenario only: calls runs in synchronous rounds, which take no ${part}`,
     );
@@ -137,7 +138,7 @@ describe("a model in rounds", () => {
       { requests: { Tick: {} } },
       "no requests: what role node may be asked for belongs to its initial states",
     ],
-  ])("has no %s", async (_, role, message) => {
+  ])("cannot declare %s", async (_, role, message) => {
     await expect(check(odd(role))).rejects.toThrow(message);
   });
 

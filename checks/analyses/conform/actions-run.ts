@@ -1,4 +1,4 @@
-/** Runs a model without rounds and, beside it, all nodes of its implementation. */
+/** Runs an asynchronous model and all nodes of its implementation in lockstep. */
 import type { Adapter } from "../../../impl/adapter.ts";
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { traceOf } from "../../semantics/traces/counterexample.ts";
@@ -21,8 +21,8 @@ import type { Divergence } from "./examiner.ts";
 import type { Sources } from "./sources.ts";
 
 /**
- * An event that the model declines. The implementation is told of it, but it is no step of the
- * path.
+ * An event whose rule is disabled in the model. It is delivered to the implementation, which must
+ * ignore it, but is not a step of the path.
  */
 interface OffPathEvent {
   readonly kind: "aside";
@@ -32,20 +32,20 @@ interface OffPathEvent {
 
 export type Step = Action | OffPathEvent;
 
-/** The choices that are made before the first action. */
+/** The initial configuration of a run: each node's initial state, and the set of traitors. */
 export interface RunStart {
   readonly outcomes: readonly Outcome<object>[];
   readonly traitors: readonly number[];
 }
 
-/** The enabled actions of a node, and the world for which they were derived. */
+/** Cache entry: a node's enabled actions, and the global state they were computed for. */
 interface CachedActions extends NodeActions {
   readonly world: World;
 }
 
 export class ActionsRun {
   readonly cores: Cores;
-  /** All steps so far, up to a difference if one was found. */
+  /** All steps so far, up to the first difference between model and implementation. */
   readonly steps: Step[] = [];
   readonly #instance: Instance;
   readonly #interpreter: Interpreter;
@@ -76,7 +76,7 @@ export class ActionsRun {
     return traceOf(this.#interpreter, { ...this.#start, actions });
   }
 
-  /** Returns all enabled actions of a node in their order; for null, those of the network. */
+  /** Returns a node's enabled actions in canonical order; for null, partitions and heals. */
   enabledAt(node: Node | null): readonly Action[] {
     return node === null
       ? linkActions(this.#instance, this.#world)
@@ -96,9 +96,9 @@ export class ActionsRun {
   }
 
   /**
-   * Tells a node every event that its model declines now. Calling it before each action of the node
-   * is enough: no event is declined between two of its actions that is not declined just before the
-   * second.
+   * Delivers to a node every event that is currently disabled in the model. Calling this before
+   * each action of the node suffices: an event that is disabled between two of its actions is also
+   * disabled just before the second.
    */
   decline(node: Node): void {
     if (this.cores.found !== null) return;
@@ -107,7 +107,7 @@ export class ActionsRun {
     this.cores.tellDeclined(node, declined, this.#actions.length);
   }
 
-  /** Takes a step of another run if it is possible in this one. Used to shrink runs. */
+  /** Replays a step of another run if it is enabled in this run. Used for shrinking. */
   follow(step: Step): void {
     const node = this.#instance.nodes[step.node] ?? null;
     if (step.kind !== "aside") {
@@ -128,7 +128,10 @@ export class ActionsRun {
   }
 }
 
-/** Whether two worlds of one run agree on everything that decides what a node can do. */
+/**
+ * Whether two global states of one run agree on everything that determines a node's enabled
+ * actions.
+ */
 const isAlike = (a: World, b: World, { index }: Node): boolean =>
   a.states[index] === b.states[index] &&
   a.inboxes[index] === b.inboxes[index] &&
@@ -138,8 +141,8 @@ const isAlike = (a: World, b: World, { index }: Node): boolean =>
   a.known === b.known;
 
 /**
- * Whether two actions are the same for shrinking: a timer matches with or without a false
- * suspicion, and a crash whatever messages leave before it.
+ * Action equality for shrinking: ignores whether a timer fires by false suspicion, and which
+ * messages are sent before a mid-step crash.
  */
 const isSame = (a: Action, b: Action): boolean =>
   bare(a.kind) === bare(b.kind) &&
@@ -151,7 +154,7 @@ const bare = (kind: Action["kind"]): Action["kind"] => (kind === "suspect" ? "ti
 const leavingOf = ({ leaving }: Action): Pick<Action, "leaving"> =>
   leaving === undefined ? {} : { leaving };
 
-/** Returns the step in which a difference was found. */
+/** Returns the step at which the implementation diverged from the model. */
 export const stepOf = (
   { envelopes }: Sources,
   { traitors }: RunStart,

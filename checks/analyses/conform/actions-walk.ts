@@ -1,6 +1,6 @@
 /**
- * Derives what to compare from a search without rounds: every event that a node may see in a
- * reachable state.
+ * Generates conformance test cases from the state space of an asynchronous model: every event that
+ * a node can receive in a reachable state.
  */
 import { match } from "ts-pattern";
 import type { Loss } from "../../../impl/adapter.ts";
@@ -17,7 +17,8 @@ import { type Heard, SingleVotes } from "./single-votes.ts";
 import { noEvents, type TestCase, type EventHistory, type Question } from "./examiner.ts";
 
 /**
- * A walk over the rows of a search. `visit` yields the test cases that no earlier row has covered.
+ * A traversal of the stored states. `visit` yields the test cases that no earlier state has
+ * covered.
  */
 export interface Walk {
   readonly visit: (row: number) => Iterable<TestCase>;
@@ -26,12 +27,13 @@ export interface Walk {
 export class ActionsWalk implements Walk {
   readonly #search: Search;
   /**
-   * For each node, the visited cells, each with its environment if that matters. Nodes that went
-   * down by a loss of power have a set of their own.
+   * Per node, the visited cells (local state and inbox), paired with the environment column if the
+   * model has signatures. Nodes that are down after a power loss have a separate set.
    */
   readonly #visited: readonly Readonly<Record<Loss, PairMap>>[];
   /**
-   * For each node, the (local state, event) pairs already covered; separate after a loss of power.
+   * Per node, the (local state, event) pairs already covered, with a separate set for restarts
+   * after a power loss.
    */
   readonly #asked: readonly Readonly<Record<Loss, PairMap>>[];
   readonly #votes: SingleVotes;
@@ -53,7 +55,7 @@ export class ActionsWalk implements Walk {
       if (!isUp && (node.faults.restart < 0 || !cells[node.index]!.isDown(cell))) continue;
       const loss = isUp ? "nothing" : this.#lossBefore(row, node);
       const visited = this.#visited[node.index]![loss];
-      // What traitors can say depends on the signatures that they have.
+      // The messages that traitors can forge depend on the signatures they have collected.
       const around = instance.signatures.isEmpty ? 0 : columns[instance.nodes.length]!;
       if (visited.get(cell, around) >= 0) continue;
       visited.set(cell, around, 1);
@@ -93,15 +95,15 @@ export class ActionsWalk implements Walk {
       const asked = this.#asked[node.index]![loss.loss ?? "nothing"];
       if (asked.get(local, event) >= 0) return [];
       asked.set(local, event, 1);
-      // An invalid step cannot be reached: the search would have reported it.
+      // A step that makes the model invalid is unreachable, or the search would have reported it.
       const step = attempt(() => steps.step(node.index, local, event));
-      // A restart that the model declines cannot happen.
+      // Skip restarts that are disabled in the model.
       if (step instanceof InvalidModel || (step === NONE && loss.loss !== undefined)) return [];
       return [{ event, ...loss, step }];
     });
   }
 
-  /** Yields the states that a node may be in, by the votes that it has heard. */
+  /** Yields the local states that a node passes through when it receives votes one at a time. */
   *#withVotes(row: number, node: Node, cell: number): Generator<Heard> {
     const { tables, found } = this.#search;
     const { actions, outcomes } = found.pathTo(row);
@@ -114,7 +116,10 @@ export class ActionsWalk implements Walk {
     yield* this.#votes.counting(node, cell, heard, actions.length);
   }
 
-  /** Returns what a node that is down lost when it stopped, on the path to a row. */
+  /**
+   * Returns the data that a stopped node lost, by finding its crash or power loss on the path to a
+   * state.
+   */
   #lossBefore(row: number, { index, faults }: Node): Loss {
     if (faults.powerLoss < 0) return "nothing";
     const { cells } = this.#search.tables;
@@ -125,13 +130,13 @@ export class ActionsWalk implements Walk {
     return parent >= 0 && left(at) < left(parent) ? "unsynced" : "nothing";
   }
 
-  /** Returns the budgets that are left in a row. */
+  /** Returns the remaining budgets in a stored state. */
   #leftIn(row: number): readonly number[] {
     const { environment, instance } = this.#search.tables;
     return environment.value(this.#search.found.columns(row)[instance.nodes.length]!).left;
   }
 
-  /** @param past the node's history; null if it follows from the path alone. */
+  /** @param past the node's event history, or null to derive it from the path. */
   #testCase(row: number, { past, ...asked }: Asked): TestCase {
     const { steps } = this.#search.tables;
     const { actions, outcomes } = this.#search.found.pathTo(row);
@@ -149,7 +154,7 @@ type Asked = Pick<TestCase, "node" | "local" | "questions"> & {
   readonly past: Heard["past"] | null;
 };
 
-/** Restarts of a node that has lost something, or nothing. */
+/** Returns a node's restart events, each tagged with the data lost in the crash. */
 const restartsOf = (node: Node, loss: Loss): readonly Stimulus[] =>
   inputsOf(node, true).map(({ event }) => ({ event, loss }));
 
@@ -158,7 +163,7 @@ const inputsOf = ({ inputs }: Node, areRestarts: boolean): readonly Stimulus[] =
     (kind === "restart") === areRestarts ? [{ event: inputEvent(input) }] : [],
   );
 
-/** Returns the events that a node is told on a path, discarded messages included. */
+/** Returns the events delivered to a node along a path, including discarded messages. */
 const pastOf = ({ index }: Node, actions: readonly Action[]): EventHistory => {
   let past = noEvents;
   let loss: Loss = "nothing";
@@ -173,8 +178,8 @@ const pastOf = ({ index }: Node, actions: readonly Action[]): EventHistory => {
 };
 
 /**
- * Returns the event that a node is told in an action, or null if there is none. An action with a
- * crash in mid-step delivers its event first.
+ * Returns the event that an action delivers to its node, or null if there is none. A mid-step crash
+ * delivers its event before the node stops.
  */
 export const eventOfAction = ({ kind, subject }: Action): number | null =>
   match(kind)

@@ -1,4 +1,4 @@
-/** Validates adapters at run time, for users whose code no compiler has checked. */
+/** Validates adapters at run time, since user code may not be type-checked. */
 import { isRecord } from "../../base/records.ts";
 import type { Adapter, StartNode } from "../../../impl/adapter.ts";
 import type { Model } from "../../../models/language/protocol.ts";
@@ -22,14 +22,15 @@ const player: Form = (value, of, part) => {
 const adapterForm = record<Adapter>({ roles: each(player, "role") });
 
 /**
- * Checks the shape of an adapter, whatever the roles of the model are.
- * @param where names the adapter in the message. @throws UsageError
+ * Validates the shape of an adapter, independently of any model.
+ * @param where the adapter's name in error messages.
+ * @throws UsageError
  */
 export const validateAdapter = (value: unknown, where: string): void =>
   adapterForm(value, "", where);
 
 /**
- * Checks that an adapter has exactly the roles of the model, and implements one at least.
+ * Checks that an adapter lists exactly the model's roles, and implements at least one.
  * @throws UsageError
  */
 const assertRoles = ({ name, vocabulary }: Model, { roles }: Adapter): void => {
@@ -47,8 +48,8 @@ const assertRoles = ({ name, vocabulary }: Model, { roles }: Adapter): void => {
 };
 
 /**
- * Checks an adapter against an instance by starting one node of each role.
- * @throws UsageError if a part is missing that the comparison needs.
+ * Checks that an adapter fits a model instance, by starting one node of each role.
+ * @throws UsageError if a method that conformance testing needs is missing.
  */
 export const assertFits = (instance: Instance, adapter: Adapter): void => {
   validateAdapter(adapter, "the implementation");
@@ -70,8 +71,8 @@ const assertWhole = (instance: Instance, adapter: Adapter, node: Node, initial: 
     new UsageError(`the implementation of role ${role} has no ${method}()${why}`);
   if (isPromise(started) || !isRecord(started))
     throw new UsageError(
-      `the implementation of role ${role} starts no node with take() and state(), ` +
-        `but gives ${described(started)}`,
+      `the implementation of role ${role} must return a node with take() and state(), ` +
+        `but returns ${described(started)}`,
     );
   for (const method of ["take", "state"])
     if (typeof started[method] !== "function") throw lacks(method);
@@ -79,25 +80,26 @@ const assertWhole = (instance: Instance, adapter: Adapter, node: Node, initial: 
   const durable = durableOf(instance, role);
   if (typeof started["restarted"] === "function") return;
   if (durable.length > 0)
-    throw lacks("restarted", `, and the model keeps ${durable.join(", ")} over a restart`);
-  if (node.faults.restart >= 0) throw lacks("restarted", ", and the scenario starts it again");
+    throw lacks("restarted", `, and the model keeps ${durable.join(", ")} across a restart`);
+  if (node.faults.restart >= 0) throw lacks("restarted", ", and the scenario restarts it");
 };
 
 /**
- * Refuses roles that may restart in several states: an implementation restarts in one, and is not
- * told which.
+ * Rejects roles whose restart is nondeterministic in the model: the implementation restarts in a
+ * single state, and the test cannot choose which.
  */
 const assertOneWay = (instance: Instance, node: Node): void => {
   const ways = restartsIn(instance, node).length;
   if (ways > 1)
     throw new UsageError(
-      `role ${node.role} may start again in ${ways} states, and an implementation does in one: ` +
+      `role ${node.role} can restart in ${ways} states, but an implementation only in one: ` +
         `make the fields that differ durable, or leave the role to the model`,
     );
 };
 
 /**
- * Returned for a node that throws as it starts. The comparison reports that as a difference later.
+ * Sentinel for a node that throws on startup. The conformance test later reports this as a
+ * difference.
  */
 const FAILED = Symbol("failed");
 

@@ -1,4 +1,4 @@
-/** Validates what an implementation returns: it may throw, or return anything. */
+/** Validates calls into the implementation under test, which may throw or return anything. */
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import type { Send } from "../../../models/language/protocol.ts";
 import { OutsideSchema } from "../../base/errors.ts";
@@ -10,11 +10,11 @@ import { placeOfThrow } from "../../base/host/stack.ts";
 import { described } from "../../model/schema/print.ts";
 
 /**
- * Thrown when an implementation throws, or returns something outside the vocabulary of the model.
- * It is reported as a difference.
+ * Thrown when the implementation throws, or returns a value outside the model's schemas. Reported
+ * as a conformance difference.
  */
 export class InvalidAnswer extends Error {
-  override readonly name = "InvalidAnswer";
+  override readonly name = "InvalidResult";
   readonly field: string | null;
   constructor(message: string, field: string | null) {
     super(message);
@@ -23,9 +23,9 @@ export class InvalidAnswer extends Error {
 }
 
 /**
- * Calls an implementation.
- * @param field what the answer is reported under; null if the caller validates the answer.
- * @throws InvalidAnswer for whatever the call throws, and for a promise in a field.
+ * Calls into the implementation under test.
+ * @param field the field to report an error under; null if the caller validates the result.
+ * @throws InvalidResult if the call throws, or returns a Promise while `field` is set.
  */
 export const called = <T>(field: string | null, call: () => T): T => {
   let answer: T;
@@ -43,8 +43,8 @@ export const called = <T>(field: string | null, call: () => T): T => {
 };
 
 /**
- * Encodes a state that an implementation shows.
- * @throws InvalidAnswer that names the field outside the schema.
+ * Encodes a state returned by the implementation as canonical bytes.
+ * @throws InvalidResult naming the field that violates the schema.
  */
 export const encoded = (node: Node, state: unknown, what: "state" | "durable"): Uint8Array => {
   try {
@@ -62,13 +62,13 @@ export const canonical = (node: Node, state: unknown, what: "state" | "durable")
   node.state.decode(encoded(node, state, what)) as object;
 
 /**
- * Validates a list of sends.
- * @throws InvalidAnswer
+ * Validates the list of outgoing messages that the implementation returned.
+ * @throws InvalidResult
  */
 export const sendsIn = (answer: unknown): readonly Send[] => {
   if (!Array.isArray(answer))
     throw new InvalidAnswer(
-      `expected a list of what it sends, actual ${described(answer)}`,
+      `expected a list of sent messages, actual ${described(answer)}`,
       "sends",
     );
   const stranger = answer.findIndex((send: unknown) => !isSend(send));
@@ -89,7 +89,7 @@ const isSend = (send: unknown): send is Send =>
   typeof send.tag === "string" &&
   "payload" in send;
 
-/** Whether two lists have the same members, in any order. */
+/** Whether two lists are equal as multisets. */
 const sameMembers = (a: readonly number[], b: readonly number[]): boolean => {
   if (a.length !== b.length) return false;
   if (a.length < 2) return a[0] === b[0];
@@ -100,8 +100,8 @@ const sameMembers = (a: readonly number[], b: readonly number[]): boolean => {
 const byValue = (a: number, b: number): number => a - b;
 
 /**
- * Whether two lists of envelopes are the same sends. Their order matters only on links where
- * messages cannot overtake each other, or replace each other.
+ * Whether two lists of outgoing messages are equivalent. Order matters only on FIFO links, and on
+ * links where a newer message replaces an older one.
  */
 export const sameSends = (
   a: readonly number[],

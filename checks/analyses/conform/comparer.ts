@@ -1,6 +1,6 @@
 /**
- * Compares a node of the implementation with its model: the state, the messages sent, and what is
- * left after a restart. States and payloads are compared by their canonical bytes.
+ * Compares an implementation node with its model: state, sent messages, and durable state after a
+ * restart. States and payloads are compared by their canonical bytes.
  */
 import type { Adapter, Loss, NodeEvent, RunningNode } from "../../../impl/adapter.ts";
 import type { Outcome, Send } from "../../../models/language/protocol.ts";
@@ -34,7 +34,7 @@ export interface Core {
   running: RunningNode;
 }
 
-/** An event that a node is told, by its id. */
+/** An event to deliver to a node, by event id. */
 export interface Stimulus {
   readonly event: number;
   /** For a restart: the data lost when the node stopped. */
@@ -42,12 +42,15 @@ export interface Stimulus {
 }
 
 /**
- * An event in the words of the model. The implementation is not told of a restart: it is created
- * anew.
+ * An event in the form that adapters receive. A restart is not delivered: the node is recreated
+ * instead.
  */
 type NamedEvent = NodeEvent | (Omit<NodeEvent, "kind"> & { readonly kind: "restart" });
 
-/** The result that the model expects: a local state and envelopes, by intern id. */
+/**
+ * The result that the model expects: the interned ids of the next local state and of the sent
+ * messages.
+ */
 interface Expected {
   readonly local: number;
   readonly sends: readonly number[];
@@ -66,19 +69,22 @@ export class Comparer {
     this.#disks = new Disks(sources);
   }
 
-  /** Whether the role is implemented, and not left to the model. */
+  /** Whether the adapter implements the node's role instead of leaving it to the model. */
   isCompared({ role }: Node): boolean {
     return playerOf(this.#adapter, role) !== null;
   }
 
-  /** Starts a node of the implementation. @throws InvalidAnswer */
+  /** Starts a node of the implementation. @throws InvalidResult */
   start(node: Node, initial: number): Core {
     const state = this.#sources.steps.state(node.index, initial);
     const player = playerOf(this.#adapter, node.role)!;
     return { running: called(null, () => startNode(player, node, state)) };
   }
 
-  /** Tells a node an event, or restarts it, and returns what it sends. @throws InvalidAnswer */
+  /**
+   * Delivers an event to a node, or restarts the node, and returns the messages it sends.
+   * @throws InvalidResult
+   */
   tell(core: Core, node: Node, { event, loss = "nothing" }: Stimulus): readonly Send[] {
     const told = this.eventOf(node, event);
     if (told.kind !== "restart") return sendsIn(called(null, () => core.running.take(told)));
@@ -87,22 +93,23 @@ export class Comparer {
   }
 
   /**
-   * Returns the local state to which a stimulus applies: after a loss of power, unsynced fields
-   * have fallen back.
+   * Returns the local state in which an event is handled: a power loss first rolls back unsynced
+   * fields.
    */
   before(node: Node, local: number, { loss }: Stimulus): number {
     return loss === "unsynced" ? this.#sources.steps.afterLoss(node, local) : local;
   }
 
   /**
-   * Whether a node is in a local state, and would restart with its durable fields.
-   * @throws InvalidAnswer
+   * Whether an implementation node matches a local state of the model, both now and in its durable
+   * fields after a restart.
+   * @throws InvalidResult
    */
   isAt(core: Core, node: Node, local: number): boolean {
     return this.#shows(core, node, local) && this.#keeps(core, node, local);
   }
 
-  /** Whether a node shows the state that the model has in a local state. */
+  /** Whether an implementation node's `state()` equals the given local state of the model. */
   #shows(core: Core, node: Node, local: number): boolean {
     const found = called("state", () => core.running.state());
     const bytes = encoded(node, found, "state");
@@ -110,8 +117,8 @@ export class Comparer {
   }
 
   /**
-   * Whether a node ignores a list of events: it sends nothing, and shows the same local state after
-   * each. Only after the last one is its disk compared, too.
+   * Whether a node ignores all the given events: it sends nothing and its state is unchanged after
+   * each. Durable state is compared only after the last event.
    */
   ignores(core: () => Core, node: Node, local: number, events: Iterable<Stimulus>): boolean {
     try {
@@ -125,7 +132,7 @@ export class Comparer {
     }
   }
 
-  /** Compares a node that has just started. Returns null if it agrees with the model. */
+  /** Compares a freshly started node with the model. Returns null if they agree. */
   compareStart(core: Core, node: Node, local: number, outcome: Outcome<object>) {
     const { instance, envelopes } = this.#sources;
     const place = { rule: `initial.${node.role}` };
@@ -134,8 +141,8 @@ export class Comparer {
   }
 
   /**
-   * Tells a node an event and compares the result. `step` is the model's step from `local`, or
-   * `NONE`. Returns null if both agree.
+   * Delivers an event to an implementation node and compares the result with `step`, the model's
+   * transition from `local` (`NONE` if disabled). Returns null if they agree.
    */
   compare(core: Core, node: Node, local: number, stimulus: Stimulus, step: number) {
     const { instance } = this.#sources;
@@ -144,12 +151,12 @@ export class Comparer {
     return this.#compared(node, expected, round, core, () => this.tell(core, node, stimulus));
   }
 
-  /** Returns the mismatch of an implementation that threw or gave an invalid answer. */
+  /** Returns the mismatch for an implementation that threw or returned an invalid result. */
   failed(node: Node, local: number, step: number, { message, field }: InvalidAnswer): Mismatch {
     return this.#withError(node, this.#expected(local, step), message, field);
   }
 
-  /** Returns an event as an adapter is told it, memoised. */
+  /** Decodes an event id into the form that adapters receive. Memoised. */
   eventOf(node: Node, event: number): NamedEvent {
     const known = this.#events[node.index]!.get(event);
     if (known !== undefined) return known;
@@ -202,7 +209,7 @@ export class Comparer {
     }
   }
 
-  /** Interns sends as envelopes, so that their payloads are compared by canonical bytes. */
+  /** Interns sent messages, so that their payloads are compared by canonical bytes. */
   #numbered(node: Node, sends: readonly Send[], round: number): readonly number[] {
     if (sends.length === 0) return [];
     const { instance, envelopes } = this.#sources;
@@ -216,9 +223,7 @@ export class Comparer {
     }
   }
 
-  /**
-   * Whether the node would restart with the durable fields that the model keeps of a local state.
-   */
+  /** Whether the implementation's durable fields after a restart would equal the model's. */
   #keeps(core: Core, node: Node, local: number): boolean {
     const { steps } = this.#sources;
     const wanted = this.#disks.kept(node, local);
@@ -230,8 +235,8 @@ export class Comparer {
   }
 
   /**
-   * Returns a state with the durable fields that a restarted copy of the node has; null if the role
-   * has no durable fields.
+   * Restarts a copy of the node and returns `state` with the copy's durable fields; null if the
+   * role has no durable fields.
    */
   #afterRestart(core: Core, { role }: Node, state: object): object | null {
     const fields = durableOf(this.#sources.instance, role);
@@ -239,7 +244,7 @@ export class Comparer {
     const again = restartNode(core.running, "nothing", "durable");
     const found: unknown = called("durable", () => again.state());
     if (typeof found !== "object" || found === null)
-      throw new InvalidAnswer("what is left of it after a restart is no state", "durable");
+      throw new InvalidAnswer("its state after a restart is not an object", "durable");
     const given = new Map<string, unknown>(Object.entries(found));
     return { ...state, ...Object.fromEntries(fields.map((name) => [name, given.get(name)])) };
   }

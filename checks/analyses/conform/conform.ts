@@ -1,4 +1,7 @@
-/** Compares an implementation with its model, within the bounds of one scenario. */
+/**
+ * Conformance testing: compares an implementation with its model, within the bounds of one
+ * scenario.
+ */
 import type { Adapter } from "../../../impl/adapter.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
@@ -18,24 +21,28 @@ export type ConformOptions = Pick<
   CheckOptions,
   "scenario" | "parameters" | "maxStates" | "maxMemory" | "timeout" | "signal" | "onProgress"
 > & {
-  /** Random runs instead of everything reachable. */
+  /** Test random runs instead of all reachable states. */
   readonly random?: {
     readonly runs: number;
-    /** Default: 1. */
+    /** The PRNG seed. Default: 1. */
     readonly seed?: number;
     readonly steps?: number;
-    /** Called now and then with the number of runs so far. */
+    /** Called periodically with the number of completed runs. */
     readonly onRuns?: (done: number, seconds: number) => void;
   };
 };
 
-/** Default length of a random run: choices of actions or, in rounds, deviations of traitors. */
+/**
+ * Default length of a random run: the number of scheduling choices or, in synchronous models, of
+ * traitor deviations from the protocol.
+ */
 const DEFAULT_STEPS = 500;
 const DEFAULT_DEVIATIONS = 100;
 
 /**
- * Compares an implementation with its model: everything reachable, unless `random` is given.
- * @throws UsageError for a name or a value that the model does not have, and for an unfit adapter.
+ * Compares an implementation with its model: exhaustively, unless `random` is given.
+ * @throws UsageError for an unknown scenario or parameter value, or an adapter that does not fit
+ * the model.
  */
 export const conform = async (
   model: Model,
@@ -60,8 +67,8 @@ export const conform = async (
 };
 
 /**
- * The model as an implementation meets it in random runs, message by message. A search forgets
- * obsolete messages, and may count votes at once, to have fewer states.
+ * Returns the model without the reductions that drop obsolete messages and count votes in one step,
+ * so that random runs deliver every message individually.
  */
 const asDelivered = (model: Model, name: string): Model => {
   const known = model.obsolete ? { ...model, obsolete: {} } : model;
@@ -81,29 +88,32 @@ const compared = async (
   assertFits(instance, adapter);
   if (hasTooFewLoyal(instance))
     throw new UsageError(
-      `scenario ${instance.scenarioName}: fewer than two nodes are loyal, and nothing is compared`,
+      `scenario ${instance.scenarioName}: fewer than two nodes are loyal, so nothing is compared`,
     );
   const difference = startDifference(instance, adapter);
   if (difference !== null) return { verdict: "differs", nodes: [difference.node], difference };
   if (options.random === undefined) return exhaustive(instance, adapter, options, host, options);
-  // Loaded late, since the generator of random values is slow to load and rarely needed.
+  // Imported lazily: fast-check is slow to load and rarely needed.
   const { random } = await import("./random.ts");
   const steps = instance.inRounds ? DEFAULT_DEVIATIONS : DEFAULT_STEPS;
   const chosen = { seed: 1, steps, timeout, ...options.random };
   return random(instance, adapter, chosen, host, options.signal);
 };
 
-/** Refuses joint steps: an implementation handles one event at one node. */
+/**
+ * Rejects models with joint steps (atomic across several nodes): an implementation handles one
+ * event at one node.
+ */
 const assertSingle = ({ model }: Instance): void => {
   const joint = Object.keys(model.joint ?? {});
   if (joint.length > 0)
     throw new UsageError(
-      `${model.name} has steps that several nodes take at once (${joint.join(", ")}), ` +
-        "and an implementation takes one event at one node: nothing is compared",
+      `${model.name} has joint steps of several nodes (${joint.join(", ")}), ` +
+        "but an implementation handles one event at one node: nothing is compared",
     );
 };
 
-/** The report of a comparison that has not begun. */
+/** Default values for the conformance report. */
 const blank = {
   parameters: {},
   verdict: "invalid-model",

@@ -1,4 +1,4 @@
-/** Runs all nodes of the implementation side by side, along one random run of the model. */
+/** Runs all nodes of the implementation in lockstep with one random run of the model. */
 import type { Adapter, Loss } from "../../../impl/adapter.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { Node } from "../../model/instance.ts";
@@ -12,13 +12,13 @@ export class Cores {
   readonly comparer: Comparer;
   /** The model's local state of each node, by node index. */
   readonly locals: number[];
-  /** The number of events compared, and the nodes at which they were. */
+  /** The number of events compared so far, and the nodes that received them. */
   pairs = 0;
   readonly nodes = new Set<string>();
   found: Divergence | null = null;
 
   readonly #initial: readonly number[];
-  /** Running nodes; null for roles left to the model. */
+  /** The running implementation nodes; null for roles that only the model plays. */
   readonly #cores: readonly (Core | InvalidAnswer | null)[];
   readonly #histories: EventHistory[];
   /** For each node: the data lost when it last stopped. */
@@ -34,7 +34,9 @@ export class Cores {
     this.#cores = sources.instance.nodes.map((node) => this.#start(node));
   }
 
-  /** Returns the model's step for an event in the present state of a node, or `NONE`. */
+  /**
+   * Returns the model's transition for an event in a node's current state, or `NONE` if disabled.
+   */
   step({ index }: Node, event: number): number {
     return this.sources.steps.step(index, this.locals[index]!, event);
   }
@@ -44,7 +46,7 @@ export class Cores {
     if (step !== NONE) this.locals[index] = this.sources.steps.after(step);
   }
 
-  /** Stops a node. The implementation is told nothing until it restarts. */
+  /** Crashes a node. The implementation receives no events until the node restarts. */
   stop(node: Node, loss: Loss): void {
     const { index } = node;
     this.locals[index] = this.comparer.before(node, this.locals[index]!, { event: NONE, loss });
@@ -52,8 +54,8 @@ export class Cores {
   }
 
   /**
-   * Tells an event to model and implementation, and compares the results.
-   * @param at index of the action, or turn, that the event belongs to.
+   * Delivers an event to both model and implementation, and compares the results.
+   * @param at the index of the action or turn that the event belongs to.
    */
   tell(node: Node, event: number, at: number, isOffPath = false): void {
     const { index } = node;
@@ -72,8 +74,8 @@ export class Cores {
   }
 
   /**
-   * Tells a node events that the model declines, before the action with index `at`. The node must
-   * ignore them, so all are told to one node. Only if it does not are they compared one by one.
+   * Delivers events that are disabled in the model, before the action at index `at`. The node must
+   * ignore them, so they are checked as a batch, and individually only if the batch fails.
    */
   tellDeclined(node: Node, events: readonly number[], at: number): void {
     const core = this.#cores[node.index]!;
@@ -90,11 +92,14 @@ export class Cores {
     const local = this.locals[node.index]!;
     if (this.comparer.ignores(() => core, node, local, told)) return;
     this.found ??= this.#firstDivergence(node, all);
-    // An implementation that is not deterministic may agree in the replay: tell this node again.
+    // A nondeterministic implementation may pass the replay, so redeliver to the running node.
     for (const event of events) if (this.found === null) this.tell(node, event, at, true);
   }
 
-  /** Replays the history of a node, and returns the first event at which it differs. */
+  /**
+   * Replays a node's event history, and returns the first event at which it diverges from the
+   * model.
+   */
   #firstDivergence(node: Node, past: EventHistory): Divergence | null {
     const examiner = new Examiner(this.sources, this.comparer);
     return examiner.firstDivergence({ node, initial: this.#initial[node.index]! }, past);

@@ -1,4 +1,7 @@
-/** Builds the report of a difference, with all that it takes to understand and reproduce it. */
+/**
+ * Builds the report of a difference between model and implementation, with the data needed to
+ * reproduce it.
+ */
 import { NONE } from "../../semantics/network/events.ts";
 import type { Handler } from "../../engine/memos/steps.ts";
 import type { AnyRule } from "../../model/apply.ts";
@@ -10,7 +13,7 @@ import { eventsOf, type Divergence } from "./examiner.ts";
 import type { Difference, ToldEvent } from "../../results/conform-report.ts";
 import type { Sources } from "./sources.ts";
 
-/** Describes a difference. The trace has to lead to the event at which it was found. */
+/** Builds the report of a conformance difference. The trace must lead up to the diverging event. */
 export const differenceOf = (
   { steps }: Sources,
   comparer: Comparer,
@@ -45,8 +48,8 @@ export const differenceOf = (
 };
 
 /**
- * Returns the rule as written in the model, to locate its source. Restarts are rules of the engine
- * that call such a rule.
+ * Returns the user-written rule behind a handler, to locate its source. Restart handlers are engine
+ * wrappers around such a rule.
  */
 const writtenOf = (handler: Handler): AnyRule | null =>
   handler.written === undefined ? handler.rule : handler.written;

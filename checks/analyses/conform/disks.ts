@@ -1,4 +1,7 @@
-/** The model's side of restarts: which state a stopped node keeps, and how it starts again. */
+/**
+ * Restart semantics of the model: which fields of a crashed node are durable, and its state after
+ * recovery.
+ */
 import { NONE } from "../../semantics/network/events.ts";
 import { applyRule, type AnyRule } from "../../model/apply.ts";
 import type { Input } from "../../model/inputs.ts";
@@ -11,14 +14,15 @@ export const durableOf = ({ model }: Instance, role: string): readonly string[] 
   model.vocabulary.roles[role]!.durable ?? [];
 
 /**
- * Returns the `Restart` rule of a role. Null: a restart sends nothing and keeps the durable fields.
+ * Returns a role's `Restart` rule, or null for the default: keep the durable fields and send
+ * nothing.
  */
 const ruleOf = ({ model }: Instance, role: string): AnyRule | null =>
   (model.rules[role] as Readonly<Record<string, AnyRule>>)["Restart"] ?? null;
 
 /**
- * Returns the ways in which a node may restart; none if there is neither a rule nor a budget for
- * it.
+ * Returns a node's possible restarts; empty if it has neither a `Restart` rule nor a restart
+ * budget.
  */
 export const restartsIn = (instance: Instance, { role, state, context, faults }: Node) => {
   const rule = ruleOf(instance, role);
@@ -34,10 +38,10 @@ export const restartsIn = (instance: Instance, { role, state, context, faults }:
   });
 };
 
-/** Computes restarts of the model, memoised by local state. */
+/** Computes the model's state after a restart, memoised by local state. */
 export class Disks {
   readonly #sources: Sources;
-  /** For each node, its restart if there is a rule for it, and the memo of its results. */
+  /** Per node, the restart input (null without a `Restart` rule), and a memo of its results. */
   readonly #restarts: readonly (Input | null)[];
   readonly #after: readonly Map<number, number>[];
 
@@ -51,8 +55,8 @@ export class Disks {
   }
 
   /**
-   * Returns a local state with the durable fields after a restart, or `NONE` if the rule declines
-   * it.
+   * Returns a local state whose durable fields are those after a restart, or `NONE` if the
+   * `Restart` rule is disabled.
    */
   kept(node: Node, local: number): number {
     const restart = this.#restarts[node.index]!;

@@ -1,7 +1,7 @@
 /**
- * Derives the enabled actions of a node in a random run: the same ones that the interpreter
- * accepts, but from memoised steps. For a crash in mid-step, the caller chooses which messages
- * leave.
+ * Lists a node's enabled actions in a random run: the same set that the interpreter accepts, but
+ * computed from memoised steps. For a mid-step crash, the caller chooses which messages are still
+ * sent.
  */
 import type { Loss } from "../../../impl/adapter.ts";
 import { forgeriesBy } from "../../semantics/adversary/signing.ts";
@@ -13,19 +13,22 @@ import type { Instance, Node } from "../../model/instance.ts";
 import { deliverable } from "../../semantics/network/inbox.ts";
 import type { Cores } from "./cores.ts";
 
-/** The enabled actions of a node, valid until something that decides them changes. */
+/** The enabled actions and disabled events of a node in one global state. */
 export interface NodeActions {
   readonly actions: readonly Action[];
-  /** Events that its rules decline, except for those that a queue discards: these are actions. */
+  /**
+   * Events whose rule is disabled, except messages that a FIFO link discards, since a discard is an
+   * action.
+   */
   readonly declined: readonly number[];
 }
 
-/** Access to the model's steps in the present states. */
+/** Access to the model's transitions from the nodes' current states. */
 export interface Rules extends Pick<Cores, "sources" | "step"> {
   readonly interpreter: Pick<Interpreter, "isDue">;
 }
 
-/** Actions that stop a node, and what the node loses. */
+/** The actions that stop a node, and the data lost in each. */
 export const LOSSES: Readonly<Partial<Record<Action["kind"], Loss>>> = {
   crash: "nothing",
   "power-loss": "unsynced",
@@ -58,7 +61,8 @@ export const enabledActions = (rules: Rules, world: World, node: Node): NodeActi
 };
 
 /**
- * Messages that can be delivered or discarded. Adds to `declined` those that just stay in flight.
+ * Returns the deliver and discard actions of a node. Messages whose rule is disabled stay in
+ * flight, and are appended to `declined`.
  */
 const received = (
   rules: Rules,
@@ -80,7 +84,10 @@ const received = (
   });
 };
 
-/** Messages that traitors may send it at any time. Those that it declines are no actions. */
+/**
+ * Returns the deliveries of messages that traitors can forge for a node at any time. Messages whose
+ * rule is disabled are appended to `declined` instead.
+ */
 const forged = (
   { sources: { envelopes, instance }, step }: Rules,
   { traitors, cut, known }: World,
@@ -89,7 +96,7 @@ const forged = (
 ): readonly Action[] => {
   const { index } = node;
   const connected = traitors.filter((from) => !cut.has(from * instance.nodes.length + index));
-  // Where nobody is a traitor, schemas may have more values than can be listed.
+  // Return early: without traitors, message schemas may be too large to enumerate.
   if (connected.length === 0) return [];
   const forgeries = forgeriesBy(new Set(traitors), [...known.values()], instance, node);
   return connected.flatMap((from) =>
@@ -103,7 +110,7 @@ const forged = (
   );
 };
 
-/** Timers, false suspicions included, and requests. */
+/** Returns a node's enabled timers (including false suspicions) and client requests. */
 const inputs = (rules: Rules, world: World, node: Node, declined: number[]): readonly Action[] =>
   node.inputs.flatMap(({ kind, budget, detects }, subject): readonly Action[] => {
     if (kind === "restart") return [];

@@ -1,6 +1,6 @@
 /**
- * Compares the implementation in one state of its model. For each test case a fresh node is started
- * and told everything that led the model's node into that state.
+ * Runs conformance test cases. Each starts a fresh implementation node and replays the events that
+ * led the model's node to the state under test.
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { NONE } from "../../semantics/network/events.ts";
@@ -10,16 +10,13 @@ import { InvalidAnswer } from "./answers.ts";
 import type { Comparer, Core, Stimulus, Mismatch } from "./comparer.ts";
 import type { Sources } from "./sources.ts";
 
-/**
- * The events that a node was told, as a linked list with the last event first. Histories share
- * tails.
- */
+/** The events delivered to a node, as a persistent linked list with the newest event first. */
 export interface EventHistory extends Stimulus {
-  /** Null for the empty history, which is no event itself. */
+  /** Null only in the sentinel for the empty history. */
   readonly prev: EventHistory | null;
-  /** Index on the path of the action, or turn, that the event belongs to. */
+  /** The index in the path of the action or turn that the event belongs to. */
   readonly at: number;
-  /** Whether the event is no step of the path, because the model declines it. */
+  /** Whether the event is disabled in the model, and therefore not a step of the path. */
   readonly isOffPath?: boolean;
 }
 
@@ -31,25 +28,25 @@ export const eventsOf = (past: EventHistory): readonly EventHistory[] => {
   return events.toReversed();
 };
 
-/** An event to compare, and the model's step for it or `NONE`. */
+/** An event to test, and the model's transition for it (`NONE` if disabled). */
 export interface Question extends Stimulus {
   readonly step: number;
 }
 
 export interface TestCase {
   readonly node: Node;
-  /** The local states in which the node starts, and in which it is compared, up or down. */
+  /** The node's initial local state, and the state under test (in which the node may be down). */
   readonly initial: number;
   readonly local: number;
   readonly past: EventHistory;
-  /** Index on the path of the action, or turn, that the questions belong to. */
+  /** The index in the path of the action or turn that the tested events belong to. */
   readonly at: number;
   readonly questions: readonly Question[];
 }
 
 export interface Divergence {
   readonly node: Node;
-  /** The events before this one. `event` is null if the node differs as it starts. */
+  /** The events before the diverging event. `event` is null if the node diverges on startup. */
   readonly past: EventHistory;
   readonly event: number | null;
   readonly at: number;
@@ -67,7 +64,7 @@ export class Examiner {
     this.#comparer = comparer;
   }
 
-  /** Compares how a node starts. Returns null if it agrees with the model. */
+  /** Compares a node's initial state and messages with the model's. Returns null if they agree. */
   askStart(node: Node, outcome: Outcome<object>): Divergence | null {
     const { steps } = this.#sources;
     const place = { rule: `initial.${node.role}` };
@@ -80,7 +77,7 @@ export class Examiner {
     return { node, past: noEvents, event: null, at: 0, local, step: NONE, mismatch };
   }
 
-  /** Runs a test case. Returns the first difference, or null. */
+  /** Runs a test case. Returns the first divergence from the model, or null. */
   ask(testCase: TestCase): Divergence | null {
     const declined = testCase.questions.filter(({ step }) => step === NONE);
     const found = declined.length === 0 ? null : this.#askDeclined(testCase, declined);
@@ -94,8 +91,8 @@ export class Examiner {
   }
 
   /**
-   * Compares events that the model declines. One node is told all of them, since none may have an
-   * effect. Only if that fails are they compared one by one, to find the event at fault.
+   * Tests events that are disabled in the model. None may have an effect, so all are delivered to
+   * one node. If that fails, they are tested individually to find the culprit.
    */
   #askDeclined(testCase: TestCase, declined: readonly Question[]): Divergence | null {
     const { node, local } = testCase;
@@ -119,18 +116,20 @@ export class Examiner {
     );
     if (mismatch === null) return null;
     const first = this.firstDivergence(testCase, { prev: past, ...stimulus, at });
-    // An implementation that is not deterministic may agree in the replay: it differs as well.
+    // A nondeterministic implementation may pass the replay. Report the original mismatch then.
     return first ?? { node, past, event: stimulus.event, at, local, step, mismatch };
   }
 
-  /** Starts a node and tells it the history of a test case. @throws InvalidAnswer */
+  /** Starts a node and replays the test case's event history. @throws InvalidResult */
   #told({ node, initial, past }: TestCase): Core {
     const core = this.#comparer.start(node, initial);
     for (const stimulus of eventsOf(past)) this.#comparer.tell(core, node, stimulus);
     return core;
   }
 
-  /** Replays a history to a fresh node. Returns the first event at which it differs, or null. */
+  /**
+   * Replays an event history on a fresh node. Returns the first divergence from the model, or null.
+   */
   firstDivergence(
     { node, initial }: Pick<TestCase, "node" | "initial">,
     all: EventHistory,

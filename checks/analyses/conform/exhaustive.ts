@@ -1,6 +1,6 @@
 /**
- * Compares every reachable pair of a node's state and an event. Breadth-first order makes the path
- * to the first difference a shortest one.
+ * Exhaustive conformance testing of every reachable (local state, event) pair. BFS order makes the
+ * path to the first difference a shortest one.
  */
 import type { Adapter } from "../../../impl/adapter.ts";
 import { replayerOf } from "../../engine/states/path-replayer.ts";
@@ -23,7 +23,7 @@ type ConformOutcome = Pick<
   "verdict" | "states" | "pairs" | "nodes" | "stopped" | "memoryLimit" | "difference"
 >;
 
-/** Searches an instance, then compares the implementation in every state found. */
+/** Explores the model's state space, then tests the implementation in every state found. */
 export const exhaustive = async (
   instance: Instance,
   adapter: Adapter,
@@ -52,7 +52,7 @@ class Comparison {
   readonly #walk: Walk;
   readonly #nodes = new Set<string>();
   #pairs = 0;
-  /** The number of rows still to compare, for progress reports. */
+  /** The number of states still to compare, for progress reports. */
   #left = 0;
   #found: { readonly found: Divergence; readonly row: number } | null = null;
 
@@ -65,8 +65,8 @@ class Comparison {
   }
 
   /**
-   * Compares rows until a difference is found, all are compared, or a limit is reached. Returns the
-   * limit, or null.
+   * Compares states in BFS order until a difference is found, none is left, or a limit is reached.
+   * Returns the limit that was reached, or null.
    */
   async run(pacer: Pacer): Promise<ConformOutcome["stopped"]> {
     if (this.#search.stopped === "interrupt") return "interrupt";
@@ -83,8 +83,8 @@ class Comparison {
   }
 
   /**
-   * Yields the test cases of a row, then null, so that the clock is checked even in rows without
-   * any.
+   * Yields the test cases of a state, then null, so that the timeout is checked even for states
+   * without test cases.
    */
   *#testCases(row: number): Generator<TestCase | null> {
     for (const testCase of this.#walk.visit(row))
@@ -132,7 +132,7 @@ class Comparison {
   }
 }
 
-/** Returns the trace of the first actions, or turns, on the path to a row. */
+/** Returns the trace of the first `actions` actions or turns on the path to a stored state. */
 const traceTo = (search: Search, row: number, actions: number): Counterexample => {
   const path = search.found.pathTo(row);
   return replayerOf(search.tables, []).traceOf({

@@ -1,11 +1,11 @@
-/** Classifies differences, so that shrinking does not slip from one to another. */
+/** Classifies conformance differences, so that shrinking does not slip to a different bug. */
 import { NONE } from "../../semantics/network/events.ts";
 import type { StepMemo } from "../../engine/memos/steps.ts";
 import type { Divergence } from "./examiner.ts";
 
 /**
- * Returns a key that is equal for differences of one kind: the same role, rule and fields, alike in
- * whether the rule was enabled and whether the implementation failed.
+ * Returns a key that identifies a kind of difference: the role, the rule, the differing fields,
+ * whether the rule was enabled, and whether the implementation raised an error.
  */
 export const kindOf = (steps: StepMemo, { node, event, step, mismatch }: Divergence): string => {
   const { actual, fields } = mismatch;

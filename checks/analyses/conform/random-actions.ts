@@ -1,8 +1,8 @@
 /**
- * Random schedules. A choice names a node, or the network, and a number that picks one of its
- * enabled actions. A choice without an enabled action is skipped, so the others keep their meaning
- * when shrinking removes one. Before each of its actions, and at the end, a node is told all events
- * that its model declines.
+ * Random schedules for conformance testing. A choice names a node (or the network) and an index
+ * into its enabled actions. A choice with no enabled action is skipped, so the others keep their
+ * meaning when shrinking removes one. Before each of its actions, and at the end, a node receives
+ * all events that are disabled in the model.
  */
 import * as fc from "fast-check";
 import type { Adapter } from "../../../impl/adapter.ts";
@@ -17,24 +17,29 @@ import { kindOf } from "./kind.ts";
 import type { Difference } from "../../results/conform-report.ts";
 import { sourcesOf } from "./sources.ts";
 
-/** One choice. For a crash in mid-step, `leaving` is a bit set of the messages that still leave. */
+/**
+ * One scheduling choice. For a mid-step crash, `leaving` is a bit set of the messages that are
+ * still sent.
+ */
 type Choice = readonly [slot: number, pick: number, leaving: number];
 interface Schedule {
   /** The index of the set of traitors. */
   readonly coalition: number;
-  /** For each node, the index of its start. */
+  /** Per node, the index of its initial state. */
   readonly starts: readonly number[];
   /**
-   * Actions that this run never takes. If anything could happen at any time, nearly all schedules
-   * would consist of timeouts and faults, and make no progress.
+   * Kinds of action that this run never takes (swarm testing). Otherwise nearly all schedules would
+   * consist of timeouts and faults, and make no progress.
    */
   readonly muted: readonly string[];
   readonly choices: readonly Choice[];
 }
 
-/** The range of `pick`: more than the enabled actions of one node, as a rule. */
+/**
+ * The range of the random action index: normally larger than a node's number of enabled actions.
+ */
 const PICKS = 1 << 10;
-/** The range of `leaving`: a bit for each message of one step. */
+/** The range of the `leaving` bit set: one bit per message sent in a step. */
 const SUBSETS = 1 << 12;
 
 export const randomActions = (instance: Instance, adapter: Adapter): RandomRun<Schedule> => {
@@ -49,7 +54,7 @@ export const randomActions = (instance: Instance, adapter: Adapter): RandomRun<S
   return {
     valueOf: (steps) =>
       fc.record({
-        // A seed stands for the same runs as ever where nobody is a traitor.
+        // Without traitors, draw no random number here, so that existing seeds yield the same runs.
         coalition: coalitions.length > 1 ? fc.nat(coalitions.length - 1) : fc.constant(0),
         starts: fc.tuple(...outcomes.map(({ length }) => fc.nat(length - 1))),
         muted: fc.subarray(mutableNames(instance)),
@@ -71,9 +76,9 @@ const choiceOf = (instance: Instance): fc.Arbitrary<Choice> => {
 };
 
 /**
- * Lists the nodes to draw from, with repetitions so that each role is drawn about equally often: a
- * single node of its role is usually a hub. The network has the index after the last node, if it
- * can be partitioned.
+ * Lists the nodes to sample from, repeated so that each role is drawn about equally often: the only
+ * node of a role is usually a hub. If partitions are possible, the network is included, at the
+ * index after the last node.
  */
 const slotsOf = ({ nodes, setting, partitions }: Instance): readonly number[] => {
   const most = Math.max(...Object.values(setting.nodes).map(({ length }) => length));
@@ -87,8 +92,8 @@ const slotsOf = ({ nodes, setting, partitions }: Instance): readonly number[] =>
 const MID_STEP = "crash in mid-step";
 
 /**
- * Lists what a run can mute: timers and requests by the names of their rules, faults by their
- * kinds.
+ * Lists the actions that a random run can switch off: timers and requests by rule name, faults by
+ * kind.
  */
 const mutableNames = ({ nodes, partitions }: Instance): string[] => {
   const inputs = nodes.flatMap((node) => node.inputs.filter(({ kind }) => kind !== "restart"));
@@ -131,13 +136,16 @@ const played = (
   return { cores, effective, difference: () => roughDifferenceIn(run) };
 };
 
-/** Returns the name under which an action is muted. Messages, restarts and healing never are. */
+/**
+ * Returns the name by which a run can switch an action off. Deliveries, restarts and heals are
+ * never switched off.
+ */
 const nameOf = (node: Node | null, { kind, subject, leaving }: Action): string => {
   if (leaving !== undefined) return MID_STEP;
   return kind === "timer" || kind === "request" ? node!.inputs[subject]!.name : kind;
 };
 
-/** Shrinks a run until no single step can be left out without losing the difference. */
+/** Shrinks a failing run until it is 1-minimal: removing any one step loses the difference. */
 const shrunk = (run: ActionsRun, adapter: Adapter, start: RunStart): Difference | null => {
   const { sources, found } = run.cores;
   if (found === null) return null;
@@ -149,7 +157,7 @@ const shrunk = (run: ActionsRun, adapter: Adapter, start: RunStart): Difference 
     return cores.found !== null && kindOf(sources.steps, cores.found) === kind ? other : null;
   };
   const actions = run.steps.filter((step) => step.kind !== "aside");
-  // Declined events matter only if the implementation has wrongly changed its state on one.
+  // Disabled events matter only if the implementation wrongly changed its state on one.
   const first = again(actions) ?? again(run.steps);
   if (first === null) return null;
   const least = again(minimal(first.steps, (steps) => again(steps)?.steps ?? null));

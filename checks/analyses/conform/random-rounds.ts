@@ -1,7 +1,7 @@
 /**
- * Random strategies of traitors. A traitor says what a loyal node would say in its place, except
- * for its deviations: messages dropped, altered or added. Few deviations mean few lies, so
- * strategies shrink towards the truth.
+ * Random Byzantine strategies for synchronous models. A traitor follows the protocol except for its
+ * deviations: dropped, altered or added messages. Shrinking removes deviations, and so moves
+ * towards honest behaviour.
  */
 import * as fc from "fast-check";
 import type { Adapter } from "../../../impl/adapter.ts";
@@ -23,27 +23,29 @@ import {
 } from "./rounds-run.ts";
 import { sourcesOf, type Sources } from "./sources.ts";
 
-/** A change of what one traitor says to one loyal node in one round. */
+/** A change to the messages that one traitor sends to one loyal node in one round. */
 interface Deviation {
   readonly round: number;
-  /** Indices among the traitors, and among the loyal nodes. */
+  /** The sender's index among the traitors, and the receiver's among the loyal nodes. */
   readonly from: number;
   readonly to: number;
   readonly way: "drop" | "alter" | "add";
   /** Picks the message to drop, alter or add, modulo the number of candidates. */
   readonly pick: number;
-  /** Picks the replacement of an altered message, likewise. */
+  /** Picks the replacement for an altered message, modulo the number of candidates. */
   readonly other: number;
 }
 
 interface RandomStrategy {
   readonly coalition: number;
-  /** For each node, the index of its start. */
+  /** Per node, the index of its initial state. */
   readonly starts: readonly number[];
   readonly deviations: readonly Deviation[];
 }
 
-/** The range of `pick` and `other`: more than the messages to choose from, as a rule. */
+/**
+ * The range of the random message indices: normally larger than the number of candidate messages.
+ */
 const PICKS = 1 << 12;
 
 export const randomRounds = (instance: Instance, adapter: Adapter): RandomRun<RandomStrategy> => {
@@ -91,8 +93,8 @@ const deviationsOf = (instance: Instance, steps: number): fc.Arbitrary<readonly 
 };
 
 /**
- * Turns deviations into lies.
- * @param effective receives the deviations that change what is said.
+ * Converts random deviations into concrete lies (dropped, altered or added messages).
+ * @param effective receives the deviations that actually change a message.
  */
 const liesOf = (
   sources: Sources,
@@ -115,7 +117,10 @@ const liesOf = (
       });
 };
 
-/** Returns the lie that a deviation amounts to, or null if it changes nothing. */
+/**
+ * Returns the dropped, altered or added message for a random deviation, or null if it has no
+ * effect.
+ */
 const lieOf = (
   { instance, envelopes }: Sources,
   traitors: ReadonlySet<number>,
@@ -143,7 +148,7 @@ const lieOf = (
   return adding(drop, others[other % others.length]);
 };
 
-/** Shrinks a run until no single lie can be left out without losing the difference. */
+/** Shrinks a failing run until it is 1-minimal: removing any one lie loses the difference. */
 const shrunk = (run: RoundsRun, adapter: Adapter, setup: RunSetup): Difference | null => {
   const { sources, found } = run.cores;
   if (found === null) return null;

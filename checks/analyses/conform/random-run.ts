@@ -1,4 +1,4 @@
-/** The interface of random runs: how one is generated, played and explained. */
+/** The interface for generating, executing and shrinking random conformance runs. */
 import type * as fc from "fast-check";
 import type { Counterexample } from "../../results/report.ts";
 import type { Cores } from "./cores.ts";
@@ -10,21 +10,21 @@ export interface RandomRun<T> {
   /** Generates a run of at most `steps` steps. */
   readonly valueOf: (steps: number) => fc.Arbitrary<T>;
   readonly play: (value: T) => RunResult<T>;
-  /** Shrinks the run and describes its difference; null if the difference does not occur again. */
+  /** Shrinks a failing run and reports its difference; null if the failure does not reproduce. */
   readonly explain: (value: T) => Difference | null;
 }
 
 export interface RunResult<T> {
   readonly cores: Cores;
-  /** The part of the value that had an effect, up to the difference if there is one. */
+  /** The part of the generated value that had an effect, up to the first difference. */
   readonly effective: T;
-  /** Describes the difference without shrinking. */
+  /** Reports the difference between model and implementation, without shrinking the run. */
   readonly difference: () => Difference | null;
 }
 
 interface TracedRun {
   readonly cores: Cores;
-  /** Returns the trace of the first actions, or turns. */
+  /** Returns the trace of the first `actions` actions or turns. */
   readonly trace: (actions: number) => Counterexample;
 }
 
@@ -34,8 +34,8 @@ export const differenceIn = (run: TracedRun): Difference | null => {
 };
 
 /**
- * Describes the difference of a run, or returns null if there is none. Leaves out events off the
- * path: before shrinking there are too many to read.
+ * Reports the difference of an unshrunk run, or returns null if there is none. Omits events that
+ * are disabled in the model: before shrinking there are too many to read.
  */
 export const roughDifferenceIn = (run: TracedRun): Difference | null => {
   const { comparer, sources, found } = run.cores;

@@ -1,6 +1,6 @@
 /**
- * Compares along random runs, for instances too large for an exhaustive comparison. The seed
- * determines the runs, and one that differs is shrunk until no step can be left out.
+ * Randomised conformance testing, for instances too large to test exhaustively. The seed determines
+ * the runs. A failing run is shrunk until no step can be removed.
  */
 import * as fc from "fast-check";
 import type { Adapter } from "../../../impl/adapter.ts";
@@ -16,7 +16,7 @@ export interface RandomOptions {
   readonly runs: number;
   readonly seed: number;
   readonly steps: number;
-  /** Seconds. */
+  /** The time limit, in seconds. */
   readonly timeout: number;
   readonly onRuns?: (done: number, seconds: number) => void;
 }
@@ -42,9 +42,9 @@ class Runs<T> {
   readonly #options: RandomOptions;
   readonly #pacer: Pacer;
   readonly #nodes = new Set<string>();
-  /** The smallest run so far with a difference. */
+  /** The smallest failing run so far. */
   #best: RunResult<T> | null = null;
-  /** An error that the model, not the implementation, has thrown. */
+  /** An error thrown by the model, as opposed to the implementation. */
   #modelError: Error | null = null;
   #pairs = 0;
   #done = 0;
@@ -77,12 +77,12 @@ class Runs<T> {
     };
   }
 
-  /** Plays generated values or, given `examples`, shrinks these. */
+  /** Runs fast-check on generated values or, given `examples`, shrinks those examples. */
   async #check(parameters: fc.Parameters<[T]>, played: (run: RunResult<T>) => void = () => {}) {
     const property = fc.asyncProperty(
       this.#randomRun.valueOf(this.#options.steps),
       async (value) => {
-        // Out of time: failing ends a series of passing runs, passing ends the shrinking.
+        // On timeout, stop fast-check: a failure ends generation, and passing ends shrinking.
         if (await this.#pacer.isOver()) return this.#best !== null;
         const run = this.#play(value);
         if (run === null) return false;
@@ -95,7 +95,10 @@ class Runs<T> {
     if (this.#modelError !== null) throw this.#modelError;
   }
 
-  /** Plays a run, and keeps what it throws: fast-check would take an exception for a difference. */
+  /**
+   * Executes a run and saves any exception, which fast-check would otherwise treat as a failing
+   * test.
+   */
   #play(value: T): RunResult<T> | null {
     try {
       return this.#randomRun.play(value);
@@ -111,9 +114,7 @@ class Runs<T> {
     for (const node of cores.nodes) this.#nodes.add(node);
   }
 
-  /**
-   * Describes the smallest difference, shrunk if it can be reproduced, otherwise as it was found.
-   */
+  /** Reports the smallest failing run: shrunk if it reproduces, otherwise as found. */
   #difference(): ConformOutcome["difference"] {
     if (this.#best === null) return null;
     return this.#randomRun.explain(this.#best.effective) ?? this.#best.difference();

@@ -1,4 +1,4 @@
-/** Runs a model in rounds and, beside it, all loyal nodes of its implementation. */
+/** Runs a synchronous model and all loyal nodes of its implementation in lockstep. */
 import type { Adapter } from "../../../impl/adapter.ts";
 import type { Outcome } from "../../../models/language/protocol.ts";
 import type { Said } from "../../semantics/adversary/strategy.ts";
@@ -13,13 +13,16 @@ import { leastRounds, MAX_ROUNDS, RoundRun } from "../../semantics/rounds/run.ts
 import { Cores } from "./cores.ts";
 import type { Sources } from "./sources.ts";
 
-/** The traitors, and the start of each node. */
+/** The set of traitors, and each node's initial state. */
 export interface RunSetup {
   readonly outcomes: readonly Outcome<object>[];
   readonly traitors: ReadonlySet<number>;
 }
 
-/** A lie, as envelopes: a true message that is dropped, another that is added, or both. */
+/**
+ * A traitor's lie, as message ids: an honest message that is dropped, a forged one that is added,
+ * or both.
+ */
 export interface Lie {
   readonly drop: number | null;
   readonly add: number | null;
@@ -30,11 +33,14 @@ export interface RoundLink {
   readonly round: number;
   readonly from: number;
   readonly to: number;
-  /** The signatures of loyal nodes that traitors can pass on by then. */
+  /** The signatures of loyal nodes that traitors have collected by this round. */
   readonly signatures: readonly SignedValue[];
 }
 
-/** Returns the lies on a link. A lie may be a function of what is said so far. */
+/**
+ * Returns a traitor's lies on one link in one round. A lie may be a function of the messages chosen
+ * so far.
+ */
 export type LieSource = (
   link: RoundLink,
 ) => Iterable<Lie | ((said: readonly number[]) => Lie | null)>;
@@ -43,7 +49,7 @@ export class RoundsRun {
   readonly #instance: Instance;
   readonly #outcomes: readonly Outcome<object>[];
   readonly cores: Cores;
-  /** The lies that were told. */
+  /** The lies that traitors have sent in this run. */
   readonly lies: Lie[] = [];
   readonly #traitors: readonly number[];
   readonly #said: Said[] = [];
@@ -52,7 +58,7 @@ export class RoundsRun {
   #inboxes: number[][];
   #nextInboxes: number[][];
   #round = 0;
-  /** The number of turns of loyal nodes. */
+  /** The number of turns that loyal nodes have taken. */
   #turns = 0;
   #anyRuleFired = false;
 
@@ -74,7 +80,7 @@ export class RoundsRun {
     }
   }
 
-  /** Plays all rounds, or stops at a difference. */
+  /** Executes all rounds, stopping at the first difference between model and implementation. */
   play(source: LieSource): void {
     while (this.cores.found === null && this.#round < MAX_ROUNDS) {
       this.#anyRuleFired = false;
@@ -87,7 +93,7 @@ export class RoundsRun {
     }
   }
 
-  /** Returns the trace of the first turns. */
+  /** Returns the trace of the first `turns` turns. */
   trace(turns: number): Counterexample {
     const strategy = { traitors: this.#traitors, outcomes: this.#outcomes, said: this.#said };
     return roundTraceOf(new RoundRun(this.#instance, strategy), turns);
@@ -112,8 +118,8 @@ export class RoundsRun {
   }
 
   /**
-   * Plays an event at the shadow of a traitor, the loyal node in its place: what it sends is the
-   * truth.
+   * Delivers an event to a traitor's shadow, an honest copy of the node whose output defines the
+   * truthful messages.
    */
   #playShadow(node: Node, event: number): void {
     const step = this.cores.step(node, event);
@@ -169,7 +175,10 @@ export class RoundsRun {
 const isPossible = ({ drop, add }: Lie, said: readonly number[]): boolean =>
   (drop === null || said.includes(drop)) && (add === null || !said.includes(add));
 
-/** Applies a lie. A replacement takes the position of the message that it replaces. */
+/**
+ * Applies a lie to a list of messages. A forged message takes the position of the message it
+ * replaces.
+ */
 const afterLie = ({ drop, add }: Lie, said: readonly number[]): readonly number[] => {
   const added = add === null ? [] : [add];
   return drop === null ? [...said, ...added] : said.toSpliced(said.indexOf(drop), 1, ...added);

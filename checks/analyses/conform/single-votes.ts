@@ -1,6 +1,6 @@
 /**
- * Tells apart the votes that a search has counted at once. An implementation hears them one by one,
- * and keeps them; so its states have votes of others, which those of the search do not have.
+ * Undoes the reduction that counts a quorum of votes in one step. An implementation receives and
+ * stores votes one at a time, so it has intermediate states that the reduced search lacks.
  */
 import { traitorsAround, votesSentTo } from "../../engine/transitions/counted-votes.ts";
 import type { Tables } from "../../engine/states/tables.ts";
@@ -9,7 +9,7 @@ import { messageEvent, NONE } from "../../semantics/network/events.ts";
 import type { Stimulus } from "./comparer.ts";
 import { type EventHistory, eventsOf, noEvents } from "./examiner.ts";
 
-/** A node after it has heard some events. */
+/** A node's local state, and the event history that led to it. */
 export interface Heard {
   readonly local: number;
   readonly past: EventHistory;
@@ -23,8 +23,8 @@ export class SingleVotes {
   }
 
   /**
-   * Returns a node after it was told a history vote by vote.
-   * @param cellAt returns its cell before the action of an index.
+   * Replays an event history with votes delivered one at a time, and returns the resulting state.
+   * @param cellAt returns the node's cell (state and inbox) before the action at an index.
    */
   told(node: Node, initial: number, past: EventHistory, cellAt: (at: number) => number): Heard {
     let heard: Heard = { local: initial, past: noEvents };
@@ -34,7 +34,10 @@ export class SingleVotes {
     return heard;
   }
 
-  /** Yields a node after each of the votes that can be counted together in a cell. */
+  /**
+   * Yields the node's state after each single vote of every group that the search counts in one
+   * step.
+   */
   *counting(node: Node, cell: number, start: Heard, at: number): Generator<Heard> {
     for (const votes of votesSentTo(this.#tables, node, cell)) {
       let heard: Heard | null = start;
@@ -46,7 +49,9 @@ export class SingleVotes {
     }
   }
 
-  /** The events of one action: a vote comes after those that are counted with it. */
+  /**
+   * Expands an action into events: a vote is preceded by the other votes counted in the same step.
+   */
   #eventsIn(node: Node, cell: number, event: number): readonly number[] {
     const { ballots, cells, envelopes } = this.#tables;
     const isVote = (event & 1) === 0 && node.receives[envelopes.tag(event >> 1)]!.votes !== null;
@@ -57,7 +62,9 @@ export class SingleVotes {
     return votes.slice(0, votes.indexOf(event >> 1) + 1).map(messageEvent);
   }
 
-  /** Null if it declines the event, as a vote that it has already. */
+  /**
+   * Applies an event to a node. Returns null if the event is disabled, such as a duplicate vote.
+   */
   #after(node: Node, { local, past }: Heard, stimulus: Stimulus, at: number): Heard | null {
     const { steps } = this.#tables;
     const now = stimulus.loss === "unsynced" ? steps.afterLoss(node, local) : local;

@@ -1,4 +1,4 @@
-/** The tables that a comparison reads the model from. */
+/** The model instance and its memo tables, as needed for conformance testing. */
 import { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { StepMemo } from "../../engine/memos/steps.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -9,7 +9,7 @@ export interface Sources {
   readonly steps: StepMemo;
 }
 
-/** Creates tables for a comparison without a search. */
+/** Creates empty memo tables, for conformance testing without a state space search. */
 export const sourcesOf = (instance: Instance): Sources => {
   const envelopes = new EnvelopeTable(instance);
   return { instance, envelopes, steps: new StepMemo(instance, envelopes) };

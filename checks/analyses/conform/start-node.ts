@@ -4,24 +4,24 @@ import type { Node } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
 import { called, InvalidAnswer } from "./answers.ts";
 
-/** Returns the implementation of a role; null if the role is left to the model. */
+/** Returns the implementation of a role; null if only the model plays the role. */
 export const playerOf = ({ roles }: Adapter, role: string): StartNode | null => {
   const player = roles[role];
   return player === undefined || player === "model" ? null : player;
 };
 
 /**
- * Starts a node.
- * @param initial a state in which the model starts the node; frozen.
+ * Starts a node of the implementation.
+ * @param initial one of the node's initial states in the model; frozen.
  */
 export const startNode = (start: StartNode, { context }: Node, initial: object): RunningNode =>
-  // The parameters of an instance are always a record, but the type of a context does not say so.
+  // The cast is safe: parameters are always a record, although the context's type is wider.
   start(context as Parameters<StartNode>[0], initial);
 
 /**
- * Restarts a node. Requires `restarted`.
- * @param field what to report as different if the restart fails.
- * @throws InvalidAnswer
+ * Restarts a node of the implementation, which must have a `restarted` method.
+ * @param field the field to report as different if the restart fails.
+ * @throws InvalidResult
  */
 export const restartNode = (
   running: RunningNode,
@@ -32,7 +32,7 @@ export const restartNode = (
   if (isRunning(again)) return again;
   const actual = typeof again === "object" && again !== null ? "an object" : print(again);
   throw new InvalidAnswer(
-    `restarted() answers no node with take(), state() and restarted(), but ${actual}`,
+    `restarted() must return a node with take(), state() and restarted(), but returns ${actual}`,
     field,
   );
 };

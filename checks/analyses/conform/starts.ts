@@ -1,4 +1,4 @@
-/** Compares how nodes start, before any event. */
+/** Compares the initial states and messages of implementation and model. */
 import type { Adapter } from "../../../impl/adapter.ts";
 import { replayerOf } from "../../engine/states/path-replayer.ts";
 import { pathFrom } from "../../engine/states/path.ts";
@@ -12,7 +12,9 @@ import { Examiner } from "./examiner.ts";
 import type { Difference } from "../../results/conform-report.ts";
 import { sourcesOf } from "./sources.ts";
 
-/** Returns the first difference over all starts of all nodes, or null. */
+/**
+ * Tests every initial state of every node. Returns the first difference from the model, or null.
+ */
 export const startDifference = (instance: Instance, adapter: Adapter): Difference | null => {
   const sources = sourcesOf(instance);
   const comparer = new Comparer(sources, adapter);
@@ -29,7 +31,10 @@ export const startDifference = (instance: Instance, adapter: Adapter): Differenc
   return null;
 };
 
-/** Returns the trace of a start, without steps. It names no traitors, since nobody has lied yet. */
+/**
+ * Returns a trace with an initial state and no steps. It lists no traitors, since no lie has been
+ * sent yet.
+ */
 const emptyTrace = (instance: Instance, outcomes: ReturnType<typeof initialOutcomes>[number]) => {
   const tables = tablesOf({ ...instance, traitors: 0 }, false);
   return replayerOf(tables, []).traceOf(pathFrom(startFrom(tables, 0, outcomes), 0, []));

@@ -1,7 +1,8 @@
 /**
- * Derives what to compare in a turn: the messages of loyal nodes, any set of messages from each
- * traitor, and then the `Round` event. Each event is covered in every local state that the node can
- * have at that point. The implementation must decline what the rules decline.
+ * Generates conformance test cases for one node's turn in a synchronous round: the messages of
+ * loyal nodes, any subset of each traitor's possible messages, and then the `Round` event. Each
+ * event is tested in every local state that the node can have at that point. The implementation
+ * must ignore events that are disabled in the model.
  */
 import type { Menu } from "../../semantics/adversary/menus.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
@@ -11,8 +12,8 @@ import type { Node } from "../../model/instance.ts";
 import type { TestCase, EventHistory, Question } from "./examiner.ts";
 
 /**
- * The local states that a node can have at one point of its turn, each with the events leading
- * there.
+ * The possible local states of a node partway through its turn, each with the events that lead to
+ * it.
  */
 type Frontier = ReadonlyMap<number, EventHistory>;
 
@@ -29,7 +30,8 @@ export class TurnQuestions {
   /** For each node, the (local state, event) pairs already covered. */
   readonly #asked: readonly PairMap[];
   /**
-   * For each node: (local state, menu) -> the first offer already covered; all after it are, too.
+   * Per node, maps (local state, menu of forgeable messages) to the index from which all of the
+   * menu's messages are already covered.
    */
   readonly #askedFrom: readonly PairMap[];
 
@@ -40,7 +42,7 @@ export class TurnQuestions {
     this.#askedFrom = tables.instance.nodes.map(() => new PairMap());
   }
 
-  /** Yields the test cases for the turn that a node has in a cell. */
+  /** Yields the test cases for a node's turn, given its cell (local state and inbox). */
   *of(
     node: Node,
     cell: number,
@@ -83,7 +85,7 @@ export class TurnQuestions {
   }
 
   /**
-   * Yields the test cases for the messages of a traitor, each read or not. Returns the next
+   * Yields the test cases for all subsets of a traitor's possible messages. Returns the next
    * frontier.
    */
   *#readTraitor(
@@ -116,8 +118,8 @@ export class TurnQuestions {
   }
 
   /**
-   * Yields a test case with the offers from `first` on that were not covered in a local state.
-   * Returns the effects of the whole menu.
+   * Yields a test case with the forgeable messages, from index `first` on, that are not yet covered
+   * in a local state. Returns the model's transition for every message of the menu.
    */
   *#askOffers(
     place: TurnPosition,
@@ -140,7 +142,7 @@ export class TurnQuestions {
     return this.#tables.effects.of(place.node, local, menu);
   }
 
-  /** Whether a pair is not yet covered. Marks it as covered. */
+  /** Marks a (local state, event) pair as covered, and returns whether it was new. */
   #isNew({ index }: Node, local: number, event: number): boolean {
     const asked = this.#asked[index]!;
     if (asked.get(local, event) >= 0) return false;

@@ -1,6 +1,6 @@
 /**
- * Derives what to compare from a search in rounds: everything that the node whose turn it is may
- * read.
+ * Generates conformance test cases from the state space of a synchronous model: every message that
+ * a node can receive in its turn.
  */
 import type { Search } from "../../engine/search/search.ts";
 import type { TurnOutcome } from "../../engine/rounds/turns.ts";
@@ -12,9 +12,11 @@ import { TurnQuestions } from "./turn-questions.ts";
 export class TurnsWalk implements Walk {
   readonly #search: Search;
   readonly #questions: TurnQuestions;
-  /** For each node, the visited cells. */
+  /** Per node, the visited cells (local state and inbox). */
   readonly #visited: readonly Set<number>[];
-  /** Memo of `#turnTo`, for rows on the paths looked up so far. */
+  /**
+   * Memo of the turn that leads to each state from its BFS parent, for the paths looked up so far.
+   */
   readonly #taken = new Map<number, TurnOutcome>();
 
   constructor(search: Search) {
@@ -46,7 +48,7 @@ export class TurnsWalk implements Walk {
     });
   }
 
-  /** Returns the turn by which the search found a row from its parent. */
+  /** Returns the turn that leads to a state from its BFS parent. */
   #turnTo(row: number, parent: number): TurnOutcome {
     const known = this.#taken.get(row);
     if (known !== undefined) return known;
@@ -59,7 +61,7 @@ export class TurnsWalk implements Walk {
     return turn;
   }
 
-  /** Returns the start of a node, and the events that led it to its turn in a row. */
+  /** Returns a node's initial state, and the events it received on the path to a stored state. */
   #pathTo(row: number, node: Node): Pick<TestCase, "initial" | "past" | "at"> {
     const { found, tables } = this.#search;
     const turns: TurnOutcome[] = [];

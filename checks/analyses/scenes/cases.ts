@@ -1,6 +1,6 @@
 /**
- * All that traitors can do, as few cases. Two runs are the same case if their ends become equal
- * when nodes are exchanged for others of their role, or orders for one another.
+ * Groups all runs with traitors into a few cases, up to symmetry: two runs are the same case if
+ * their outcomes are equal under a permutation of same-role nodes and of order values.
  */
 import type { Observed } from "../../../models/language/protocol.ts";
 import { groupedBy } from "../../base/grouped.ts";
@@ -14,15 +14,16 @@ import type { Search } from "../../engine/search/search.ts";
 import { endReader, type End, type Vote } from "./ends.ts";
 import type { SceneTable } from "./scene-table.ts";
 
-/** Nobody follows more cases than this one by one. */
+/** The maximum number of cases to list; more would be unreadable. */
 const MAX_CASES = 12;
-/** The ends of all runs are kept as texts, which takes too much memory for more. */
+/** The maximum number of runs to classify: every run's outcome is kept in memory as a string. */
 const MAX_RUNS = 10_000;
 
 /**
- * Returns each case by the run that reads best, in which the last nodes are the traitors.
+ * Returns one representative run per symmetry class, preferring runs in which the last nodes are
+ * the traitors.
  * @param rows the final states of all runs.
- * @returns null if there are too many cases, or too many ways to exchange nodes.
+ * @returns null if there are too many runs, cases or permutations.
  */
 export const casesOf = (
   { tables, found }: Search,
@@ -57,18 +58,18 @@ const byRank = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]
   a < b ? -1 : 1;
 
 /**
- * Ends with a lower rank are told first: those in which an order was given by loyal nodes, and of
- * these the ones whose last nodes are the traitors, as textbooks have it.
+ * Sort key for run outcomes: first those with a loyal commander, and among them those in which the
+ * last nodes are the traitors, as in textbooks.
  */
 const rankOf = ({ nodes }: Instance, { traitors, order, votes }: End): string => {
   const loyalties = nodes.map(({ id }) => (traitors.has(id) ? 1 : 0)).join("");
   return [order === null ? 1 : 0, textOf(order), loyalties, textOf(votes)].join(" ");
 };
 
-/** A one-to-one replacement of names. */
+/** A permutation of node ids and order values. */
 type Exchange = ReadonlyMap<Observed, Observed>;
 
-/** All exchanges of nodes and of orders; null if there are too many to try each. */
+/** Returns all permutations of nodes and of order values; null if there are too many to try. */
 const exchangesIn = (instance: Instance, ends: readonly End[]): readonly Exchange[] | null => {
   const given = new Set(ends.flatMap(({ order }) => order));
   const groups: readonly (readonly Observed[])[] = [
@@ -87,8 +88,8 @@ const joined = (one: Exchange, from: readonly Observed[], to: readonly Observed[
   new Map([...one, ...from.map((name, at) => [name, to[at]!] as const)]);
 
 /**
- * Everything that an end becomes by an exchange, each once and with its text. Not all of it need be
- * the end of a run: where a tie counts as a retreat, none counts as an attack.
+ * Returns the orbit of a run's outcome under the permutations, each image with its text. Some
+ * images may be unreachable: if a tie counts as retreat, no tie counts as attack.
  */
 const imagesOf = (
   end: End,
@@ -98,7 +99,7 @@ const imagesOf = (
   return [...new Map(images.map((image) => [textOf(image), image]))];
 };
 
-/** Replaces names wherever they occur in a value, in the names of fields too. */
+/** Applies a permutation to all names in a value, including field names. */
 const renamed = (value: Observed, names: Exchange): Observed => {
   const rename = (part: Observed): Observed => renamed(part, names);
   if (Array.isArray(value)) return value.map(rename);
@@ -112,7 +113,7 @@ const renamed = (value: Observed, names: Exchange): Observed => {
 
 const caseOf = ({ nodes }: Instance, { traitors, order, votes }: End, runs: number): Case => {
   const ids: readonly string[] = nodes.map(({ id }) => id);
-  /** The entries in the order of nodes. */
+  /** Returns a record's entries, sorted by node index. */
   const inOrder = <T>(record: Readonly<Record<string, T>>): readonly (readonly [string, T])[] =>
     Object.entries(record).toSorted(([a], [b]) => ids.indexOf(a) - ids.indexOf(b));
   const ballots = inOrder(votes).map(([id, { counts, decides }]) => {

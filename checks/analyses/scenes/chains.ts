@@ -1,14 +1,21 @@
 /**
- * Shortest indistinguishability chains. In neighbouring scenes some loyal node has read the same,
- * so it decides the same, and all loyal nodes have to agree with it. A chain from a scene where one
- * order must be obeyed to a scene where another must proves that no decision rule works.
+ * Shortest indistinguishability chains of scenes (abstracted final states). In adjacent scenes some
+ * loyal node has the same view, so it decides the same, and all loyal nodes must agree with it. A
+ * chain between two scenes in which validity requires different decisions proves that no decision
+ * rule works.
  */
 import type { SceneTable } from "./scene-table.ts";
 
-/** All scenes on shortest chains, grouped by their position in the chain. */
+/**
+ * All scenes (abstracted final states) on shortest indistinguishability chains, grouped by position
+ * in the chain.
+ */
 export type Layers = readonly (readonly number[])[];
 
-/** The layers of the shortest chains between any two orders; null if there is no chain. */
+/**
+ * Returns the BFS layers of the shortest indistinguishability chains between any two of the
+ * commander's orders; null if there is no chain.
+ */
 export const shortestLayers = (table: SceneTable): Layers | null => {
   const links = linksOf(table);
   let shortest: Layers | null = null;
@@ -36,7 +43,10 @@ const layersFrom = (table: SceneTable, links: Links, order: number): Layers | nu
   return layers;
 };
 
-/** Breadth-first distances of all scenes; neighbours share a view. -1: unreachable. */
+/**
+ * Returns BFS distances in the indistinguishability graph, in which scenes that share a view are
+ * adjacent; -1 if unreachable.
+ */
 const stepsFrom = (table: SceneTable, links: Links, from: readonly number[]): Int32Array => {
   const steps = new Int32Array(table.size).fill(-1);
   const passed = new Uint8Array(table.views);
@@ -59,7 +69,10 @@ const stepsFrom = (table: SceneTable, links: Links, from: readonly number[]): In
   return steps;
 };
 
-/** The scenes that contain each view, in one array: those of `view` begin at `starts[view]`. */
+/**
+ * Inverted index from node views to the scenes that contain them, in CSR form: a view's scenes
+ * begin at `starts[view]`.
+ */
 interface Links {
   readonly starts: Int32Array;
   readonly scenes: Int32Array;
@@ -85,9 +98,9 @@ interface Tail {
 }
 
 /**
- * The cheapest chain through the layers, by dynamic programming from the end. Ties go to lower
- * scene numbers.
- * @param costOf undefined for scenes that must not be used.
+ * Returns the cheapest chain through the BFS layers, by dynamic programming from the end. Ties go
+ * to the lower scene id.
+ * @param costOf returns undefined for scenes that must not be used.
  * @returns null if no chain remains.
  */
 export const cheapestChain = (

@@ -1,4 +1,7 @@
-/** Reads how a run has ended: who the traitors are, what was ordered, and how loyal nodes voted. */
+/**
+ * Extracts the outcome of a finished run: the traitors, the commander's order, and the votes of
+ * loyal nodes.
+ */
 import type { Observation, Observed, Scenes } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { isRecord } from "../../base/records.ts";
@@ -11,10 +14,10 @@ import { observed, type SceneTable } from "./scene-table.ts";
 
 export type Vote = Required<Scenes>["vote"];
 
-/** All nodes in it are named by their ids. */
+/** The outcome of a finished run, with nodes identified by their ids. */
 export type End = {
   readonly traitors: ReadonlySet<string>;
-  /** Null if a node that gives an order is a traitor. */
+  /** The commander's order; null if a commander is a traitor. */
   readonly order: Observed;
   readonly votes: Readonly<Record<string, ObservedBallot>>;
 };
@@ -24,7 +27,7 @@ type ObservedBallot = {
   readonly decides: Observed;
 };
 
-/** Returns a function that reads the end of a run from its final state. */
+/** Returns a function that extracts a run's outcome from its final state. */
 export const endReader = (tables: Tables, { givers, scenes }: SceneTable, vote: Vote) => {
   const { instance } = tables;
   const orders = lookAt(tables, givers, scenes.order);
@@ -59,7 +62,7 @@ const recordOf = (counts: Observed): ObservedBallot["counts"] => {
   if (counts instanceof Map) return Object.fromEntries(counts) as ObservedBallot["counts"];
   if (isRecord(counts)) return counts;
   throw new InvalidModel(
-    `it sees ${described(counts)}: expected a record, or a map, from nodes to their votes`,
+    `it returns ${described(counts)}: expected a record, or a map, from nodes to their votes`,
     { rule: "scenes.vote.counts" },
   );
 };

@@ -1,7 +1,7 @@
 /**
- * Chooses which of the shortest chains is shown: the one with the fewest lies in its worst scene,
- * then with the fewest in total, since readers follow it scene by scene. A search by rising number
- * of lies finds the scenes, so those with more lies are never explored.
+ * Chooses which shortest indistinguishability chain to report: minimal first in the lies of its
+ * worst scene, then in total lies, since readers follow it scene by scene. A uniform-cost search by
+ * number of lies finds the scenes, so runs with more lies are never explored.
  */
 import { unlessInterrupted } from "../../base/errors.ts";
 import type { StrategyPrefix } from "../../semantics/adversary/strategy.ts";
@@ -15,11 +15,11 @@ import { SceneReader, type SceneTable } from "./scene-table.ts";
 
 export interface Chosen {
   readonly scenes: readonly (StrategyPrefix & { readonly scene: number })[];
-  /** Whether it is proved that no shortest chain has fewer lies. */
+  /** Whether the chain is proved to have the minimal number of lies among the shortest chains. */
   readonly minimal: boolean;
 }
 
-/** @param stop polled regularly; true: return any shortest chain. */
+/** @param stop polled regularly; once it returns true, any shortest chain is returned. */
 export const lightestChain = async (
   search: Search,
   table: SceneTable,

@@ -1,6 +1,6 @@
 /**
- * Interns scenes. A scene is an abstraction of a final state: who the traitors are, which order was
- * given, and what each loyal node has read.
+ * Interns scenes. A scene abstracts a final state to the set of traitors, the commander's order,
+ * and each loyal node's view (the messages it received).
  */
 import type { Look } from "../../model/ask.ts";
 import type { Observation, Observed, Scenes } from "../../../models/language/protocol.ts";
@@ -12,28 +12,28 @@ import { textOf } from "../../model/observed.ts";
 import { ABSENT, nodeProjection, type Projection } from "../../engine/evaluation/projections.ts";
 import { print } from "../../model/schema/print.ts";
 
-/** A scene as intern ids. */
+/** A scene (traitors, commander's order and node views), as interned ids. */
 export interface SceneIds {
   readonly coalition: number;
-  /** -1: there is no order that has to be obeyed. */
+  /** The id of the commander's order; -1 if validity requires no particular decision. */
   readonly order: number;
-  /** The id of each reader's view; -1 for a traitor. */
+  /** The id of each receiving node's view; -1 for a traitor. */
   readonly views: readonly number[];
 }
 
 export class SceneTable {
-  /** Nodes that give an order, and nodes that read. */
+  /** The commanders, which give an order, and the nodes whose views are compared. */
   readonly givers: readonly Node[];
   readonly readers: readonly Node[];
   readonly scenes: Scenes;
-  /** The text of each order, by id. */
+  /** The text of each of the commander's orders, by id. */
   readonly orders: string[] = [];
   readonly #orderNumbers = new Map<string, number>();
-  /** For each view, the index of its reader, and what it has read. */
+  /** Per view id, the index of the receiving node and the data it received. */
   readonly #views: { readonly reader: number; readonly read: Observed }[] = [];
   readonly #viewNumbers: readonly Map<string, number>[];
   readonly #seen: SceneIds[] = [];
-  /** The first row of the search with each scene. */
+  /** Per scene id, the first stored state that abstracts to that scene. */
   readonly rows: number[] = [];
   readonly #folds: readonly PairMap[];
   #partial = 0;
@@ -59,12 +59,12 @@ export class SceneTable {
     return this.#seen[scene]!;
   }
 
-  /** The content of a view. */
+  /** Returns the received data that a view id stands for. */
   read(view: number): Observed {
     return this.#views[view]!.read;
   }
 
-  /** The id of a scene; null if it is unknown. */
+  /** Returns the interned id of a scene, or null if it was never added. */
   find(seen: SceneIds): number | null {
     let scene = 0;
     for (const [at, part] of partsOf(seen).entries()) {
@@ -117,8 +117,8 @@ const numberIn = (numbers: Map<string, number>, key: string, next: () => number)
 };
 
 /**
- * The nodes of the roles that an observation is about.
- * @throws InvalidModel if the model does not have one of these roles.
+ * Returns the nodes of all roles that an observation function is defined for.
+ * @throws InvalidModel if one of these roles is not in the model.
  */
 export const observed = (
   { nodes, model }: Instance,
@@ -129,18 +129,21 @@ export const observed = (
   const stranger = Object.keys(of).find((role) => !roles.includes(role));
   if (stranger === undefined) return nodes.filter(({ role }) => of[role] !== undefined);
   const known = roles.join(", ");
-  throw new InvalidModel(`it observes "${stranger}", which is none of ${known}`, {
+  throw new InvalidModel(`it observes "${stranger}", which is not one of ${known}`, {
     rule: `scenes.${name}`,
   });
 };
 
-/** Computes the scene of a row. Bound to the tables that encode the row. */
+/**
+ * Abstracts a packed state to its scene (traitors, order and views). Valid only for the tables that
+ * encode the state.
+ */
 export class SceneReader {
   readonly #table: SceneTable;
   readonly #tables: Tables;
   readonly #orders: readonly Projection[];
   readonly #views: readonly Projection[];
-  /** For each reader, a cache from projection ids to view ids; -1 for a traitor. */
+  /** Per receiving node, a cache from projection ids to view ids; -1 for a traitor. */
   readonly #numbers: readonly number[][];
 
   constructor(table: SceneTable, tables: Tables) {
@@ -158,7 +161,7 @@ export class SceneReader {
     const valueIn = (projection: Projection): Observed =>
       projection.values[projection.idOf(columns[projection.column]!)]!;
     const given = this.#orders.map(valueIn);
-    // If one of several givers is a traitor, no order has to be obeyed.
+    // If any commander is a traitor, validity requires no particular decision.
     const order = given.includes(ABSENT) ? -1 : this.#table.order(given);
     const views = this.#views.map((projection, reader) => {
       const id = projection.idOf(columns[projection.column]!);

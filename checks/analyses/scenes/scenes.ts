@@ -1,7 +1,7 @@
 /**
- * Proves that no decision rule can work, by indistinguishability: a node that reads the same in two
- * runs has to decide the same. The final states of all runs are searched for a chain that ties one
- * order to another, whatever the model's own rule decides.
+ * Proves that no decision rule can work, by indistinguishability: a node with the same view in two
+ * runs must decide the same in both. Searches the final states of all runs for a chain that links
+ * one order of the commander to another, regardless of the model's own decision rule.
  */
 import type { Model, Scenes } from "../../../models/language/protocol.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
@@ -23,8 +23,9 @@ import { SceneTable, SceneReader } from "./scene-table.ts";
 import { chainOf } from "./told.ts";
 
 /**
- * Finds the shortest chain of indistinguishable scenes from one order to another.
- * @throws UsageError for a model without scenes, and for a value that the model does not have.
+ * Finds a shortest indistinguishability chain between runs in which the commander gives different
+ * orders.
+ * @throws UsageError for a model without `scenes`, or an invalid parameter value.
  */
 export const scenes = async (model: Model, options: ScenesOptions = {}): Promise<ScenesReport> => {
   assertScenes(model);
@@ -42,7 +43,7 @@ export const scenes = async (model: Model, options: ScenesOptions = {}): Promise
   };
   if (hasTooFewLoyal(instance)) return { ...named, outcome: "vacuous", verdict: "vacuous" };
   const { adversary } = planOf(instance, undefined);
-  // Null: the loyal nodes never stop by themselves, so there are no final states.
+  // A null count means that the loyal nodes never terminate, so there are no final states.
   const { strategies = 0 } = hasCountedStrategies(instance) ? (adversary ?? {}) : {};
   if ((strategies ?? Infinity) > (options.maxStrategies ?? MAX_SEARCHED))
     return { ...named, adversary, stopped: "strategies" };
@@ -54,14 +55,14 @@ export function assertScenes(model: Model): asserts model is Model & { readonly 
   const { name, vocabulary } = model;
   if (model.scenes === undefined)
     throw new UsageError(
-      `${name} has no scenes: it does not say what is ordered, and what is read ` +
+      `${name} has no scenes: it does not define the order and the nodes' views ` +
         "(scenes: { order, views })",
     );
   if (!vocabulary.synchronous)
-    throw new UsageError(`${name} has no rounds, and scenes are of synchronous models only`);
+    throw new UsageError(`${name} has no rounds, and scenes require a synchronous model`);
 }
 
-/** The report before any search. */
+/** Default values for the report of the `scenes` command. */
 const blank = {
   version: 1,
   adversary: null,
@@ -97,7 +98,7 @@ const staged = async (
   const own = search.stopped === null ? ownRule(idle, search) : null;
   const { vote } = table.scenes;
   const works = found.outcome === "no-chain" && own?.verdict === "holds-within-bounds";
-  // Undefined: there is nothing to tell. Null: there is too much.
+  // Undefined if no case analysis applies; null if there are too many cases.
   const cases = works && vote !== undefined ? casesOf(search, table, vote, rows) : undefined;
   return {
     ...found,
@@ -131,8 +132,8 @@ const chainIn = async (
     if (layers === null) return { outcome: "no-chain" };
     if (table.scenes.viewsAreSummaries === true)
       throw new UsageError(
-        `${instance.model.name} fails here, and keeps too little of what its nodes have read ` +
-          "to tell whether another rule would do better; strategos check shows how it fails",
+        `${instance.model.name} fails here, but its views are only summaries, too coarse ` +
+          "to decide whether another rule would do better; strategos check shows how it fails",
       );
     const chosen = await lightestChain(search, table, layers, () => search.isOver(options));
     const chain = chainOf(instance, table, chosen);

@@ -1,5 +1,6 @@
 /**
- * Builds the reported chain. Each scene is replayed through the rules, independently of the search.
+ * Builds the reported indistinguishability chain. Each of its runs is replayed through the rules,
+ * independently of the search.
  */
 import type { Observed } from "../../../models/language/protocol.ts";
 import { guardedContext } from "../../model/guarded.ts";
@@ -43,19 +44,19 @@ const viewsOf = (table: SceneTable, scene: number): Scene["views"] => {
   return Object.fromEntries(loyal);
 };
 
-/** The first reader that has read the same in both scenes. */
+/** Returns the first loyal node that cannot distinguish the two scenes. */
 const sharedBy = (table: SceneTable, scene: number, next: number): string => {
   const [here, there] = [table.of(scene).views, table.of(next).views];
   const reader = here.findIndex((view, at) => view >= 0 && view === there[at]);
   return table.readers[reader]!.id;
 };
 
-/** Compares the replay with the search. @throws Error if a node has read something else. */
+/** Checks a replay against the search result. @throws Error if a node's view differs. */
 const assertSame = (table: SceneTable, run: RoundRun, views: Scene["views"]): void => {
   for (const node of table.readers) {
     if (!run.snapshot.isLoyal(node.index)) continue;
     if (!run.hasEnded || !sameJson(toJson(lookAt(table, run, node)), views[node.id] as Json))
-      throw new Error(`the strategy found for a scene does not lead ${node.id} to what it read`);
+      throw new Error(`the strategy found for a scene does not reproduce the view of ${node.id}`);
   }
 };
 

@@ -18,40 +18,41 @@ import { Walker, type WalkedPath } from "./walker.ts";
 
 /** One path through a model. */
 export interface Schedule {
-  /** The path that `strategos replay MODEL --path` takes. */
+  /** The path in the format of `strategos replay MODEL --path`. */
   readonly path: string;
-  /** Actions; in rounds, turns. */
+  /** The number of actions or, in synchronous models, of turns. */
   readonly length: number;
-  /** Faults and lies among them. */
+  /** The number of faults and lies in the schedule. */
   readonly wrongs: number;
   /** The steps, with states, messages and rules. Computed on first access. */
   readonly trace: Counterexample;
   /** The state of every node after 0, 1, 2, ... steps, as JSON. Computed on each access. */
   readonly states: readonly Readonly<Record<string, Json>>[];
   /**
-   * Properties that are violated at its end. A schedule ends with its first safety violation; it
-   * violates a liveness property if a fair run can stay in its last state without the goal.
+   * The properties violated at the end of the schedule. A schedule ends at its first safety
+   * violation. It violates a liveness property if a fair run can stay in its last state without
+   * reaching the goal.
    */
   readonly violated: readonly string[];
   /**
-   * Properties about which `violated` says nothing: liveness properties and those of quiescence if
-   * the schedule does not end at rest, and kinds that cannot be checked in synchronous rounds.
+   * The properties that were not checked: liveness and quiescence properties if the schedule does
+   * not end in a quiescent state, and kinds that synchronous models do not support.
    */
   readonly notChecked: readonly string[];
 }
 
 export interface ScheduleChoice extends Pick<CheckOptions, "scenario" | "bug" | "parameters"> {
-  /** The most steps of a schedule; 50 by default. */
+  /** The maximum number of steps in a schedule. Default: 50. */
   readonly steps?: number;
 }
 
 /**
- * An arbitrary of random schedules of a scenario. They shrink towards short ones without faults and
- * lies. A schedule ends with the first violation, where no action can change anything, or outside
- * the scenario's bounds.
- * @param choice the name of a scenario, or an object with more options; by default, the model's
- * first scenario.
- * @throws UsageError for a name or a value that the model does not have.
+ * Returns a fast-check arbitrary of random schedules of a scenario. Schedules shrink towards short
+ * ones without faults and lies. A schedule ends at the first violation, when no action can change
+ * the state, or outside the scenario's bounds.
+ * @param choice a scenario name, or an object with more options. Default: the model's first
+ * scenario.
+ * @throws UsageError for an unknown scenario, bug or parameter value.
  */
 export const scheduleArbitrary = (
   model: Model,
@@ -67,7 +68,10 @@ export const scheduleArbitrary = (
   return new Schedules(walker, judging, steps);
 };
 
-/** Shrinks by actions, not by random numbers: each candidate is a path of the model, too. */
+/**
+ * An arbitrary that shrinks action sequences instead of random numbers, so that every candidate is
+ * a valid path of the model.
+ */
 class Schedules extends fc.Arbitrary<Schedule> {
   readonly #walker: Walker;
   readonly #judging: StateJudge;
@@ -129,7 +133,7 @@ class Schedules extends fc.Arbitrary<Schedule> {
   }
 }
 
-/** A schedule whose trace is computed on demand: it takes longer than the walk itself. */
+/** A schedule whose trace is computed lazily, since that costs more than the random walk itself. */
 class Walked implements Schedule {
   readonly path: string;
   readonly length: number;

@@ -1,8 +1,8 @@
 /**
- * Picks the actions of one random schedule, with weights that each schedule draws for itself: for
- * rules, nodes, lies and unvisited states. With equal weights schedules would be alike: few would
- * delay a message for long, and faults would come early or never. For the same reason each kind of
- * fault gets a random step from which on it is due.
+ * Picks the actions of one random schedule, using weights drawn per schedule for rules, nodes, lies
+ * and unvisited states. With uniform weights all schedules would be similar: few would delay a
+ * message for long, and faults would come early or never. For the same reason, each kind of fault
+ * is scheduled for a random step.
  */
 import { isFault, type Action } from "../../semantics/actions.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -13,11 +13,14 @@ import type { Move } from "./walker.ts";
 const PENALTY_BITS = { rule: 12, node: 3, lie: 6 } as const;
 /** Actions that lead to an unvisited state get up to 2^20 times their weight. */
 const NOVELTY_BITS = 20;
-/** A fault that is not due yet happens only where hardly anything else can. */
+/**
+ * Weights of a fault after and before its scheduled step. An early fault happens only if almost
+ * nothing else is enabled.
+ */
 const FAULT_WEIGHT = { due: 2, early: 1e-4 } as const;
 /**
- * Three of four schedules have all faults due within so many steps; the others within 4 times as
- * many, or 16 times, ...
+ * Faults are scheduled within this many steps in 3 of 4 runs; in the others, within 4, 16, ...
+ * times as many (geometrically distributed).
  */
 const USUAL_HORIZON = 12;
 
@@ -32,7 +35,7 @@ export class BiasedPicker {
   readonly #lieWeight: number;
   readonly #faultHorizon: number;
   readonly #weights = new Map<string, number>();
-  /** Kinds of faults, and the step from which on each is due. Drawn anew after every fault. */
+  /** Per kind of fault, the step it is scheduled for. Redrawn after every fault. */
   readonly #due = new Map<string, number>();
   #taken = 0;
 
@@ -61,14 +64,17 @@ export class BiasedPicker {
     return move;
   }
 
-  /** In rounds, the moves of a state are turns of one node, and differ in their number of lies. */
+  /**
+   * Returns the class of a move, for weighting. In synchronous models all moves of a state are
+   * turns of one node, and are classed by their number of lies.
+   */
   #kindOf({ action, wrongs }: Move): string {
     return this.#instance.inRounds ? String(wrongs) : nameOf(this.#instance, action);
   }
 
   /**
-   * @param count how many moves are of this kind. They share its weight, since there are many ways
-   * to lie, or to crash.
+   * @param count the number of moves of this kind. They share one weight, since a lie or a crash
+   * has many variants.
    */
   #weightOfMove({ action, wrongs }: Move, kind: string, count: number): number {
     if (this.#instance.inRounds) return this.#lieWeight ** wrongs / count;

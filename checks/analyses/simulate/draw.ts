@@ -1,4 +1,4 @@
-/** Draws one random schedule: up to its last step, or until no action can change anything. */
+/** Generates one random schedule, until the step limit or until no action changes the state. */
 import { isSame } from "../../engine/states/quiescence.ts";
 import { BiasedPicker, type IsKnown } from "./biased-picker.ts";
 import type { StateJudge } from "../../engine/evaluation/state-judge.ts";
@@ -8,9 +8,9 @@ import type { WalkedPath, Walker } from "./walker.ts";
 
 export interface Drawing {
   readonly random: Random;
-  /** The most steps that it may have. */
+  /** The maximum number of steps in the schedule. */
   readonly steps: number;
-  /** Without it, every state counts as unvisited. */
+  /** Tests whether a state was visited before. By default, every state counts as unvisited. */
   readonly isKnown?: IsKnown;
 }
 
@@ -22,7 +22,7 @@ export const drawSchedule = (
 ): WalkedPath => {
   const initial = random.below(walker.starts.length);
   const picker = new BiasedPicker(walker.instance, random, isKnown);
-  // Steps that change nothing would only use up the number of steps.
+  // Skip stuttering steps, which would only use up the step limit.
   const pick: PickMove = (possible, columns) =>
     picker.pick(possible.filter((move) => !isSame(columns, move.columns)));
   const picks = Array.from({ length: steps }, () => pick);

@@ -1,4 +1,7 @@
-/** Follows a printed path, whose numbers are positions of actions in the fixed order. */
+/**
+ * Replays a printed path, in which each number is an index into the canonically ordered enabled
+ * actions.
+ */
 import type { Model } from "../../../models/language/protocol.ts";
 import { namesOf } from "../check/asked.ts";
 import { UsageError } from "../../base/errors.ts";
@@ -21,12 +24,15 @@ export interface Followed {
   readonly parameters: Readonly<Record<string, Json>>;
   /** Whether the path ends with a violation, with a witness, or with neither. */
   readonly outcome: "violates" | "meets" | "holds";
-  /** The first declared property that is violated at the end; else the first witness met there. */
+  /**
+   * The first declared property violated at the end of the path; otherwise the first witness
+   * (reachability property) satisfied there.
+   */
   readonly property: string | null;
   readonly trace: Counterexample;
   /**
-   * Properties that could not be checked on a path that violates nothing: kinds that synchronous
-   * rounds do not support, and an `alwaysPossible` if too many states follow. Absent if none.
+   * Properties that could not be checked on a path without violations: kinds that synchronous
+   * models do not support, and `alwaysPossible` if too many states are reachable. Absent if empty.
    */
   readonly notChecked?: readonly string[];
 }
@@ -34,9 +40,9 @@ export interface Followed {
 export type FollowOptions = Pick<CheckOptions, "scenario" | "bug" | "parameters" | "properties">;
 
 /**
- * Runs a path, and reports it as a trace.
- * @param path the number of the initial state, then those of the actions, joined by dots.
- * @throws UsageError for a path that the model does not have.
+ * Replays a path, and reports it as a trace.
+ * @param path the index of the initial state, then the index of each action, joined by dots.
+ * @throws UsageError if the model has no such path.
  */
 export const follow = (model: Model, path: string, options: FollowOptions = {}): Followed => {
   const { properties, ...choice } = options;
@@ -49,7 +55,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const { length } = walker.starts;
   if (initial >= length)
     throw new UsageError(
-      `path: it begins in initial state ${initial}, and there are ${length}, from 0 on`,
+      `path: it begins in initial state ${initial}, but there are only ${length}, numbered from 0`,
     );
   let [last, settled]: [Moment | null, readonly Claim[]] = [null, []];
   const picks = actions.map((number, at): PickMove => (possible) => {
@@ -65,7 +71,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   if (taken < actions.length) refuseBeyond(judging, last!, taken + 1, settled);
   const wrong = settled.filter(isViolation);
   const decided = wrong.find(({ decides }) => decides);
-  // With a bug, its property comes before all others.
+  // If a bug is enabled, check the property it should violate first.
   const liveness = claims
     .filter((one) => isLiveness(one) && (one.decides || settled.length === 0))
     .toSorted((a, b) => Number(b.decides) - Number(a.decides));
@@ -86,11 +92,14 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
 interface LivenessResult {
   /** The first property that the path violates. */
   readonly broken: Pick<Followed, "property" | "trace"> | null;
-  /** Properties for which too many states follow the path to tell. */
+  /** Properties left undecided because too many states are reachable from the end of the path. */
   readonly tooLarge: readonly string[];
 }
 
-/** A path that ends outside the bounds violates no liveness property. */
+/**
+ * Checks liveness properties at the end of a path. A path that ends outside the bounds violates
+ * none.
+ */
 const checkLiveness = (
   walker: Walker,
   judging: StateJudge,
@@ -106,12 +115,13 @@ const checkLiveness = (
   return { broken: null, tooLarge };
 };
 
-/** Whether a claim ends the path: nothing after a violation means anything. */
+/** Whether a property's violation ends the replay, since later steps are meaningless. */
 const isDecided = (claim: Claim): boolean => claim.decides && isViolation(claim);
 
 /**
- * @throws UsageError if a walk ended before its path did: beyond the bounds, or where no action is
- * enabled. A path may go on after a violation: then it returns.
+ * Handles a replay that stopped before the end of its path. Returns normally if it stopped at a
+ * violation.
+ * @throws UsageError if it left the bounds, or reached a state with no enabled action.
  */
 const refuseBeyond = (
   judging: StateJudge,
@@ -126,15 +136,13 @@ const refuseBeyond = (
 
 const numbersIn = (path: string): readonly number[] => {
   if (/^\d{1,9}(\.\d{1,9})*$/.test(path)) return path.split(".").map(Number);
-  throw new UsageError(
-    `path: expected numbers with points between them, as in 0.2.1, actual "${path}"`,
-  );
+  throw new UsageError(`path: expected numbers separated by dots, as in 0.2.1, actual "${path}"`);
 };
 
 const impossible = (step: number, number: number, count: number): string => {
   const found =
     count === 0
-      ? `path: nothing can happen any more at step ${step}`
-      : `path: step ${step} is action ${number}, and there are ${count}, from 0 on`;
-  return `${found}; is it of another text of the model?`;
+      ? `path: no action is enabled at step ${step}`
+      : `path: step ${step} is action ${number}, but there are only ${count}, numbered from 0`;
+  return `${found}; is it from another version of the model?`;
 };

@@ -1,12 +1,15 @@
-/** Rules that are enabled in a state and change nothing there. Schedules skip such steps. */
+/**
+ * Finds rules that are enabled in a state but leave it unchanged. Random schedules skip such
+ * stuttering steps.
+ */
 import { firedBy } from "../../semantics/traces/counterexample.ts";
 import { isSame } from "../../engine/states/quiescence.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import type { Moment } from "../../engine/evaluation/state-judge.ts";
 
 /**
- * The rule of each enabled step that changes nothing. In rounds there is none: every turn passes to
- * the next node, which is a change.
+ * Returns the rule of each enabled stuttering step. Synchronous models have none, since passing the
+ * turn to the next node changes the state.
  */
 export const idleRules = (tables: Tables, { columns, moves }: Moment): readonly string[] => {
   if (tables.instance.inRounds) return [];
@@ -17,7 +20,10 @@ export const idleRules = (tables: Tables, { columns, moves }: Moment): readonly 
   return [...listed, ...unlisted(tables, columns)];
 };
 
-/** Most idle steps are not stored as actions of a list, but as rule numbers behind them. */
+/**
+ * Returns the stuttering rules that a transition list stores only as rule ids after its actions,
+ * which is the common case.
+ */
 const unlisted = ({ lists, steps }: Tables, columns: readonly number[]): readonly string[] => {
   const numbers: number[] = [];
   for (let place = 0; place < lists.pool.firsts.length; place++) {

@@ -1,7 +1,6 @@
 /**
- * Checks liveness properties on schedules. A schedule violates one if it reaches a state in which a
- * fair run can stay for ever while the goal is pending. Cycles are not looked for: that is left to
- * `check`.
+ * Checks liveness properties on random schedules. A schedule violates one if it reaches a state in
+ * which a fair run can stutter forever while the goal is pending. Only `check` searches for cycles.
  */
 import { endingOf, endlessTrace } from "../../semantics/traces/lasso-check.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
@@ -16,7 +15,10 @@ import type { Counterexample } from "../../results/report.ts";
 import type { WalkedPath, Walker } from "./walker.ts";
 import { withFewestLies } from "../../engine/states/shadows.ts";
 
-/** The result for a run that stays in a state for ever; null if no fair run is known to. */
+/**
+ * The liveness result for a run that stutters forever in a state; null if no such run is known to
+ * be fair.
+ */
 type Result = "holds" | "violated" | null;
 
 export const isLiveness = (claim: Claim): boolean => askedOf(claim) === "run";
@@ -27,9 +29,11 @@ export class LivenessChecker {
   readonly #judging: StateJudge;
   readonly #interpreter: Interpreter;
   readonly #goal: StatePredicate;
-  /** The trigger of a `leadsTo`; null for other kinds. */
+  /** The trigger predicate of a `leadsTo` property; null for other kinds. */
   readonly #trigger: StatePredicate | null;
-  /** For states with a pending goal, whether the interpreter confirms the violation. */
+  /**
+   * Memo, by state with a pending goal, of whether the interpreter confirms the liveness violation.
+   */
   readonly #confirmed = new Map<string, boolean>();
 
   constructor(walker: Walker, judging: StateJudge, claim: Claim) {
@@ -50,7 +54,7 @@ export class LivenessChecker {
         : null;
   }
 
-  /** The result in each state of a path, the initial one first. */
+  /** Returns the liveness result for each state of a path, starting with the initial state. */
   resultsAlong(path: WalkedPath): readonly Result[] {
     let isPending = false;
     return path.moments.map((moment, length) => {
@@ -68,13 +72,14 @@ export class LivenessChecker {
   }
 
   /**
-   * The counterexample of a path that stays in its last state, repeats a cycle that ends there, or
-   * can no longer reach the goal. Null if the path violates nothing; undefined if too many states
-   * follow it to tell.
+   * Returns the liveness counterexample for a path that stutters in its last state, repeats a cycle
+   * that ends there, or can no longer reach the goal. Returns null if there is no violation, and
+   * undefined if too many states are reachable to decide.
    */
   counterexampleOf(path: Path): Counterexample | null | undefined {
     const { claim } = this;
-    // As a replay of the stored trace would see it: without the steps of traitors' shadows.
+    // Round-trip through a trace, as `replay` would, to drop the steps of traitors' shadows (their
+    // honest copies).
     const run = endOf(
       this.#interpreter,
       this.#walker.traceOf(withFewestLies(this.#walker.tables, path)),
@@ -92,8 +97,8 @@ export class LivenessChecker {
   }
 
   /**
-   * Whether nothing has to happen in a state. `alwaysPossible` knows no fairness, so for it nothing
-   * but faults and lies may be able to happen.
+   * Whether a run may stutter forever in a state. `alwaysPossible` ignores fairness, so it requires
+   * that only faults and traitors can change the state.
    */
   #mayStay({ columns, moves }: Moment): boolean {
     const { tables } = this.#walker;
@@ -108,7 +113,10 @@ export class LivenessChecker {
     );
   }
 
-  /** Asks the interpreter, which refuses a run that stays only because a limit is used up. */
+  /**
+   * Confirms a liveness violation with the interpreter, which rejects runs that stop only because a
+   * bound is exhausted.
+   */
   #isConfirmed(path: WalkedPath): boolean {
     const state = path.moments.at(-1)!.columns.join();
     const isConfirmed = this.#confirmed.get(state) ?? Boolean(this.counterexampleOf(path));

@@ -1,4 +1,4 @@
-/** Minimises the path to a violation that was found at random. */
+/** Minimises counterexamples found by random simulation. */
 import type { Action } from "../../semantics/actions.ts";
 import { minimal } from "../../base/ddmin.ts";
 import { isViolation, type Claim } from "../../model/properties/claims.ts";
@@ -9,8 +9,8 @@ import { sameAction, walk, type PickMove, type StopWhen } from "./walk.ts";
 import type { WalkedPath, Walker } from "./walker.ts";
 
 /**
- * A smaller path that violates the claim too. It is locally minimal: without any one of its actions
- * there is no violation. In rounds that holds for each lie, and for the last turn.
+ * Shrinks a violating path until it is 1-minimal: removing any one action (in synchronous models,
+ * any one lie or the last turn) loses the violation.
  */
 export const minimised = (
   walker: Walker,
@@ -29,7 +29,10 @@ export const minimised = (
         return isViolated ? taken : null;
       });
 
-/** Like `minimised`, for a liveness property. The path violates no safety property on its way. */
+/**
+ * Shrinks a liveness counterexample until it is 1-minimal, rejecting candidates that violate a
+ * safety property.
+ */
 export const minimisedForLiveness = (
   walker: Walker,
   judging: StateJudge,
@@ -58,7 +61,10 @@ const withFewerLies = (
   return path;
 };
 
-/** @param play runs the picks that are enabled, up to the violation; null if there is none. */
+/**
+ * Minimises a path by delta debugging (ddmin).
+ * @param play executes the enabled picks up to the violation; returns null if there is none.
+ */
 const withFewerActions = (
   path: WalkedPath,
   play: (picks: readonly PickMove[]) => WalkedPath | null,

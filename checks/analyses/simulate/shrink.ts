@@ -1,6 +1,6 @@
 /**
- * Shrinks schedules: to fewer faults and lies, then to fewer steps, then to actions that come
- * earlier in the fixed order.
+ * Shrinks schedules: first to fewer faults and lies, then to fewer steps, then to actions that come
+ * earlier in the canonical order.
  */
 import type { Action } from "../../semantics/actions.ts";
 import type { StateJudge } from "../../engine/evaluation/state-judge.ts";
@@ -8,8 +8,8 @@ import { sameAction, similarAction, walk, type StopWhen, type PickMove } from ".
 import type { Move, WalkedPath, Walker } from "./walker.ts";
 
 /**
- * Smaller paths than the given one, largest reductions first. Each is walked anew, so actions that
- * depend on a removed one are gone, too.
+ * Yields shrink candidates for a path, largest reductions first. Each is re-executed, which also
+ * removes the actions that depend on a removed action.
  */
 export function* shrinkCandidates(
   walker: Walker,
@@ -41,10 +41,9 @@ export const wrongsOf = ({ moves }: WalkedPath): number =>
   moves.reduce((sum, { wrongs }) => sum + wrongs, 0);
 
 /**
- * Candidates outside rounds: the path without any fault; without one block of actions, in halving
- * sizes and from the end backwards; and with one action replaced by the first that is enabled.
- * Actions that are not enabled any more are left out at first, and replaced by similar ones in a
- * second pass.
+ * Shrink candidates for asynchronous models: remove all faults; remove one block of actions, with
+ * halving block sizes and from the end; replace one action by the first enabled action. Actions
+ * that become disabled are dropped in a first pass, and replaced by similar actions in a second.
  */
 function* byActions({ moves }: WalkedPath): Generator<readonly PickMove[]> {
   if (moves.some(({ wrongs }) => wrongs > 0))
@@ -62,8 +61,8 @@ function* byActions({ moves }: WalkedPath): Generator<readonly PickMove[]> {
 const first: PickMove = (possible) => possible[0] ?? null;
 
 /**
- * Candidates in rounds, where no turn can be left out of the middle: prefixes, from half the length
- * up; then all turns, with as few lies as possible in one of them.
+ * Shrink candidates for synchronous models, in which no turn can be removed from the middle:
+ * prefixes, from half the length up; then the full path with the lies of one turn minimised.
  */
 function* inRounds({ moves }: WalkedPath): Generator<readonly PickMove[]> {
   for (let left = moves.length >> 1; left < moves.length; left = (left + moves.length + 1) >> 1)
@@ -74,8 +73,8 @@ function* inRounds({ moves }: WalkedPath): Generator<readonly PickMove[]> {
 }
 
 /**
- * Picks the same turn again. After a different past its number may mean something else: unless the
- * number of lies is equal too, the turn with the fewest lies is picked.
+ * Picks the same turn when a path is replayed. After earlier changes its index may denote a
+ * different turn, so if the number of lies differs, picks the turn with the fewest lies instead.
  */
 const sameTurn =
   ({ action, wrongs }: Move): PickMove =>

@@ -1,4 +1,4 @@
-/** Plays random schedules of a model until one violates a property. */
+/** Random simulation: runs random schedules of a model until one violates a property. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { choiceOf, namesOf } from "../check/asked.ts";
@@ -30,9 +30,9 @@ const NOTHING: RunCoverage = {
 };
 
 /**
- * Plays random schedules until one violates a property, or all are played. What it finds is
- * minimised.
- * @throws UsageError for a name or a value that the model does not have.
+ * Runs random schedules until one violates a property, or the number of runs is reached. A
+ * counterexample is minimised.
+ * @throws UsageError for an unknown scenario, bug, property or parameter value.
  */
 export const simulate = async (
   model: Model,

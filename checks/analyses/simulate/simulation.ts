@@ -1,4 +1,4 @@
-/** The random schedules of one seed, played one by one. */
+/** Generates and checks the random schedules of one seed, one at a time. */
 import type { Instance } from "../../model/instance.ts";
 import {
   askedOf,
@@ -31,16 +31,16 @@ export interface Found {
 type Checked = Pick<SimulateReport, "properties" | "partlyChecked" | "notChecked">;
 
 export class Simulation {
-  /** The number of schedules played so far. */
+  /** The number of schedules run so far. */
   done = 0;
   readonly #walker: Walker;
   readonly #judging: StateJudge;
   readonly #tally: Tally;
   readonly #random: Pick<SimulateReport["random"], "seed" | "steps">;
-  /** The names of the properties that were asked for, in declared order. */
+  /** The names of the selected properties, in declaration order. */
   readonly #selected: readonly string[];
   readonly #liveness: readonly LivenessChecker[];
-  /** Liveness properties that had a result in some state. */
+  /** The liveness properties that could be evaluated in at least one state. */
   readonly #evaluated = new Set<Claim>();
 
   constructor(
@@ -52,7 +52,8 @@ export class Simulation {
     const all = claimsOf(instance, properties, parameters !== undefined);
     const isPlain = bug === null && properties === undefined && parameters === undefined;
     const pinned = isPlain && scenario.expect?.verdict === "violated" ? scenario.expect : null;
-    // `check` reports liveness last. Here it could come first, and hide the pinned violation.
+    // `check` reports liveness last. In simulation a liveness violation could come first and hide
+    // the violation that the scenario expects.
     const claims = all.map((claim) =>
       pinned !== null && isLiveness(claim)
         ? { ...claim, decides: claim.name === pinned.property }
@@ -70,7 +71,7 @@ export class Simulation {
       .map((claim) => new LivenessChecker(this.#walker, this.#judging, claim));
   }
 
-  /** Says of each selected property whether the schedules so far have checked it. */
+  /** Reports which of the selected properties the schedules so far have checked. */
   get checked(): Checked {
     const notChecked = this.#selected.flatMap((name) => {
       const reason = this.#whyNotChecked(name);
@@ -89,8 +90,8 @@ export class Simulation {
   }
 
   /**
-   * Plays the next schedule; returns null if it violates nothing. It draws from a random stream of
-   * its own, and prefers states that no earlier schedule has visited.
+   * Runs the next schedule, and returns its violation or null. Each schedule has a separate PRNG
+   * stream, and prefers states that no earlier schedule has visited.
    */
   play(): Found | null {
     const { seed, steps } = this.#random;
@@ -110,7 +111,7 @@ export class Simulation {
     return claim === null ? liveness : { claim, path };
   }
 
-  /** The counterexample of a schedule that `play` returned, minimised. */
+  /** Returns the minimised counterexample for a violation found by `play`. */
   counterexampleOf({ claim, path }: Found): Counterexample {
     const checker = this.#liveness.find((one) => one.claim === claim);
     if (checker !== undefined) {

@@ -1,4 +1,4 @@
-/** Counts what random schedules cover. */
+/** Coverage statistics of random schedules: states, rules, witnesses and lengths. */
 import { firedBy } from "../../semantics/traces/counterexample.ts";
 import { isWitness, type Claim } from "../../model/properties/claims.ts";
 import { mayEndIn } from "../../engine/states/quiescence.ts";
@@ -9,14 +9,14 @@ import { wrongsOf } from "./shrink.ts";
 import type { WalkedPath, Walker } from "./walker.ts";
 
 export class Tally {
-  /** Whether any state was at rest, though a fault may have followed. */
+  /** Whether any visited state was quiescent, even if a fault followed. */
   hasSeenRest = false;
   readonly #walker: Walker;
   readonly #judging: StateJudge;
   readonly #states = new Set<string>();
   readonly #rules = new Map<string, number>();
   readonly #witnesses = new Map<string, number>();
-  /** Lengths, and how many schedules have each. */
+  /** Histogram of schedule lengths. */
   readonly #lengths = new Map<number, number>();
   #ended = 0;
   #wrongs = 0;
@@ -32,10 +32,10 @@ export class Tally {
     for (const claim of walker.claims) if (isWitness(claim)) this.#witnesses.set(claim.name, 0);
   }
 
-  /** Whether a state was counted before. */
+  /** Whether a state has been visited before. */
   readonly knows = (columns: readonly number[]): boolean => this.#states.has(columns.join());
 
-  /** Counts a state that a schedule visits, and the idle rules there if it is new. */
+  /** Records a visited state and, if the state is new, the rules that stutter in it. */
   state(moment: Moment): void {
     const { columns } = moment;
     this.#last = moment;
@@ -45,7 +45,7 @@ export class Tally {
     for (const rule of idleRules(this.#walker.tables, moment)) this.#count(this.#rules, rule);
   }
 
-  /** Counts a finished schedule, after `state` was called for each of its states. */
+  /** Records a finished schedule. Call `state` for each of its states first. */
   run(path: WalkedPath, met: ReadonlySet<Claim>): void {
     const length = this.#walker.lengthOf(path);
     this.#lengths.set(length, (this.#lengths.get(length) ?? 0) + 1);
@@ -66,7 +66,10 @@ export class Tally {
     };
   }
 
-  /** Whether the last state is at rest. A state outside the bounds never is: more could follow. */
+  /**
+   * Whether the last state is quiescent. A state outside the bounds never is, since the run could
+   * continue.
+   */
   #hasRested(): boolean {
     if (this.#last === null) return false;
     const { columns, moves } = this.#last;
@@ -77,7 +80,10 @@ export class Tally {
     if (counts.has(name)) counts.set(name, counts.get(name)! + 1);
   }
 
-  /** Rules that fired on a path. In rounds it is run again, since the tables do not keep them. */
+  /**
+   * Returns the rules that fired on a path. Synchronous paths are re-executed, since the memo
+   * tables do not record rules.
+   */
   #fired(path: WalkedPath): readonly string[] {
     const { instance, tables } = this.#walker;
     if (instance.inRounds)

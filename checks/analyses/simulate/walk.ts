@@ -1,12 +1,14 @@
-/** Walks one path through a model, chosen step by step. */
+/** Executes one path through a model, choosing each step with a callback. */
 import type { Action } from "../../semantics/actions.ts";
 import type { StateJudge, Moment } from "../../engine/evaluation/state-judge.ts";
 import type { Move, WalkedPath, Walker } from "./walker.ts";
 
-/** Picks one of the enabled moves. Null passes the choice to the next picker, without a step. */
+/**
+ * Picks one of the enabled moves, or returns null to skip to the next picker without taking a step.
+ */
 export type PickMove = (possible: readonly Move[], columns: readonly number[]) => Move | null;
 
-/** Called with every state, the initial one included. True ends the walk. */
+/** Called with every state of a walk, including the initial state. Returning true ends the walk. */
 export type StopWhen = (moment: Moment) => boolean;
 
 /**
@@ -44,7 +46,9 @@ export const sameAction =
   (possible) =>
     possible.find((one) => isSame(one.action, action)) ?? null;
 
-/** Picks a given action, or else the first of its kind at its node. */
+/**
+ * Picks the given action if enabled, or else the first action of the same kind at the same node.
+ */
 export const similarAction =
   (action: Action): PickMove =>
   (possible, columns) =>

@@ -1,6 +1,6 @@
 /**
- * Walks through a model one action at a time, without a visited set, so it can go far deeper than a
- * search.
+ * Steps through a model one action at a time. It keeps no visited set, so it can go far deeper than
+ * an exhaustive search.
  */
 import { replayerOf } from "../../engine/states/path-replayer.ts";
 import { counterexampleOf, type Replayer } from "../../semantics/traces/replayer.ts";
@@ -19,15 +19,15 @@ import { readsHistory, type Claim } from "../../model/properties/claims.ts";
 import { movesIn } from "../../engine/states/moves.ts";
 import type { Counterexample } from "../../results/report.ts";
 
-/** An enabled action, with its number and the state it leads to. */
+/** An enabled action, with its index and its successor state. */
 export interface Move extends NumberedAction, Successor {
-  /** The number of lies in a turn; otherwise 1 for a fault. */
+  /** The number of lies in this move, plus 1 if the move is a fault. */
   readonly wrongs: number;
 }
 
 export interface WalkedPath extends Path {
   readonly moves: readonly Move[];
-  /** Its states, the initial one first: one more than moves. */
+  /** The states of the path, starting with the initial state: one more than there are moves. */
   readonly moments: readonly Moment[];
 }
 
@@ -42,14 +42,14 @@ export class Walker {
     this.instance = instance;
     this.claims = claims;
     const tables = tablesOf(instance, readsHistory(instance, claims));
-    // Only counting tables know which messages of a traitor are lies.
+    // Only the lie-counting tables distinguish a traitor's lies from its honest messages.
     const counts = instance.inRounds || instance.traitors > 0;
     this.tables = counts ? countingTables(tables) : tables;
     this.starts = distinctStarts(this.tables);
     this.#replayer = replayerOf(this.tables, claims);
   }
 
-  /** The enabled actions of a state, in the fixed order. */
+  /** Returns the enabled actions of a state, in canonical order. */
   moves(columns: readonly number[]): readonly Move[] {
     return movesIn(this.tables, columns).map((move) => ({
       ...move,
@@ -57,27 +57,32 @@ export class Walker {
     }));
   }
 
-  /** @param initial the number of the initial state. */
+  /** @param initial the index of the initial state. */
   pathOf(initial: number, moves: readonly Move[], moments: readonly Moment[]): WalkedPath {
     return { ...pathFrom(this.starts[initial]!, initial, moves), moves, moments };
   }
 
-  /** The first moves of a path. */
+  /** Returns the first `length` moves of a path. */
   prefixOf({ initial, moves, moments }: WalkedPath, length: number): WalkedPath {
     return this.pathOf(initial, moves.slice(0, length), moments.slice(0, length + 1));
   }
 
-  /** Steps of the trace. Turns of traitors are none: they only compute what would be the truth. */
+  /**
+   * Returns the number of steps in a path's trace. Turns of traitors are excluded: they only
+   * compute what an honest node would send.
+   */
   lengthOf({ traitors, actions }: Path): number {
     return actions.filter(({ node }) => !traitors.includes(node)).length;
   }
 
-  /** Reports a path, whatever it leads to. */
+  /** Returns the trace of a path, whether or not it violates a property. */
   traceOf(path: Path): Counterexample {
     return { ...this.#replayer.traceOf(path), minimal: false };
   }
 
-  /** Reports a path that ends in a violation of a claim. @throws Error if it does not. */
+  /**
+   * Returns the counterexample for a path that violates the property. @throws Error if it does not.
+   */
   counterexampleOf(path: Path, claim: Claim): Counterexample {
     return counterexampleOf(this.#replayer, path, { claim, claims: this.claims, minimal: false });
   }

@@ -1,4 +1,4 @@
-/** Coalitions: the sets of nodes that may be traitors. */
+/** Coalitions: the possible sets of traitors (Byzantine nodes). */
 import type { Instance } from "../../model/instance.ts";
 
 /** Lists every set of `traitors` nodes, in lexicographic order of node indices. */
@@ -18,10 +18,10 @@ const choices = (from: readonly number[], size: number): readonly (readonly numb
         choices(from.slice(at + 1), size - 1).map((rest) => [first, ...rest]),
       );
 
-/** The fewest loyal nodes with which agreement means anything. */
+/** The minimum number of loyal nodes for agreement to be meaningful. */
 const MIN_LOYAL = 2;
 
-/** The reason for the verdict `vacuous` where fewer are loyal. */
+/** The reason reported with the verdict `vacuous` when too few nodes are loyal. */
 export const TOO_FEW_LOYAL = "fewer than two nodes are loyal";
 
 export const leavesTooFewLoyal = (nodes: number, traitors: number): boolean =>

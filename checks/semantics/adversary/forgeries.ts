@@ -1,21 +1,24 @@
-/** The messages that can be forged for a node, derived from their schemas. */
+/** Enumerates the messages that traitors can forge for a node, from the message schemas. */
 import { InvalidModel } from "../../base/errors.ts";
 import type { Instance, Message, Node } from "../../model/instance.ts";
 import { domainOf, HOW_TO_BOUND, NotFinite } from "../../model/schema/domain.ts";
 
-/** A message that can be forged. */
+/** A message that a traitor can forge. */
 export interface Forgery {
   readonly tag: number;
   readonly payload: object;
-  /** The key of its slot. Messages of one slot replace each other. */
+  /**
+   * The key of the message's slot (tag and position fields). Messages in one slot are alternatives
+   * to each other.
+   */
   readonly slot: string;
 }
 
 const FORGERIES = new WeakMap<Instance, Map<string, readonly Forgery[]>>();
 
 /**
- * Lists every message that the node's role receives, in the order of canonical bytes.
- * @param tag of the messages; omitted for all.
+ * Lists every message that the node's role can receive, sorted by canonical bytes.
+ * @param tag restricts the list to one message type.
  * @throws InvalidModel for a field whose domain is infinite or too large.
  */
 export const forgeriesFor = (instance: Instance, node: Node, tag?: number): readonly Forgery[] => {
@@ -30,8 +33,8 @@ export const forgeriesFor = (instance: Instance, node: Node, tag?: number): read
 };
 
 /**
- * The messages that a node receives, with these payloads.
- * @throws InvalidModel if there is no end of them.
+ * Lists the messages that a node can receive, with the payloads that `payloadsOf` enumerates.
+ * @throws InvalidModel if a payload domain is infinite.
  */
 export const forgeriesIn = (
   { receives }: Node,
@@ -49,22 +52,25 @@ export const forgeriesIn = (
   );
 
 /**
- * The size of the largest menu: how many messages a traitor can choose from for one reader. Null
- * where that depends on the signatures that it has read.
+ * Returns the maximum number of messages that a traitor can choose from for one receiver; null if
+ * that depends on the signatures it has collected.
  */
 export const largestMenu = (instance: Instance): number | null =>
   instance.signatures.isEmpty
     ? Math.max(0, ...instance.nodes.map((node) => forgeriesFor(instance, node).length))
     : null;
 
-/** Enumerates payloads. @throws InvalidModel that names the message, if they are infinite. */
+/**
+ * Enumerates the payloads of a message type.
+ * @throws InvalidModel naming the message, if its domain is infinite.
+ */
 export const finite = <T>(message: Message, enumerate: (message: Message) => T): T => {
   try {
     return enumerate(message);
   } catch (error) {
     if (!(error instanceof NotFinite)) throw error;
     throw new InvalidModel(
-      `a traitor cannot choose what to say: ${error.message}; ${HOW_TO_BOUND}`,
+      `cannot enumerate a traitor's messages: ${error.message}; ${HOW_TO_BOUND}`,
       {
         rule: message.name,
         field: error.path,

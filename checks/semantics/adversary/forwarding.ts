@@ -1,7 +1,8 @@
 /**
- * Lets traitors forward the signed votes that they have read, where a scenario counts votes. A copy
- * from the traitor is put into the inbox of each loyal node that counts such votes, and may be
- * counted like any other. No copy is needed where the same step sends the vote to that node.
+ * Lets traitors forward the signed votes they have received, in scenarios that count votes in one
+ * step. A copy from the traitor is put into the inbox of each loyal node that counts such votes,
+ * and counts like any other vote. No copy is needed if the same step sends the vote to that node
+ * directly.
  */
 import type { Instance } from "../../model/instance.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
@@ -14,7 +15,7 @@ interface Sources {
   readonly envelopes: EnvelopeTable;
 }
 
-/** A forwarded vote, and the envelope in which its signer would send it to the same node. */
+/** A vote forwarded by a traitor, and the equivalent message sent directly by the vote's signer. */
 interface Copy {
   readonly forwarded: number;
   readonly direct: number;
@@ -23,7 +24,10 @@ interface Copy {
 export class Forwarding {
   readonly #sources: Sources;
   readonly #isNeeded: boolean;
-  /** By the traitors and an envelope that one of them receives. */
+  /**
+   * Memo of forwarded votes, keyed by the set of traitors and the message that one of them
+   * received.
+   */
   readonly #copies = new Map<string, readonly Copy[]>();
 
   constructor(sources: Sources) {
@@ -32,7 +36,7 @@ export class Forwarding {
     this.#isNeeded = scenario.countsVotes === true && traitors > 0 && !signatures.isEmpty;
   }
 
-  /** The sends of a step, followed by the copies that traitors can make of them. */
+  /** Returns the messages that a step sends, followed by the copies that traitors can forward. */
   with(traitors: ReadonlySet<number>, sends: readonly number[]): readonly number[] {
     if (!this.#isNeeded) return sends;
     const copies = sends

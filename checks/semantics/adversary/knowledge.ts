@@ -1,9 +1,9 @@
-/** The signatures of loyal nodes that traitors have: all that were ever sent to one of them. */
+/** Adversary knowledge: every signature of a loyal node that was ever sent to a traitor. */
 import type { Instance } from "../../model/instance.ts";
 import type { SignedValue } from "../../model/signatures.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 
-/** By `Signatures.keyOf`. */
+/** The signed values that traitors have collected, keyed by `Signatures.keyOf`. */
 export type Knowledge = ReadonlyMap<string, SignedValue>;
 
 type Sources = {
@@ -11,7 +11,10 @@ type Sources = {
   readonly envelopes: Pick<EnvelopeTable, "receiver" | "tag" | "payload">;
 };
 
-/** The signed values in a message to a traitor that traitors could not make by themselves. */
+/**
+ * Returns the signed values that traitors learn from a message: those they could not forge
+ * themselves.
+ */
 export const learntFrom = (
   { instance, envelopes }: Sources,
   traitors: ReadonlySet<number>,
@@ -28,7 +31,7 @@ export const learntFrom = (
     .filter((signed) => !signatures.canMake(signed, isOwn, () => false));
 };
 
-/** Names the signatures that traitors lack to send a message; null if they lack none. */
+/** Describes the signatures that traitors lack to forge a message; null if none is missing. */
 export const missingFor = (
   { instance, envelopes }: Sources,
   traitors: ReadonlySet<number>,

@@ -1,17 +1,20 @@
 /**
- * Counts the lies of one traitor to one reader in one round, message by message in reading order. A
- * lie belongs to a slot: what is said there differs from what a loyal node in the place of the
- * traitor would say. (Lamport, Shostak & Pease do not count lies; this is our measure.)
+ * Counts one traitor's lies to one receiver in one round, incrementally in delivery order. A lie is
+ * a message slot (tag and position fields) whose content differs from what an honest node would
+ * send. This measure is ours: Lamport, Shostak & Pease do not count lies.
  */
 
-/** A message that a traitor may send, and its slot. */
+/** A message that a traitor can send, and the slot (tag and position fields) it occupies. */
 export interface PossibleMessage {
   readonly slot: string;
-  /** Whether a loyal node would send it. */
+  /** Whether an honest node would send this message. */
   readonly isTrue: boolean;
 }
 
-/** The state of a slot, kept until its last possible message has been passed. */
+/**
+ * The lie-counting state of a message slot, kept until the slot's last candidate message is
+ * processed.
+ */
 interface OpenSlot {
   readonly slot: string;
   readonly lied: boolean;
@@ -20,20 +23,21 @@ interface OpenSlot {
 
 export interface LieCount {
   readonly lies: number;
-  /** The number of messages read, and of silences noticed. */
+  /** The number of messages received, plus expected messages that were omitted. */
   readonly events: number;
   readonly open: readonly OpenSlot[];
 }
 
 export class LieCounter {
   /**
-   * For each slot, the index of its last message; and the slots in which a loyal node would speak.
+   * Per message slot, the index of its last candidate; and the slots that an honest node would
+   * fill.
    */
   readonly #last = new Map<string, number>();
   readonly #expected = new Set<string>();
   readonly #messages: readonly PossibleMessage[];
 
-  /** @param messages that can be said, in the order of reading. */
+  /** @param messages the messages that the traitor can send, in delivery order. */
   constructor(messages: readonly PossibleMessage[]) {
     this.#messages = messages;
     messages.forEach(({ slot, isTrue }, place) => {
@@ -42,7 +46,7 @@ export class LieCounter {
     });
   }
 
-  /** Returns the count after the message at `place` was said or left out. */
+  /** Returns the lie count after the message at index `place` is sent or withheld. */
   after(lieCount: LieCount, said: boolean, place: number): LieCount {
     const { slot, isTrue } = this.#messages[place]!;
     const differs = said !== isTrue;
@@ -59,8 +63,8 @@ export class LieCounter {
   }
 
   /**
-   * Returns the count with all slots closed that have no message after `place`. A slot that stayed
-   * silent although a loyal node would have spoken counts as an event.
+   * Finalises the message slots that have no candidate after index `place`. An empty slot that an
+   * honest node would have filled counts as an event.
    */
   closed(lieCount: LieCount, place: number): LieCount {
     const over = lieCount.open.filter(({ slot }) => this.#last.get(slot)! <= place);
@@ -71,7 +75,10 @@ export class LieCounter {
   }
 }
 
-/** A key for the open slots of a count: counts with equal keys develop alike from here on. */
+/**
+ * Returns a key for the unfinished slots of a lie count. Counts with equal keys grow identically on
+ * the remaining messages.
+ */
 export const openKey = ({ open }: LieCount): string =>
   open
     .map(({ slot, lied, spoken }) => `${slot}${lied ? "!" : ""}${spoken ? "." : ""}`)

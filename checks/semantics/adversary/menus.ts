@@ -1,41 +1,47 @@
 /**
- * The adversary: what a traitor may say to a node. Menus are derived from the schemas of the
- * messages, so models need not describe them.
+ * The Byzantine adversary: menus of the messages that a traitor can send to a node. Menus are
+ * derived from the message schemas, so models need not define them.
  */
 import type { Instance, Message, Node } from "../../model/instance.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import type { Forgery } from "./forgeries.ts";
 import { forgeriesBy } from "./signing.ts";
 
-/** A menu: the messages that a traitor may send to one reader in one round. */
+/** A menu: the messages that a traitor can send to one receiver in one round. */
 export interface Menu {
-  /** Identifies the menu: two that differ in any offer have different keys. Memos rely on this. */
+  /** A unique id for use in memo keys: menus that differ in any message have different ids. */
   readonly key: number;
-  /** The messages, in reading order. A traitor may send any subset. */
+  /** The messages, in delivery order. A traitor may send any subset. */
   readonly offers: readonly Offer[];
 }
 
 interface Offer {
   readonly envelope: number;
-  /** The key of its slot. Messages of one slot replace each other. */
+  /**
+   * The key of the message's slot (tag and position fields). Messages in one slot are alternatives
+   * to each other.
+   */
   readonly slot: string;
 }
 
-/** A traitor that speaks to a node. */
+/** A traitor as a sender, with the context that determines which messages it can forge. */
 export interface Speaker {
   readonly sender: number;
-  /** The round in which it is heard; 0 outside rounds. */
+  /** The round in which the message is received; 0 in asynchronous models. */
   readonly round: number;
   readonly traitors: ReadonlySet<number>;
-  /** The signed values that they have by then, as envelopes. */
+  /** The signed values that traitors have collected so far, as interned ids. */
   readonly known: readonly number[];
 }
 
 export interface Adversary {
   menu(reader: Node, speaker: Speaker): Menu;
-  /** The messages of one tag. Of all signatures, only those that matter to it make a difference. */
+  /**
+   * Returns the forgeable messages of one type. Depends only on the signatures which that type can
+   * contain.
+   */
   menuOf(reader: Node, tag: number, speaker: Speaker): Menu;
-  /** For each message, by `role.Tag`, the most values that one menu so far has for it. */
+  /** Per message type (`role.Tag`), the maximum number of forgeable payloads in any menu so far. */
   readonly widths: ReadonlyMap<string, number>;
 }
 
@@ -44,13 +50,21 @@ export class Menus implements Adversary {
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
   #size = 0;
-  /** By sender, reader, tag and round, and by whatever traitors can sign. */
+  /**
+   * Memo of menus, keyed by sender, receiver, tag, round and the signatures available to traitors.
+   */
   readonly #menus = new Map<string, Menu>();
-  /** By role and tag of the reader, and by whatever traitors can sign. */
+  /**
+   * Memo of forgeable messages, keyed by receiver role, tag and the signatures available to
+   * traitors.
+   */
   readonly #forgeries = new Map<string, readonly Forgery[]>();
-  /** For each list of forgeries, by sender, reader and round. */
+  /**
+   * Deduplicates menus: keyed by the list of forgeable messages, then by sender, receiver, tag and
+   * round.
+   */
   readonly #alike = new Map<readonly Forgery[], Map<string, Menu>>();
-  /** For each message, the schemas of the signed values that may be in it. */
+  /** Per message type, the schemas of the signed values that it can contain. */
   readonly #schemas = new Map<Message, ReadonlySet<number>>();
 
   constructor(instance: Instance, envelopes: EnvelopeTable) {
@@ -70,7 +84,7 @@ export class Menus implements Adversary {
 
   #known(reader: Node, speaker: Speaker, tag?: number): Menu {
     const { sender, round, traitors, known } = speaker;
-    // Oral messages do not depend on what traitors have heard.
+    // Without signatures, the forgeable messages do not depend on what traitors have received.
     const signed = this.#instance.signatures.isEmpty ? [] : [...traitors, "", ...known];
     const place = [sender, reader.index, tag, round].join(" ");
     const name = [place, ...signed].join(" ");
@@ -108,7 +122,7 @@ export class Menus implements Adversary {
       const has = known.map((one) => this.#envelopes.known(one));
       return forgeriesBy(traitors, has, this.#instance, reader, tag);
     };
-    // In rounds, each reader has ids of its own for what traitors know.
+    // Not memoised: in synchronous models, the ids of collected signatures differ per receiver.
     if (tag === undefined) return derive();
     const name = [reader.role, tag, ...traitors, "", ...known].join(" ");
     const forgeries = this.#forgeries.get(name) ?? derive();

@@ -1,10 +1,10 @@
 /**
- * All contents that can be signed under one schema, and who has signed them: traitors sign whatever
- * they like, and have some signatures of others.
+ * All contents that can be signed under one schema, with their available signers: traitors can sign
+ * anything, and have collected some signatures of loyal nodes.
  */
 import { haveOneEach, type Signatures, type SignedValue } from "../../model/signatures.ts";
 
-/** A signed value of others that traitors have, and its key. */
+/** A value signed by loyal nodes that traitors have collected, and its key. */
 export interface KnownValue {
   readonly key: string;
   readonly signed: SignedValue;
@@ -12,21 +12,21 @@ export interface KnownValue {
 
 interface Sources {
   readonly signatures: Signatures;
-  /** The schema of votes for the contents. */
+  /** The id of the schema for single signed votes on these contents. */
   readonly votes: number;
   readonly ids: readonly string[];
   readonly traitors: readonly string[];
 }
 
-/** Places in the list of all contents, ascending. */
+/** Ascending indices into the list of signable contents. */
 type Places = readonly number[];
 
 export class Signable {
   readonly #contents: readonly object[];
   readonly #sources: Sources;
-  /** By the key of a vote, its signer and the place of what is signed. */
+  /** Maps the key of a signed vote to its signer and the index of the signed content. */
   readonly #votes = new Map<string, { readonly at: number; readonly by: string }>();
-  /** Sets of contents, by their places. */
+  /** Memo of sets of signable contents, keyed by their indices. */
   readonly #sets = new Map<string, ReadonlySet<object>>();
 
   constructor(contents: readonly object[], sources: Sources) {
@@ -36,15 +36,18 @@ export class Signable {
       for (const by of sources.ids) this.#votes.set(this.#keyOf(content, by), { at, by });
   }
 
-  /** Each content with the nodes whose signatures under it are there. */
+  /**
+   * Returns each signable content with the nodes whose signatures on it are available to traitors.
+   */
   signers(votes: readonly KnownValue[]): readonly (readonly [object, readonly string[]])[] {
     const signers = this.#signers(votes);
     return this.#contents.map((content, at) => [content, signers[at]!]);
   }
 
   /**
-   * The contents that enough nodes have signed, or that are in a certificate.
-   * @param shown the certificates that traitors have.
+   * Returns the contents that traitors can certify: those with a quorum of signatures, or in a
+   * collected certificate.
+   * @param shown the certificates that traitors have collected.
    */
   proved(
     votes: readonly KnownValue[],
@@ -57,8 +60,9 @@ export class Signable {
   }
 
   /**
-   * The sets of contents of which each has a signer of its own, and all together have enough; and
-   * those that are in a certificate. By size, then in the order of the contents.
+   * Returns the sets of contents that traitors can certify: those with a distinct signer per member
+   * and a quorum of signers in total, and those in a collected certificate. Sorted by size, then by
+   * index.
    */
   provedSets(
     votes: readonly KnownValue[],
@@ -76,7 +80,7 @@ export class Signable {
     let chosen: readonly Places[] = [[]];
     for (let size = 1; size <= needed; size++) {
       const larger = chosen.flatMap((before) => {
-        // No traitor signs two of them.
+        // A traitor signs at most one member of the set.
         const isFull = before.filter(isOwn).length >= traitors.length;
         return (isFull ? ofOthers : all)
           .filter((at) => at > (before.at(-1) ?? -1))
@@ -105,7 +109,10 @@ export class Signable {
     return signers;
   }
 
-  /** The places of what is in some certificates, as far as it can be made. */
+  /**
+   * Returns the indices of each certificate's contents, skipping certificates with contents that
+   * traitors cannot construct.
+   */
   #placesIn(shown: readonly KnownValue[]): readonly Places[] {
     const [anybody] = this.#sources.ids;
     return shown.flatMap(({ signed: { value } }) => {

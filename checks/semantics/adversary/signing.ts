@@ -1,9 +1,9 @@
 /**
- * Lists what traitors may say where messages are signed: whatever can be put together from their
- * own signatures, and from the signed values that have reached one of them.
+ * Enumerates the signed messages that traitors can forge, in the style of Dolev-Yao: anything built
+ * from their own signatures and the signed values that any of them has received.
  *
- * Traitors learn much that makes no difference. So each list is made once for the signatures that
- * matter to it, and lists that turn out equal are one.
+ * Most collected signatures are irrelevant to a given message. Lists are therefore memoised by the
+ * relevant signatures only, and equal lists are shared.
  */
 import type { Instance, Node } from "../../model/instance.ts";
 import type { SignedValue } from "../../model/signatures.ts";
@@ -22,9 +22,9 @@ import { type KnownValue, Signable } from "./signable.ts";
 const MAKERS = new WeakMap<Instance, Map<string, Maker>>();
 
 /**
- * Lists the messages that traitors can make for a node. Equal lists are the same object.
- * @param has the values signed by others that have reached one of them.
- * @param tag of the messages; omitted for all.
+ * Lists the messages that traitors can forge for a node. Equal lists are the same object.
+ * @param has the values signed by loyal nodes that traitors have collected.
+ * @param tag restricts the list to one message type.
  */
 export const forgeriesBy = (
   traitors: ReadonlySet<number>,
@@ -42,7 +42,7 @@ export const forgeriesBy = (
   return maker.forgeriesFor(node, new Known(instance, has), tag);
 };
 
-/** The signed values that traitors have, by schema. */
+/** The signed values that traitors have collected, grouped by schema. */
 class Known {
   readonly #under = new Map<number, KnownValue[]>();
 
@@ -57,28 +57,31 @@ class Known {
 
   of = (schema: number): readonly KnownValue[] => this.#under.get(schema) ?? [];
 
-  /** Names all values of these schemas. */
+  /** Returns a memo key that identifies all collected values of the given schemas. */
   under(schemas: readonly number[]): string {
     const keys = schemas.map((schema) => this.of(schema).map(({ key }) => key));
     return keys.map((some) => some.toSorted().join("|")).join("/");
   }
 }
 
-/** All values of a shape that can be made. Equal lists have equal numbers. */
+/** All forgeable values of a schema, interned: equal lists have the same number. */
 interface Made {
   readonly number: number;
   readonly values: readonly unknown[];
 }
 
-/** Lists what one coalition can make. */
+/** Enumerates the messages that one set of traitors can forge. */
 class Maker {
   readonly #instance: Instance;
   readonly #own: readonly string[];
-  /** For each shape, by the lists of its parts and the signatures that matter to it. */
+  /**
+   * Memo of forgeable values per schema, keyed by the relevant signatures and the value lists of
+   * its parts.
+   */
   readonly #made = new Map<Shape, Map<string, Made>>();
   readonly #numbers = new Map<string, number>();
   readonly #forgeries = new Map<string, readonly Forgery[]>();
-  /** Contents that can be signed under a shape, by the lists of its parts. */
+  /** Memo of signable contents per schema, keyed by the value lists of its parts. */
   readonly #signable = new Map<Shape, Map<string, Signable>>();
   readonly #keys = new WeakMap<object, string>();
   #lists = 0;
@@ -111,7 +114,10 @@ class Maker {
     return all;
   }
 
-  /** @param parts names the lists of its parts, on which its contents depend. */
+  /**
+   * @param parts a key for the value lists of the shape's signed parts, which determine its
+   * contents.
+   */
   #list(shape: Shape, known: Known, parts: string): Made {
     const { everyone } = this.#instance.setting;
     const values = signedDomainOf(shape, everyone, (inner, contentsOf) => {
@@ -122,7 +128,8 @@ class Maker {
       all.set(parts, signable);
       return this.#sign(inner, signable, known);
     });
-    // Equal signed values mostly follow from different signatures. Otherwise the parts tell.
+    // Only lists of signed values need interning, as different signatures often yield equal lists.
+    // Other lists are identified by their parts.
     if (!hasSignatures(shape)) return { number: this.#lists++, values };
     const codec = codecOf(shape, everyone);
     const keyOf = (value: object): string => {
@@ -161,7 +168,7 @@ class Maker {
   }
 }
 
-/** The outermost shapes inside a shape that have signatures. */
+/** Returns the outermost signed schemas nested in a schema. */
 const signedWithin = (shape: Shape): readonly Shape[] =>
   partsOf(shape).flatMap((inner) => {
     if (hasSignatures(inner)) return [inner];

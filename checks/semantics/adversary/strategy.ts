@@ -1,30 +1,30 @@
 /**
- * A strategy determines a synchronous run: it names the traitors, how all nodes start, and what the
- * traitors say. The rules decide the rest.
+ * An adversary strategy fully determines a synchronous run: the set of traitors, each node's
+ * initial state, and all messages that traitors send.
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
 
 export interface Strategy {
-  /** Node indices, ascending. */
+  /** The node indices of the traitors, ascending. */
   readonly traitors: readonly number[];
-  /** The start of each node; for a traitor, the start of its shadow, a loyal node in its place. */
+  /** Each node's initial state; for a traitor, that of its shadow (an honest copy of the node). */
   readonly outcomes: readonly Outcome<object>[];
-  /** Everything that traitors say to loyal nodes. To each other they say what loyal nodes would. */
+  /** All messages from traitors to loyal nodes. Among themselves, traitors follow the protocol. */
   readonly said: readonly Said[];
 }
 
-/** A strategy, and the number of turns of loyal nodes to run. */
+/** An adversary strategy, and the number of loyal nodes' turns to execute. */
 export interface StrategyPrefix {
   readonly strategy: Strategy;
   readonly turns: number;
 }
 
 export interface Said {
-  /** The round in which it is read, from 0 on. */
+  /** The zero-based round in which the message is received. */
   readonly round: number;
   readonly from: number;
   readonly to: number;
-  /** The index of the message among those that the receiver's role receives. */
+  /** The index of the message type in the `receives` list of the receiver's role. */
   readonly tag: number;
   readonly payload: object;
 }

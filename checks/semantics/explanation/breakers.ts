@@ -1,4 +1,7 @@
-/** Finds the nodes that are to blame for a violation, or that meet a witness. */
+/**
+ * Blame analysis: finds the nodes responsible for violating a property, or for satisfying a
+ * witness.
+ */
 import { InvalidModel } from "../../base/errors.ts";
 import { askPredicate } from "../../model/ask.ts";
 import { KINDS } from "../../model/kinds.ts";
@@ -12,28 +15,32 @@ import {
 import { textOf } from "../../model/observed.ts";
 import { watched, type ListReads } from "./watched-lists.ts";
 
-/** The most earlier moments that the states of the other nodes are taken from. */
+/**
+ * The maximum number of earlier global states tried when testing which nodes a violation depends
+ * on.
+ */
 const MAX_MOMENTS = 200;
 
 export interface Breakers {
   /**
-   * Observations of the fewest nodes that settle the claim by themselves, as if there were no
-   * others, and of the history. If even an empty observation settles it, and there is no history,
-   * the claim is about all nodes (nobody leads, everybody has committed), and all are listed.
+   * The observed values of a minimal set of nodes that violate the property (or satisfy the
+   * witness) on their own, plus the history variable. If the empty set suffices and there is no
+   * history variable, the property is about all nodes (such as "no leader"), and all are listed.
    */
   readonly nodes: readonly ObservedValue[];
   /**
-   * Observations of the nodes on whose last steps the result depends: if the others went back to
-   * their states at any earlier moment of the trace, the claim would still be settled. All votes
-   * may be needed although one of them is wrong.
+   * The observed values of the nodes whose last steps the violation depends on: it persists if all
+   * other nodes are rolled back to any earlier point of the trace. For example, all votes may be
+   * needed although only one is wrong.
    */
   readonly needed: readonly ObservedValue[];
 }
 
 /**
- * Removes nodes greedily, last to first, as long as the predicate still gives the same answer. A
- * node is kept if without it the predicate throws, or reads a place in a list that is then empty.
- * @param snapshots what properties see after 0, 1, 2, ... steps.
+ * Finds the nodes responsible for a violation by removing nodes greedily, last to first, while the
+ * predicate's result stays the same. A node is kept if without it the predicate throws or reads
+ * past the end of a list.
+ * @param snapshots the states that properties observe after 0, 1, 2, ... steps.
  */
 export const breakersOf = (claim: Claim, snapshots: readonly Snapshot[]): Breakers => {
   const { property } = claim;
@@ -57,7 +64,8 @@ export const breakersOf = (claim: Claim, snapshots: readonly Snapshot[]): Breake
     );
   const fewest = fewestOf(after, isSettledWithout);
   const needed = fewestOf(after, (kept) => isSettledWithout(kept) && isSettledBefore(kept));
-  // A goal that is never reached is missed by the roles that it reads, also if it needs no node.
+  // For a liveness violation, blame every role that the goal reads, even if the goal is false
+  // without any node.
   const isAwaited = ({ name }: ObservedValue): boolean =>
     asked === "run" && whole.read.has(name) && !fewest.some((one) => one.name === name);
   const nodes = after.filter((one) => fewest.includes(one) || isAwaited(one));
@@ -79,7 +87,7 @@ const fewestOf = (
   return kept.map((place) => after[place]!);
 };
 
-/** Moments at which the removed nodes had distinct states. */
+/** Returns the points of the trace at which the removed nodes have distinct states. */
 const differentMoments = (
   moments: readonly (readonly ObservedValue[])[],
   kept: ReadonlySet<number>,
@@ -94,8 +102,8 @@ const differentMoments = (
 };
 
 /**
- * Calls the predicate, and records what it reads. The answer is null if it throws, since it may
- * rely on nodes that are left out.
+ * Evaluates a property's predicate and records what it reads. The result is null if it throws,
+ * since it may rely on nodes that were removed.
  */
 const answerTo = (
   { name, property }: Claim,

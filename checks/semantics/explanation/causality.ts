@@ -1,24 +1,23 @@
 /**
- * Computes which steps of a trace could not have happened without which others: Lamport's
- * happens-before, extended to faults.
+ * Computes the causal order of a trace: Lamport's happens-before, extended to faults.
  *
  * - A step follows the previous step of its node. A joint step belongs to all its nodes.
- * - A delivery, loss or duplication follows the step that sent the message; of equal copies, the
- *   earliest in flight. Messages of the initial state follow nothing.
+ * - A delivery, loss or duplication follows the step that sent the message; among equal copies, the
+ *   earliest in flight. Initial messages have no cause.
  * - A loss or duplication belongs to no node. It follows the last restart of the receiver, which
- *   has to be up. The delivery of a duplicate follows the duplication; in a queue, a delivery also
+ *   must be up. The delivery of a duplicate follows the duplication; in a queue, a delivery also
  *   follows the losses of earlier messages.
- * - A timer that detects silence follows the crash of the peer, the losses of its messages in
- *   flight, or the cut that it sees.
- * - A delivery or a joint step over a link that was cut follows the last heal, even if the message
- *   was sent later. A heal follows the cuts that it mends, and a partition the heal of the links
- *   that it cuts again.
- * - A turn in synchronous rounds follows the turns that sent what it reads. A silence that it
- *   notices does not count: else every turn would follow all turns of the round before. Traitors
- *   have no turns, and what they say follows nothing, unless messages are signed (`PassedOn`).
+ * - A failure detector's timeout follows the peer's crash, the losses of the peer's messages, or
+ *   the partition that it detects.
+ * - A delivery or joint step over a previously partitioned link follows the last heal, even if the
+ *   message was sent later. A heal follows the partitions that it ends, and a partition follows the
+ *   heal of the links that it cuts again.
+ * - A turn in a synchronous round follows the turns that sent the messages it receives. Missing
+ *   messages do not count, or every turn would follow the whole previous round. Traitors have no
+ *   turns, and their messages have no cause unless messages are signed (`SignatureSources`).
  *
- * Budgets, and steps that did not intervene, cause nothing. Where either of two steps may have been
- * the cause, both are taken.
+ * Budgets, and the absence of a step, are not causes. If either of two steps may be the cause, both
+ * are included.
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
 import { isInOrder } from "../../model/network-kinds.ts";
@@ -32,38 +31,45 @@ import { InFlightMessages, type Ended, type InFlightMessage } from "./in-flight.
 export interface Circumstances {
   readonly network: (to: string, tag: string) => NetworkKind;
   /**
-   * Whether a crash loses messages in flight to the node, and those sent to it while it is down.
+   * Whether a crash loses the messages in flight to the node, and those sent to it while it is
+   * down.
    */
   readonly resetsLinks: boolean;
-  /** Whether messages are signed, so that traitors depend on what they have read. */
+  /**
+   * Whether messages are signed, so that a traitor's messages depend on the signatures it has
+   * received.
+   */
   readonly areSigned?: boolean;
-  /** For each step, the peer whose silence its timer reports; null for other steps. */
+  /** Per step, the peer that its failure detector timer suspects; null for other steps. */
   readonly waits: readonly (Wait | null)[];
 }
 
 export interface Wait {
   readonly peer: string;
-  /** Whether a cut link counts as silence. */
+  /** Whether the failure detector treats a partitioned link as a crash. */
   readonly seesCuts: boolean;
 }
 
-/** Defaults without a model: timers detect nothing, and each message is delivered once. */
+/**
+ * Defaults for traces without a model: no failure detectors, and each message is delivered at most
+ * once.
+ */
 const UNKNOWN: Circumstances = { network: () => "bag", resetsLinks: false, waits: [] };
 
 export type TraceEvents = Pick<Counterexample, "initial" | "down" | "apart" | "sent" | "steps"> &
   Partial<Pick<Counterexample, "traitors">>;
 
 export interface Causes {
-  /** For each step those that it follows directly, from 1 on, ascending. */
+  /** Per step, its direct happens-before predecessors, as ascending 1-based step numbers. */
   readonly predecessors: readonly (readonly number[])[];
   /**
-   * The steps that sent the messages in flight to a node at the end of the trace, or lost or
-   * duplicated some.
+   * Returns the steps that determine a node's final inbox: those that sent the messages still in
+   * flight to it, and those that dropped or duplicated a message to it.
    */
   readonly waitingFor: (node: string) => readonly number[];
 }
 
-/** For each step those that it follows directly, from 1 on, ascending. */
+/** Per step, its direct happens-before predecessors, as ascending 1-based step numbers. */
 export const predecessorsOf = (
   trace: TraceEvents,
   circumstances: Circumstances = UNKNOWN,
@@ -118,7 +124,9 @@ export interface TraceState {
   readonly down: Map<string, number | null>;
   /** The last restart of each node. */
   readonly restarted: Map<string, number>;
-  /** For each receiver, the steps that lost or duplicated messages to it, with their senders. */
+  /**
+   * Per receiver, the steps that dropped or duplicated a message to it, with the message's sender.
+   */
   readonly lost: Map<string, { readonly step: number; readonly from: string }[]>;
   /** Messages that are no longer in flight. */
   readonly flights: Flight[];
@@ -132,7 +140,10 @@ const ON_THE_WAY: ReadonlySet<Step["action"]> = new Set(["drop", "duplicate"]);
 export const actorsOf = ({ action, node, partners }: Step): readonly string[] =>
   node === null || ON_THE_WAY.has(action) ? [] : [node, ...partners.map((partner) => partner.node)];
 
-/** The predecessors of a step at other nodes. Updates the messages in flight and the links. */
+/**
+ * Returns a step's causal predecessors at other nodes. Also updates the messages in flight and the
+ * links.
+ */
 const followedByKind = (now: TraceState, step: Step, number: number): readonly number[] => {
   const { inFlight, links } = now;
   const node = step.node ?? "";
@@ -181,7 +192,7 @@ const followedByKind = (now: TraceState, step: Step, number: number): readonly n
   }
 };
 
-/** The predecessors of a loss or a duplication. */
+/** Returns the causal predecessors of a message loss or duplication. */
 const followedByFault = (
   now: TraceState,
   action: "drop" | "duplicate",
@@ -201,7 +212,7 @@ const followedByFault = (
   return followed;
 };
 
-/** Losses that brought a queued message to the head of its queue. */
+/** Returns the message losses that moved a message to the head of its FIFO queue. */
 const unblockedBy = (
   { circumstances, lost }: TraceState,
   from: string,
@@ -212,7 +223,8 @@ const unblockedBy = (
     : [];
 
 /**
- * The predecessors of one message that a node reads in its turn, or of a silence that it notices.
+ * Returns the causal predecessors of a message received in a synchronous turn. A missing message
+ * has none.
  */
 const readAt = (now: TraceState, node: string, read: Read, number: number): readonly number[] => {
   const { from, rule, lie } = read;
@@ -229,8 +241,8 @@ const readAt = (now: TraceState, node: string, read: Read, number: number): read
 };
 
 /**
- * Records the end of a message. Call it before the message is removed from those in flight, which
- * know its origin.
+ * Records the delivery or loss of a message. Call it before removing the message from `inFlight`,
+ * which stores the sending step.
  */
 const endFlight = (
   { flights, inFlight }: TraceState,
@@ -270,14 +282,15 @@ const followedBySilence = (
   if (wait === null) return [];
   const crash = down.get(wait.peer) ?? null;
   return [
-    // The timer expires only with no message of the peer in flight, so losses count.
+    // The failure detector fires only when no message from the peer is in flight, so losses are
+    // causes.
     ...(lost.get(node)?.filter(({ from }) => from === wait.peer) ?? []).map(({ step }) => step),
     ...(crash === null ? [] : [crash]),
     ...(wait.seesCuts ? links.cutBetween(wait.peer, node) : []),
   ];
 };
 
-/** Updates the state with the effects of a step: who is down, and what is in flight. */
+/** Applies a step's effects to the set of crashed nodes and to the messages in flight. */
 const applyStep = (now: TraceState, step: Step, number: number): void => {
   const { circumstances, inFlight, last, down } = now;
   const { node, action, sends, unsent } = step;

@@ -1,4 +1,7 @@
-/** Derives the `Circumstances` of a trace from its instance. */
+/**
+ * Derives the facts that causal analysis needs from the model instance: network kinds, failure
+ * detectors and signatures.
+ */
 import type { Instance } from "../../model/instance.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Step } from "../../results/trace.ts";
@@ -12,7 +15,7 @@ export const circumstancesOf = (instance: Instance, steps: readonly Step[]): Cir
   );
   const reasons = reasonsIn(instance);
   return {
-    // In synchronous rounds each message is read exactly once.
+    // In synchronous rounds each message is delivered exactly once.
     network: (to, tag) =>
       (instance.inRounds ? undefined : kinds.get(JSON.stringify([to, tag]))) ?? "bag",
     resetsLinks: instance.scenario.resetsLinks === true,
@@ -23,7 +26,7 @@ export const circumstancesOf = (instance: Instance, steps: readonly Step[]): Cir
   };
 };
 
-/** Timers that detect silence, by node, tag and fields. */
+/** Returns the failure detector timers, keyed by node, tag and fields. */
 const reasonsIn = ({ nodes }: Instance): ReadonlyMap<string, Wait> =>
   new Map(
     nodes.flatMap(({ id, inputs }) =>

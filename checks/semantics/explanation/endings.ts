@@ -1,4 +1,4 @@
-/** Cumulative effects of steps: states, nodes that are down, cut links. */
+/** The cumulative effects of a trace's steps: node states, crashed nodes and partitioned links. */
 import type { Counterexample, Json, Step } from "../../results/report.ts";
 
 /** The nodes that take part in a step, with their states after it. */
@@ -21,7 +21,7 @@ export const finalStates = ({
     ...steps.flatMap((step) => changedBy(step).map(({ node, state }) => [node, state] as const)),
   ]);
 
-/** The nodes that are down after a step. @param before those that were down before it. */
+/** Returns the nodes that are down after a step, given those that were down `before` it. */
 export const downBy = (
   { action, node, unsent }: Step,
   before: ReadonlySet<string>,
@@ -44,7 +44,7 @@ export const downAfter = ({
   return down;
 };
 
-/** Whether links are cut when all steps are done. */
+/** Whether the network is partitioned after the last step. */
 export const isPartedAfter = ({
   apart = [],
   steps,

@@ -1,27 +1,33 @@
-/** The life of one message in a trace. */
 import type { Json } from "../../results/trace.ts";
 
-/** A message from its sending to its end. */
+/** The lifetime of one message in a trace, from sending to delivery or loss. */
 export interface Flight {
   readonly from: string;
   readonly to: string;
   readonly tag: string;
   readonly payload: Json;
   /**
-   * The step that sent it; 0: in flight initially. Null: sent by a traitor, which takes no steps.
+   * The step that sent the message; 0 if initially in flight; null if sent by a traitor, which
+   * takes no steps.
    */
   readonly sent: number | null;
-  /** The step that put it in flight: for a duplicate the duplication, otherwise `sent`. */
+  /**
+   * The step that put this copy in flight: the duplication for a duplicate, otherwise the sending
+   * step.
+   */
   readonly since: number | null;
-  /** The step that ends it; null if it is still in flight at the end of the trace. */
+  /**
+   * The step that delivers or removes the message; null if it is still in flight at the end of the
+   * trace.
+   */
   readonly ended: number | null;
   /**
-   * `discarded`: no rule fired. `replaced`: by a later message in a `latest` network. `silence`:
-   * nothing was sent, and the receiver noticed.
+   * The message's fate. `discarded`: no rule fired. `replaced`: overwritten by a later message in a
+   * `latest` network. `silence`: the receiver detected that an expected message was not sent.
    */
   readonly fate: "delivered" | "discarded" | "lost" | "replaced" | "silence" | "pending";
   readonly lie: boolean;
-  /** Whether a `set` network had delivered it before. */
+  /** Whether this is a redelivery by a `set` network, which keeps delivered messages. */
   readonly again: boolean;
 }
 

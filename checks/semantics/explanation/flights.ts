@@ -1,9 +1,12 @@
-/** Follows each message of a trace from its sending to its end. */
+/** Tracks each message of a trace from sending to delivery or loss. */
 import type { Counterexample } from "../../results/trace.ts";
 import { replaySteps, type Circumstances, type TraceState, type TraceEvents } from "./causality.ts";
 import { NO_ORIGIN, PLAIN, type Flight } from "./flight.ts";
 
-/** All messages: first those that ended, in the order of their ends, then those still in flight. */
+/**
+ * Returns all messages of a trace: first those delivered or lost, in that order of events, then
+ * those still in flight.
+ */
 export const flightsOf = (
   trace: TraceEvents & Pick<Counterexample, "pending" | "traitors">,
   circumstances: Circumstances,
@@ -29,8 +32,8 @@ const toTraitors = (
   );
 
 /**
- * Messages still in flight. Each copy is removed once it is matched, so that equal copies get
- * different origins.
+ * Returns the messages still in flight. Each matched copy is removed, so that equal copies get
+ * different sending steps.
  */
 const pendingIn = (
   { inFlight, circumstances }: TraceState,

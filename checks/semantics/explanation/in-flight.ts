@@ -12,17 +12,22 @@ export interface InFlightMessage {
 }
 
 interface Copy extends Origin {
-  /** The step that sent or duplicated it; 0: in flight initially. */
+  /** The step that sent or duplicated the message; 0 if initially in flight. */
   readonly since: number;
   isTaken: boolean;
-  /** Set for a message that a `set` network has delivered and keeps. */
+  /**
+   * Whether the message was already delivered by a `set` network, which keeps delivered messages.
+   */
   isDelivered: boolean;
 }
 
 export interface Origin {
-  /** The step that sent it; 0: in flight initially. */
+  /** The step that sent the message; 0 if initially in flight. */
   readonly sent: number;
-  /** The step that put it in flight: for a duplicate the duplication, otherwise `sent`. */
+  /**
+   * The step that put this copy in flight: the duplication for a duplicate, otherwise the sending
+   * step.
+   */
   readonly since: number;
 }
 
@@ -31,14 +36,14 @@ export interface Ended extends InFlightMessage, Origin {
   readonly from: string;
 }
 
-/** All equal messages of one sender to one receiver. */
+/** All copies of one message from one sender to one receiver. */
 interface Channel {
   readonly from: string;
   readonly message: InFlightMessage;
-  /** In the order in which they were sent. */
+  /** The copies in flight, in send order. */
   copies: readonly Copy[];
   readonly first: number;
-  /** Joint steps that sent one. Their sender is ambiguous: any node that took part. */
+  /** The joint (multi-node) steps that sent a copy. The sender is ambiguous: any participant. */
   readonly shared: number[];
 }
 
@@ -73,8 +78,8 @@ export class InFlightMessages {
   }
 
   /**
-   * Delivers the earliest copy, and returns the steps that may have sent it. A `set` network keeps
-   * the message.
+   * Delivers the earliest copy of a message, and returns the steps that may have sent it. A `set`
+   * network keeps the message for redelivery.
    */
   deliver(from: string, message: InFlightMessage): readonly number[] {
     const followed = this.sentBy(from, message);
@@ -84,7 +89,7 @@ export class InFlightMessages {
     return followed;
   }
 
-  /** Removes the earliest copy. */
+  /** Removes the earliest copy of a message from the network. */
   lose(from: string, message: InFlightMessage): void {
     const channel = this.#channelOf(from, message);
     if (channel === undefined) return;
@@ -93,7 +98,10 @@ export class InFlightMessages {
     channel.copies = others;
   }
 
-  /** The steps that may have sent the earliest copy; none if it was in flight initially. */
+  /**
+   * Returns the steps that may have sent the earliest copy of a message; empty if it was initially
+   * in flight.
+   */
   sentBy(from: string, message: InFlightMessage): readonly number[] {
     const channel = this.#channelOf(from, message);
     if (channel === undefined) return [];
@@ -101,7 +109,9 @@ export class InFlightMessages {
     return [earliest, ...channel.shared].filter((step) => step > 0);
   }
 
-  /** The origin of the earliest copy; null if no step has sent such a message. */
+  /**
+   * Returns the sending step of a message's earliest copy; null if no step has sent such a message.
+   */
   earliest(from: string, message: InFlightMessage): Origin | null {
     const channel = this.#channelOf(from, message);
     if (channel === undefined) return null;
@@ -109,7 +119,9 @@ export class InFlightMessages {
     return { sent, since };
   }
 
-  /** Whether a `set` network has delivered it before. */
+  /**
+   * Whether the message was already delivered by a `set` network, which keeps delivered messages.
+   */
   isKnown(from: string, message: InFlightMessage): boolean {
     return copiesIn(this.#channelOf(from, message))[0]?.isDelivered ?? false;
   }
@@ -143,8 +155,8 @@ export class InFlightMessages {
   }
 
   /**
-   * Removes the older messages that a message of a `latest` network replaces: those of its sender
-   * and tag.
+   * Removes the messages that a new message overwrites in a `latest` network: those with the same
+   * sender and tag.
    */
   #replace({ from, message: { to, tag } }: Channel): readonly Ended[] {
     return [...this.#channels.get(to)!.values()].flatMap((channel) =>
@@ -156,7 +168,8 @@ export class InFlightMessages {
 const emptied = (channel: Channel): readonly Ended[] => {
   const { from, message } = channel;
   return copiesIn(channel).map((copy) => {
-    // Copies are shared between the channels of all possible senders, so each has to be marked.
+    // A copy is shared by the channels of all its possible senders, so mark it instead of removing
+    // it.
     copy.isTaken = true;
     return { ...message, from, sent: copy.sent, since: copy.since };
   });

@@ -1,16 +1,16 @@
-/** Tracks which steps of a trace cut and healed links. */
+/** Tracks which steps of a trace partitioned and healed each link. */
 
-/** In place of a step: the link was cut before the first one. */
+/** Sentinel step number for links that are partitioned in the initial state. */
 const AT_FIRST = 0;
 
 export class Links {
   readonly #nodes: readonly string[];
-  /** The step that cut a link, while it is cut. */
+  /** Per currently partitioned link, the step that partitioned it. */
   readonly #cut = new Map<string, number>();
-  /** The last heal of a link that was cut. */
+  /** Per link, the last step that healed it. */
   readonly #healed = new Map<string, number>();
 
-  /** @param apart the nodes that are cut off from all others before the first step. */
+  /** @param apart the nodes that are initially partitioned from all others. */
   constructor(nodes: readonly string[], apart: readonly string[] = []) {
     this.#nodes = nodes;
     this.cut(apart, true, AT_FIRST);
@@ -24,7 +24,9 @@ export class Links {
     return stepsIn(this.#healed, linkOf(from, to));
   }
 
-  /** Cuts links. Returns the steps that had healed them before. */
+  /**
+   * Partitions `side` from the other nodes. Returns the steps that last healed the affected links.
+   */
   cut(side: readonly string[], bothWays: boolean, step: number): readonly number[] {
     const others = this.#nodes.filter((node) => !side.includes(node));
     const links = side.flatMap((inside) =>
@@ -38,7 +40,7 @@ export class Links {
     return whole.flatMap((link) => stepsIn(this.#healed, link));
   }
 
-  /** Heals all links. Returns the steps that had cut them. */
+  /** Heals all links. Returns the steps that had partitioned them. */
   heal(step: number): readonly number[] {
     const steps = [...this.#cut.values()].filter((one) => one !== AT_FIRST);
     for (const link of this.#cut.keys()) this.#healed.set(link, step);

@@ -1,16 +1,16 @@
 /**
- * Where messages are signed, what traitors say may follow from all that was sent to one of them:
- * they pass on signatures. Which of them is not looked at, so that a step may count as a cause
- * though another one was.
+ * Causal predecessors of traitors' messages in models with signatures. Traitors relay signatures,
+ * so any step that sent a message to a traitor may be a cause. This over-approximates: it ignores
+ * which signatures are used.
  */
 import type { Step } from "../../results/trace.ts";
 
 export class PassedOn {
   readonly #traitors: ReadonlySet<string>;
-  /** The steps that have sent something to a traitor, with their rounds. */
+  /** The steps that sent a message to a traitor, with their rounds. */
   readonly #told: { readonly step: number; readonly round: number }[] = [];
 
-  /** @param traitors none, unless messages are signed. */
+  /** @param traitors the traitors' ids; empty if messages are not signed. */
   constructor(traitors: readonly string[]) {
     this.#traitors = new Set(traitors);
   }
@@ -20,7 +20,10 @@ export class PassedOn {
     this.#told.push({ step, round: round ?? 0 });
   }
 
-  /** The steps that words of a traitor may follow. In rounds it has read them a round before. */
+  /**
+   * Returns the steps that a traitor's message may depend on. In synchronous models, the traitor
+   * must have received their messages in an earlier round.
+   */
   by(from: string, { round }: Step): readonly number[] {
     if (!this.#traitors.has(from)) return [];
     const latest = round === null ? 0 : round - 2;

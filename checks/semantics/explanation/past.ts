@@ -2,7 +2,7 @@
 import type { Counterexample, Step } from "../../results/trace.ts";
 import { actorsOf } from "./causality.ts";
 
-/** The causal past of some steps, themselves included, ascending. */
+/** Returns the causal past of the given steps, including these steps, in ascending order. */
 export const pastOf = (
   targets: Iterable<number>,
   predecessors: readonly (readonly number[])[],
@@ -14,13 +14,13 @@ export const pastOf = (
   return [...past].toSorted((a, b) => a - b);
 };
 
-/** The last step of each node that has taken any, counted from 1. */
+/** Returns the 1-based number of each node's last step, for the nodes that took a step. */
 export const lastStepsOf = (steps: readonly Step[]): ReadonlyMap<string, number> =>
   new Map(steps.flatMap((step, at) => actorsOf(step).map((node) => [node, at + 1] as const)));
 
 /**
- * For each node, the last step of every other node in its causal past; 0: none. Traitors take no
- * steps.
+ * Returns each node's final vector clock: the last step of every other node in its causal past, or
+ * 0. Traitors take no steps.
  */
 export const heardIn = (
   { initial, steps }: Pick<Counterexample, "initial" | "steps">,
@@ -49,16 +49,20 @@ export const heardIn = (
   );
 };
 
-/** An event at one or more places. `follows` has the indices, from 1 on, of earlier events. */
+/**
+ * An event at one or more processes. `follows` holds the 1-based indices of its direct
+ * predecessors.
+ */
 interface Event {
   readonly places: readonly number[];
-  /** Has to increase from one event of a place to the next. */
+  /** The event's logical timestamp, which must increase along each process. */
   readonly number: number;
   readonly follows: readonly number[];
 }
 
 /**
- * The vector clock of each event: for each place, the number of its last event in the causal past.
+ * Returns the vector clock of each event: per process, the timestamp of its last event in the
+ * causal past.
  */
 export const clocksOf = (places: number, events: readonly Event[]): readonly Int32Array[] => {
   const clocks: Int32Array[] = [];

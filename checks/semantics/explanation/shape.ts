@@ -1,13 +1,16 @@
 /**
- * The causal shape of a trace, which tells whether two counterexamples differ in more than the
- * names of nodes and the order of independent steps.
+ * The causal shape of a trace, used to decide whether two counterexamples differ in more than node
+ * names and the order of independent steps.
  */
 import type { Instance } from "../../model/instance.ts";
 import type { Counterexample, Json, Step } from "../../results/trace.ts";
 import { predecessorsOf } from "./causality.ts";
 import { circumstancesOf } from "./circumstances.ts";
 
-/** The shape of a trace without idle steps, whose successors inherit their causes. */
+/**
+ * Returns a canonical form of a trace's causal graph. Stuttering steps are removed, and their
+ * successors inherit their causes.
+ */
 export const traceShape = (instance: Instance, trace: Counterexample): string => {
   const { steps } = trace;
   const isIdle = idleIn(trace);
@@ -38,10 +41,10 @@ const idleIn = ({ initial, steps }: Counterexample): readonly boolean[] => {
 };
 
 /**
- * A canonical text of the causal graph: equal for traces with the same kinds of steps and the same
- * causes, up to renaming of nodes and reordering of independent steps. Each line has a kind of
- * step, the lines of its direct causes, and how many such steps there are. Steps of one line are
- * not told apart, so different graphs may rarely get the same text.
+ * Returns a canonical text of the causal graph, invariant under renaming nodes and reordering
+ * independent steps. Each line holds a kind of step, the lines of its direct causes, and the number
+ * of such steps. Steps on one line are not distinguished, so in rare cases different graphs get the
+ * same text.
  */
 export const shapeOf = (
   steps: readonly Step[],
@@ -52,7 +55,7 @@ export const shapeOf = (
     heights.push(1 + Math.max(0, ...followed.map((step) => heights[step - 1]!)));
   const numbers: number[] = steps.map(() => 0);
   const lines: string[] = [];
-  // Causes lie in lower layers, so their lines are known.
+  // Causes lie in lower layers of the DAG, so their line numbers are already assigned.
   for (const layer of layersOf(heights)) {
     const counts = new Map<string, number[]>();
     for (const at of layer) {
@@ -69,7 +72,7 @@ export const shapeOf = (
   return lines.join("\n");
 };
 
-/** The indices of the steps of each height, lowest first. */
+/** Groups step indices by their height in the causal graph, lowest first. */
 const layersOf = (heights: readonly number[]): readonly (readonly number[])[] => {
   const layers: number[][] = [];
   for (const [at, height] of heights.entries()) (layers[height - 1] ??= []).push(at);

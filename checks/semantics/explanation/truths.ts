@@ -4,16 +4,20 @@ import type { Claim } from "../../model/properties/claims.ts";
 import { isDue, settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import type { Why } from "../../results/trace.ts";
 
-/** The `alwaysPossible` property that a trace violates, and from which step on. */
+/**
+ * The `alwaysPossible` property that a trace violates, and the step at which its goal becomes
+ * unreachable.
+ */
 export interface OutOfReach {
   readonly claim: Claim;
-  /** The number of steps after which its goal is unreachable. */
+  /** The number of steps after which the property's goal is unreachable. */
   readonly since: number;
 }
 
 /**
- * Leaves out other `alwaysPossible` properties: a trace does not tell where they hold.
- * @param snapshots what properties see after 0, 1, 2, ... steps.
+ * Returns each property's truth value after every step. Omits `alwaysPossible` properties other
+ * than the violated one, since a single trace cannot decide them.
+ * @param snapshots the states that properties observe after 0, 1, 2, ... steps.
  */
 export const truthsOf = (
   claims: readonly Claim[],
@@ -27,11 +31,12 @@ export const truthsOf = (
     if (kind === "alwaysPossible") return [];
     const { isWitness, asked } = KINDS[kind];
     if (asked === "run") return truth(pendingIn(snapshots, claim).map((isPending) => !isPending));
-    // A witness holds once it is met; any other claim holds unless it is violated.
+    // A witness (reachability property) is true where it is satisfied; any other property is true
+    // unless violated.
     return truth(snapshots.map((now, at) => settles(now, claim, snapshots[at - 1]) === isWitness));
   });
 
-/** For each state, whether a liveness property was triggered and still waits for its goal. */
+/** Per state, whether a liveness property has been triggered and its goal is still pending. */
 const pendingIn = (snapshots: readonly Snapshot[], claim: Claim): readonly boolean[] => {
   let isPending = false;
   return snapshots.map((snapshot, at) => {

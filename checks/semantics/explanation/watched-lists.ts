@@ -1,13 +1,17 @@
-/** Records how a predicate reads the lists of observed values, one for each role. */
+/**
+ * Records how a property's predicate reads its input, which has one list of node values per role.
+ */
 
 export interface ListReads {
-  /** The roles whose lists were read at all. */
+  /** The roles whose list of node values the predicate accessed. */
   readonly read: Set<string>;
-  /** The roles whose lists were read beyond their last element: by index, or by an iterator. */
+  /**
+   * The roles whose list of node values the predicate read past the end, by index or by iterator.
+   */
   readonly overrun: Set<string>;
 }
 
-/** The argument of a predicate, with lists that note their reads in `reads`. */
+/** Wraps the lists in a predicate's input in proxies that record accesses in `reads`. */
 export const watched = (input: object, reads: ListReads): object =>
   Object.fromEntries(
     Object.entries(input).map(([role, list]) => [

@@ -1,4 +1,7 @@
-/** Explains the end of a trace: who broke the property, and which steps led there. */
+/**
+ * Explains a counterexample: which nodes violate the property, and which steps caused the
+ * violation.
+ */
 import type { Instance } from "../../model/instance.ts";
 import type { Asked } from "../../model/kinds.ts";
 import { askedOf, type Claim } from "../../model/properties/claims.ts";
@@ -13,11 +16,11 @@ import { heardIn, lastStepsOf, pastOf } from "./past.ts";
 import { truthsOf, type OutOfReach } from "./truths.ts";
 
 export interface Ending {
-  /** All properties that are judged, and the one that the trace violates or meets. */
+  /** All checked properties, and the property that the trace violates or witnesses. */
   readonly claims: readonly Claim[];
   readonly claim: Claim;
   readonly trace: Pick<Counterexample, "initial" | "sent" | "steps" | "traitors">;
-  /** The situations that properties see after 0, 1, 2, ... steps. */
+  /** The states that properties observe after 0, 1, 2, ... steps. */
   readonly snapshots: readonly Snapshot[];
   readonly outOfReach?: OutOfReach;
 }
@@ -39,7 +42,10 @@ export const whyOf = (ending: Ending): Why => {
   };
 };
 
-/** Whether every step is a cause, since all contribute to the fact that nothing more can happen. */
+/**
+ * Per evaluation point of a property, whether every step counts as a cause. It does for quiescence,
+ * deadlock and liveness, where all steps contribute to the lack of progress.
+ */
 const RESTS_ON_ALL: Readonly<Record<Asked, boolean>> = {
   state: false,
   final: true,
@@ -48,7 +54,7 @@ const RESTS_ON_ALL: Readonly<Record<Asked, boolean>> = {
   run: true,
 };
 
-/** The direct causes of the end, from which its causal past is computed. */
+/** Returns the steps that directly cause the violation: the roots of its causal past. */
 const targetsOf = (
   { claim, trace, snapshots }: Ending,
   needed: readonly ObservedValue[],
@@ -67,7 +73,7 @@ const targetsOf = (
   return steps.length === 0 ? [] : [...ofNeeded, steps.length];
 };
 
-/** The steps that changed the history. */
+/** Returns the steps that changed the history variable. */
 const changesOfHistory = (snapshots: readonly Snapshot[]): readonly number[] => {
   const texts = snapshots.map(({ instance, history }) => textOf(instance, history));
   return [...texts.keys()].filter((at) => at > 0 && texts[at] !== texts[at - 1]);

@@ -1,7 +1,7 @@
 /**
- * The plain semantics of a model: a global state is a value, and an action returns another one.
- * Every counterexample is run through this interpreter before it is shown, so that no report rests
- * on memos and packed states alone.
+ * The reference semantics of a model: a global state is a plain value, and an action maps it to the
+ * next. Every counterexample is replayed in this interpreter before it is reported, so that no
+ * report relies on memos and packed states alone.
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { isFault, isLeftToChance, type Action } from "../actions.ts";
@@ -44,7 +44,10 @@ export class Interpreter {
   readonly #forwarding: Forwarding;
   readonly #keepsHistory: boolean;
 
-  /** @param keepsHistory whether the history is part of the state, because a property reads it. */
+  /**
+   * @param keepsHistory whether the state includes the history variable, because a property reads
+   * it.
+   */
   constructor(
     instance: Instance,
     keepsHistory: boolean,
@@ -57,7 +60,7 @@ export class Interpreter {
     this.#forwarding = new Forwarding({ instance, envelopes });
   }
 
-  /** The initial world, given the initial outcome of each node. */
+  /** Returns the initial global state, given each node's initial state and messages. */
   start(outcomes: readonly Outcome<object>[], traitors: readonly number[] = []): World {
     const { nodes, budgets, model, apart } = this.instance;
     const sends = nodes.flatMap(({ index, role }) =>
@@ -81,8 +84,8 @@ export class Interpreter {
   }
 
   /**
-   * Applies an action.
-   * @throws Impossible if it is not enabled, InvalidModel if the model is at fault.
+   * Applies an action to a global state.
+   * @throws Impossible if the action is not enabled; InvalidModel if a rule misbehaves.
    */
   take(world: World, action: Action): ActionResult {
     const taken = this.#take(world, action);
@@ -117,7 +120,7 @@ export class Interpreter {
     return this.#sendAll(fired, node, action);
   }
 
-  /** All enabled actions that are no faults, and no messages that traitors make up. */
+  /** Yields all enabled actions except faults and messages forged by traitors. */
   *moves(world: World): Generator<Action> {
     const received = this.instance.nodes.flatMap(({ index: node }) => {
       const inbox = world.inboxes[node]!;
@@ -133,7 +136,7 @@ export class Interpreter {
       if (this.#isPossible(world, action)) yield action;
   }
 
-  /** Timers, requests, restarts, joint steps and the heal, whether or not they are enabled. */
+  /** Lists all timers, requests, restarts, joint steps and the partition heal, enabled or not. */
   spontaneous(world: World): readonly Action[] {
     const { nodes, joint } = this.instance;
     const inputs = nodes.flatMap((node) =>
@@ -146,7 +149,7 @@ export class Interpreter {
     return [...inputs, ...steps, { kind: "heal", node: -1, subject: 0 }];
   }
 
-  /** A view of a world for properties. */
+  /** Returns the view of a global state that properties are evaluated on. */
   snapshot(world: World): Snapshot {
     return {
       instance: this.instance,
@@ -161,13 +164,19 @@ export class Interpreter {
     };
   }
 
-  /** The enabled actions without which no run ends. */
+  /**
+   * Yields the enabled actions that prevent a run from ending: all but faults, traitors' choices
+   * and lossy deliveries.
+   */
   *#lastingMoves(world: World): Generator<Action> {
     for (const action of this.moves(world))
       if (!isLeftToChance(action, this.envelopes.isLossy)) yield action;
   }
 
-  /** Whether only actions that a run may end without could still change the world. */
+  /**
+   * Whether a state is quiescent: only optional actions (faults, traitors' choices, lossy
+   * deliveries) can change it.
+   */
   isQuiescent(world: World): boolean {
     for (const action of this.#lastingMoves(world))
       if (this.transition(world, action).changesState) return false;
@@ -177,7 +186,7 @@ export class Interpreter {
     );
   }
 
-  /** An enabled action with its effect. */
+  /** Executes an enabled action, and returns what it sends and whether it changes the state. */
   transition(world: World, action: Action): Transition {
     const { world: after, sends } = this.take(world, action);
     return { action, changesState: !isSameWorld(this.instance, world, after), sends };
@@ -222,7 +231,7 @@ export class Interpreter {
     if (place !== undefined) return place;
     const { tag } = node.receives[this.envelopes.tag(envelope)]!;
     const from = this.instance.nodes[this.envelopes.sender(envelope)]!.id;
-    throw new Impossible(`${tag} from ${from} is not there for ${node.id} to receive`);
+    throw new Impossible(`${tag} from ${from} is not deliverable to ${node.id}`);
   }
 
   #receive(world: World, node: Node, { kind, subject }: Action): Fired {
@@ -238,7 +247,10 @@ export class Interpreter {
     return fired ?? { world: without, sends: [] };
   }
 
-  /** The world in which a message has left the inbox. Those of traitors are in none. */
+  /**
+   * Removes a message from the receiver's inbox. A traitor's message is in no inbox, so only its
+   * signatures are checked.
+   */
   #withoutMessage(world: World, node: Node, envelope: number): World {
     if (world.traitors.includes(this.envelopes.sender(envelope))) {
       needSignatures(world, this.instance, envelope, this.envelopes);
@@ -249,13 +261,18 @@ export class Interpreter {
     return { ...world, inboxes: world.inboxes.with(node.index, rest) };
   }
 
-  /** Whether an input may fire without an error: a perfect timer needs its peer to be silent. */
+  /**
+   * Whether an input can fire without a false suspicion: a perfect failure detector fires only if
+   * its peer is silent.
+   */
   isDue(world: World, node: Node, subject: number): boolean {
     const { detects } = node.inputs[subject]!;
     return detects === null || isSilent(world, this.instance, node, detects, this.envelopes);
   }
 
-  /** Fires a request or a timer; as `suspect`, a timer that errs about its peer. */
+  /**
+   * Fires a request or a timer. Kind `suspect` is a failure detector's false suspicion of its peer.
+   */
   #fireInput(world: World, node: Node, { kind, subject }: Action): Fired {
     const input = node.inputs[subject]!;
     const { budget, detects, tag } = input;
@@ -267,8 +284,8 @@ export class Interpreter {
     )
       throw new Impossible(
         isErring
-          ? `there is a reason to give up ${detects.peer}: ${tag} does not err`
-          : `there is no reason to give up ${detects.peer}: ${tag} does not expire`,
+          ? `${detects.peer} is really silent: ${tag} is not a false suspicion`
+          : `there is no reason to suspect ${detects.peer}: ${tag} does not expire`,
       );
     const charged = isErring ? spend(spent, detects?.suspect ?? -1, `suspect of ${tag}`) : spent;
     const fired = this.#rules.fire(charged, node, input, input.payload);

@@ -43,7 +43,7 @@ export class RuleRunner {
     this.#ballots = new Ballots(instance, envelopes);
   }
 
-  /** Runs a rule, and records the history. Returns null if the rule is not enabled. */
+  /** Runs a rule and updates the history variable. Returns null if the rule is not enabled. */
   fire(world: World, node: Node, { rule, name, tag }: Named, event: object): Fired | null {
     const before = world.states[node.index]!;
     const place = { rule: name };
@@ -62,14 +62,14 @@ export class RuleRunner {
   }
 
   /**
-   * Runs the rule of a vote, as if all that count before it had been heard.
-   * @throws Impossible if it is not enabled.
+   * Runs the rule for a vote as if all earlier votes of the same quorum had already been received.
+   * @throws Impossible if the rule is not enabled.
    */
   count(world: World, node: Node, envelope: number, votes: Votes): Fired {
     const { index } = node;
     const message = node.receives[this.#envelopes.tag(envelope)]!;
     const all = this.#ballots.like(envelope, world.inboxes[index]!, world.traitors);
-    if (!all.includes(envelope)) throw new Impossible(`nobody has sent this ${message.tag}`);
+    if (!all.includes(envelope)) throw new Impossible(`no node has sent this ${message.tag}`);
     const heard = this.#ballots.before(all, envelope);
     const before = this.canonical(node, withVotes(world.states[index]!, votes, heard));
     const hearing = { ...world, states: world.states.with(index, before) };
@@ -78,11 +78,11 @@ export class RuleRunner {
     const after = this.canonical(node, withoutVotes(node, fired.world.states[index]!));
     const isIdle = equal(after, world.states[index]) && fired.sends.length === 0;
     if (isIdle && fired.world.history === world.history)
-      throw new NotEnabled(message.name, "without effect on so few votes");
+      throw new NotEnabled(message.name, "without effect, as there are too few votes");
     return { ...fired, world: { ...fired.world, states: fired.world.states.with(index, after) } };
   }
 
-  /** The history after a joint step. */
+  /** Returns the history variable after a joint (multi-node) step. */
   historyTogether(history: World["history"], taken: RecordedTogether): World["history"] {
     return history === undefined || !isRecordedTogether(this.#instance, taken.step)
       ? history
@@ -91,12 +91,18 @@ export class RuleRunner {
         );
   }
 
-  /** A frozen copy with sets and maps in canonical order, as the search passes it to rules. */
+  /**
+   * Returns a frozen copy of a state with sets and maps in canonical order, as the search passes it
+   * to rules.
+   */
   canonical(node: Node, state: object): object {
     return deepFreeze(node.state.decode(node.state.encode(state)) as object);
   }
 
-  /** @param rule the name that an InvalidModel blames. @param record computes the history. */
+  /**
+   * Computes the next value of the history variable, and returns a frozen canonical copy.
+   * @param rule the rule name to report if the model is invalid.
+   */
   canonicalHistory(rule: string, record: () => object): object {
     const codec = this.#instance.history!;
     const bytes = insideSchema("history", { rule }, () =>

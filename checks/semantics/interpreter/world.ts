@@ -8,24 +8,27 @@ import type { Instance, Node } from "../../model/instance.ts";
 export interface World {
   readonly states: readonly object[];
   readonly up: readonly boolean[];
-  /** Intern ids of envelopes, from the interpreter's table. */
+  /** Each node's inbox, as message ids interned in the interpreter's table. */
   readonly inboxes: readonly Inbox[];
-  /** Remaining amounts of the budgets. */
+  /** The remaining amount of each budget (for faults, timers and requests). */
   readonly left: readonly number[];
-  /** Cut links, as `from * nodes + to`. */
+  /** The partitioned links, encoded as `from * nodes + to`. */
   readonly cut: ReadonlySet<number>;
   readonly history: object | undefined;
-  /** Traitors take no steps, and say what they like. They are the same in all worlds of a run. */
+  /**
+   * The Byzantine nodes, fixed for the whole run. They take no steps and can send arbitrary
+   * messages.
+   */
   readonly traitors: readonly number[];
-  /** The signatures that they can pass on. */
+  /** The signatures that traitors have collected and can relay. */
   readonly known: Knowledge;
 }
 
 export interface ActionResult {
   readonly world: World;
-  /** Intern ids of the envelopes that were sent. */
+  /** The interned ids of the messages that were sent. */
   readonly sends: readonly number[];
-  /** Envelopes that were not sent any more, since the node crashed in mid-step. */
+  /** The messages that were not sent because the node crashed mid-step. */
   readonly unsent: readonly number[];
 }
 
@@ -33,8 +36,8 @@ export interface ActionResult {
 export const still = (world: World): ActionResult => ({ world, sends: [], unsent: [] });
 
 /**
- * Thrown for an action that is not enabled. Its message says why. It has no stack, which would take
- * longer to collect than most actions: callers try all of them, to see which are enabled.
+ * Thrown for an action that is not enabled, with the reason as its message. It has no stack trace,
+ * which would cost more than most actions: callers try every action to find the enabled ones.
  */
 export class Impossible extends Error {
   override readonly name: string = "Impossible";
@@ -46,7 +49,7 @@ export class Impossible extends Error {
   }
 }
 
-/** Thrown if it is the rule that does not enable the action. */
+/** Thrown if an action is disabled by its rule's guard. */
 export class NotEnabled extends Impossible {
   override readonly name = "NotEnabled";
   readonly rule: string;
@@ -57,9 +60,9 @@ export class NotEnabled extends Impossible {
 }
 
 /**
- * Takes one from a budget.
- * @param pool the number of the budget, or -1 if the scenario has none.
- * @throws Impossible if there is none, or if it is used up.
+ * Decrements a budget.
+ * @param pool the index of the budget, or -1 if the scenario has none.
+ * @throws Impossible if the budget is missing or exhausted.
  */
 export const spend = (world: World, pool: number, what: string): World => {
   const left = world.left[pool];
@@ -75,7 +78,9 @@ export const withNodeDown = (world: World, { scenario }: Instance, node: number)
   inboxes: scenario.resetsLinks === true ? world.inboxes.with(node, []) : world.inboxes,
 });
 
-/** Puts envelopes into the inboxes of their receivers. */
+/**
+ * Puts sent messages into their receivers' inboxes, and records the signatures that traitors learn.
+ */
 export const deliverAll = (
   world: World,
   instance: Instance,
@@ -99,11 +104,11 @@ export const deliverAll = (
   return { ...world, inboxes, known };
 };
 
-/** The messages of loyal nodes in all inboxes, which may hold forwarded votes too. */
+/** Returns the messages in flight from loyal nodes, excluding votes forwarded by traitors. */
 export const inFlight = ({ inboxes, traitors }: World, { sender }: Envelopes): readonly number[] =>
   inboxes.flatMap((inbox) => [...inbox].filter((envelope) => !traitors.includes(sender(envelope))));
 
-/** @throws Impossible if traitors would need a signature that they do not have. */
+/** @throws Impossible if forging the message needs a signature that traitors do not have. */
 export const needSignatures = (
   { traitors, known }: World,
   instance: Instance,
@@ -115,7 +120,10 @@ export const needSignatures = (
   if (missing !== null) throw new Impossible(`no traitor has the ${missing}`);
 };
 
-/** Removes the messages that can never matter again, as the model claims them. */
+/**
+ * Removes the messages that the model declares obsolete, meaning they can never have an effect
+ * again.
+ */
 export const withoutObsolete = (
   world: World,
   { nodes }: Instance,
@@ -155,8 +163,9 @@ export const needActing = ({ up, traitors }: World, nodes: readonly Node[]): voi
 };
 
 /**
- * Whether a peer is down, with no message from it in flight to the node. For a timer that takes a
- * cut for a crash, a cut link is enough. A traitor may be silent at any time.
+ * Whether a perfect failure detector may suspect a peer: the peer is down and has no message in
+ * flight to the node, or is a traitor, or is partitioned away and the detector treats that as a
+ * crash.
  */
 export const isSilent = (
   { up, inboxes, cut, traitors }: World,
@@ -171,7 +180,7 @@ export const isSilent = (
   return !up[peer] && ![...inboxes[index]!].some((envelope) => sender(envelope) === peer);
 };
 
-/** Whether a peer is a traitor, and nothing but its own choice lets a timer about it expire. */
+/** Whether a failure detector can fire only because its peer, a traitor, chooses to stay silent. */
 export const isSilentByChoice = (
   { cut, traitors }: World,
   { indexOf, nodes }: Instance,
@@ -182,12 +191,12 @@ export const isSilentByChoice = (
   return traitors.includes(peer) && !(seesCuts && cut.has(peer * nodes.length + index));
 };
 
-/** @throws Impossible if one of the links is cut. */
+/** @throws Impossible if one of the links is partitioned. */
 export const needLinks = ({ cut }: World, { nodes }: Instance, links: readonly number[]): void => {
   const missing = links.find((link) => cut.has(link));
   if (missing === undefined) return;
   const [from, to] = [Math.floor(missing / nodes.length), missing % nodes.length];
-  throw new Impossible(`nothing passes from ${nodes[from]!.id} to ${nodes[to]!.id}`);
+  throw new Impossible(`the link from ${nodes[from]!.id} to ${nodes[to]!.id} is cut`);
 };
 
 /** Cuts the links of a partition. */
@@ -195,12 +204,13 @@ export const partitioned = (world: World, { partitions }: Instance, number: numb
   const partition = partitions[number];
   if (partition === undefined) throw new Impossible("the scenario has no such partition");
   const { links, budget, kind } = partition;
-  if (links.every((link) => world.cut.has(link))) throw new Impossible("it is cut already");
+  if (links.every((link) => world.cut.has(link)))
+    throw new Impossible("the partition is already in effect");
   return { ...spend(world, budget, kind), cut: new Set([...world.cut, ...links]) };
 };
 
 export const healed = (world: World, { partitions }: Instance): World => {
-  if (partitions.length === 0) throw new Impossible("no link heals without a budget of partitions");
+  if (partitions.length === 0) throw new Impossible("links cannot heal without a partition budget");
   if (world.cut.size === 0) throw new Impossible("no link is cut");
   return { ...world, cut: new Set() };
 };
@@ -208,7 +218,7 @@ export const healed = (world: World, { partitions }: Instance): World => {
 export const isSameWorld = (instance: Instance, a: World, b: World): boolean =>
   keyOf(instance, a) === keyOf(instance, b);
 
-/** A text that equal worlds have in common. */
+/** Returns a canonical key for a global state. */
 export const keyOf = (
   { nodes, history: codec }: Instance,
   { states, up, inboxes, left, cut, history, known }: World,

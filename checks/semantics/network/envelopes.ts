@@ -1,6 +1,6 @@
 /**
- * Interns envelopes: (receiver, sender, tag, round, payload). Their bytes define the canonical
- * order.
+ * Interns envelopes, i.e. addressed messages: (receiver, sender, tag, round, payload). Their bytes
+ * define the canonical message order.
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
 import { deepFreeze } from "../../model/freeze.ts";
@@ -15,9 +15,9 @@ import { ByteTable } from "../../base/memory/byte-table.ts";
 const HEADER = 10;
 /** The tag of pseudo-messages that give a node its turn in synchronous rounds. */
 const TURN = 0xffff;
-/** The tag of pseudo-messages that tell what traitors have of the signatures of others. */
+/** The tag of pseudo-messages that record a signature collected by traitors. */
 const KNOWN = 0xfffe;
-/** Decoded events that are cached, since rules see the same ones again and again. */
+/** The maximum number of decoded messages to cache; rules receive the same messages repeatedly. */
 const MAX_CACHED_EVENTS = 1 << 16;
 
 export class EnvelopeTable implements Envelopes {
@@ -45,31 +45,33 @@ export class EnvelopeTable implements Envelopes {
 
   sender = (envelope: number): number => this.#senders[envelope]!;
   receiver = (envelope: number): number => this.#receivers[envelope]!;
-  /** The index of the tag in the `receives` of the receiver's role. */
+  /** Returns the index of a message's type in the `receives` list of the receiver's role. */
   tag = (envelope: number): number => this.#tags[envelope]!;
-  /** The kind of network that carries it. */
+  /** Returns the kind of network that carries a message. */
   kind = (envelope: number): NetworkKind =>
     this.#inRounds
       ? "bag"
       : this.#instance.nodes[this.receiver(envelope)]!.receives[this.tag(envelope)]!.network;
-  /** The round in which it is read; 0 outside synchronous rounds. */
+  /** Returns the round in which a message is received; 0 in asynchronous models. */
   round = (envelope: number): number => this.#rounds[envelope]!;
-  /** Whether it is no message, but a token that gives the receiver its turn. */
+  /**
+   * Whether an id is the pseudo-message that gives its receiver the turn in a synchronous round.
+   */
   isTurn = (envelope: number): boolean => this.#tags[envelope] === TURN;
-  /** Whether it is no message, but a signed value that traitors have read. */
+  /** Whether an id is a pseudo-message that records a signed value collected by traitors. */
   isKnown = (envelope: number): boolean => this.#tags[envelope] === KNOWN;
-  /** For a turn: whether any rule has fired in this round so far. */
+  /** Whether any rule has fired so far in the round of a turn token. */
   anyRuleFired = (turn: number): boolean => this.key(turn)[HEADER] === 1;
 
   compare = (a: number, b: number): number =>
     a === b ? 0 : compareBytes(this.key(a), this.key(b));
 
-  /** Whether two envelopes for one node say the same, whoever has sent them. */
+  /** Whether two messages to one node have the same tag and payload, regardless of sender. */
   saysLike = (a: number, b: number): boolean =>
     this.tag(a) === this.tag(b) &&
     compareBytes(this.key(a).subarray(HEADER), this.key(b).subarray(HEADER)) === 0;
 
-  /** The canonical bytes, as a view that is valid until the next `intern`. */
+  /** Returns a message's canonical bytes, as a view that is valid until the next `intern`. */
   key(envelope: number): Uint8Array {
     return this.#known.get(envelope);
   }
@@ -81,8 +83,8 @@ export class EnvelopeTable implements Envelopes {
   }
 
   /**
-   * The event that a rule receives: the fields of the message, `from`, and in rounds `round`.
-   * Frozen.
+   * Returns the frozen event that a rule receives: the message's fields, `from` and, in synchronous
+   * models, `round`.
    */
   event(envelope: number): object {
     const known = this.#events[envelope];
@@ -94,41 +96,44 @@ export class EnvelopeTable implements Envelopes {
     return event;
   }
 
-  /** The id of an envelope. @throws OutsideSchema for a payload outside its schema. */
+  /** Interns a message and returns its id. @throws OutsideSchema for an invalid payload. */
   intern = (sender: number, receiver: number, tag: number, payload: unknown, round = 0): number => {
     const bytes = this.#instance.nodes[receiver]!.receives[tag]!.payload.encode(payload);
     return this.#intern(sender, receiver, tag, round, bytes);
   };
 
-  /** An `InternEnvelope` for messages that are read in one round. */
+  /** Returns an interning function for messages that are received in the given round. */
   internIn = (round: number): InternEnvelope => {
     return (sender, receiver, tag, payload) => this.intern(sender, receiver, tag, payload, round);
   };
 
-  /** The id of the turn of a node in a round. */
+  /** Interns the token that gives a node its turn in a synchronous round. */
   internTurn(node: number, round: number, anyRuleFired: boolean): number {
     return this.#intern(node, node, TURN, round, Uint8Array.of(anyRuleFired ? 1 : 0));
   }
 
   /**
-   * The id of a signed value that traitors may use in what they say to a node.
-   * @param round from which on they may do so.
+   * Interns a signed value that traitors can use in messages to a node.
+   * @param round the first round in which they can use it.
    */
   internKnown(receiver: number, { schema, value }: SignedValue, round: number): number {
     const bytes = this.#instance.signatures.codec(schema).encode(value);
     return this.#intern(receiver, receiver, KNOWN, round, Uint8Array.of(schema, ...bytes));
   }
 
-  /** The id of a known value in a later round: 0 instead of a round that has come. */
+  /**
+   * Normalises the id of a collected signature for a later round: once usable, its round is reset
+   * to 0.
+   */
   knownBy(known: number, round: number): number {
     if (this.round(known) === 0 || this.round(known) > round) return known;
     return this.internKnown(this.receiver(known), this.known(known), 0);
   }
 
-  /** The schema of the signed value behind such an id. */
+  /** Returns the schema of a signed value interned by `internKnown`. */
   knownSchema = (envelope: number): number => this.key(envelope)[HEADER]!;
 
-  /** The signed value behind such an id. */
+  /** Decodes a signed value interned by `internKnown`. */
   known(envelope: number): SignedValue {
     const known = this.#signed.get(envelope);
     if (known !== undefined) return known;

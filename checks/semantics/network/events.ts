@@ -1,8 +1,14 @@
-/** Events as numbers: a message's envelope, or an input of the node, told apart by one bit. */
+/**
+ * Events encoded as integers: the low bit distinguishes a message from a node's input (timer,
+ * request or restart).
+ */
 export const messageEvent = (envelope: number): number => envelope << 1;
 export const inputEvent = (input: number): number => (input << 1) | 1;
-/** In rounds nodes have no inputs; the same bit tells the end of a round, by its number. */
+/**
+ * Encodes the end of a synchronous round. It reuses the input bit, since synchronous models have no
+ * inputs.
+ */
 export const roundEvent = (round: number): number => inputEvent(round);
 
-/** In place of a step: no rule is enabled. */
+/** Sentinel step id: no rule is enabled. */
 export const NONE = -1;

@@ -1,27 +1,31 @@
 /**
- * The network as one inbox for each receiver. An inbox is a list of envelope ids in canonical
- * order, so that equal inboxes are equal lists: by sender; of one sender first the unordered
- * messages by their bytes, then the queue in order of sending. In rounds, all envelopes of a round
- * leave together.
+ * The network, modelled as one inbox per receiver. An inbox is a list of message ids in canonical
+ * order, so that equal inboxes are equal lists: by sender, and per sender first the unordered
+ * messages by their bytes, then the FIFO queue in send order. In synchronous models, all messages
+ * of a round are removed together.
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
 import { isInOrder } from "../../model/network-kinds.ts";
 
-/** Access to the envelopes whose ids are in an inbox. */
+/** Accessors for the interned messages in an inbox. */
 export interface Envelopes {
-  /** By sender, then by canonical bytes. Zero only for the same envelope. */
+  /**
+   * Orders messages by sender, then by canonical bytes. Returns zero only for identical messages.
+   */
   readonly compare: (a: number, b: number) => number;
   readonly sender: (envelope: number) => number;
   readonly tag: (envelope: number) => number;
-  /** The kind of network that carries it. */
+  /** Returns the kind of network that carries a message. */
   readonly kind: (envelope: number) => NetworkKind;
-  /** Whether any of them may never arrive, so that a later one of its queue may. */
+  /**
+   * Whether any message may be lost, so that a later message in its queue can be delivered first.
+   */
   readonly isLossy: boolean;
 }
 
 export type Inbox = readonly number[] | Int32Array;
 
-/** The inbox after an envelope has been sent to it. */
+/** Returns the inbox after a message is sent to it. */
 export const enter = (inbox: Inbox, envelope: number, envelopes: Envelopes): Inbox => {
   const kind = envelopes.kind(envelope);
   if (kind === "latest") {
@@ -57,8 +61,9 @@ const isSameRegister = (a: number, b: number, { sender, tag, kind }: Envelopes):
   kind(a) === "latest" && sender(a) === sender(b) && tag(a) === tag(b);
 
 /**
- * Whether the envelope at an index may be delivered next. Of equal copies only the first may: the
- * others lead to the same state, or in a lossy queue to one with fewer messages in flight.
+ * Whether the message at an index can be delivered next. Only the first of several equal copies
+ * can: the others lead to the same state or, in a lossy queue, to one with fewer messages in
+ * flight.
  */
 export const isDeliverable = (inbox: Inbox, at: number, envelopes: Envelopes): boolean => {
   const here = inbox[at]!;
@@ -67,7 +72,10 @@ export const isDeliverable = (inbox: Inbox, at: number, envelopes: Envelopes): b
   return envelopes.isLossy ? !earlier.includes(here) : earlier.length === 0;
 };
 
-/** The envelopes before one in its queue; in a lossy network, its delivery loses them. */
+/**
+ * Returns the messages ahead of a message in its FIFO queue. In a lossy network, delivering the
+ * message drops them.
+ */
 export const earlierInQueue = (
   inbox: Inbox,
   at: number,
@@ -79,19 +87,19 @@ export const earlierInQueue = (
   return Array.from(inbox.slice(0, at)).filter(isAhead);
 };
 
-/** Indices of the envelopes that may be delivered next. */
+/** Returns the indices of the messages that can be delivered next. */
 export const deliverable = (inbox: Inbox, envelopes: Envelopes): readonly number[] =>
   Array.from(inbox.keys()).filter((at) => isDeliverable(inbox, at, envelopes));
 
-/** The inbox after a delivery. A `set` network keeps what it delivers. */
+/** Returns the inbox after a delivery. A `set` network keeps delivered messages for redelivery. */
 export const leave = (inbox: Inbox, at: number, envelopes: Envelopes): Inbox => {
   if (envelopes.kind(inbox[at]!) === "set") return inbox;
   const lost = envelopes.isLossy ? earlierInQueue(inbox, at, envelopes).length : 0;
   return spliced(inbox, at - lost, at + 1);
 };
 
-/** The inbox after a loss. */
+/** Returns the inbox after a message is lost. */
 export const without = (inbox: Inbox, at: number): Inbox => spliced(inbox, at, at + 1);
 
-/** The inbox after a duplication; the copy comes right behind the original. */
+/** Returns the inbox after a message is duplicated, with the copy directly behind the original. */
 export const twice = (inbox: Inbox, at: number): Inbox => spliced(inbox, at, at, inbox[at]!);

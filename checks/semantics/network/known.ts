@@ -1,23 +1,27 @@
 /**
- * Signatures that traitors have of others. In rounds every loyal node keeps a list of them beside
- * its inbox, since it decides what the node may be told. Without rounds, there is one list for all.
+ * The list of signatures that traitors have collected from loyal nodes. In synchronous models each
+ * loyal node stores such a list next to its inbox, since it determines what can be forged for the
+ * node. Asynchronous models have one global list.
  *
- * Most votes matter only as parts of one certificate that names nobody. As soon as traitors have
- * enough of them, the list has the certificate in their place, so that fewer states differ.
+ * Most votes matter only as parts of one anonymous certificate. Once traitors have a quorum of
+ * them, the certificate replaces the votes in the list, which merges states.
  */
 import type { Instance, Message } from "../../model/instance.ts";
 import { hasSignatures, partsOf, type Shape } from "../../model/schema/shape.ts";
 import type { EnvelopeTable } from "./envelopes.ts";
 import type { Inbox } from "./inbox.ts";
 
-/** A list with one more value. The earlier of two that differ in the round only stays. */
+/**
+ * Adds a signed value to a list. Of two values that differ only in their round, the earlier is
+ * kept.
+ */
 export const earliest = (known: Inbox, value: number, envelopes: EnvelopeTable): Inbox => {
   const before = [...known].find((other) => envelopes.saysLike(other, value));
   if (before !== undefined && envelopes.round(before) <= envelopes.round(value)) return known;
   return [...[...known].filter((other) => other !== before), value];
 };
 
-/** A certificate, as an envelope, and the number of votes that it needs. */
+/** A quorum certificate, as an interned id, and the number of votes that it needs. */
 interface Proof {
   readonly certificate: number;
   readonly needed: number;
@@ -26,9 +30,12 @@ interface Proof {
 export class Knowledge {
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
-  /** By the schema of the votes, or its own, the one certificate for which votes matter. */
+  /**
+   * Maps the schema of a vote, or of its certificate, to the only certificate that such votes can
+   * be used in.
+   */
   readonly #schemas = new Map<number, { readonly schema: number; readonly needed: number }>();
-  /** For each value, the certificate that it belongs to. */
+  /** Memo from a signed value to the certificate that it counts towards. */
   readonly #proofs = new Map<number, Proof | null>();
 
   constructor(instance: Instance, envelopes: EnvelopeTable) {
@@ -46,7 +53,7 @@ export class Knowledge {
     }
   }
 
-  /** The list with one more value, in ascending order. */
+  /** Adds a signed value to a sorted list, replacing a quorum of votes by their certificate. */
   readonly learn = (known: readonly number[], value: number): readonly number[] => {
     const proof = this.#proofOf(value);
     if (proof === null) return known.includes(value) ? known : ascending([...known, value]);
@@ -77,8 +84,8 @@ export class Knowledge {
   }
 
   /**
-   * The schemas of votes that a message shows as they are. Counted votes are passed on by
-   * `Forwarding`.
+   * Returns the schemas of the votes that a message carries individually, not as a certificate.
+   * Excludes votes counted in one step, which `Forwarding` relays.
    */
   readonly #shownIn = ({ shape, votes }: Message): readonly number[] => {
     const { signatures } = this.#instance;

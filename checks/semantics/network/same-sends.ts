@@ -1,8 +1,11 @@
-/** Compares what two steps send by its effect on the inboxes. */
+/** Compares the messages that two steps send, by their effect on the inboxes. */
 import type { EnvelopeTable } from "./envelopes.ts";
 import { enter, type Inbox } from "./inbox.ts";
 
-/** Whether two lists of sends differ at most in an order that no network keeps. */
+/**
+ * Whether two lists of sent messages are equal up to reorderings that the network does not
+ * preserve.
+ */
 export const areSameSends = (
   some: readonly number[],
   others: readonly number[],
@@ -19,6 +22,7 @@ const effectOf = (sends: readonly number[], envelopes: EnvelopeTable): string =>
     const to = envelopes.receiver(envelope);
     inboxes[to] = enter(inboxes[to] ?? [], envelope, envelopes);
   }
-  // A crash in mid-step lets any of them leave, also one that a later one would replace.
+  // Include all sent messages: after a mid-step crash any subset may be sent, even a message that a
+  // later one would overwrite.
   return `${inboxes.join(";")} ${sends.toSorted((a, b) => a - b).join()}`;
 };

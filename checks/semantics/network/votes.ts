@@ -1,22 +1,28 @@
-/** Votes for one thing, where a scenario counts them: they are heard in a fixed order. */
+/**
+ * Groups matching votes, for scenarios that count a quorum in one step. The votes of a group are
+ * counted in a fixed order.
+ */
 import { InvalidModel } from "../../base/errors.ts";
 import type { Instance, Message } from "../../model/instance.ts";
 import { castBy, type Vote } from "../../model/votes.ts";
 import type { EnvelopeTable } from "./envelopes.ts";
 import type { Inbox } from "./inbox.ts";
 
-/** A loyal node sends a vote that another has signed. Only single deliveries can follow that. */
+/**
+ * Thrown if a loyal node relays a vote signed by another node. This can be modelled only by
+ * delivering votes one at a time.
+ */
 export class RelayedVote extends InvalidModel {}
 
 export class Ballots {
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
-  /** For each vote, the one with which its receiver would say the same. */
+  /** Memo from a vote to its group id: the same vote as if cast by its receiver. */
   readonly #alike: number[] = [];
   readonly #direct: number[] = [];
-  /** By traitor and vote. */
+  /** Memo of forwarded votes, by traitor and vote. */
   readonly #forwarded: number[][] = [];
-  /** For each vote, those with which others say the same, by sender. */
+  /** Memo from a vote to the matching votes of other nodes, by sender. */
   readonly #casts = new Map<number, number[]>();
 
   constructor(instance: Instance, envelopes: EnvelopeTable) {
@@ -25,8 +31,8 @@ export class Ballots {
   }
 
   /**
-   * A number that votes of one receiver have in common if they are for the same; null for other
-   * messages.
+   * Returns a group id shared by all matching votes to one receiver; null if the message is not a
+   * vote.
    */
   of(envelope: number): number | null {
     const known = this.#alike[envelope];
@@ -35,7 +41,10 @@ export class Ballots {
     return (this.#alike[envelope] = this.#castBy(this.#envelopes.receiver(envelope), envelope));
   }
 
-  /** The envelope in which the signer of a vote sends it; that of an unsigned vote is its own. */
+  /**
+   * Returns the message in which a vote's signer sends it directly. An unsigned vote maps to
+   * itself.
+   */
   direct(vote: number): number {
     return (this.#direct[vote] ??= this.#castBy(this.#signerOf(vote), vote));
   }
@@ -47,7 +56,9 @@ export class Ballots {
     return this.#instance.indexOf.get(payload[has.signed]!.by)!;
   }
 
-  /** The envelope in which a traitor passes on a signed vote; null if it is not signed. */
+  /**
+   * Returns the message in which a traitor forwards a signed vote; null if the vote is unsigned.
+   */
   forwardedBy(traitor: number, vote: number): number | null {
     if (typeof this.#messageOf(vote).votes!.has === "string") return null;
     const { receiver, tag, intern } = this.#envelopes;
@@ -60,11 +71,11 @@ export class Ballots {
     ));
   }
 
-  /** Whether it is a vote that its sender has signed, if anybody has. */
+  /** Whether a message is a first-hand vote: unsigned, or signed by its sender. */
   isCast = (envelope: number): boolean =>
     this.#messageOf(envelope).votes !== null && this.direct(envelope) === envelope;
 
-  /** The votes of an inbox, those for one thing together, each in the order of `like`. */
+  /** Returns the votes in an inbox as groups of matching votes, each group in counting order. */
   sorted(inbox: Inbox, traitors: readonly number[]): readonly (readonly number[])[] {
     const [sent, forwarded] = this.#split(inbox, traitors);
     const ballots = new Set([...sent, ...forwarded].map((vote) => this.of(vote)!));
@@ -72,9 +83,8 @@ export class Ballots {
   }
 
   /**
-   * The votes for the same as this one, in the order in which they are counted: those that loyal
-   * nodes have sent, by sender; those of traitors, who vote for everything; and those that they
-   * forward.
+   * Returns the votes that match this vote, in counting order: those of loyal nodes, by sender;
+   * those of traitors, who vote for everything; then those that traitors forward.
    */
   like(vote: number, inbox: Inbox, traitors: readonly number[]): readonly number[] {
     return this.#inOrder(this.of(vote)!, ...this.#split(inbox, traitors), traitors);
@@ -93,13 +103,13 @@ export class Ballots {
     return votes;
   }
 
-  /** The votes that loyal nodes have sent, and those of loyal nodes that traitors forward. */
+  /** Splits an inbox's votes into those sent by loyal nodes and those forwarded by traitors. */
   #split(inbox: Inbox, traitors: readonly number[]): readonly [number[], number[]] {
     const [sent, forwarded]: [number[], number[]] = [[], []];
     for (const vote of inbox) {
       if (this.of(vote) === null) continue;
       const isOfTraitor = traitors.includes(this.#envelopes.sender(vote));
-      // What the shadow of a traitor has sent does not count.
+      // Ignore votes sent by a traitor's shadow (its honest copy).
       if (this.isCast(vote)) {
         if (!isOfTraitor) sent.push(vote);
       } else if (isOfTraitor) forwarded.push(vote);
@@ -111,7 +121,7 @@ export class Ballots {
     return [sent, forwarded];
   }
 
-  /** The votes that count before one of them. */
+  /** Returns the votes of a group that are counted before `last`. */
   before(votes: readonly number[], last: number): readonly Vote[] {
     return votes.slice(0, votes.indexOf(last)).map((vote) => ({
       by: this.#instance.nodes[this.#envelopes.sender(this.direct(vote))]!.id,
@@ -119,7 +129,7 @@ export class Ballots {
     }));
   }
 
-  /** The votes with which these nodes say the same as one vote. */
+  /** Returns the matching vote that each of the given nodes would cast. */
   castByAll(traitors: readonly number[], vote: number): readonly number[] {
     return traitors.map((from) => this.#castBy(from, vote));
   }

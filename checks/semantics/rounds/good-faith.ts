@@ -1,7 +1,7 @@
 /**
- * The number of strategies that an exploration covers, computed before it begins. A run in which
- * all nodes are loyal shows which messages are due, and a traitor may fill in each of its own
- * freely.
+ * Counts the adversary strategies that a search will cover, before it starts. A run without
+ * traitors shows which messages are expected, and a traitor can choose any content for each of its
+ * own.
  */
 import { loyalRun } from "./run.ts";
 import { combinations, initialOutcomes } from "../../model/initial.ts";
@@ -9,7 +9,9 @@ import type { Instance } from "../../model/instance.ts";
 import { domainOf } from "../../model/schema/domain.ts";
 import { coalitionsOf } from "../adversary/coalitions.ts";
 
-/** A message of a loyal run, and the number of values that a traitor could put there. */
+/**
+ * A message of a run without traitors, and the number of values that a traitor could send instead.
+ */
 interface MessageSlot {
   readonly from: number;
   readonly to: number;
@@ -17,8 +19,8 @@ interface MessageSlot {
 }
 
 /**
- * Returns the number of strategies over all coalitions and starts, or null if the loyal run never
- * ends.
+ * Returns the number of adversary strategies, summed over all sets of traitors and initial states;
+ * null if the run without traitors does not terminate.
  */
 export const strategiesOf = (instance: Instance): number | null => {
   const choices = initialOutcomes(instance);

@@ -1,4 +1,4 @@
-/** The signatures of loyal nodes that traitors have heard in a run of rounds. */
+/** The signatures of loyal nodes that traitors have collected in a synchronous run. */
 import { learntFrom, missingFor } from "../adversary/knowledge.ts";
 import { CannotHappen } from "../../base/errors.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -8,7 +8,7 @@ import type { EnvelopeTable } from "../network/envelopes.ts";
 export class HeardSignatures {
   readonly #sources: { readonly instance: Instance; readonly envelopes: EnvelopeTable };
   readonly #traitors: ReadonlySet<number>;
-  /** By key, with the round from which on traitors use them. */
+  /** The collected signatures by key, each with the first round in which traitors can use it. */
   readonly #heard = new Map<string, { readonly signed: SignedValue; readonly since: number }>();
 
   constructor(instance: Instance, envelopes: EnvelopeTable, traitors: ReadonlySet<number>) {
@@ -16,7 +16,10 @@ export class HeardSignatures {
     this.#traitors = traitors;
   }
 
-  /** Notes what traitors hear. They answer in the round after it, as everybody does. */
+  /**
+   * Records the signatures in messages to traitors. Like any node, a traitor can react only in the
+   * next round.
+   */
   note(sends: readonly number[]): void {
     const { instance, envelopes } = this.#sources;
     for (const sent of sends)
@@ -28,14 +31,14 @@ export class HeardSignatures {
       }
   }
 
-  /** All that traitors can pass on in what is read in a round. */
+  /** Returns the signatures that traitors can use in messages received in the given round. */
   by(round: number): readonly SignedValue[] {
     return [...this.#heard.values()].flatMap(({ signed, since }) =>
       since <= round ? [signed] : [],
     );
   }
 
-  /** @throws CannotHappen if traitors would need a signature that they have not heard. */
+  /** @throws CannotHappen if the message needs a signature that traitors have not collected yet. */
   expectFor(said: number): void {
     const round = this.#sources.envelopes.round(said);
     const has = (key: string): boolean => (this.#heard.get(key)?.since ?? Infinity) <= round;

@@ -1,7 +1,7 @@
 /**
- * Runs a strategy round by round through the rules, without tables or memos. Each traitor has a
- * shadow, a loyal node in its place that receives the same messages: a lie is a difference from
- * what the shadow would send. Traitors tell each other the truth.
+ * Reference interpreter for synchronous models: executes an adversary strategy round by round,
+ * without memo tables. Each traitor has a shadow, an honest copy that receives the same messages; a
+ * lie is any difference from what the shadow sends. Among themselves, traitors follow the protocol.
  */
 import type { Said, Strategy } from "../adversary/strategy.ts";
 import { groupedBy } from "../../base/grouped.ts";
@@ -21,15 +21,13 @@ export class RoundRun {
   readonly envelopes: EnvelopeTable;
   readonly strategy: Strategy;
   readonly turns: Turn[] = [];
-  /** The number of slots in which loyal nodes have read a lie. */
+  /** The number of lies that loyal nodes have received, at most one per message slot. */
   lies = 0;
   /** Whether the run is over: a round has passed in which no rule fired. */
   hasEnded = false;
-  /** The state of every node; for a traitor, the state of its shadow. */
+  /** The state of every node; for a traitor, the state of its shadow (honest copy). */
   readonly states: object[];
-  /**
-   * Messages of loyal nodes and shadows, by receiver: to be read in this round, and in the next.
-   */
+  /** The honest messages by receiver, for delivery in this round and in the next. */
   #inboxes: number[][];
   #nextInboxes: number[][];
   #round = 0;
@@ -62,16 +60,16 @@ export class RoundRun {
     }
   }
 
-  /** Messages that loyal nodes send as they start. Throws once a turn has been taken. */
+  /** The messages that loyal nodes send on startup. Throws once a turn has been taken. */
   get sentAtFirst(): readonly number[] {
-    if (this.turns.length > 0) throw new Error("what was sent at first has been read");
+    if (this.turns.length > 0) throw new Error("the initial messages have already been delivered");
     const sent = this.#inboxes.flatMap((inbox) => this.#inOrder(inbox));
     return sent.filter((envelope) => !this.#traitors.has(this.envelopes.sender(envelope)));
   }
 
-  /** Runs until loyal nodes have had so many turns in all, or the run has ended. */
+  /** Runs until loyal nodes have taken `turns` turns in total, or the run has ended. */
   run(turns: number): this {
-    // Turns of shadows do not count, so any that come next are taken too: they may end the round.
+    // Traitors' turns are not counted, so also take those that come next: they may end the round.
     while (!this.hasEnded && (this.turns.length < turns || this.#traitors.has(this.#nextNode)))
       this.#play();
     return this;
@@ -101,7 +99,7 @@ export class RoundRun {
     };
   }
 
-  /** Plays the turn of the next node, and begins a new round after the last one. */
+  /** Executes the next node's turn, and begins a new round after the last node. */
   #play(): void {
     const node = this.instance.nodes[this.#nextNode]!;
     if (this.#traitors.has(node.index)) this.#shadow(node);
@@ -116,8 +114,8 @@ export class RoundRun {
   }
 
   /**
-   * Whether a round without a rule may be the last: a traitor silent in one round may still speak
-   * in the next, as long as a loyal run would last.
+   * Whether a round in which no rule fired may end the run. A traitor that is silent in one round
+   * may still send in the next, up to the length of a run without traitors.
    */
   #mayEnd(): boolean {
     return this.#traitors.size === 0 || this.#round + 1 >= leastRounds(this.instance);
@@ -161,8 +159,8 @@ export class RoundRun {
   }
 
   /**
-   * Returns what a traitor says to a node, and marks lies: slots whose messages differ from those
-   * of its shadow. Adds them to `lies`.
+   * Returns a traitor's messages to a node, marking as lies those that differ from what an honest
+   * node would send. Adds the number of lies to `lies`.
    */
   #saidBy(from: number, node: Node, truths: readonly number[]) {
     const { envelopes } = this;
@@ -239,14 +237,14 @@ export class RoundRun {
   }
 }
 
-/** A run of loyal nodes that lasts longer than this counts as endless. */
+/** A run without traitors that lasts more rounds than this is treated as non-terminating. */
 export const MAX_ROUNDS = 64;
 
 const MIN_ROUNDS = new WeakMap<Instance, number>();
 
 /**
- * The number of rounds in the longest run of loyal nodes. Every run with traitors lasts at least as
- * long, since a traitor may hold back in one round what it says in a later one.
+ * Returns the number of rounds in the longest run without traitors. Every run with traitors lasts
+ * at least as long, since a traitor may delay a message to a later round.
  */
 export const leastRounds = (instance: Instance): number => {
   const known = MIN_ROUNDS.get(instance);
@@ -262,8 +260,8 @@ export const leastRounds = (instance: Instance): number => {
 };
 
 /**
- * Runs an instance with loyal nodes only, to its end or for `MAX_ROUNDS`. There are no answers to
- * traitors in it: whoever does not receive a message should not be sent it.
+ * Runs an instance without traitors, until it ends or for `MAX_ROUNDS`. The run therefore contains
+ * no messages that are sent only in response to a traitor.
  */
 export const loyalRun = (instance: Instance, outcomes: Strategy["outcomes"]): RoundRun =>
   new RoundRun({ ...instance, traitors: 0 }, { traitors: [], outcomes, said: [] }).run(
@@ -273,6 +271,8 @@ export const loyalRun = (instance: Instance, outcomes: Strategy["outcomes"]): Ro
 const sameState = ({ state }: Node, a: object, b: object): boolean =>
   state.encode(a).join() === state.encode(b).join();
 
-/** Counts the messages that loyal nodes have read, and the silences that they noticed. */
+/**
+ * Counts the messages that loyal nodes received, plus the expected messages that traitors omitted.
+ */
 export const readsIn = (turns: readonly Turn[]): number =>
   turns.reduce((sum, { heard }) => sum + heard.length, 0);

@@ -1,15 +1,15 @@
-/** Turns of loyal nodes, as a plain run tells them. */
+/** The turns of loyal nodes, as recorded by the reference interpreter for synchronous rounds. */
 import type { AnyRule } from "../../model/apply.ts";
 
-/** A message that a node has read, or the silence of a traitor where a message was due. */
+/** A message that a node received, or an expected message that a traitor omitted. */
 export interface Heard {
   readonly from: number;
   readonly envelope: number | null;
-  /** The rule that handled it, if one was enabled. */
+  /** The rule that handled the message, if one was enabled. */
   readonly rule: NamedRule | null;
   readonly lie: boolean;
   /**
-   * The message that a loyal node would have sent instead of this lie; null if it would have sent
+   * The message that an honest node would have sent instead of this lie; null if it would have sent
    * none.
    */
   readonly truth: number | null;
@@ -20,12 +20,15 @@ export interface NamedRule {
   readonly rule: AnyRule;
 }
 
-/** The turn of a loyal node. */
+/**
+ * One loyal node's part of a synchronous round: the messages it receives and sends, and its state
+ * change.
+ */
 export interface Turn {
   readonly round: number;
   readonly node: number;
   readonly heard: readonly Heard[];
-  /** Its `Round`, if that rule fired. */
+  /** The node's end-of-round rule (`Round`), if it fired. */
   readonly ended: NamedRule | null;
   readonly before: object;
   readonly after: object;

@@ -1,11 +1,13 @@
-/** Finds what a trace assumes of nodes that have several initial states. */
+/** Reports which initial state a trace chose, for nodes that have several. */
 import { isRecord } from "../../base/records.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Counterexample, Json } from "../../results/trace.ts";
 import { sameJson, toJson } from "../../model/schema/to-json.ts";
 
-/** For each loyal node, the fields of its initial state that could have been otherwise. */
+/**
+ * Returns, per loyal node, the fields of its initial state that were chosen nondeterministically.
+ */
 export const chosenIn = (
   instance: Instance,
   initial: Counterexample["initial"],
@@ -20,7 +22,10 @@ export const chosenIn = (
   return chosen.length === 0 ? {} : { chosen: Object.fromEntries(chosen) };
 };
 
-/** The fields of a state that differ in one of the others; all if it only lacks some of theirs. */
+/**
+ * Returns the fields in which a state differs from any of the other states, or the whole state if
+ * it differs only by missing fields.
+ */
 const differing = (state: Json, others: readonly Json[]): Json => {
   if (!isRecord(state)) return state;
   const fields = Object.entries(state).filter(([name, value]) =>

@@ -1,4 +1,4 @@
-/** Builds the reported trace of a path by running the path through the plain interpreter. */
+/** Builds the reported trace of a path by replaying the path in the reference interpreter. */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -15,18 +15,18 @@ import { earlierInQueue } from "../network/inbox.ts";
 import type { Replayer } from "./replayer.ts";
 import { vanishedIn } from "./vanished.ts";
 
-/** An initial state and the actions from it, on plain values. */
+/** An initial state and a sequence of actions, as plain values instead of packed states. */
 export interface PlainPath {
-  /** The initial outcome of each node; arbitrary for a traitor without a state. */
+  /** Each node's initial state and messages; arbitrary for a traitor without a state. */
   readonly outcomes: readonly Outcome<object>[];
-  /** Node indices, ascending. */
+  /** The node indices of the traitors, ascending. */
   readonly traitors: readonly number[];
   readonly actions: readonly Action[];
 }
 
 /**
- * The result of each action of a path, after one for the initial world.
- * @throws InvalidModel if an action is not enabled: then a rule is not deterministic.
+ * Replays a path. Returns the initial global state, followed by the result of each action.
+ * @throws InvalidModel if an action is not enabled, which means that a rule is nondeterministic.
  */
 export const follow = (
   interpreter: Interpreter,
@@ -49,13 +49,16 @@ const repeatAction = (interpreter: Interpreter, world: World, action: Action): A
   }
 };
 
-/** Runs actions again. Its traces say `minimal`, since a search finds shortest paths. */
+/**
+ * Returns a replayer for action sequences. Its traces are marked `minimal`, since BFS finds
+ * shortest paths.
+ */
 export const actionReplayer = (interpreter: Interpreter): Replayer<PlainPath> => ({
   traceOf: (path) => traceOf(interpreter, path),
   snapshots: (path) => follow(interpreter, path).map(({ world }) => interpreter.snapshot(world)),
 });
 
-/** The trace of a path, whatever it leads to. */
+/** Returns the trace of a path, whether or not it violates a property. */
 export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexample => {
   const taken = follow(interpreter, path);
   const fired = path.actions.map((action) => firedBy(interpreter, action));
@@ -104,7 +107,10 @@ const downIn = ({ nodes }: Instance, { up }: World): Pick<Counterexample, "down"
 const apartIn = ({ nodes, apart }: Instance): Pick<Counterexample, "apart"> =>
   apart.side.length === 0 ? {} : { apart: apart.side.map((index) => nodes[index]!.id) };
 
-/** Symmetry is left out, since it changes no action. */
+/**
+ * Returns the disabled reductions to record in a trace. Symmetry is omitted, since it changes no
+ * action.
+ */
 export const withoutIn = (instance: Instance): Pick<Counterexample, "without"> => {
   const without = instance.without.filter((name) => name !== "symmetric");
   return without.length === 0 ? {} : { without };
@@ -113,7 +119,10 @@ export const withoutIn = (instance: Instance): Pick<Counterexample, "without"> =
 export const sentIn = (interpreter: Interpreter, world: World): Counterexample["sent"] =>
   inFlight(world, interpreter.envelopes).map((envelope) => messageOf(interpreter, envelope));
 
-/** Messages in flight at the end. In a set they are never removed: there, only undelivered ones. */
+/**
+ * Returns the messages in flight at the end of a path. A `set` network never removes messages, so
+ * only its undelivered messages are listed.
+ */
 const pendingIn = (
   interpreter: Interpreter,
   { actions }: PlainPath,
@@ -129,7 +138,10 @@ const pendingIn = (
 const deliveredBy = (actions: readonly Action[]): ReadonlySet<number> =>
   new Set(actions.flatMap((one) => (one.kind === "deliver" ? [one.subject] : [])));
 
-/** @param taken the results of `follow`. @param at the index of an action of the path. */
+/**
+ * Returns the messages that vanish from the network as a side effect of the action at index `at`.
+ * @param taken the results of `follow`.
+ */
 const vanishedBy = (
   interpreter: Interpreter,
   { actions }: PlainPath,
@@ -146,7 +158,7 @@ const vanishedBy = (
 
 type Interned = Pick<Interpreter, "instance" | "envelopes">;
 
-/** Converts an interned envelope to the form that reports have. */
+/** Converts an interned message to the format used in reports. */
 export const messageOf = ({ instance, envelopes }: Interned, envelope: number): Message => {
   const { id, receives } = instance.nodes[envelopes.receiver(envelope)]!;
   const { tag } = receives[envelopes.tag(envelope)]!;
@@ -154,7 +166,7 @@ export const messageOf = ({ instance, envelopes }: Interned, envelope: number): 
   return { from, to: id, tag, payload: toJson(envelopes.payload(envelope)) };
 };
 
-/** The event that an action is about, with its rule; null for actions without an event. */
+/** Returns the message or input that an action refers to, with its rule; null if there is none. */
 export const eventOf = ({ instance, envelopes }: Interned, action: Action): Event | null => {
   const { kind, node, subject } = action;
   switch (kind) {
@@ -196,7 +208,7 @@ interface Event {
 }
 
 const MESSAGES: ReadonlySet<string> = new Set(["deliver", "discard", "drop", "duplicate"]);
-/** Actions whose event has a rule that was not called, or that returned null. */
+/** The actions on a message that fire no rule: the rule is either not called or disabled. */
 const FIRES_NO_RULE: ReadonlySet<string> = new Set(["discard", "drop", "duplicate"]);
 
 const stepOf = (
@@ -227,7 +239,7 @@ const stepOf = (
   };
 };
 
-/** The messages that a delivery overtakes in a lossy queue. @param before the world before it. */
+/** Returns the messages that are lost because a delivery overtakes them in a lossy FIFO queue. */
 const lostBy = (
   { instance, envelopes }: Interpreter,
   { kind, node, subject }: Action,
@@ -236,7 +248,7 @@ const lostBy = (
   if (kind !== "deliver" || !envelopes.isLossy) return {};
   const inbox = inboxes[node]!;
   const place = inbox.indexOf(subject);
-  // What a traitor says overtakes nothing.
+  // A traitor's message is in no queue, so it overtakes nothing.
   if (place < 0) return {};
   const lost = earlierInQueue(inbox, place, envelopes).map((envelope) => {
     const { tag, payload } = messageOf({ instance, envelopes }, envelope);
@@ -245,7 +257,7 @@ const lostBy = (
   return lost.length === 0 ? {} : { lost };
 };
 
-/** The votes that a node counts before the one that is delivered. */
+/** Returns the voters that a node counts in the same step, before the delivered vote. */
 const countedBefore = (
   { instance, envelopes }: Interpreter,
   { kind, node, subject }: Action,

@@ -1,4 +1,7 @@
-/** Judges runs without end on plain values: whether they break a promise, and are fair. */
+/**
+ * Checks liveness counterexamples in the reference interpreter: whether a lasso is fair and
+ * violates the property.
+ */
 import { InvalidModel } from "../../base/errors.ts";
 import { isUpToTraitors, type Action } from "../actions.ts";
 import { type Classes, Fairness, Starvation } from "../fairness.ts";
@@ -10,13 +13,13 @@ import { actionReplayer, follow, traceOf, type PlainPath } from "./counterexampl
 import type { Interpreter } from "../interpreter/interpreter.ts";
 import { Impossible, isSameWorld, keyOf, type World } from "../interpreter/world.ts";
 
-/** The most worlds after a trap that a replay looks at. */
+/** The maximum number of states that a replay explores to confirm that a goal is unreachable. */
 export const MAX_FOLLOWING = 20_000;
 
 /**
- * Returns the ending of a run that breaks a promise; null if it does not.
- * Undefined if too much can follow the run to say whether it ends in a trap.
- * @param loop the number of steps before those that repeat for ever; by default, any is tried.
+ * Returns how a path violates a liveness property (a lasso or an unreachable goal), or null if it
+ * does not. Returns undefined if there are too many states to decide whether the goal is reachable.
+ * @param loop the length of the lasso's prefix; by default, all lengths are tried.
  */
 export const endingOf = (
   interpreter: Interpreter,
@@ -30,7 +33,7 @@ export const endingOf = (
     if (isPossible === null) return undefined;
     return isPossible ? null : { trap: { goesOn: [], wayOut: null } };
   }
-  // Of several loops, the shortest.
+  // Try the shortest cycle first.
   const begins = loop === undefined ? [...worlds.keys()].toReversed() : [loop];
   const { actions } = path;
   const found = begins.find((at) =>
@@ -42,8 +45,8 @@ export const endingOf = (
 type Ending = Pick<Counterexample, "loop" | "trap">;
 
 /**
- * The trace of a broken promise, with an explanation.
- * @param isShortest whether it is known that only the last step leads into a trap.
+ * Returns the counterexample for a violated liveness property, with an explanation.
+ * @param isShortest whether the goal is known to become unreachable only at the last step.
  */
 export const endlessTrace = (
   interpreter: Interpreter,
@@ -61,23 +64,23 @@ export const endlessTrace = (
   return { ...trace, why, ...ending };
 };
 
-/** The number of steps after which a run that ends in a trap is in it for good. */
+/** Returns the number of steps after which the goal stays unreachable for the rest of the path. */
 const trapEntry = (interpreter: Interpreter, claim: Claim, path: PlainPath): number =>
   follow(interpreter, path)
     .slice(0, -1)
     .findLastIndex(({ world }) => canReach(interpreter, claim, world, MAX_FOLLOWING) !== false) + 1;
 
-/** A run: its worlds after 0, 1, 2, ... steps, and the actions between them. */
+/** A lasso-shaped run: its states after 0, 1, 2, ... steps, and the actions between them. */
 interface Run {
   readonly worlds: readonly World[];
   readonly actions: readonly Action[];
-  /** The number of steps before those that repeat for ever. */
+  /** The number of steps in the lasso's prefix; the remaining steps repeat forever. */
   readonly loop: number;
 }
 
 /**
- * Whether a run breaks a promise: from some state on, in which it is due, it is never kept; and the
- * run returns to where its loop begins, and puts off nothing for ever.
+ * Whether a lasso violates a liveness property: the property is triggered, the goal never holds
+ * afterwards, the cycle closes, and the cycle is fair.
  */
 export const breaksPromise = (interpreter: Interpreter, claim: Claim, run: Run): boolean => {
   const { worlds, loop } = run;
@@ -88,7 +91,8 @@ export const breaksPromise = (interpreter: Interpreter, claim: Claim, run: Run):
 };
 
 /**
- * The last of some worlds with the goal, or -1; and whether the property was triggered after it.
+ * Returns the index of the last state that satisfies the goal (or -1), and whether the property was
+ * triggered after that state.
  */
 export const obligationAfter = (
   interpreter: Interpreter,
@@ -101,7 +105,10 @@ export const obligationAfter = (
   return { kept, isOwed };
 };
 
-/** Whether the loop of a run is fair. A run that only a limit of the scenario stops is not. */
+/**
+ * Whether a lasso's cycle is weakly fair. A run that stutters only because a scenario bound is
+ * exhausted is not.
+ */
 const isFair = (interpreter: Interpreter, { worlds, actions, loop }: Run): boolean => {
   const { instance, envelopes } = interpreter;
   const fairness = new Fairness(instance, envelopes);
@@ -120,8 +127,9 @@ const isFair = (interpreter: Interpreter, { worlds, actions, loop }: Run): boole
 };
 
 /**
- * The timers and joint steps that would change a world if their limits were not used up.
- * @param mayLose whether the run may lose what they send.
+ * Returns the timers and joint steps that would change the state if their budgets were not
+ * exhausted.
+ * @param mayLose whether the messages they send may be lost.
  */
 const limitedIn = (interpreter: Interpreter, world: World, mayLose: boolean): readonly Action[] => {
   const { instance, envelopes } = interpreter;
@@ -145,8 +153,8 @@ const limitedIn = (interpreter: Interpreter, world: World, mayLose: boolean): re
 };
 
 /**
- * Whether fault-free steps lead from a world to the goal, or to where a limit hides what follows;
- * null if more than `most` worlds follow.
+ * Whether the goal is reachable from a state without faults, by BFS. Also true if an exhausted
+ * budget truncates the search; null after more than `most` states.
  */
 export const canReach = (
   interpreter: Interpreter,

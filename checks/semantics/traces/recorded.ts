@@ -1,29 +1,35 @@
-/** The format of stored traces: what a replay needs, without anything that the model determines. */
+/**
+ * The format of stored traces: the data that a replay needs, without anything derivable from the
+ * model.
+ */
 import type { CheckReport } from "../../results/report.ts";
 import type { ActionKind, Counterexample, Json, Read, Sent, Step } from "../../results/trace.ts";
 
-/** A recorded trace. A report of `check` with a counterexample is one, too. */
+/** A recorded trace. A `check` report with a counterexample also has this type. */
 export interface Trace {
   readonly scenario: string;
-  /** The bug that the model had; none by default. */
+  /** The name of the bug injected into the model; none by default. */
   readonly bug?: string | null;
   readonly parameters: Readonly<Record<string, Json>>;
   /** The property that the last step violates. */
   readonly property: string | null;
-  /** The properties that were judged; by default, all of the model. */
+  /** The properties that were checked; by default, all properties of the model. */
   readonly properties?: readonly { readonly name: string }[];
   readonly counterexample: Recorded;
 }
 
 export interface Recorded {
   readonly traitors?: readonly string[];
-  /** Reductions of the scenario that the steps are run without; none by default. */
+  /** The scenario's reductions to disable during replay; none by default. */
   readonly without?: NonNullable<Counterexample["without"]>;
   readonly initial: Counterexample["initial"];
   /** Messages in flight before the first step; none by default. */
   readonly sent?: readonly (RecordedMessage & { readonly from: string; readonly to: string })[];
   readonly steps: readonly RecordedStep[];
-  /** The number of steps before those that repeat for ever; by default, none do. */
+  /**
+   * For a lasso, the number of steps before the cycle that repeats forever. Absent for a finite
+   * trace.
+   */
   readonly loop?: number;
 }
 
@@ -32,11 +38,11 @@ export interface RecordedStep {
   readonly node?: string | null;
   readonly from?: string | null;
   readonly message?: RecordedMessage | null;
-  /** For a message of a traitor: false if a loyal node in its place would have sent it, too. */
+  /** For a traitor's message: false if an honest node would have sent the same message. */
   readonly lie?: boolean;
-  /** The state after a restart, since a node may restart in several ways. */
+  /** The node's state after a restart, recorded because restarts can be nondeterministic. */
   readonly state?: Json;
-  /** Messages that were sent: for restarts, and for steps during which the node crashes. */
+  /** The messages sent; recorded only for restarts and mid-step crashes. */
   readonly sends?: readonly Sent[];
   readonly unsent?: readonly Sent[] | null;
   readonly side?: readonly string[];
@@ -47,7 +53,7 @@ export interface RecordedStep {
 
 export interface RecordedMessage {
   readonly tag: string;
-  /** The fields; none by default. */
+  /** The message's fields; none by default. */
   readonly payload?: Json;
 }
 
@@ -63,7 +69,7 @@ export interface Violation extends Pick<
   | "assumptions"
   | "fallbacks"
 > {
-  /** All properties that were judged. */
+  /** All properties that were checked. */
   readonly properties: readonly { readonly name: string }[];
   readonly others?: CheckReport["others"];
 }
@@ -71,7 +77,10 @@ export interface Violation extends Pick<
 /** Extracts the recorded trace from a report; null if it has no counterexample. */
 export const recordedOf = (
   report: Violation,
-  /** All properties of the model: the trace names the judged ones only if some are missing. */
+  /**
+   * All properties of the model. The trace lists the checked properties only if they are a proper
+   * subset.
+   */
   declared: readonly string[],
 ): Trace | null => {
   const { scenario, bug, parameters, property, properties, counterexample } = report;

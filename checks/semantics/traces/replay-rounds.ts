@@ -1,6 +1,6 @@
 /**
- * Replays a recorded trace in rounds. The traitors, the initial states and the messages of traitors
- * are taken from the trace; everything else has to come out as recorded.
+ * Replays a recorded trace of a synchronous model. The traitors, their messages and the initial
+ * states are taken from the trace; all other messages are recomputed and must match the recording.
  */
 import type { Said, Strategy, StrategyPrefix } from "../adversary/strategy.ts";
 import { CannotHappen, MalformedStep } from "../../base/errors.ts";
@@ -35,7 +35,7 @@ export const followRounds = (
   );
   const choices = matchingOutcomes(instance, initial);
   let refusal: unknown = null;
-  // Several outcomes may have the recorded state, and differ in what they send.
+  // Several initial outcomes may have the recorded state, but send different messages.
   const starts = [...combinations(choices.map(({ length }) => length))].map((chosen) =>
     choices.map((some, node) => some[chosen[node]!]!),
   );
@@ -66,7 +66,7 @@ const saidIn = (
 ): readonly Said[] => {
   const { round = null, reads = [] } = step;
   if (step.action !== "turn" || round === null)
-    throw new MalformedStep(`a ${step.action}, and the model runs in rounds`);
+    throw new MalformedStep(`a ${step.action}, but the model runs in rounds`);
   const reader = nodeNamed(instance, step.node);
   return reads.flatMap(({ from, message }) => {
     const sender = nodeNamed(instance, from).index;
@@ -92,7 +92,7 @@ const follow = (
   return run;
 };
 
-/** @throws CannotHappen if a recorded step differs from the turn that the model takes now. */
+/** @throws CannotHappen if a recorded step differs from the turn that the current model takes. */
 const compare = (run: RoundRun, step: RecordedStep, turn: Turn | undefined): void => {
   const refuse = (why: string): never => {
     throw new CannotHappen(`it cannot happen: ${why}`);

@@ -1,4 +1,4 @@
-/** Replays a recorded trace, step by step, against the current text of its model. */
+/** Replays a recorded trace, step by step, against the current version of its model. */
 import type { Model, Outcome } from "../../../models/language/protocol.ts";
 import { grouped } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
@@ -35,8 +35,8 @@ interface ReplayOutcome {
 
 /**
  * Replays a trace until its property is violated, or to its end.
- * @throws CannotHappen that names the step which is not enabled, UsageError for a trace with names
- * or values that the model does not have.
+ * @throws CannotHappen naming the step that is not enabled; UsageError if the trace has names or
+ * values unknown to the model.
  */
 export const replayTrace = (model: Model, trace: Trace): ReplayOutcome => {
   const { scenario, bug = null, property, properties, counterexample } = trace;
@@ -71,7 +71,10 @@ export const replayTrace = (model: Model, trace: Trace): ReplayOutcome => {
   return ended(actionReplayer(interpreter), followActions(interpreter, claim, counterexample));
 };
 
-/** Follows a run without end, or into a trap: only at its end is there anything to judge. */
+/**
+ * Replays a liveness counterexample (a lasso, or a path to an unreachable goal). It can be checked
+ * only after the last step.
+ */
 const replayPromise = (
   interpreter: Interpreter,
   asked: { readonly claim: Claim; readonly claims: readonly Claim[] },
@@ -97,7 +100,7 @@ const followActions = (
   claim: Claim,
   recorded: Recorded,
 ): Followed<PlainPath> => {
-  // A changed model may violate the claim earlier, and not allow the remaining steps.
+  // A changed model may violate the property earlier, and not allow the remaining steps.
   const isSettled = ({ world, previous }: Pick<TraceEnd, "world" | "previous">): boolean =>
     settles(
       interpreter.snapshot(world),
@@ -108,19 +111,19 @@ const followActions = (
   return { run: end, length: end.actions.length, isViolated: isSettled(end) };
 };
 
-/** The last world of a replayed trace, and the path to it. */
+/** The final global state of a replayed trace, and the path to it. */
 export interface TraceEnd extends PlainPath {
   readonly world: World;
-  /** The world before the last step, if there is a step. */
+  /** The global state before the last step; null for an empty trace. */
   readonly previous: World | null;
 }
 
 /**
- * Runs the recorded steps. Several initial worlds may have the recorded states, and differ in the
- * messages sent. Those with the recorded messages are tried first; the first one in which all steps
- * are enabled is used.
- * @param isOver called before each step; true skips the remaining steps.
- * @throws UsageError that names the step which is not enabled.
+ * Executes the recorded steps. Several initial global states may match the recorded node states but
+ * differ in their messages. Those with the recorded messages are tried first, and the first in
+ * which all steps are enabled is used.
+ * @param isOver called before each step; returning true skips the remaining steps.
+ * @throws UsageError naming the step that is not enabled.
  */
 export const endOf = (
   interpreter: Interpreter,
@@ -150,7 +153,7 @@ export const endOf = (
       if (!(error instanceof Error)) throw error;
       refusal ??= error;
     }
-  throw refusal ?? new UsageError("initial: the nodes do not start so together");
+  throw refusal ?? new UsageError("initial: this combination of initial states is not allowed");
 };
 
 function* startsOf(

@@ -1,4 +1,4 @@
-/** Builds the reported trace of a strategy by running it through the rules. */
+/** Builds the reported trace of a synchronous run by replaying the adversary's strategy. */
 import type { Strategy, StrategyPrefix } from "../adversary/strategy.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Claim } from "../../model/properties/claims.ts";
@@ -12,13 +12,17 @@ import type { Replayer } from "./replayer.ts";
 import { readsIn, RoundRun } from "../rounds/run.ts";
 import type { Heard, Turn } from "../rounds/turn.ts";
 
-/** Replays strategies. Its traces are not `minimal`: fewer lies may be enough. */
+/**
+ * Returns a replayer for adversary strategies. Its traces are not marked `minimal`, since fewer
+ * lies may suffice.
+ */
 export const strategyReplayer = (instance: Instance): Replayer<StrategyPrefix> => ({
   traceOf: ({ strategy, turns }) => roundTraceOf(new RoundRun(instance, strategy), turns),
   snapshots: ({ strategy, turns }) => {
     const { length } = new RoundRun(instance, strategy).run(turns).turns;
     const run = new RoundRun(instance, strategy);
-    // The run may end after its last turn, which is no turn of its own, but seen by properties.
+    // The final snapshot must include the end of the run, which is not a turn but is visible to
+    // properties.
     return Array.from(
       { length: length + 1 },
       (_, at) => run.run(at === length ? turns : at).snapshot,
@@ -26,7 +30,7 @@ export const strategyReplayer = (instance: Instance): Replayer<StrategyPrefix> =
   },
 });
 
-/** The trace of the first `turns` turns of a run, whatever they lead to. */
+/** Returns the trace of the first `turns` turns of a run, whether or not it violates a property. */
 export const roundTraceOf = (run: RoundRun, turns: number): Counterexample => {
   const { instance, strategy } = run;
   const initial = Object.fromEntries(
@@ -52,14 +56,17 @@ export const roundTraceOf = (run: RoundRun, turns: number): Counterexample => {
 };
 
 /**
- * The number of loyal turns after which a strategy first violates a claim.
- * @throws Error if it never does: that is an engine bug.
+ * Returns the number of loyal nodes' turns after which an adversary strategy first violates a
+ * property.
+ * @throws Error if it never does, which is an engine bug.
  */
 export const turnsUntil = (instance: Instance, strategy: Strategy, claim: Claim): number => {
   const run = new RoundRun(instance, strategy);
   while (!settles(run.snapshot, claim)) {
     if (run.hasEnded)
-      throw new Error(`the strategy found for "${claim.name}" does not bear it out`);
+      throw new Error(
+        `the strategy found for "${claim.name}" does not reproduce the result on replay`,
+      );
     run.run(run.turns.length + 1);
   }
   return run.turns.length;
@@ -93,7 +100,10 @@ const stepsOf = (run: RoundRun): readonly Step[] => {
 
 type Places = ReadonlyMap<object, string | null>;
 
-/** Locates each rule only once: a long counterexample has thousands of reads. */
+/**
+ * Finds the source location of each fired rule, once per rule: a long counterexample has thousands
+ * of deliveries.
+ */
 const sourcesOf = (turns: readonly Turn[]): Places => {
   const fired = turns.flatMap(({ heard, ended }) => [...heard.map(({ rule }) => rule), ended]);
   const rules = [...new Set(fired.flatMap((named) => (named === null ? [] : [named.rule])))];

@@ -12,15 +12,15 @@ import { nodeNamed, readMessage } from "./trace-parts.ts";
 import { Impossible, type World } from "../interpreter/world.ts";
 
 /**
- * The action of a recorded step, which may still not be enabled.
- * @throws UsageError for names or values that the model does not have.
+ * Converts a recorded step to an action, without checking that the action is enabled.
+ * @throws UsageError for names or values unknown to the model.
  */
 export const actionOf = (interpreter: Interpreter, world: World, step: RecordedStep): Action => {
   const { instance } = interpreter;
   const kind = step.action;
   switch (kind) {
     case "turn":
-      throw new MalformedStep("a turn, and the model does not run in rounds");
+      throw new MalformedStep("a turn, but the model does not run in rounds");
     case "heal":
       return { kind, node: -1, subject: 0 };
     case "partition":
@@ -94,7 +94,7 @@ const envelopeOf = (
   return envelopes.intern(sender.index, node.index, tag, payload);
 };
 
-/** Finds the subset of a step's messages that was recorded as sent, as a bit mask. */
+/** Returns the bit mask of the messages that were recorded as sent before a mid-step crash. */
 const leavingOf = (
   interpreter: Interpreter,
   world: World,
@@ -109,14 +109,14 @@ const leavingOf = (
     const rest = all.filter((text, at) => !leaves(text, at));
     if (all.filter(leaves).join() === left && rest.join() === kept) return leaving;
   }
-  throw new UsageError("what it sends, and what it does not, is not what its rule sends");
+  throw new UsageError("its sent and unsent messages do not match those of its rule");
 };
 
 const textOf = ({ to, tag, payload }: Sent): string => JSON.stringify([to, tag, payload]);
 
 /**
- * Finds the way to restart that has the recorded state and messages. If none has, the model has
- * changed, and the first way is taken.
+ * Finds the restart that yields the recorded state and messages. If none does, the model has
+ * changed, and the first restart is used.
  */
 const restartOf = (interpreter: Interpreter, world: World, step: RecordedStep): Action => {
   const node = nodeNamed(interpreter.instance, step.node);
@@ -125,11 +125,11 @@ const restartOf = (interpreter: Interpreter, world: World, step: RecordedStep): 
   const recorded = [JSON.stringify(step.state ?? null), ...(step.sends ?? []).map(textOf)].join();
   const found = actions.find((action) => restarted(interpreter, world, action) === recorded);
   const chosen = found ?? actions[0];
-  if (chosen === undefined) throw new UsageError(`${node.id} does not start again`);
+  if (chosen === undefined) throw new UsageError(`${node.id} cannot restart`);
   return chosen;
 };
 
-/** The state and the messages of a restart, as text; null if it is not enabled. */
+/** Returns the state and messages after a restart, as text; null if the restart is not enabled. */
 const restarted = (interpreter: Interpreter, world: World, action: Action): string | null => {
   try {
     const { world: after, sends } = interpreter.take(world, action);
@@ -146,7 +146,10 @@ const sentText = (interpreter: Interpreter, envelope: number): string => {
   return textOf({ to, tag, payload });
 };
 
-/** The most messages of a step whose subsets are tried. Steps that send more never crash midway. */
+/**
+ * The maximum number of messages per step whose subsets are tried. Steps that send more never crash
+ * mid-step.
+ */
 const MAX_SENDS = 16;
 
 const partitionOf = (

@@ -1,4 +1,4 @@
-/** Reads parts of a recorded trace by the schemas of the current model. */
+/** Decodes the parts of a recorded trace with the schemas of the current model. */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import {
   CannotHappen,
@@ -17,7 +17,7 @@ import { toJson } from "../../model/schema/to-json.ts";
 import type { Recorded, RecordedMessage } from "./recorded.ts";
 import { Impossible } from "../interpreter/world.ts";
 
-/** A recorded trace that was replayed until its claim was violated, or to its end. */
+/** A recorded trace that was replayed until its property was violated, or to its end. */
 export interface Followed<T> {
   readonly run: T;
   readonly length: number;
@@ -25,9 +25,9 @@ export interface Followed<T> {
 }
 
 /**
- * The initial outcomes of each node that have the recorded state. A changed model may have other
- * fields: then those outcomes that agree with the record in all common fields.
- * @throws CannotHappen if a node has none.
+ * Returns each node's initial outcomes that match the recorded state. If the model's fields have
+ * changed, only the common fields are compared.
+ * @throws CannotHappen if a node has no match.
  */
 export const matchingOutcomes = (
   instance: Instance,
@@ -42,11 +42,14 @@ export const matchingOutcomes = (
     const recorded = initial[node.id] ?? null;
     const similar = outcomes.filter(({ state }) => haveEqualCommonFields(toJson(state), recorded));
     if (similar.length > 0) return similar;
-    const why = wanted instanceof OutsideSchema ? wanted.message : "not a state in which it starts";
+    const why = wanted instanceof OutsideSchema ? wanted.message : "not one of its initial states";
     throw new CannotHappen(`initial.${node.id}: ${why}`);
   });
 
-/** Returns an OutsideSchema error instead of throwing it, since it may explain a refusal. */
+/**
+ * Returns an OutsideSchema error instead of throwing it, so that it can explain why a trace is
+ * rejected.
+ */
 const orOutsideSchema = (read: () => string): string | OutsideSchema => {
   try {
     return read();
@@ -56,7 +59,7 @@ const orOutsideSchema = (read: () => string): string | OutsideSchema => {
   }
 };
 
-/** Whether two records have different fields, and agree in all that are common. */
+/** Whether two records have different sets of fields, but agree on all common fields. */
 const haveEqualCommonFields = (state: Json, recorded: Json): boolean => {
   if (!isRecord(state) || !isRecord(recorded)) return false;
   const [now, then] = [Object.keys(state), Object.keys(recorded)];
@@ -67,7 +70,9 @@ const haveEqualCommonFields = (state: Json, recorded: Json): boolean => {
   return isOther && common.every(isSame);
 };
 
-/** Sorts ways to start: those that send exactly the recorded messages come first. */
+/**
+ * Sorts initial configurations so that those which send exactly the recorded messages come first.
+ */
 export const matchingFirst = <T>(
   starts: readonly T[],
   recorded: NonNullable<Recorded["sent"]>,
@@ -106,8 +111,8 @@ const inPart = <T>(where: string, read: () => T): T => {
 };
 
 /**
- * Prefixes errors with the number of a step. A step with a name that the model does not have, or no
- * longer has, counts as one that cannot happen; a trace of another model fails in its other parts.
+ * Prefixes errors with the step number. A step with a name unknown to the model is reported as not
+ * enabled, since the model may have changed; a trace of a different model fails elsewhere.
  */
 export const atStep = <T>(number: number, read: () => T): T =>
   inPart(`step ${number}`, () => {
@@ -147,6 +152,6 @@ export const readMessage = (
   return { tag, payload: payload as object };
 };
 
-/** The indices of the traitors that a trace names. */
+/** Returns the node indices of the traitors named in a trace. */
 export const traitorsIn = (instance: Instance, named: readonly string[]): readonly number[] =>
   inPart("traitors", () => named.map((id) => nodeNamed(instance, id).index));

@@ -1,4 +1,4 @@
-/** Translates a path of a reduced instance into one without the reductions. */
+/** Translates a path of the reduced model into a path of the model without reductions. */
 import type { Action } from "../actions.ts";
 import { earlierInQueue } from "../network/inbox.ts";
 import { Ballots } from "../network/votes.ts";
@@ -6,17 +6,20 @@ import { follow, type PlainPath } from "./counterexample.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
 import { Impossible, type World } from "../interpreter/world.ts";
 
-/** The most votes that `deliverVotes` delivers; rules may answer votes with votes for ever. */
+/**
+ * The maximum number of votes that `deliverVotes` delivers, since rules may respond to votes with
+ * more votes forever.
+ */
 const MAX_VOTES = 1_000;
 
-/** A run that grows, with its worlds after 0, 1, 2, ... actions. */
+/** Incrementally builds an unreduced run, keeping its global state after every action. */
 export class UnreducedRun {
   readonly worlds: World[];
   readonly actions: Action[] = [];
   readonly #reduced: Interpreter;
   readonly #plain: Interpreter;
   readonly #path: PlainPath;
-  /** The world before each action of the path. */
+  /** The global state before each action of the reduced path. */
   readonly #before: readonly World[];
   #taken = 0;
 
@@ -33,9 +36,9 @@ export class UnreducedRun {
   }
 
   /**
-   * Follows the path up to so many of its actions. A count of votes becomes their deliveries, and a
-   * delivery that overtakes others comes after their drops.
-   * @throws Impossible if an action cannot be followed.
+   * Translates the reduced path up to action index `to`. A one-step vote count becomes individual
+   * deliveries, and a delivery that overtakes messages is preceded by explicit drops.
+   * @throws Impossible if an action is not enabled without the reductions.
    */
   advance(to: number = this.#path.actions.length): void {
     const { instance, envelopes } = this.#reduced;
@@ -49,7 +52,7 @@ export class UnreducedRun {
       const isReceived = kind === "deliver" || kind === "discard";
       if (isReceived && ballots.of(subject) !== null && this.#drops("countsVotes")) {
         const votes = ballots.like(subject, inboxes[node]!, traitors);
-        // A vote that has been delivered before is held already.
+        // Votes that were already delivered are disabled now, so skip them.
         for (const vote of votes.slice(0, votes.indexOf(subject))) {
           const said = traitors.includes(envelopes.sender(vote)) && { said: "lie" as const };
           this.#try(this.#translated({ kind, node, subject: vote, ...said }));
@@ -64,7 +67,7 @@ export class UnreducedRun {
     }
   }
 
-  /** Delivers the votes in flight, as far as they change anything. */
+  /** Delivers the votes in flight until none changes the state. */
   deliverVotes(): void {
     const { envelopes } = this.#plain;
     const isVote = ({ kind, node, subject }: Action): boolean =>
@@ -83,7 +86,7 @@ export class UnreducedRun {
     return this.#reduced.instance.scenario[reduction] !== this.#plain.instance.scenario[reduction];
   }
 
-  /** The action with the plain interpreter's id of its envelope. */
+  /** Returns the action with its message re-interned in the unreduced interpreter's table. */
   #translated(action: Action): Action {
     if (!["deliver", "discard", "drop", "duplicate"].includes(action.kind)) return action;
     const { envelopes } = this.#reduced;

@@ -6,10 +6,10 @@ import type { Interpreter } from "../interpreter/interpreter.ts";
 import { inFlight, type ActionResult, type World } from "../interpreter/world.ts";
 
 /**
- * The envelopes that were in flight before a step, or that it sends, and that are gone after it
- * without being its subject.
- * @param delivered envelopes that earlier steps have delivered. A `set` network keeps them, but
- * nobody waits for them any more.
+ * Returns the messages that disappear in a step without being delivered or dropped by it:
+ * overwritten, obsolete, or lost in a link reset.
+ * @param delivered the messages delivered by earlier steps. A `set` network keeps them, but they no
+ * longer count as pending.
  */
 export const vanishedIn = (
   { instance, envelopes }: Interpreter,
@@ -25,7 +25,7 @@ export const vanishedIn = (
     all
       .slice(Math.max(at + 1, all.length - sent.length))
       .some((one) => [receiver, sender, tag].every((part) => part(one) === part(old)));
-  // Of equal envelopes, the newest is the one that stays.
+  // Among equal messages, the newest copy survives.
   const gone = [...all.entries()].toReversed().filter(([at, envelope]) => {
     const place = accounted.indexOf(envelope);
     if (kind(envelope) === "set")
@@ -37,7 +37,7 @@ export const vanishedIn = (
     const { index, receives } = instance.nodes[receiver(envelope)]!;
     if (instance.scenario.resetsLinks === true && !after.up[index]) return "reset";
     if (isReplaced(envelope, at)) return "replaced";
-    // A vote may have been counted, which is no delivery of its own.
+    // A vote may have been counted as part of a quorum, without a separate delivery.
     const { obsolete, votes } = receives[tag(envelope)]!;
     return obsolete === null || votes !== null ? null : "obsolete";
   };
@@ -53,7 +53,9 @@ interface Situation {
   readonly delivered: ReadonlySet<number>;
 }
 
-/** The envelopes that an action itself takes out of an inbox, those that it overtakes included. */
+/**
+ * Returns the messages that an action itself removes from an inbox, including those it overtakes.
+ */
 const takenBy = (
   envelopes: Interpreter["envelopes"],
   { kind, node, subject }: Action,

@@ -85,7 +85,7 @@ describe("strategos conform", () => {
     expect((await strategosHere(again.split(" ").slice(2))).status).toBe(1);
   });
 
-  it("compares only a named scenario, and the first one if parameters are given", async () => {
+  it("compares only the named scenario, or the first if parameters are given", async () => {
     const many = await document(["conform", model, "--impl", counter, "--scenario", "many"]);
     const other = await document(["conform", model, "--impl", counter, "--param", "most=5"]);
     const told = (results: unknown): unknown =>
@@ -118,13 +118,13 @@ describe("strategos conform", () => {
     expect(out).toMatch(/\n {2}implementation {3}it throws: boom \(\S*trouble\.ts:8\)\n/);
   });
 
-  it("reports a difference without a path as: at the first event", async () => {
+  it('reports a difference with an empty path as "at the first event"', async () => {
     const idle = counting("idle.ts", 'if (tag === "never") count++;');
     const { out } = await strategosHere(["conform", model, "--impl", idle]);
     expect(out).toContain("\ndifference: at the first event\n\nthen counter is told of");
   });
 
-  it("exits with 3 at a limit, and says that the rest is unknown", async () => {
+  it("exits with 3 at a limit, and reports that the remaining states are untested", async () => {
     const { status, out } = await strategosHere([
       "conform",
       "two-phase-commit",
@@ -169,7 +169,7 @@ describe("strategos conform", () => {
   });
 });
 
-describe("strategos conform refuses with status 2 and one line", () => {
+describe("strategos conform rejects bad input with exit status 2 and a one-line error", () => {
   const known = Object.keys(implementations).join(", ");
   const file = (name: string, ...lines: readonly string[]): string => write(folder, name, ...lines);
   const node = "() => ({ take: () => [], state: () => ({ count: 0 }) })";
@@ -227,7 +227,7 @@ describe("strategos conform refuses with status 2 and one line", () => {
         "--impl",
         file("null.js", "export default { roles: { counter: () => 1 } };"),
       ],
-      "the implementation of role counter starts no node",
+      "the implementation of role counter must return a node",
     ],
     [
       [
@@ -248,7 +248,7 @@ describe("strategos conform refuses with status 2 and one line", () => {
           `export default { roles: { coordinator: ${node}, participant: ${node} } };`,
         ),
       ],
-      "the implementation of role coordinator has no restarted(), and the model keeps phase over",
+      "the implementation of role coordinator has no restarted(), and the model keeps phase across",
     ],
     [["conform", "two-phase-commit", "--scenario", "nobody-crash"], "did you mean"],
     [["conform", "two-phase-commit", "--param", "participants=21"], "from 1 to 20, actual 21"],

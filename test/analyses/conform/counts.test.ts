@@ -13,7 +13,10 @@ import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
 import { askers, questions } from "./toys.ts";
 import { pairsOfWorlds } from "./worlds.ts";
 
-/** Enumerates all pairs by letting traitors say every set of messages, whatever its effect. */
+/**
+ * Enumerates all (state, event) pairs by brute force: traitors send every subset of messages,
+ * regardless of effect.
+ */
 const pairsOfStrategies = (instance: Instance): ReadonlySet<string> => {
   const pairs = new Set<string>();
   const choices = initialOutcomes(instance);
@@ -81,7 +84,7 @@ const readFrom = (stage: Stage, node: Node, sender: number): void => {
   }
 };
 
-/** A message, or the end of the round. */
+/** Delivers a message to a node, or the end of the round if `letter` is null. */
 const tell = (stage: Stage, node: Node, letter: Letter | null, from: number | null): Stage => {
   const { instance, round, states, pairs } = stage;
   const { rule, tag } = letter === null ? node.roundEnd! : node.receives[letter.tag]!;
@@ -112,8 +115,8 @@ const pairsIn = async (
   return [verdict, pairs];
 };
 
-describe("the number of compared pairs", () => {
-  it("is as counted by hand: 4 states with 2 inputs, 2 with an answer, 1 with an ask", async () => {
+describe("the number of compared (state, event) pairs", () => {
+  it("is 2 inputs in 4 states, an Answer in 2 states, and an Ask in 1", async () => {
     expect(await pairsIn(questions(1), askers)).toEqual(["conforms-within-bounds", 4 * 2 + 2 + 1]);
   });
 
@@ -123,7 +126,7 @@ describe("the number of compared pairs", () => {
     ["commits", twoPhaseCommit, commitAdapter, { scenario: "coordinator-crashes" }],
     ["messages that repeat", twoPhaseCommit, commitAdapter, { scenario: "messages-repeat" }],
   ] as const)(
-    "equals that of an enumeration of all worlds: %s",
+    "equals a brute-force enumeration of all global states: %s",
     async (_, model, adapter, options) => {
       const counted = pairsOfWorlds(instanceOf(model, options)).size;
       expect(await pairsIn(model, adapter, options)).toEqual(["conforms-within-bounds", counted]);
@@ -137,8 +140,8 @@ describe("the number of compared pairs", () => {
   });
 });
 
-describe("in rounds, the number of compared pairs", () => {
-  it("equals that of an enumeration of everything that traitors can say", async () => {
+describe("in synchronous rounds, the number of compared (state, event) pairs", () => {
+  it("equals a brute-force enumeration of all messages that traitors can send", async () => {
     const options: ConformOptions = {
       scenario: "three-generals-one-traitor",
       parameters: { m: 0 },
@@ -150,7 +153,7 @@ describe("in rounds, the number of compared pairs", () => {
     ]);
   });
 
-  it("includes messages that the rules decline because they are late or early", async () => {
+  it("includes messages whose rule is disabled because they are late or early", async () => {
     const { pairs, nodes } = await conform(oralMessages, oralAdapter, {
       scenario: "four-generals-one-traitor",
     });
@@ -159,8 +162,8 @@ describe("in rounds, the number of compared pairs", () => {
   });
 });
 
-describe("a comparison stops", () => {
-  it("at a limit of states, after comparing all of them", async () => {
+describe("an exhaustive conformance test", () => {
+  it("stops at the state limit, after comparing all states found", async () => {
     const { verdict, states, pairs, stopped } = await conform(twoPhaseCommit, commitAdapter, {
       maxStates: 50,
     });
@@ -172,7 +175,7 @@ describe("a comparison stops", () => {
     });
   });
 
-  it("at a timeout", async () => {
+  it("stops at a timeout", async () => {
     const { verdict, stopped } = await conform(oralMessages, oralAdapter, {
       scenario: "five-generals-two-traitors",
       timeout: 0.05,
@@ -180,7 +183,7 @@ describe("a comparison stops", () => {
     expect({ verdict, stopped }).toEqual({ verdict: "budget-exceeded", stopped: "time" });
   });
 
-  it("at an abort signal", async () => {
+  it("stops at an abort signal", async () => {
     const controller = new AbortController();
     controller.abort();
     const { signal } = controller;

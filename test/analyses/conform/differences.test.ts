@@ -6,7 +6,7 @@ import { askers, differenceIn, questions, spoiled } from "./toys.ts";
 const one = questions(1);
 
 describe("an implementation that agrees with its model", () => {
-  it.each([1, 2, 3])("conforms with %i answerers", async (answerers) => {
+  it.each([1, 2, 3])("conforms with %i responding nodes", async (answerers) => {
     const { verdict, difference } = await conform(questions(answerers), askers);
     expect({ verdict, difference }).toEqual({
       verdict: "conforms-within-bounds",
@@ -14,7 +14,7 @@ describe("an implementation that agrees with its model", () => {
     });
   });
 
-  it("may reorder its sends, and split a broadcast into several messages", async () => {
+  it("may reorder its outgoing messages, and split a broadcast into several messages", async () => {
     const adapter = spoiled(askers, "asker", (good, event) =>
       good.take(event).flatMap(({ to, ...send }) => to.map((id) => ({ ...send, to: [id] }))),
     );
@@ -22,8 +22,8 @@ describe("an implementation that agrees with its model", () => {
   });
 });
 
-describe("a difference is reported with its event and a shortest path", () => {
-  it("in the state", async () => {
+describe("conform reports the diverging event and a shortest path", () => {
+  it("finds a difference in the state", async () => {
     const adapter = spoiled(
       askers,
       "answerer",
@@ -53,7 +53,7 @@ describe("a difference is reported with its event and a shortest path", () => {
     });
   });
 
-  it("in the payload of a message", async () => {
+  it("finds a difference in the payload of a message", async () => {
     const adapter = spoiled(askers, "answerer", (good, event) =>
       good.take(event).map((send) => ({ ...send, payload: { note: "ill" } })),
     );
@@ -66,7 +66,7 @@ describe("a difference is reported with its event and a shortest path", () => {
     expect(difference?.path).toHaveLength(1);
   });
 
-  it("in the receiver of a message", async () => {
+  it("finds a difference in the receiver of a message", async () => {
     const adapter = spoiled(askers, "asker", (good, event) =>
       good.take(event).map((send) => ({ ...send, to: ["answerer1", "answerer1"] })),
     );
@@ -75,7 +75,7 @@ describe("a difference is reported with its event and a shortest path", () => {
     expect(difference?.fields).toEqual(["sends"]);
   });
 
-  it("in the number of copies of a message", async () => {
+  it("finds a difference in the number of copies of a message", async () => {
     const adapter = spoiled(askers, "answerer", (good, event) => {
       const sends = good.take(event);
       return [...sends, ...sends];
@@ -83,7 +83,7 @@ describe("a difference is reported with its event and a shortest path", () => {
     expect((await differenceIn(one, adapter))?.fields).toEqual(["sends"]);
   });
 
-  it("in a reaction to an event that the rule declines", async () => {
+  it("finds a reaction to an event that is disabled in the model", async () => {
     const adapter = spoiled(askers, "asker", (good, event) =>
       event.tag === "GiveUp" && "done" === (good.state() as { phase: string }).phase
         ? [{ to: ["answerer"], tag: "Ask", payload: {} }]
@@ -100,7 +100,7 @@ describe("a difference is reported with its event and a shortest path", () => {
     });
   });
 
-  it("in a state that the next declined event puts right", async () => {
+  it("finds a wrong state even if the next disabled event restores it", async () => {
     let isWrong = false;
     const adapter = spoiled(
       askers,
@@ -118,7 +118,7 @@ describe("a difference is reported with its event and a shortest path", () => {
     });
   });
 
-  it("in the durable fields after a restart", async () => {
+  it("finds a difference in the durable fields after a restart", async () => {
     const adapter = spoiled(
       askers,
       "asker",
@@ -135,7 +135,7 @@ describe("a difference is reported with its event and a shortest path", () => {
     });
   });
 
-  it("in the initial state", async () => {
+  it("finds a difference in the initial state", async () => {
     const adapter = spoiled(
       askers,
       "answerer",
@@ -156,7 +156,7 @@ describe("a difference is reported with its event and a shortest path", () => {
     });
   });
 
-  it("that shows only at the third expiry of a timer", async () => {
+  it("finds a difference that appears only at the third expiry of a timer", async () => {
     const adapter = counting((count) => (count === 3 ? 4 : count));
     expect(await differenceIn(counter({ tick: 5 }), adapter)).toMatchObject({
       event: { kind: "timer", tag: "Tick" },
@@ -169,7 +169,7 @@ describe("a difference is reported with its event and a shortest path", () => {
 });
 
 /**
- * An implementation that counts its timer up to five, and shows `shown` of the count as its state.
+ * An implementation that counts timer expiries up to five, and reports `shown(count)` as its state.
  */
 const counting = (shown: (count: number) => unknown) => ({
   roles: {
@@ -186,13 +186,13 @@ const counting = (shown: (count: number) => unknown) => ({
   },
 });
 
-describe("an invalid answer is a difference too", () => {
+describe("an invalid result from the implementation", () => {
   const errorOf = async (...parts: Parameters<typeof spoiled>): Promise<unknown> => {
     const difference = await differenceIn(one, spoiled(...parts));
     return { actual: difference?.actual, fields: difference?.fields };
   };
 
-  it("if it throws", async () => {
+  it("reports an exception as a difference", async () => {
     const found = await errorOf(askers, "answerer", () => {
       throw new Error("no time");
     });
@@ -204,7 +204,7 @@ describe("an invalid answer is a difference too", () => {
     });
   });
 
-  it("if it throws a value that is no Error, reported without a line", async () => {
+  it("reports a thrown non-Error value without a source line", async () => {
     const found = await errorOf(askers, "answerer", () => {
       // oxlint-disable-next-line no-throw-literal, only-throw-error
       throw "no time";
@@ -212,14 +212,14 @@ describe("an invalid answer is a difference too", () => {
     expect(found).toEqual({ actual: { error: "it throws: no time" }, fields: [] });
   });
 
-  it("if it throws as it starts", async () => {
+  it("reports an exception on startup as a difference", async () => {
     const adapter = { roles: { ...askers.roles, asker: () => JSON.parse("{") } };
     const difference = await differenceIn(one, adapter);
     expect(difference).toMatchObject({ node: "asker", event: null, path: [] });
     expect(JSON.stringify(difference?.actual)).toContain("it throws: ");
   });
 
-  it("if its state is outside the schema", async () => {
+  it("reports a state outside the schema as a difference", async () => {
     const found = await errorOf(
       askers,
       "asker",
@@ -238,7 +238,7 @@ describe("an invalid answer is a difference too", () => {
     });
   });
 
-  it("if a durable field is missing after a restart", async () => {
+  it("reports a durable field that is missing after a restart", async () => {
     const found = await errorOf(
       askers,
       "asker",
@@ -248,7 +248,7 @@ describe("an invalid answer is a difference too", () => {
     expect(found).toMatchObject({ fields: ["durable.phase"] });
   });
 
-  it("if a restart returns no node", async () => {
+  it("reports a restart that does not return a node", async () => {
     const found = await errorOf(
       askers,
       "asker",
@@ -257,13 +257,15 @@ describe("an invalid answer is a difference too", () => {
     );
     expect(found).toEqual({
       actual: {
-        error: "restarted() answers no node with take(), state() and restarted(), but an object",
+        error:
+          "restarted() must return a node with take(), state() and restarted(), " +
+          "but returns an object",
       },
       fields: ["durable"],
     });
   });
 
-  it("if it sends a message to a node that cannot receive it", async () => {
+  it("reports a message to a node that cannot receive it", async () => {
     const found = await errorOf(askers, "answerer", (good, event) =>
       good.take(event).map((send) => ({ ...send, to: ["answerer"] })),
     );
@@ -273,7 +275,7 @@ describe("an invalid answer is a difference too", () => {
     });
   });
 
-  it("if a message is outside its schema", async () => {
+  it("reports a message outside its schema", async () => {
     const found = await errorOf(askers, "answerer", (good, event) =>
       good.take(event).map((send) => ({ ...send, payload: { note: "so so" } })),
     );
@@ -281,15 +283,15 @@ describe("an invalid answer is a difference too", () => {
   });
 
   it.each([
-    [undefined, "expected a list of what it sends, actual undefined"],
-    [Promise.resolve([]), "expected a list of what it sends, actual a promise"],
+    [undefined, "expected a list of sent messages, actual undefined"],
+    [Promise.resolve([]), "expected a list of sent messages, actual a promise"],
     [[{ to: "asker", tag: "Answer" }], "expected { to: [...], tag, payload }, actual "],
-  ])("if it answers %j", async (answer, error) => {
+  ])("reports a difference if take() returns %j", async (answer, error) => {
     const found = await errorOf(askers, "answerer", () => answer);
     expect(JSON.stringify(found)).toContain(error.slice(0, 30));
   });
 
-  it("if it mutates an event", async () => {
+  it("reports an implementation that mutates an event", async () => {
     const found = await errorOf(askers, "answerer", (good, event) => {
       Object.assign(event, { tag: "Other" });
       return good.take(event);

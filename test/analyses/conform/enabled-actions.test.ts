@@ -19,22 +19,29 @@ const silent = { partition: 1, suspect: 1, crash: 1 };
 
 describe("random runs choose from exactly the enabled actions", () => {
   it.each<[string, Model]>([
-    ["nodes that stop and start", keepers({ faults })],
+    ["crashes and restarts", keepers({ faults })],
     ["links that are reset", keepers({ faults, resetsLinks: true })],
-    ["lost and copied messages", keepers({ faults: { drop: 1, duplicate: 1 } })],
+    ["lost and duplicated messages", keepers({ faults: { drop: 1, duplicate: 1 } })],
     ["queues", mail([[1, 2]], { network: "fifo", takes: (_, note) => note === 2 })],
     ["registers", keepers({ network: "latest", faults: { drop: 1, crash: 1, restart: 1 } })],
     ["sets", keepers({ network: "set", faults: { drop: 1 } })],
-    ["a network in parts", keepers({ faults: { partition: 1, oneWay: 2, restart: 1, crash: 1 } })],
-    ["perfect timers", keepers({ faults: { suspect: 1, crash: 1 }, perfect: ["Silence"] })],
-    ["timers of silence", keepers({ faults: silent, silence: ["Silence"] })],
+    ["partitions", keepers({ faults: { partition: 1, oneWay: 2, restart: 1, crash: 1 } })],
+    [
+      "perfect failure detectors",
+      keepers({ faults: { suspect: 1, crash: 1 }, perfect: ["Silence"] }),
+    ],
+    [
+      "failure detectors that suspect partitioned peers",
+      keepers({ faults: silent, silence: ["Silence"] }),
+    ],
   ])("with %s", (_, model) => {
     const instance = instanceOf(model, {});
     const drawn = drawnFrom(instance);
     let worlds = 0;
     for (const { world } of everyPlace(drawn.interpreter)) {
       worlds++;
-      // One crash in mid-step stands for those in which other messages leave.
+      // Random runs list one mid-step crash per action, and choose the subset of sent messages
+      // later.
       const all = everyAction(drawn.interpreter, world).filter(({ leaving = 0 }) => leaving === 0);
       expect(sorted(drawn.actions(world))).toEqual(sorted(all));
     }
@@ -43,7 +50,7 @@ describe("random runs choose from exactly the enabled actions", () => {
 });
 
 describe("a random run", () => {
-  it("takes actions of the network as often as those of a node", () => {
+  it("picks partitions and heals about as often as the actions of a node", () => {
     const model = keepers({ faults: { partition: 50 } });
     const { valueOf, play } = randomActions(instanceOf(model, {}), keepersAre());
     const values = fc.sample(valueOf(60), { numRuns: 100, seed: 1 });

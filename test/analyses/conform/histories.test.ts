@@ -8,7 +8,7 @@ import { askers, differenceIn, questions, spoiled } from "./toys.ts";
 const one = questions(1);
 
 describe("hidden state of an implementation", () => {
-  it("is found after events that it should have ignored", async () => {
+  it("is detected when it changes on events that should have been ignored", async () => {
     const adapter = spoiled(askers, "asker", (good, event, told) => {
       if (told === 3) throw new Error("three are enough");
       return good.take(event);
@@ -23,8 +23,9 @@ describe("hidden state of an implementation", () => {
     });
   });
 
-  it("is found on its path, even if another path reached the state first", async () => {
-    // The third answer is lost, if it comes from the first: all states but this are as they were.
+  it("is detected even if another path reached the same model state first", async () => {
+    // The implementation drops the third response only if it comes from answerer1; all other states
+    // are correct.
     const adapter = spoiled(askers, "asker", (good, event, told) =>
       told === 3 && event.from === "answerer1" ? [] : good.take(event),
     );
@@ -34,7 +35,7 @@ describe("hidden state of an implementation", () => {
   });
 });
 
-describe("a queue that its adapter shows as a set", () => {
+describe("an implementation's queue that its adapter abstracts to a set", () => {
   const { model, rules, to } = vocabulary({
     parameters: S.Struct({}),
     roles: {
@@ -89,7 +90,7 @@ describe("a queue that its adapter shows as a set", () => {
   };
   const adapter: Adapter = { roles: { desk, guest: "model" } };
 
-  it("conforms on the shortest history of each pair, but differs in random runs", async () => {
+  it("conforms on all shortest paths, but differs in random runs", async () => {
     expect(await differenceIn(office, adapter)).toBeNull();
     const difference = await differenceIn(office, adapter, { random: { runs: 100 } });
     expect(difference).toMatchObject({
@@ -101,7 +102,7 @@ describe("a queue that its adapter shows as a set", () => {
   });
 });
 
-describe("with a network that delivers in order", () => {
+describe("with a FIFO network", () => {
   const reading = (ignores: (note: unknown) => boolean) => ({
     roles: {
       sender: () => ({ take: () => [], state: () => ({}) }),
@@ -120,7 +121,7 @@ describe("with a network that delivers in order", () => {
   const odd = (_: readonly number[], note: number): boolean => note % 2 === 1;
   const posts = mail([[2, 1]], { takes: odd, network: "fifo" });
 
-  it("an implementation has to send the initial messages of its model", async () => {
+  it("an implementation must send the initial messages of its model", async () => {
     expect(
       await differenceIn(
         posts,
@@ -148,7 +149,7 @@ describe("with a network that delivers in order", () => {
       () => sent,
     );
 
-  it("an implementation has to ignore a message that its rule discards from a queue", async () => {
+  it("an implementation must ignore a message that the model discards", async () => {
     const isEven = (note: unknown): boolean => Number(note) % 2 === 0;
     expect(await differenceIn(posts, sending(isEven))).toBeNull();
     expect(
@@ -166,7 +167,7 @@ describe("with a network that delivers in order", () => {
     });
   });
 
-  it("a discarded message is part of the history of later events", async () => {
+  it("a discarded message is replayed before later events", async () => {
     const adapter = spoiled(
       sending((note) => note === 2),
       "reader",

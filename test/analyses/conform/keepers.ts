@@ -1,4 +1,7 @@
-/** A model of a keeper, which writes a count to its disk, and of watchers that it informs. */
+/**
+ * Toy model for restart tests: a keeper node writes a counter to disk and sends it to watcher
+ * nodes.
+ */
 import { Schema as S } from "@effect/schema";
 import type { Adapter, Loss, NodeEvent, RunningNode, StartNode } from "../../../impl/adapter.ts";
 import {
@@ -73,15 +76,15 @@ export const keepers = (given: Given, most = 1, watchers = 1): Model => {
   return { ...sound, scenarios: { only: { parameters: { most }, ...given } } };
 };
 
-/** The writes of a keeper, and the part of them that is synced. */
+/** The counter value that the keeper node has written, and the value that is synced to disk. */
 export interface File {
   readonly count: number;
   readonly disk: number;
 }
 
-/** Ways to spoil the restart of a keeper. */
+/** Hooks that inject bugs into the keeper node's restart. */
 export interface Habits {
-  /** Returns what it finds on its disk. `starts` is the number of restarts before. */
+  /** Returns the data recovered from disk. `starts` is the number of earlier restarts. */
   readonly finds: (file: File, loss: Loss, starts: number) => File;
   readonly remembers: (seen: boolean) => boolean;
   readonly says: (count: number, starts: number) => number | null;

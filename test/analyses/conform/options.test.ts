@@ -12,7 +12,7 @@ const only = async (...args: readonly string[]): Promise<ConformResult> => {
 };
 
 describe("strategos conform", () => {
-  it("takes --nodes and --traitors as parameters of these names", async () => {
+  it("treats --nodes and --traitors as model parameters of the same names", async () => {
     const { parameters, verdict } = await only("oral-messages", ...size);
     expect(parameters).toEqual({ nodes: 4, traitors: 1, m: 1 });
     expect(verdict).toBe("conforms-within-bounds");
@@ -20,7 +20,7 @@ describe("strategos conform", () => {
     expect(out).toContain("oral-messages with nodes = 4, traitors = 1, held against");
   });
 
-  it("prints them as --param in the command that reproduces a difference", async () => {
+  it("prints --nodes and --traitors as --param in the reproduction command", async () => {
     const deaf = "() => ({ take: () => [], state: () => ({ order: 'attack' }) })";
     const text = `export default { roles: { commander: ${deaf}, lieutenant: "model" } };`;
     const adapter = write(folder, "deaf.js", text);
@@ -41,7 +41,7 @@ describe("strategos conform", () => {
     expect(await only("two-phase-commit")).toMatchObject({ stopped: null, memoryLimit: null });
   });
 
-  it("reports a difference in the initial state as: as it starts", async () => {
+  it("reports a difference in the initial state as occurring on startup", async () => {
     const late = "() => ({ take: () => [], state: () => ({ order: null }) })";
     const text = `export default { roles: { commander: ${late}, lieutenant: "model" } };`;
     const adapter = write(folder, "late.js", text);
@@ -55,13 +55,13 @@ describe("strategos conform", () => {
     [["--max-memory", "2", "--runs", "1"], "--max-memory is for all states, and --runs visits"],
     [["--nodes", "4", "--param", "nodes=5"], 'parameter "nodes" is given twice'],
     [["--nodes", "x"], "--nodes: expected a whole number of at least 0"],
-  ])("refuses %j", async (args, message) => {
+  ])("rejects the arguments %j", async (args, message) => {
     const { status, out, err } = await strategosHere(["conform", "oral-messages", ...args]);
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err).toContain(message);
   });
 
-  it("refuses joint steps with status 2 and one line", async () => {
+  it("rejects a model with joint steps, with exit status 2 and a one-line error", async () => {
     const path = JSON.stringify(join(root, "models/commit/two-phase-commit.ts"));
     const file = write(
       folder,
@@ -74,7 +74,7 @@ describe("strategos conform", () => {
     const { status, out, err } = await strategosHere(["conform", file, "--impl", adapter]);
     expect([status, out]).toEqual([2, ""]);
     expect(err).toMatch(
-      /^strategos: two-phase-commit has steps [^\n]+ at once \(Meet\), [^\n]+\n$/,
+      /^strategos: two-phase-commit has joint steps of several nodes \(Meet\), [^\n]+\n$/,
     );
   });
 });

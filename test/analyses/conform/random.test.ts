@@ -31,11 +31,12 @@ describe("random runs", () => {
   });
 
   it.each([1, 2, 3])(
-    "are shrunk until no step can be left out: with %i participants",
+    "are shrunk until no step can be removed, with %i participants",
     async (participants) => {
       const options = { parameters: { participants }, random: { runs: 300 } };
       const difference = await differenceIn(twoPhaseCommit, doubled, options);
-      // A begin; of each a prepare, a vote, and the arrival of the vote: then a commit is there.
+      // One Begin, then per participant a Prepare, a vote and the vote's delivery: now Commit is in
+      // flight.
       expect(difference?.path).toHaveLength(1 + 3 * participants);
       expect(difference).toMatchObject({ event: { tag: "Commit" }, fields: ["sends"] });
     },
@@ -84,13 +85,13 @@ describe("random runs", () => {
     expect(difference?.path).toEqual(["asker request Begin", `${difference?.node} deliver Ask`]);
   });
 
-  it("report declined events that are needed to reproduce a difference", async () => {
+  it("report the disabled events that are needed to reproduce a difference", async () => {
     const counting = spoiled(askers, "asker", (good, event, told) =>
       told === 3 && event.from === "answerer2" ? [] : good.take(event),
     );
     const difference = await differenceIn(questions(3), counting, { random: { runs: 300 } });
     expect(difference).toMatchObject({ event: { from: "answerer2" }, enabled: true });
-    // Of the three events before it, one is an action of the asker.
+    // Three events precede the diverging event, and only one of them is a step of the path.
     expect(difference?.path).toEqual(["asker request Begin", "answerer2 deliver Ask"]);
     expect(difference?.told).toHaveLength(2);
   });
@@ -117,7 +118,7 @@ describe("random runs", () => {
     expect(difference?.node).toMatch(/^answerer/);
   });
 
-  it("tell nodes about messages that are discarded from a queue", async () => {
+  it("deliver the messages that the model discards from a FIFO queue", async () => {
     const sent = (note: number) => ({ to: ["reader"], tag: "Note", payload: { note } });
     const adapter = {
       roles: {
@@ -147,7 +148,7 @@ describe("random runs", () => {
     expect(verdict).toBe("no-difference-found");
   });
 
-  it("end with an error that the model throws", async () => {
+  it("report an invalid model if a rule of the model fails", async () => {
     const model = counter({ tick: 12 });
     const adapter = {
       roles: { counter: () => ({ take: () => [], state: () => ({ count: 0 }) }) },
@@ -189,7 +190,7 @@ describe("random lies", () => {
     return good.take({ ...event, from: path.at(-1) ?? event.from });
   });
 
-  it("are shrunk to the only one that matters", async () => {
+  it("are shrunk to the single lie that causes the difference", async () => {
     const { difference } = await conform(oralMessages, gullible, {
       parameters,
       random: { runs: 100 },
@@ -201,7 +202,7 @@ describe("random lies", () => {
     expect(difference!.path.flatMap(({ reads }) => reads).filter(({ lie }) => lie)).toEqual([]);
   });
 
-  it("are shrunk to the fewest that show the difference", async () => {
+  it("are shrunk to a minimal set that shows the difference", async () => {
     const model = calls({ notes: [[0], [0], [0]], traitors: 2, until: 2 });
     const offended = meeting([0, 0, 0], ({ round }, heard) => {
       const lies = heard.filter((one) => one.round === 1 && one.note === 1);
@@ -222,7 +223,7 @@ describe("random lies", () => {
     expect((await found()).difference).toEqual((await found()).difference);
   });
 
-  it("are absent without traitors, and runs still vary in their starts", async () => {
+  it("are absent without traitors, while initial states still vary", async () => {
     const deaf = spoiled(oralAdapter, "lieutenant", (good, event) =>
       event.fields["order"] === "retreat" ? [] : good.take(event),
     );

@@ -1,4 +1,4 @@
-/** Compares nodes that stop and restart with their model. */
+/** Conformance tests for nodes that crash and restart. */
 import { describe, expect, it } from "vitest";
 import { conform, UsageError } from "../../../checks/index.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
@@ -15,27 +15,35 @@ const both: Faults = { crash: 1, powerLoss: 1, restart: 2 };
 const most: Faults = { crashMidStep: 1, powerLoss: 1, restart: 2, suspect: 1, drop: 1 };
 
 const worlds: readonly (readonly [string, number, Model])[] = [
-  ["nobody stops", 50, keepers({}, 2)],
+  ["no faults", 50, keepers({}, 2)],
   ["a crash", 83, keepers({ faults: crashes }, 2)],
   ["crashes", 83, keepers({ faults: { crash: { keeper: 2 }, restart: 2 } }, 2)],
   ["links are reset", 83, keepers({ faults: { crash: 2, restart: 2 }, resetsLinks: true }, 2)],
-  ["a loss of power", 84, keepers({ faults: powerLoss }, 2)],
-  ["a loss of power or a crash", 47, keepers({ faults: both })],
+  ["a power loss", 84, keepers({ faults: powerLoss }, 2)],
+  ["a power loss or a crash", 47, keepers({ faults: both })],
   ["a crash in mid-step", 76, keepers({ faults: { crashMidStep: 2, restart: 2 } }, 2)],
   ["lost messages", 85, keepers({ faults: { ...crashes, drop: 2, duplicate: 1 } }, 2)],
-  ["a network in parts", 83, keepers({ faults: { ...crashes, oneWay: 1, partition: 1 } }, 2)],
-  ["a perfect timer", 47, keepers({ faults: { ...both, suspect: 1 }, perfect: ["Silence"] })],
-  ["a timer of silence", 37, keepers({ faults: { ...crashes, oneWay: 1 }, silence: ["Silence"] })],
+  ["partitions", 83, keepers({ faults: { ...crashes, oneWay: 1, partition: 1 } }, 2)],
+  [
+    "a perfect failure detector",
+    47,
+    keepers({ faults: { ...both, suspect: 1 }, perfect: ["Silence"] }),
+  ],
+  [
+    "a partition detector",
+    37,
+    keepers({ faults: { ...crashes, oneWay: 1 }, silence: ["Silence"] }),
+  ],
   ["registers", 84, keepers({ network: "latest", faults: powerLoss }, 2)],
   ["queues", 70, keepers({ network: { Count: "fifo", Back: "fifo" }, faults: powerLoss }, 2)],
   ["queues that wait", 70, keepers({ network: "queue", faults: powerLoss }, 2)],
-  ["down at first", 57, keepers({ faults: { restart: 1 }, down: ["keeper"] }, 2)],
-  ["apart at first", 20, keepers({ apart: ["keeper"] }, 2)],
-  ["apart at first, and healed", 50, keepers({ apart: ["keeper"], faults: { oneWay: 1 } }, 2)],
-  ["much at once", 46, keepers({ faults: most, perfect: ["Silence"] })],
+  ["initially down", 57, keepers({ faults: { restart: 1 }, down: ["keeper"] }, 2)],
+  ["initially partitioned", 20, keepers({ apart: ["keeper"] }, 2)],
+  ["partitioned, then healed", 50, keepers({ apart: ["keeper"], faults: { oneWay: 1 } }, 2)],
+  ["many kinds of faults", 46, keepers({ faults: most, perfect: ["Silence"] })],
 ];
 
-describe("for nodes that restart, the compared pairs equal an enumeration of all worlds", () => {
+describe("with restarts, the compared (state, event) pairs match a brute-force enumeration", () => {
   it.each(worlds.filter((_, at) => sized(at % 3 === 0, true)))(
     "%s: %i",
     async (_, expected, model) => {
@@ -45,7 +53,7 @@ describe("for nodes that restart, the compared pairs equal an enumeration of all
     },
   );
 
-  it("and random runs find no difference", async () => {
+  it("random runs find no difference under all kinds of faults", async () => {
     const faults = { ...most, ...both, partition: 1, duplicate: 1 };
     const model = keepers({ faults, perfect: ["Silence"] }, 3, 2);
     const { verdict, pairs } = await conform(model, keepersAre(), { random: { runs: 300 } });
@@ -59,10 +67,10 @@ const asFile = ({ count, disk }: File, loss: string): File =>
   loss === "nothing" ? { count, disk } : { count: disk, disk };
 const add = "keeper request Add";
 
-describe("a wrong restart is found by search and by random runs", () => {
+describe("a restart bug in the implementation", () => {
   it.each<[string, Partial<Habits>, Faults, readonly string[], object]>([
     [
-      "it forgets all",
+      "it loses all durable state",
       { finds: () => zero },
       crashes,
       [],
@@ -76,7 +84,7 @@ describe("a wrong restart is found by search and by random runs", () => {
       { fields: ["state.seen"], before: { seen: true } },
     ],
     [
-      "it says nothing",
+      "it sends nothing on restart",
       { says: () => null },
       crashes,
       ["keeper crash"],
@@ -122,7 +130,7 @@ describe("a wrong restart is found by search and by random runs", () => {
       });
   });
 
-  it("if it shows only at the next restart", async () => {
+  it("is found even if it appears only at the next restart", async () => {
     const model = keepers({ faults: crashes });
     const once = keepersAre({
       finds: (file, loss, starts) => (starts === 0 ? asFile(file, loss) : zero),
@@ -137,14 +145,14 @@ describe("a wrong restart is found by search and by random runs", () => {
     expect(drawn?.fields).toContain("durable.count");
   });
 
-  it("and reported with its rule and the line of that rule", async () => {
+  it("is reported with the Restart rule and its source line", async () => {
     const silent = keepersAre({ says: () => null });
     const { difference } = await conform(keepers({ faults: crashes }), silent);
     expect(difference).toMatchObject({ rule: "keeper.Restart", enabled: true, told: [] });
     expect(difference?.source).toMatch(/keepers\.ts:\d+$/);
   });
 
-  it("and described in a sentence", async () => {
+  it("is described in the text report", async () => {
     const adapter = keepersAre({ finds: (file) => file });
     const { difference } = await conform(keepers({ faults: powerLoss }), adapter);
     const text = differenceText(difference!, false);
@@ -156,7 +164,7 @@ describe("a wrong restart is found by search and by random runs", () => {
     );
   });
 
-  it("only by random runs, if no shortest history has an earlier restart", async () => {
+  it("is found only by random runs if it needs a restart off the shortest path", async () => {
     const twice: Partial<Habits> = {
       finds: (file, loss, starts) =>
         loss === "unsynced" && starts === 1 ? zero : asFile(file, loss),
@@ -170,7 +178,7 @@ describe("a wrong restart is found by search and by random runs", () => {
     });
   });
 
-  it("only by random runs, if it shows after a restart into the same state", async () => {
+  it("is found only by random runs if it follows a restart into the same state", async () => {
     const dazed = spoiled(keepersAre(), "keeper", (good, event) => good.take(event), dazing);
     const model = keepers({ faults: crashes });
     expect(await differenceIn(model, dazed)).toBeNull();
@@ -190,7 +198,7 @@ const dazing: Parameters<typeof spoiled>[3] = (good) => ({
 });
 
 describe("a false suspicion", () => {
-  it("is told to the implementation as an expiry, and shown as an error", async () => {
+  it("reaches the implementation as an ordinary timer expiry", async () => {
     const model = keepers({ faults: { suspect: 1 }, perfect: ["Silence"] });
     const deaf = spoiled(keepersAre(), "watcher", (good, event) =>
       event.tag === "Silence" ? [] : good.take(event),
@@ -216,8 +224,8 @@ describe("a false suspicion", () => {
   });
 });
 
-describe("a comparison refuses", () => {
-  it("an implementation without restarted(), even if no field is durable", async () => {
+describe("conform", () => {
+  it("rejects an implementation without restarted(), even if no field is durable", async () => {
     const model = keepers({ faults: crashes });
     const role = { ...model.vocabulary.roles["keeper"]!, durable: [], unsynced: {} };
     const roles = { ...model.vocabulary.roles, keeper: role };
@@ -229,7 +237,7 @@ describe("a comparison refuses", () => {
       () => ({ restarted: undefined }),
     );
     await expect(conform({ ...model, vocabulary }, never)).rejects.toThrow(
-      "the implementation of role keeper has no restarted(), and the scenario starts it again",
+      "the implementation of role keeper has no restarted(), and the scenario restarts it",
     );
   });
 
@@ -239,22 +247,22 @@ describe("a comparison refuses", () => {
     await expect(asked).rejects.toThrow(message);
   };
 
-  it("joint steps", async () => {
+  it("rejects a model with joint (multi-node) steps", async () => {
     const joint = { Meet: { role: "asker", with: "answerer", rule: () => null } };
     await refused(
       { ...questions(1), joint },
-      "questions has steps that several nodes take at once (Meet), and an implementation takes " +
+      "questions has joint steps of several nodes (Meet), but an implementation handles " +
         "one event at one node: nothing is compared",
     );
   });
 
-  it("roles that may restart in several states", async () => {
+  it("rejects roles that can restart in several states", async () => {
     const [asked] = questions(1, 1, 1).initial["asker"]!({} as never);
     const model = questions(1, 1, 1);
     const other = { ...asked!, state: { phase: "idle", got: new Set(["answerer"]) } };
     await refused(
       { ...model, initial: { ...model.initial, asker: () => [asked!, other] } },
-      "role asker may start again in 2 states, and an implementation does in one",
+      "role asker can restart in 2 states, but an implementation only in one",
     );
   });
 });

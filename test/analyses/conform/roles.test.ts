@@ -8,11 +8,11 @@ const leaving = ({ roles }: Adapter, role: string): Adapter => ({
   roles: { ...roles, [role]: "model" },
 });
 
-describe("a role that is left to the model", () => {
+describe("a role that only the model plays, without an implementation", () => {
   const one = questions(2);
   const random = { runs: 20 };
 
-  it("is not compared, but its messages reach the roles that are", async () => {
+  it("is not compared, but its messages reach the implemented roles", async () => {
     const adapter = leaving(askers, "answerer");
     const all = await conform(one, adapter);
     expect([all.verdict, all.nodes]).toEqual(["conforms-within-bounds", ["asker"]]);
@@ -20,7 +20,7 @@ describe("a role that is left to the model", () => {
     expect([some.verdict, some.nodes]).toEqual(["no-difference-found", ["asker"]]);
   });
 
-  it("takes part in the path to a difference of another role", async () => {
+  it("appears in the path to another role's difference", async () => {
     const deaf = spoiled(askers, "asker", (good, event) =>
       event.tag === "Answer" ? [] : good.take(event),
     );
@@ -31,7 +31,7 @@ describe("a role that is left to the model", () => {
     }
   });
 
-  it("may run in rounds", async () => {
+  it("is supported in synchronous rounds", async () => {
     const model = calls({ notes: [[0], [1]], traitors: 1 });
     const adapter = leaving(
       meeting([0, 1], ({ round }) => round === 1),
@@ -50,7 +50,7 @@ describe("a role that is left to the model", () => {
     );
   });
 
-  it("cannot be every role", async () => {
+  it("is rejected if no role is implemented", async () => {
     const nobody = leaving(leaving(askers, "answerer"), "asker");
     await expect(conform(one, nobody)).rejects.toThrow(
       "the implementation leaves all roles of questions to the model",

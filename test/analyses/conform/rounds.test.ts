@@ -11,13 +11,13 @@ const notes = [0, 1];
 const calm = calls({ notes: [[0], [1]] });
 const lied = calls({ notes: [[0], [1]], traitors: 1 });
 
-describe("in rounds", () => {
+describe("conformance in synchronous rounds", () => {
   it("a correct implementation conforms, with and without traitors", async () => {
     for (const model of [calm, lied])
       expect(await differenceIn(model, meeting(notes, onTime))).toBeNull();
   });
 
-  it("an implementation that believes late messages differs", async () => {
+  it("an implementation that accepts late messages differs from the model", async () => {
     expect(
       await differenceIn(
         lied,
@@ -36,7 +36,7 @@ describe("in rounds", () => {
     });
   });
 
-  it("the same implementation conforms without traitors, since no message is late", async () => {
+  it("an implementation that accepts late messages conforms if there are no traitors", async () => {
     expect(
       await differenceIn(
         calm,
@@ -45,7 +45,7 @@ describe("in rounds", () => {
     ).toBeNull();
   });
 
-  it("a difference lists the messages read earlier in the same turn", async () => {
+  it("a difference lists the messages received earlier in the same turn", async () => {
     const single = meeting(notes, (event) => onTime(event) && event.from === "speaker1");
     expect(await differenceIn(calm, single)).toMatchObject({
       event: { from: "speaker2", round: 1, payload: { note: 1 } },
@@ -55,7 +55,7 @@ describe("in rounds", () => {
     });
   });
 
-  it("an implementation has to believe a lie that the rule believes", async () => {
+  it("an implementation must accept a forged message that the model accepts", async () => {
     const model = calls({ notes: [[0], [0]], traitors: 1 });
     const wary = meeting([0, 0], (event) => onTime(event) && event.fields["note"] !== 1);
     expect(await differenceIn(model, wary)).toMatchObject({
@@ -80,7 +80,7 @@ describe("in rounds", () => {
     );
   });
 
-  it("the end of a round is an event of its own", async () => {
+  it("the end of a round is tested as a separate event", async () => {
     const idle = spoiled(meeting(notes, onTime), "speaker", () => []);
     expect(await differenceIn(calm, idle)).toMatchObject({
       node: "speaker1",

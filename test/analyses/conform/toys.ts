@@ -1,4 +1,7 @@
-/** A protocol of three rules, its implementation, and ways to spoil an implementation. */
+/**
+ * A toy request-response protocol, its implementation, and helpers that inject bugs into
+ * implementations.
+ */
 import { Schema as S } from "@effect/schema";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../../impl/adapter.ts";
 import {
@@ -29,7 +32,10 @@ const asking = vocabulary({
   },
 });
 
-/** One node asks all others, until all have answered or it gives up. */
+/**
+ * Toy model: one node sends a request to all others, and waits until all have responded or it times
+ * out.
+ */
 export const questions = (answerers: number, crashes = 0, restarts = 0): Model => {
   const { model, rules, to } = asking;
   return model({
@@ -65,11 +71,12 @@ export const questions = (answerers: number, crashes = 0, restarts = 0): Model =
 };
 
 /**
- * An implementation in another style than its model: it counts missing answers, and logs its phase.
+ * An implementation structured differently from its model: it tracks missing responses, and logs
+ * its phase.
  */
 const asker: StartNode = (context) => runAsker(context, ["idle"]);
 
-/** Starts an asker. @param written the log that it finds. */
+/** Starts the requesting node. @param written the log recovered from disk. */
 const runAsker = (context: Context, written: readonly string[]): RunningNode => {
   const { nodes, self } = context;
   const missing = new Set(nodes["answerer"]);
@@ -150,7 +157,10 @@ export const meeting = (
 
 type Spoil = (good: RunningNode, event: NodeEvent, told: number) => unknown;
 
-/** Replaces the reactions of one role by `take`, which also gets the number of earlier events. */
+/**
+ * Injects a bug: replaces one role's event handler by `take`, which also receives the number of
+ * earlier events.
+ */
 export const spoiled = (
   adapter: Adapter,
   role: string,
@@ -171,7 +181,10 @@ export const spoiled = (
   return { roles: { ...adapter.roles, [role]: start } };
 };
 
-/** Returns the difference found, with its path as `node action what`; null if there is none. */
+/**
+ * Runs `conform` and returns the difference, with each step of its path as `node action tag`; null
+ * if there is none.
+ */
 export const differenceIn = async (
   model: Model,
   adapter: Adapter,

@@ -1,4 +1,6 @@
-/** Enumerates everything that may happen by trying every action in every world. */
+/**
+ * Brute-force test oracle: enumerates the state space by trying every action in every global state.
+ */
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
 import { Impossible, type World } from "../../../checks/semantics/interpreter/world.ts";
 import type { Action } from "../../../checks/semantics/actions.ts";
@@ -7,7 +9,7 @@ import type { Instance, Node } from "../../../checks/model/instance.ts";
 import { deliverable } from "../../../checks/semantics/network/inbox.ts";
 import { print } from "../../../checks/model/schema/print.ts";
 
-/** A world, and for each node whether it last stopped by a loss of power. */
+/** A global state, and for each node whether its last crash was a power loss. */
 export interface Place {
   readonly world: World;
   readonly lost: readonly boolean[];
@@ -49,7 +51,7 @@ const isPossible = (interpreter: Interpreter, world: World, action: Action): boo
   }
 };
 
-/** Yields every reachable place once. */
+/** Yields every reachable global state once, by DFS. */
 export function* everyPlace(interpreter: Interpreter): Generator<Place> {
   const outcomes = initialOutcomes(interpreter.instance);
   const lost = interpreter.instance.nodes.map(() => false);
@@ -78,7 +80,9 @@ const keyOf = ({ world, lost }: Place): string => {
   return print([states, up, inboxes.map((inbox) => [...inbox]), left, links, lost]);
 };
 
-/** Returns every pair of a node's state and an event; for restarts also whether power was lost. */
+/**
+ * Returns every reachable (local state, event) pair. Restarts after a power loss count separately.
+ */
 export const pairsOfWorlds = (instance: Instance): ReadonlySet<string> => {
   const interpreter = new Interpreter(instance, false);
   const pairs = new Set<string>();
@@ -107,7 +111,7 @@ const eventsAt = (
   return [...messages, ...own];
 };
 
-/** Returns the restarts that the rules accept. */
+/** Returns the restarts whose rule is enabled in a local state. */
 const restartsOf = ({ inputs, context }: Node, state: object): readonly number[] =>
   inputs.flatMap(({ kind, rule, payload }, input) =>
     kind === "restart" && rule(state, payload, context) !== null ? [input] : [],

@@ -1,11 +1,14 @@
 /**
- * The scenes of the oral messages with one round of relays, enumerated as the paper has them and
- * without the engine: who lies, what each lieutenant is told, and what it is told of that.
+ * Test oracle that enumerates the final states of Lamport's OM(1) without the engine: the traitors,
+ * the order that each lieutenant receives, and the orders relayed to it.
  */
 interface Counts {
   readonly scenes: number;
   readonly views: number;
-  /** Scenes in the shortest chain from one order to the other; null if there is none. */
+  /**
+   * The length of the shortest indistinguishability chain from "attack" to "retreat"; null if there
+   * is none.
+   */
   readonly chain: number | null;
 }
 
@@ -17,7 +20,7 @@ interface Scene {
   readonly views: readonly string[];
 }
 
-/** Node 0 is the commander. */
+/** Counts the distinct final states and views of OM(1). Node 0 is the commander. */
 export const countByHand = (nodes: number, traitors: number): Counts => {
   const scenes = subsets(nodes, traitors).flatMap((liars) =>
     (liars.has(0) ? [null] : ORDERS).flatMap((order) => scenesOf(nodes, liars, order)),
@@ -40,7 +43,7 @@ const scenesOf = (
 ): readonly Scene[] => {
   const lieutenants = Array.from({ length: nodes - 1 }, (_, index) => index + 1);
   const loyal = lieutenants.filter((node) => !liars.has(node));
-  // Everything that a liar says to a loyal lieutenant is a choice of its own.
+  // Each message from a traitor to a loyal lieutenant is an independent binary choice.
   const choices = loyal.flatMap((to) =>
     [0, ...lieutenants]
       .filter((from) => liars.has(from) && from !== to)

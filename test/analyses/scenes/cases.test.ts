@@ -1,4 +1,7 @@
-/** All that traitors can do, as few cases: compared with every run that the plain rules allow. */
+/**
+ * Compares the symmetry-reduced case analysis of traitor behaviour with a brute-force enumeration
+ * of all runs.
+ */
 import { describe, expect, it } from "vitest";
 import { coalitionsOf } from "../../../checks/semantics/adversary/coalitions.ts";
 import { forgeriesFor } from "../../../checks/semantics/adversary/forgeries.ts";
@@ -16,7 +19,7 @@ const casesOf = async (parameters: Readonly<Record<string, number>>, of: Model =
   return tooManyCases ? "too many" : cases;
 };
 
-/** A run or a case as a sorted list of facts, in which names can be exchanged. */
+/** A run or a case, as a sorted list of textual facts whose names can be permuted. */
 type Facts = string;
 const factsOf = (facts: readonly string[]): Facts => facts.toSorted().join("\n");
 
@@ -37,7 +40,10 @@ interface Lieutenant {
   readonly decision: string;
 }
 
-/** With one relay, each report of a lieutenant is a vote: that of the last one who passed it on. */
+/**
+ * Returns the facts of an OM(1) run, in which each report that a lieutenant receives is a vote of
+ * the node that relayed it.
+ */
 const factsOfRun = ({ instance, strategy, states, snapshot }: RoundRun): Facts =>
   factsOf(
     instance.nodes.flatMap(({ id, index }) => {
@@ -56,7 +62,10 @@ const factsOfRun = ({ instance, strategy, states, snapshot }: RoundRun): Facts =
     }),
   );
 
-/** The ends of all runs in which a traitor says anything to anybody, or nothing, in one round. */
+/**
+ * Returns the outcomes of all runs in which a traitor sends each node an arbitrary message, or
+ * none, in one round.
+ */
 const endsOf = (instance: Instance): ReadonlySet<Facts> => {
   const ends = new Set<Facts>();
   const starts = initialOutcomes(instance);
@@ -91,7 +100,10 @@ const allSaid = (instance: Instance, from: number, round: number): readonly (rea
 
 const LIEUTENANTS = ["lieutenant1", "lieutenant2", "lieutenant3"];
 
-/** The facts with three lieutenants exchanged in every way, and attack with retreat. */
+/**
+ * Returns the orbit of a run's facts under all permutations of the three lieutenants, and of attack
+ * and retreat.
+ */
 const imagesOf = (facts: Facts): ReadonlySet<Facts> => {
   const exchanged = LIEUTENANTS.flatMap((a) =>
     LIEUTENANTS.filter((b) => b !== a).flatMap((b) => {
@@ -109,8 +121,8 @@ const imagesOf = (facts: Facts): ReadonlySet<Facts> => {
   return new Set(images.map((image) => factsOf(image.split("\n"))));
 };
 
-describe("the cases of four generals with one traitor", () => {
-  it("are five, and each run is one of them", async () => {
+describe("the case analysis of four generals with one traitor", () => {
+  it("has five cases, and each run belongs to exactly one", async () => {
     const ends = [...endsOf(instanceOf(model, { parameters: { nodes: 4, traitors: 1 } }))];
     const cases = (await casesOf({ nodes: 4, traitors: 1 })) as readonly Case[];
     const images = cases.map((one) => imagesOf(factsOfCase(one)));
@@ -129,21 +141,21 @@ describe("the cases of four generals with one traitor", () => {
   });
 });
 
-describe("cases", () => {
+describe("the case analysis", () => {
   it.each([
     [5, 1, 1, [8, 24, 24, 8, 2, 8, 6]],
     [6, 1, 1, [10, 40, 60, 40, 10, 2, 10, 20]],
     [5, 1, 2, [2048, 2048, 2, 8, 6]],
     [3, 0, 0, [2]],
   ])(
-    "of %i generals with %i traitors and m = %i cover all runs",
+    "covers all runs of %i generals with %i traitors and m = %i",
     async (nodes, traitors, m, runs) => {
       const cases = await casesOf({ nodes, traitors, m });
       expect((cases as readonly Case[]).map((one) => one.runs)).toEqual(runs);
     },
   );
 
-  it("keep a tie apart, in which orders cannot be exchanged", async () => {
+  it("lists a tie separately, since attack and retreat are not symmetric there", async () => {
     const cases = (await casesOf({ nodes: 5, traitors: 1 })) as readonly Case[];
     const { lieutenant1 } = cases.at(-1)!.votes;
     expect(lieutenant1).toEqual({
@@ -157,11 +169,11 @@ describe("cases", () => {
     });
   });
 
-  it("are not told where they are too many", async () => {
+  it("is omitted if there are too many cases", async () => {
     expect(await casesOf({ nodes: 7, traitors: 1 })).toBe("too many");
   });
 
-  it("are null if the rule fails, or if the model has no votes", async () => {
+  it("is null if the decision rule fails, or if the model declares no votes", async () => {
     expect(await casesOf({ nodes: 3, traitors: 1 })).toBeNull();
     expect(await casesOf({ nodes: 4, traitors: 1, m: 2 })).toBeNull();
     expect(await casesOf({ watchers: 2, liars: 0 }, signals)).toBeNull();
@@ -180,7 +192,7 @@ describe("the votes of any synchronous model", () => {
     },
   });
 
-  it("may be a map, for more than two orders", async () => {
+  it("may be a Map, and may have more than two order values", async () => {
     const model = voting(({ saw }) => new Map([["lamp", saw]]) as never);
     expect(await casesOf({ watchers: 2, liars: 0 }, model)).toEqual([
       {
@@ -195,10 +207,10 @@ describe("the votes of any synchronous model", () => {
     ]);
   });
 
-  it("are refused if they do not say who voted", async () => {
+  it("are rejected unless they are keyed by voter", async () => {
     const odd = voting(({ saw }) => saw as never);
     await expect(casesOf({ watchers: 2, liars: 0 }, odd)).rejects.toThrow(
-      'it sees "red": expected a record, or a map, from nodes to their votes',
+      'it returns "red": expected a record, or a map, from nodes to their votes',
     );
   });
 });

@@ -1,14 +1,14 @@
-/** Chains through layers of scenes that are written down by hand. */
+/** Tests the choice of the cheapest indistinguishability chain, on small fixed examples. */
 import { describe, expect, it } from "vitest";
 import { cheapestChain } from "../../../checks/analyses/scenes/chains.ts";
 import type { SceneTable } from "../../../checks/analyses/scenes/scene-table.ts";
 
-/** Of two nodes that read in each scene, what they have read; -1: a traitor. */
+/** Builds a stub scene table from the view ids of two nodes per scene; -1 marks a traitor. */
 const tableOf = (views: readonly (readonly number[])[]): SceneTable =>
   ({ of: (scene: number) => ({ views: views[scene]! }) }) as unknown as SceneTable;
 
-describe("the cheapest chain", () => {
-  // From 0 or 1, by 2 or 3, to 4 or 5: the even ones share views, and the odd ones do.
+describe("the cheapest indistinguishability chain", () => {
+  // Two disjoint chains: scenes 0, 2, 4 share views, and so do scenes 1, 3, 5.
   const table = tableOf([
     [0, -1],
     [1, -1],
@@ -30,11 +30,11 @@ describe("the cheapest chain", () => {
     ["its last scene is cheap", [1, 1, 1, 1, 1, 0], [1, 3, 5]],
     ["its sum is less, whatever its last scene costs", [1, 0, 2, 0, 0, 2], [1, 3, 5]],
     ["it is the only one whose scenes all have a cost", [0, 9, undefined, 9, 0, 9], [1, 3, 5]],
-  ])("is found where %s", (_, costs: readonly (number | undefined)[], chain) => {
+  ])("is found when %s", (_, costs: readonly (number | undefined)[], chain) => {
     expect(cheapestChain(table, layers, (scene) => costs[scene])).toEqual(chain);
   });
 
-  it("is null if no scenes with a cost are linked", () => {
+  it("is null if every chain contains a scene without a cost", () => {
     expect(cheapestChain(table, layers, (scene) => (scene === 2 ? undefined : scene))).toEqual([
       1, 3, 5,
     ]);

@@ -5,7 +5,7 @@ const generals = "models/traitors/oral-messages.ts";
 const ask = (...args: readonly string[]) => strategosHere(["scenes", generals, ...args]);
 
 describe("strategos scenes", () => {
-  it("exits with 0 whether or not there is a chain", async () => {
+  it("exits with 0 whether or not an indistinguishability chain exists", async () => {
     const chain = await ask("--nodes", "3", "--traitors", "1");
     const none = await ask("--nodes", "4", "--traitors", "1", "--param", "m=2");
     expect([chain.status, chain.err, none.status, none.err]).toEqual([0, "", 0, ""]);
@@ -38,7 +38,7 @@ describe("strategos scenes", () => {
   });
 
   it.each([
-    [["two-phase-commit"], "two-phase-commit has no scenes: it does not say what is ordered"],
+    [["two-phase-commit"], "two-phase-commit has no scenes: it does not define the order"],
     [["two-phase-commit", "--nodes", "3"], "two-phase-commit has no scenes"],
     [["oral-mesages.ts"], "oral-mesages.ts: no such file"],
     [["no-such-model"], 'unknown model "no-such-model"'],
@@ -48,7 +48,7 @@ describe("strategos scenes", () => {
     [[generals, "--nodes", "3", "--param", "nodes=3"], 'parameter "nodes" is given twice'],
     [[generals, "--scenario", "x"], 'unknown option "--scenario" of scenes'],
     [[], "missing required argument 'MODEL'"],
-  ])("ends with 2 and one line for %j", async (args, line) => {
+  ])("exits with 2 and a one-line error for %j", async (args, line) => {
     const { status, out, err } = await strategosHere(["scenes", ...args]);
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err).toContain(line);
@@ -64,7 +64,7 @@ describe("strategos scenes", () => {
     );
     const { status, err } = await strategosHere(["scenes", file]);
     expect(status).toBe(2);
-    expect(err).toContain('scenes.views: it observes "general", which is none of commander');
+    expect(err).toContain('scenes.views: it observes "general", which is not one of commander');
   });
 
   it("has an example in its help", async () => {

@@ -8,10 +8,10 @@ const of = async (parameters: object, limits = {}): Promise<string> =>
   scenesText(await scenes(model, { parameters: { ...parameters } }), limits);
 const generals = (nodes: number, traitors: number, m: number = traitors): Promise<string> =>
   of({ nodes, traitors, m });
-/** On one line, however it was wrapped. */
+/** Collapses whitespace, so that assertions do not depend on line wrapping. */
 const flat = (text: string): string => text.replaceAll(/\s+/g, " ");
 
-describe("the text of a chain", () => {
+describe("the text report of an indistinguishability chain", () => {
   it("shows the three scenes of three generals side by side, with equal views marked", async () => {
     const text = await generals(3, 1);
     const rows = [
@@ -61,7 +61,7 @@ describe("the text of a chain", () => {
     );
   });
 
-  it("lists the lies, and what a loyal node would have said", async () => {
+  it("lists the lies, each with the message that a loyal node would have sent", async () => {
     const text = flat(await generals(3, 1));
     expect(text).toContain(
       "scene 1: 1 lie lieutenant1 tells lieutenant2 Report " +
@@ -70,7 +70,7 @@ describe("the text of a chain", () => {
     );
   });
 
-  it("admits that fewer lies might suffice", async () => {
+  it("notes when the number of lies is not proved minimal", async () => {
     const report = await scenes(model);
     const doubt = "what the traitors say; whether fewer would do was not found out\n";
     expect(scenesText(report, {})).not.toContain(doubt);
@@ -88,7 +88,7 @@ describe("the text of a chain", () => {
     expect(text).not.toContain(" | ");
   });
 
-  it("uses the names of the model", async () => {
+  it("uses the model's own role and value names", async () => {
     const text = scenesText(await scenes(signals), {});
     expect(text).toMatch(/^loyal lamp, order red +\| traitor lamp +\| loyal lamp, order amber$/m);
     expect(text).toMatch(/^ {2}saw: red +\| {3}saw: red +\|$/m);
@@ -96,7 +96,7 @@ describe("the text of a chain", () => {
     expect(text).not.toMatch(/commander|lieutenant|attack|retreat/);
   });
 
-  it("stays within 100 columns, and claims no more than was explored", async () => {
+  it('stays within 100 columns, and never uses the word "proved"', async () => {
     for (const text of [await generals(3, 1), await generals(7, 2, 1), await generals(4, 1)]) {
       expect(Math.max(...text.split("\n").map(({ length }) => length))).toBeLessThanOrEqual(100);
       expect(text).not.toMatch(/prove[dn]|\[\d+m/);
@@ -113,7 +113,7 @@ describe("the text of a chain", () => {
   });
 });
 
-describe("the text of all that traitors can do", () => {
+describe("the text report of the case analysis", () => {
   it("shows each case as a table of votes, and why loyal nodes agree", async () => {
     expect(await generals(4, 1)).toContain(
       `
@@ -149,7 +149,7 @@ traitor commander
     );
   });
 
-  it("gives no reason that the votes do not bear out", async () => {
+  it("omits the explanation of agreement if the votes do not support it", async () => {
     const report = await scenes(model, { parameters: { nodes: 4, traitors: 1 } });
     const cases = report.cases!.map((one) => {
       const { lieutenant1, ...others } = one.votes;
@@ -161,7 +161,7 @@ traitor commander
     expect(text).toContain("traitor lieutenant3\n  votes from");
   });
 
-  it("lists votes where a table does not fit 100 columns", async () => {
+  it("lists the votes as text if a table does not fit in 100 columns", async () => {
     const report = await scenes(model, { parameters: { nodes: 3, traitors: 0 } });
     const long = "x".repeat(50);
     const [one] = report.cases!;
@@ -173,7 +173,7 @@ traitor commander
     expect(Math.max(...text.split("\n").map(({ length }) => length))).toBeLessThanOrEqual(100);
   });
 
-  it("says so where there are too many cases", async () => {
+  it("reports when there are too many cases to list", async () => {
     const report = await scenes(model, { parameters: { nodes: 4, traitors: 1 } });
     const text = scenesText({ ...report, cases: null, tooManyCases: true }, {});
     expect(flat(text)).toContain("There are too many cases to show why; ask about fewer nodes.");
@@ -187,13 +187,13 @@ traitor commander
   });
 });
 
-describe("the text without a chain", () => {
+describe("the text report without an indistinguishability chain", () => {
   const { vote: _, ...unvoted } = model.scenes!;
   const silent = { ...model, scenes: unvoted };
   const withoutVotes = async (nodes: number, traitors: number): Promise<string> =>
     flat(scenesText(await scenes(silent, { parameters: { nodes, traitors } }), {}));
 
-  it("says that the model's rule holds", async () => {
+  it("reports that the model's decision rule is correct", async () => {
     expect(await withoutVotes(4, 1)).toContain(
       "no chain: some decision rule works Among 32 scenes and 24 views, no chain of equal views " +
         "leads from one order of a loyal commander to another. " +
@@ -201,24 +201,24 @@ describe("the text without a chain", () => {
     );
   });
 
-  it("blames the model's rule if another one would work", async () => {
+  it("blames the model's decision rule if another rule would work", async () => {
     expect(flat(await generals(4, 1, 2))).toContain(
       "though oral-messages itself fails here (ic1, ic2): that is the rule's fault, not the " +
         "problem's.",
     );
   });
 
-  it("says that there are no traitors", async () => {
+  it("reports that there are no traitors", async () => {
     expect(await withoutVotes(4, 0)).toContain("There are no traitors. Among 2 scenes and 6 views");
   });
 
-  it("says that there are too few loyal nodes", async () => {
+  it("reports that there are too few loyal nodes", async () => {
     const text = await generals(3, 2);
     expect(text).toContain("\nvacuous\n  Fewer than two loyal nodes remain");
     expect(text).not.toContain("looked at");
   });
 
-  it("says what ended the search", async () => {
+  it("reports which limit stopped the search", async () => {
     const report = await scenes(model, { maxStates: 70 });
     const stoppedBy = (stopped: ScenesReport["stopped"], limits = {}): string =>
       flat(scenesText({ ...report, stopped }, limits));

@@ -9,7 +9,7 @@ import signals from "./signals.ts";
 const of = (nodes: number, traitors: number, m: number = traitors): Promise<ScenesReport> =>
   scenes(model, { parameters: { nodes, traitors, m } });
 
-describe("scenes of the oral messages", () => {
+describe("the scenes (abstracted final states) of oral-messages", () => {
   it.each([
     [3, 1, 1, 12, 8, 3],
     [4, 1, 1, 32, 24, null],
@@ -17,7 +17,7 @@ describe("scenes of the oral messages", () => {
     [4, 1, 2, 104, 78, null],
     ...sized([], [[5, 2, 2, 65_536, 3_880, 3] as const]),
   ] as const)(
-    "of %i with %i traitors and m = %i are %i, with %i views and a chain of %j",
+    "%i nodes, %i traitors and m = %i give %i scenes, %i views and a chain of length %j",
     async (nodes, traitors, m, count, views, length) => {
       const report = await of(nodes, traitors, m);
       const { outcome, chain } = report;
@@ -35,17 +35,20 @@ describe("scenes of the oral messages", () => {
     [5, 2],
     [5, 3],
     [6, 2],
-  ])("of %i with %i traitors and one relay are those counted by hand", async (nodes, traitors) => {
-    const report = await of(nodes, traitors, 1);
-    const found = {
-      scenes: report.scenes,
-      views: report.views,
-      chain: report.chain?.length ?? null,
-    };
-    expect(found).toEqual(countByHand(nodes, traitors));
-  });
+  ])(
+    "match an independent enumeration for %i nodes, %i traitors and m = 1",
+    async (nodes, traitors) => {
+      const report = await of(nodes, traitors, 1);
+      const found = {
+        scenes: report.scenes,
+        views: report.views,
+        chain: report.chain?.length ?? null,
+      };
+      expect(found).toEqual(countByHand(nodes, traitors));
+    },
+  );
 
-  it("among three are the three of the paper, with one lie in each", async () => {
+  it("form the paper's three-scene chain for three generals, with one lie in each", async () => {
     const { chain, minimal, verdict, failing } = await of(3, 1);
     const seen = chain?.map(({ traitors, order, lies, shared }) => [traitors, order, lies, shared]);
     expect(seen).toEqual([
@@ -72,7 +75,7 @@ describe("scenes of the oral messages", () => {
     });
   });
 
-  it("tell a wrong rule from an unsolvable problem", async () => {
+  it("distinguish a wrong decision rule from an unsolvable problem", async () => {
     const solved = await of(4, 1, 1);
     const spoilt = await of(4, 1, 2);
     expect([solved.outcome, solved.verdict]).toEqual(["no-chain", "holds-within-bounds"]);
@@ -80,12 +83,12 @@ describe("scenes of the oral messages", () => {
     expect(spoilt.failing).toEqual(["ic1", "ic2"]);
   });
 
-  it("without traitors are one for each order, and make no chain", async () => {
+  it("number one per order if there are no traitors, and form no chain", async () => {
     const report = await of(4, 0);
     expect([report.scenes, report.views, report.outcome]).toEqual([2, 6, "no-chain"]);
   });
 
-  it("are vacuous with one loyal node", async () => {
+  it("give the verdict vacuous with only one loyal node", async () => {
     const report = await of(3, 2);
     expect([report.outcome, report.scenes, report.views]).toEqual(["vacuous", 0, 0]);
   });
@@ -96,8 +99,8 @@ describe("scenes of the oral messages", () => {
   });
 });
 
-describe("scenes within limits", () => {
-  it("are unknown if there are too many strategies", async () => {
+describe("the scenes analysis under resource limits", () => {
+  it("is inconclusive if there are too many adversary strategies", async () => {
     const report = await of(6, 2);
     expect([report.outcome, report.stopped, report.chain]).toEqual([
       "budget-exceeded",
@@ -108,7 +111,7 @@ describe("scenes within limits", () => {
     expect(few.stopped).toBe("strategies");
   });
 
-  it("are unknown if the search was stopped, whatever it had found", async () => {
+  it("is inconclusive if the search was stopped, regardless of partial results", async () => {
     const report = await scenes(model, { maxStates: 70 });
     expect([report.outcome, report.verdict, report.stopped]).toEqual([
       "budget-exceeded",
@@ -118,10 +121,10 @@ describe("scenes within limits", () => {
     expect(report.chain).toBeNull();
   });
 
-  it("are any shortest chain, marked as not minimal, if the count of lies is stopped", async () => {
+  it("returns a shortest chain, not marked minimal, if minimisation is aborted", async () => {
     const controller = new AbortController();
-    // The search tells of its end at most twice, whatever the speed of the machine; then lies are
-    // counted.
+    // The search reports an empty frontier at most twice, on any machine. The third report comes
+    // from lie minimisation.
     let ends = 0;
     const onProgress = ({ frontier, states }: { frontier: number; states: number }): void => {
       if (frontier === 0 && states > 0 && ++ends === 3) controller.abort();
@@ -138,28 +141,32 @@ describe("scenes within limits", () => {
   });
 });
 
-describe("scenes of any synchronous model", () => {
-  it("need neither generals nor more than two orders", async () => {
+describe("the scenes analysis of other synchronous models", () => {
+  it("supports other role names and more than two order values", async () => {
     const { chain, givers, readers, scenes: count } = await scenes(signals);
     expect([givers, readers]).toEqual([["lamp"], ["watcher1", "watcher2"]]);
-    // One of two watchers lies, under three colours; or the lamp shows each any of them, or none.
+    // Either one of 2 watchers is the traitor (3 colours), or the lamp is and shows each watcher
+    // one of 3 colours or none.
     expect(count).toBe(2 * 3 + 4 ** 2);
     expect(chain?.map(({ order }) => order)).toEqual(["red", null, "amber"]);
     expect(chain?.[1]?.views).toEqual({ watcher1: { saw: "amber" }, watcher2: { saw: "red" } });
     expectChain(chain!);
   });
 
-  it("are refused for a model that does not declare them", async () => {
+  it("is rejected for a model that does not declare scenes", async () => {
     await expect(scenes(twoPhaseCommit)).rejects.toThrow(UsageError);
   });
 
-  it("are refused for a model that observes an unknown role", async () => {
+  it("is rejected for a model that observes an unknown role", async () => {
     const odd = { ...model, scenes: { ...model.scenes!, views: { general: () => 1 } } };
     await expect(scenes(odd)).rejects.toThrow('it observes "general"');
   });
 });
 
-/** What makes a chain one: its ends, and a loyal node that reads the same in two neighbours. */
+/**
+ * Asserts that an indistinguishability chain is valid: its ends have different orders, and adjacent
+ * scenes share a loyal node's view.
+ */
 const expectChain = (chain: readonly Scene[]): void => {
   const orders = chain.map(({ order }) => order);
   expect(orders[0]).not.toBeNull();

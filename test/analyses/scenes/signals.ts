@@ -1,5 +1,6 @@
 /**
- * One sender shows a colour, once, and watchers look at it: no words, and no wording, of generals.
+ * Toy synchronous model without the Byzantine generals' vocabulary: a lamp broadcasts a colour once
+ * to its watchers.
  */
 import { Schema as S } from "@effect/schema";
 import { always, become, int, vocabulary } from "../../../models/language/protocol.ts";

@@ -1,4 +1,4 @@
-/** `scheduleArbitrary` in the hands of fast-check. */
+/** Tests `scheduleArbitrary` as a fast-check arbitrary. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { replay } from "../../../checks/index.ts";
@@ -11,7 +11,7 @@ import { avoids, counter, graph, mail } from "../../support/toys.ts";
 const named = (name: string): Model => catalogue.find((one) => one.name === name)!;
 const twoPhase = named("two-phase-commit");
 
-/** The first schedule for which a predicate fails, shrunk. */
+/** Returns the first schedule that fails a predicate, after shrinking. */
 const shrunk = (
   schedules: fc.Arbitrary<Schedule>,
   holds: (schedule: Schedule) => boolean,
@@ -21,7 +21,7 @@ const shrunk = (
   return counterexample![0];
 };
 
-describe("schedules", () => {
+describe("random schedules", () => {
   it("work in a fast-check property", () => {
     const lengths = fc.property(scheduleArbitrary(twoPhase), (schedule) => {
       expect(schedule.trace).toMatchObject({ length: schedule.length, minimal: false });
@@ -43,7 +43,7 @@ describe("schedules", () => {
     expect(paths(6)).not.toEqual(paths(5));
   });
 
-  it("shrink to the shortest with a delivery", () => {
+  it("shrink to the shortest schedule that contains a delivery", () => {
     const delivers = ({ trace }: Schedule) =>
       trace.steps.some(({ action }) => action === "deliver");
     const least = shrunk(scheduleArbitrary(twoPhase), (schedule) => !delivers(schedule));
@@ -57,7 +57,7 @@ describe("schedules", () => {
     expect(first.path).toBe("0.0");
   });
 
-  it("shrink to one without faults, if that still fails", () => {
+  it("shrink to a schedule without faults, if that still fails", () => {
     const bug = "decides-by-majority";
     const schedules = scheduleArbitrary(twoPhase, { bug });
     const least = shrunk(schedules, ({ violated }) => !violated.includes("validity-commit"));
@@ -88,7 +88,7 @@ describe("schedules", () => {
     expect(fc.stringify(least)).toBe("schedule 0.0.0: counter request Add; counter request Add");
   });
 
-  it("belong to the named scenario, or else to the first", () => {
+  it("come from the named scenario, or by default from the first", () => {
     const lengthOf = (schedule: Schedule) => Object.keys(schedule.trace.initial).length;
     const scenario = Object.keys(twoPhase.scenarios)[1]!;
     const [byName] = fc.sample(scheduleArbitrary(twoPhase, scenario), { seed: 1, numRuns: 1 });
@@ -100,7 +100,7 @@ describe("schedules", () => {
     expect(lengthOf(byName!)).toBe(lengthOf(byChoice!));
   });
 
-  it("refuse an unknown scenario and an invalid number of steps", () => {
+  it("reject an unknown scenario and an invalid number of steps", () => {
     expect(() => scheduleArbitrary(twoPhase, "crahses")).toThrow(
       'unknown scenario "crahses" of two-phase-commit (known: nobody-crashes, ' +
         "participants-crash, coordinator-crashes, messages-repeat)",
@@ -114,11 +114,11 @@ describe("schedules", () => {
   });
 });
 
-describe("schedules in rounds", () => {
+describe("random schedules in synchronous rounds", () => {
   const generals = named("oral-messages");
   const scenario = "three-generals-one-traitor";
 
-  it("count lies, and shrink to the fewest that still fail", () => {
+  it("count lies, and shrink to the minimal number that still fails", () => {
     const all = scheduleArbitrary(generals, scenario);
     expect(shrunk(all, ({ length }) => length < 2).wrongs).toBe(0);
     const liar = shrunk(all, ({ wrongs }) => wrongs === 0);

@@ -1,4 +1,7 @@
-/** Random schedules: their length, the steps they skip, and the depth at which rare events come. */
+/**
+ * Tests random schedules: their length, the steps they skip, and the depths at which rare events
+ * occur.
+ */
 import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -27,9 +30,9 @@ interface ClockOptions {
   /** The time at which a clock stops. */
   readonly until: number;
   readonly clocks?: number;
-  /** Whether a stopped clock keeps sending a message that nobody accepts. */
+  /** Whether a stopped clock keeps sending a message that no node accepts. */
   readonly calls?: boolean;
-  /** Whether there is a joint step of two clocks that changes neither. */
+  /** Whether the model has a joint step of two clocks that changes neither state. */
   readonly compares?: boolean;
   readonly properties?: Record<string, Property>;
 }
@@ -66,8 +69,8 @@ const clock = ({ until, clocks: many = 1, calls, compares, properties = {} }: Cl
     scenarios: { only: { parameters: {}, network: "set" } },
   });
 
-describe("a schedule", () => {
-  it("goes on up to its last step while something can change", async () => {
+describe("a random schedule", () => {
+  it("continues to the step limit while the state can change", async () => {
     const { coverage } = await simulate(graph({ a: ["b"], b: ["a"] }), { runs: 100, steps: 70 });
     expect(coverage).toMatchObject({ shortest: 70, median: 70, longest: 70, ended: 0 });
   });
@@ -82,21 +85,21 @@ describe("a schedule", () => {
     });
   });
 
-  it("skips steps that change nothing, and is at rest where there are no others", async () => {
+  it("skips stuttering steps, and is quiescent if only those are enabled", async () => {
     const { coverage } = await simulate(graph({ a: ["a", "b"], b: ["b"] }), { runs: 100 });
     expect(coverage).toMatchObject({ shortest: 1, longest: 1, states: 2, ended: 100 });
   });
 
-  it("does not resend a message that is already in flight in a set", async () => {
+  it("does not resend a message that is already in flight in a set network", async () => {
     const { coverage } = await simulate(clock({ until: 3, calls: true }), { runs: 100 });
     expect(coverage).toMatchObject({ shortest: 4, longest: 4, ended: 100 });
   });
 
-  it("is at rest if only a joint step is enabled that changes nothing", async () => {
+  it("is quiescent if only a stuttering joint step is enabled", async () => {
     const asked = { until: 2, clocks: 2, compares: true } as const;
     const { coverage } = await simulate(clock(asked), { runs: 100 });
     expect(coverage).toMatchObject({ shortest: 4, longest: 4, ended: 100 });
-    // The rule can fire, so it is not among those that never do.
+    // The stuttering rule is enabled, so it must not be reported as never firing.
     expect(coverage.rules).toContainEqual({ rule: "joint.Compare", times: expect.any(Number) });
     expect(coverage.rules.find(({ rule }) => rule === "joint.Compare")!.times).toBeGreaterThan(0);
     const unequal = atQuiescence(times, ({ clock: [one, other] }) => one !== other);
@@ -111,7 +114,7 @@ describe("a schedule", () => {
   });
 
   it("counts towards the median length", async () => {
-    // One step from a to b, which is the end; or three by way of c and d.
+    // The path a-b has one step, and the path a-c-d-e has three.
     const model = graph({ a: ["b", "c"], c: ["d"], d: ["e"] }, { properties: { no: avoids("f") } });
     const { coverage } = await simulate(model, { runs: 101 });
     expect(coverage).toMatchObject({ shortest: 1, longest: 3, ended: 101 });
@@ -121,7 +124,7 @@ describe("a schedule", () => {
 });
 
 describe("rare events", () => {
-  /** The depths at which an action first happens, in a thousand schedules. */
+  /** Returns the depths at which an action first occurs, over 1,000 random schedules. */
   const placesOf = (model: ReturnType<typeof counter>, what: RegExp): ReadonlySet<number> => {
     const schedules = fc.sample(scheduleArbitrary(model), { seed: 1, numRuns: 1_000 });
     const found = schedules.map(({ trace }) =>
@@ -131,13 +134,13 @@ describe("rare events", () => {
   };
   const upTo = (last: number) => Array.from({ length: last + 1 }, (_, at) => at);
 
-  it("come at every depth: a crash that is possible at any time", () => {
-    // Two count up to nine: a crash may come before any of their steps, and after the last.
+  it("a crash that is always enabled occurs at every depth", () => {
+    // Two counters count to nine: a crash may come before any of the 18 steps, or after the last.
     const found = placesOf(counter({ nodes: 2, add: 9, faults: { crash: 1 } }), /crash/);
     expect([...found].toSorted((a, b) => a - b)).toEqual(upTo(18));
   });
 
-  it("come at every depth: a timer that expires once", () => {
+  it("a timer that expires once occurs at every depth", () => {
     const model = counter({ nodes: 2, tick: 9, add: 9, limits: { Tick: 1 } });
     const found = placesOf(model, /timer/);
     expect([...found].toSorted((a, b) => a - b).slice(-18)).toEqual(upTo(17));

@@ -1,4 +1,4 @@
-/** `follow`: a printed path leads to the trace that was printed with it. */
+/** Tests `follow`: replaying a printed path reproduces the trace that was printed with it. */
 import { describe, expect, it } from "vitest";
 import { follow } from "../../../checks/analyses/simulate/follow.ts";
 import { catalogue } from "../../../models/index.ts";
@@ -7,34 +7,37 @@ import { broken } from "../../semantics/explanation/broken.ts";
 import { explored } from "../../support/explored.ts";
 import { sized } from "../../support/night.ts";
 
-/** Only at night those whose search takes long where composition does not. */
+/**
+ * The catalogue's counterexamples. Scenarios that are slow to search but fast by composition run
+ * only nightly.
+ */
 const questions = broken
   .filter(([, { recursion }, choice]) => sized(recursion === undefined || "bug" in choice, true))
   .map(([, { name }, choice]) => [name, choice] as const);
 
-describe("following the path of a counterexample", () => {
+describe("replaying the path of a counterexample", () => {
   it.each(questions)("gives the same trace and outcome: %s, %o", async (name, of) => {
     const model = catalogue.find((one) => one.name === name)!;
     const { property, counterexample } = await explored(model, of);
     const { minimal, path, trap } = counterexample!;
-    // Without rounds, traitors have paths only where their lies could be counted.
+    // In asynchronous models, a trace with traitors has a path only if its lies could be counted.
     if (path === null) {
       expect([minimal, counterexample!.traitors.length]).toEqual([false, 1]);
       return;
     }
     const followed = follow(model, path, of);
     expect(followed).toMatchObject({ property, outcome: "violates", bug: null, ...of });
-    // A path alone does not say whether there is a better one, nor what leads past a trap.
+    // A path alone cannot show minimality, or how the unreachable goal could have been reached.
     expect({ ...followed.trace, minimal, ...(trap && { trap }) }).toEqual(counterexample);
   });
 
-  it("covers at least 44 counterexamples of the catalogue, rounds included", () => {
+  it("covers at least 44 counterexamples of the catalogue, including synchronous ones", () => {
     expect(questions.length).toBeGreaterThanOrEqual(44);
   });
 });
 
-describe("a path", () => {
-  // From a the walker goes to b or c; from b it goes nowhere.
+describe("a printed path", () => {
+  // State a has the successors b and c; b has none.
   const model = graph({ a: ["b", "c"], c: ["a"] }, { from: ["a", "b"] });
   const message = (path: string): string => {
     try {
@@ -46,44 +49,39 @@ describe("a path", () => {
   };
 
   it.each(["", ".", "0.", ".0", "0..1", "0,1", "-1", "0.1e3", " 0", "a", "0.1234567890"])(
-    "cannot be %j",
+    "is rejected if it is %j",
     (path) => {
       expect(message(path)).toBe(
-        "UsageError: path: expected numbers with points between them, as in 0.2.1, " +
-          `actual "${path}"`,
+        "UsageError: path: expected numbers separated by dots, as in 0.2.1, " + `actual "${path}"`,
       );
     },
   );
 
-  it("begins in an existing initial state", () => {
+  it("must begin in an existing initial state", () => {
     expect(message("1")).toBe("");
     expect(message("2")).toBe(
-      "UsageError: path: it begins in initial state 2, and there are 2, from 0 on",
+      "UsageError: path: it begins in initial state 2, but there are only 2, numbered from 0",
     );
   });
 
-  const elsewhere = "; is it of another text of the model?";
+  const elsewhere = "; is it from another version of the model?";
 
-  it("takes enabled actions only", () => {
+  it("must take only enabled actions", () => {
     expect(message("0.1.0.0")).toBe("");
     expect(message("0.1.1")).toBe(
-      `UsageError: path: step 2 is action 1, and there are 1, from 0 on${elsewhere}`,
+      `UsageError: path: step 2 is action 1, but there are only 1, numbered from 0${elsewhere}`,
     );
     expect(message("0.2")).toBe(
-      `UsageError: path: step 1 is action 2, and there are 2, from 0 on${elsewhere}`,
+      `UsageError: path: step 1 is action 2, but there are only 2, numbered from 0${elsewhere}`,
     );
   });
 
-  it("cannot go on where no action is enabled", () => {
-    expect(message("0.0.0")).toBe(
-      `UsageError: path: nothing can happen any more at step 2${elsewhere}`,
-    );
-    expect(message("1.0")).toBe(
-      `UsageError: path: nothing can happen any more at step 1${elsewhere}`,
-    );
+  it("cannot continue where no action is enabled", () => {
+    expect(message("0.0.0")).toBe(`UsageError: path: no action is enabled at step 2${elsewhere}`);
+    expect(message("1.0")).toBe(`UsageError: path: no action is enabled at step 1${elsewhere}`);
   });
 
-  it("gives a trace without an explanation if it settles no claim", () => {
+  it("gives a trace without an explanation if it violates or witnesses no property", () => {
     expect(follow(counter({ add: 2 }), "0.0.0")).toMatchObject({
       scenario: "only",
       bug: null,

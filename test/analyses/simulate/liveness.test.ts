@@ -1,4 +1,6 @@
-/** Liveness properties on schedules, and that a property which was not checked is always named. */
+/**
+ * Tests liveness checking on random schedules, and that unchecked properties are always reported.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
@@ -45,7 +47,7 @@ const KINDS = {
 const walker = (live: Property, edges: Edges, scenario: Partial<Scenario> = {}): Model =>
   walkOn({ edges, properties: { safe, live }, scenario });
 
-/** Simulates, and makes sure that both ways to replay a counterexample show the violation. */
+/** Simulates a model, and asserts that both `replay` and `follow` reproduce any counterexample. */
 const simulated = async (model: Model, options: Parameters<typeof simulate>[1] = {}) => {
   const report = await simulate(model, { runs: 20, steps: 20, ...options });
   const { counterexample, scenario, property } = report;
@@ -64,7 +66,7 @@ const NOT_QUIESCENT = {
 };
 
 describe.each(Object.entries(KINDS))("simulate on %s", (_, goal) => {
-  it("finds a violation where a schedule comes to rest without the goal", async () => {
+  it("finds a violation if a schedule becomes quiescent without reaching the goal", async () => {
     expect(await simulated(walker(goal(3), LINE))).toMatchObject({
       verdict: "violated",
       property: "live",
@@ -72,7 +74,7 @@ describe.each(Object.entries(KINDS))("simulate on %s", (_, goal) => {
     });
   });
 
-  it("calls it partly checked if all schedules come to rest at the goal", async () => {
+  it("reports it as partly checked if all schedules end quiescent at the goal", async () => {
     expect(await simulated(walker(goal(2), LINE))).toMatchObject({
       verdict: "nothing-found",
       properties: [{ name: "safe" }, { name: "live" }],
@@ -85,13 +87,13 @@ describe.each(Object.entries(KINDS))("simulate on %s", (_, goal) => {
     ["never end", CYCLE, {}],
     ["end at a limit of a timer", LINE, { limits: { Walk: 1 } }],
     ["end outside the bounds", LINE, { within: within(seen, isIn(0, 1)) }],
-  ])("calls it not checked if schedules %s", async (__, edges, scenario) => {
+  ])("reports the property as not checked if schedules %s", async (__, edges, scenario) => {
     expect(await simulated(walker(goal(3), edges, scenario))).toMatchObject(NOT_QUIESCENT);
   });
 });
 
 describe("a simulation", () => {
-  it("remembers a goal or a trigger that lies behind", async () => {
+  it("remembers that a goal or a trigger held earlier in the schedule", async () => {
     const verdictOf = async (live: Property) => (await simulated(walker(live, LINE))).verdict;
     expect(await verdictOf(reaches(1))).toBe("nothing-found");
     expect(await verdictOf(leadsTo(seen, isIn(0), isIn(1)))).toBe("nothing-found");
@@ -99,7 +101,7 @@ describe("a simulation", () => {
     expect(await verdictOf(infinitelyOften(seen, isIn(1)))).toBe("violated");
   });
 
-  it("lets a run stay where only an unfair action or a fault is enabled", async () => {
+  it("lets a run stutter forever if only unfair actions or faults are enabled", async () => {
     const unfair = await simulated(walker(reaches(2), LINE, { unfair: ["Walk"] }));
     expect(unfair.counterexample).toMatchObject({ length: 0, loop: 0 });
     const faults = { crash: Infinity, restart: Infinity };
@@ -107,7 +109,7 @@ describe("a simulation", () => {
     expect(stuck.counterexample).toMatchObject({ length: 2, loop: 2, faults: 0 });
   });
 
-  it("finds a violation that traitors cause by silence", async () => {
+  it("finds a liveness violation caused by silent traitors", async () => {
     const report = await simulated(pbft, { scenario: "three-replicas", steps: 200 });
     expect(report).toMatchObject({ verdict: "violated", property: "progress" });
   });
@@ -117,7 +119,7 @@ describe("a simulation", () => {
     expect(await simulated(model)).toMatchObject({ verdict: "violated", property: "live" });
   });
 
-  it("does not let liveness hide the violation that a scenario pins", async () => {
+  it("does not let a liveness violation hide the violation that a scenario expects", async () => {
     const model = walkOn({
       edges: LINE,
       properties: { live: reaches(3), low: always(seen, isIn(0, 1)) },
@@ -129,7 +131,7 @@ describe("a simulation", () => {
     });
   });
 
-  it("names a property of quiescence if no schedule comes to rest", async () => {
+  it("reports a quiescence property as not checked if no schedule becomes quiescent", async () => {
     expect(await simulated(walker(atQuiescence(seen, isIn(3)), CYCLE))).toMatchObject(
       NOT_QUIESCENT,
     );
@@ -150,29 +152,29 @@ describe("a simulation", () => {
   });
 });
 
-describe("a schedule of the arbitrary", () => {
+describe("a schedule from scheduleArbitrary", () => {
   it.each([
     [reaches(3), LINE, { violated: ["live"], notChecked: [] }],
     [reaches(2), LINE, { violated: [], notChecked: [] }],
     [reaches(3), CYCLE, { violated: [], notChecked: ["live"] }],
     [atQuiescence(seen, isIn(3)), CYCLE, { violated: [], notChecked: ["live"] }],
-  ])("says what it violates and what it leaves open: %#", (live, edges, expected) => {
+  ])("lists the violated and the unchecked properties: %#", (live, edges, expected) => {
     expect(fc.sample(scheduleArbitrary(walker(live, edges)), 1)).toMatchObject([expected]);
   });
 });
 
-it("does not take a path that ends outside the bounds for a violation of liveness", () => {
+it("does not report a liveness violation for a path that ends outside the bounds", () => {
   const model = walker(reaches(3), LINE, { within: within(seen, isIn(0, 1)) });
   expect(follow(model, "0.0.0").outcome).toBe("holds");
 });
 
-describe("a property beside that of a bug", () => {
+describe("a property other than the one that a bug should violate", () => {
   const model: Model = {
     ...walker(always(seen, isIn(0)), LINE),
     bugs: { none: { breaks: "safe", in: SCENARIO, length: 1 } },
   };
 
-  it("is named by simulate", async () => {
+  it("is reported as not checked by simulate", async () => {
     expect(await simulated(model, { bug: "none" })).toMatchObject({
       verdict: "nothing-found",
       notChecked: [{ name: "live", reason: "other-expected" }],
@@ -193,17 +195,17 @@ describe("a liveness property in synchronous rounds", () => {
     bugs: {},
   };
 
-  it("is named by simulate and by schedules", async () => {
+  it("is reported as not checked by simulate and scheduleArbitrary", async () => {
     expect((await simulated(model)).notChecked).toEqual([{ name: "live", reason: "rounds" }]);
     expect(fc.sample(scheduleArbitrary(model), 1)).toMatchObject([{ notChecked: ["live"] }]);
   });
 
-  it("is named by a followed path and by scenes", async () => {
+  it("is reported as not checked by follow and scenes", async () => {
     expect(follow(model, "0")).toMatchObject({ outcome: "holds", notChecked: ["live"] });
     expect(await scenes(model)).toMatchObject({ notChecked: ["live"] });
   });
 
-  it("fails the matchers, unless it is left out", async () => {
+  it("fails the Vitest matchers unless it is excluded", async () => {
     const message = "the verdict does not cover live (not-judged)";
     await expect(expect(model).toHold()).rejects.toThrow(message);
     await expect(expect(model).not.toViolate()).rejects.toThrow(message);

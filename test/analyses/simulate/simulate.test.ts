@@ -12,8 +12,8 @@ import { avoids, counted, counter, graph, seen } from "../../support/toys.ts";
 const named = (name: string): Model => catalogue.find((one) => one.name === name)!;
 
 /**
- * Not found by 1,000 schedules of seed 1: they need many actions in one order, or one of very many
- * sets of partners.
+ * Bugs that 1,000 schedules of seed 1 do not find: they need many actions in a specific order, or
+ * one of very many sets of partners.
  */
 const NOT_FOUND: ReadonlySet<string> = new Set([
   "three-phase-commit heeds-a-former-leader",
@@ -47,11 +47,14 @@ const NOT_FOUND: ReadonlySet<string> = new Set([
   "kafka-isr ignores-epochs",
   "zookeeper-new-leader enters-before-it-writes",
 ]);
-/** Schedules find only some violations of liveness: none that needs a cycle. */
+/** Whether a bug violates a liveness property. Simulation misses violations that need a cycle. */
 const breaksLiveness = ({ bugs, properties }: Model, bug: string): boolean =>
   KINDS[properties[bugs[bug]!.breaks]!.kind].asked === "run";
 
-/** By day each sixteenth of those that are found, since 1,000 schedules may take long. */
+/**
+ * The default test run samples every 16th findable bug, since 1,000 schedules can be slow. The
+ * nightly run tests all.
+ */
 const bugs = catalogue
   .flatMap((model) =>
     Object.keys(model.bugs)
@@ -78,7 +81,7 @@ describe("1,000 schedules of seed 1", () => {
 });
 
 describe("a simulation", () => {
-  it("reports what it found, and after how many schedules", async () => {
+  it("reports the violation, and after how many schedules it was found", async () => {
     const report = await simulate(named("two-phase-commit"), {
       bug: "decides-by-majority",
       runs: 500,
@@ -105,7 +108,7 @@ describe("a simulation", () => {
   });
 
   it("counts steps, states and fired rules", async () => {
-    // Each rule fires in one action, and nothing else can happen.
+    // Each action fires exactly one rule, and there are no other actions.
     const model = counter({ nodes: 2, tick: 1, add: 2 });
     const { verdict, coverage, random } = await simulate(model, { runs: 300, steps: 50 });
     expect({ verdict, random }).toEqual({
@@ -137,7 +140,7 @@ describe("a simulation", () => {
   });
 
   it("minimises its counterexample", async () => {
-    // Seven walkers may go about, and two of them have to be at e.
+    // Seven nodes move through the graph, and a violation needs two of them at e.
     const holds = always(seen, ({ walker }) => walker.filter((at) => at === "e").length < 2);
     const edges = { a: ["b", "c"], b: ["a", "d"], c: ["a"], d: ["e"] } as const;
     const model = graph(edges, { walkers: 7, properties: { holds } });
@@ -171,7 +174,7 @@ describe("a simulation", () => {
     });
   });
 
-  it("ends at its timeout, or when it is aborted", async () => {
+  it("stops at its timeout, or when it is aborted", async () => {
     const model = graph({ a: ["b"], b: ["a"] }, { walkers: 3, properties: { no: avoids("c") } });
     const long = { runs: 1_000_000, steps: 200 } as const;
     const late = await simulate(model, { ...long, timeout: 0.2 });

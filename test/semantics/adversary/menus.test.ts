@@ -1,4 +1,7 @@
-/** Menus that grow with the knowledge of traitors; traitors are not treated as crashed nodes. */
+/**
+ * Tests menus (a traitor's possible messages) that grow with its knowledge, and that traitors are
+ * not treated as crashed nodes.
+ */
 import { describe, expect, it } from "vitest";
 import type { Adversary } from "../../../checks/semantics/adversary/menus.ts";
 import { host } from "../../../checks/base/host/host.ts";
@@ -15,7 +18,10 @@ import { Search } from "../../../checks/engine/search/search.ts";
 import presumedAbort from "../../../models/commit/presumed-abort.ts";
 import { calls } from "../round-toys.ts";
 
-/** An adversary that may say the first notes only, and learns one more whenever it is told to. */
+/**
+ * Builds an adversary that can send only the first few messages, and one more after each call of
+ * `learn`.
+ */
 const learning = () => {
   const takes = (): boolean => true;
   const instance = instanceOf(
@@ -37,13 +43,13 @@ const learning = () => {
     (node) => tables.turns.of(node, columns[node.index]!).length > 0,
   )!;
   const cell = columns[reader.index]!;
-  // What the default adversary has led to is not what is asked about here.
+  // Use a fresh memo, without the effects cached for the default adversary.
   const effects = new MenuEffects(instance, tables.steps);
   return { tables: { ...tables, adversary, effects }, reader, cell, learn: () => known++ };
 };
 
-describe("a menu that has grown", () => {
-  it("has more outcomes than a shorter one with the same first entries", () => {
+describe("a traitor's menu of messages that has grown", () => {
+  it("has more outcomes than a shorter menu with the same first entries", () => {
     const { tables, reader, cell, learn } = learning();
     const outcomes = (): number =>
       new Turns({ ...tables, counting: false }).of(reader, cell).length;
@@ -52,7 +58,7 @@ describe("a menu that has grown", () => {
     expect(outcomes()).toBe(4);
   });
 
-  it("adds only its new entries to the questions for an implementation", () => {
+  it("adds conformance test cases only for its new entries", () => {
     const { tables, reader, cell, learn } = learning();
     const askedBy = (questions: TurnQuestions): number =>
       [...questions.of(reader, cell, { initial: 0, at: 0, past: noEvents })].flatMap(
@@ -65,7 +71,7 @@ describe("a menu that has grown", () => {
   });
 });
 
-describe("a traitor outside rounds", () => {
+describe("a traitor in an asynchronous model", () => {
   const loyal = instanceOf(presumedAbort, { scenario: "everybody-restarts" });
   const instance = { ...loyal, traitors: 1 };
 

@@ -1,4 +1,4 @@
-/** Loyal nodes that relay the words of traitors. */
+/** Tests loyal nodes that relay the messages of traitors. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { composedReportOf } from "../../../checks/analyses/check/composed.ts";
@@ -34,7 +34,7 @@ const words = language.observe({
   relay: () => true,
 });
 
-/** A relay remembers nothing: all that a traitor does to it is what it sends on. */
+/** A model with a stateless relay: a traitor's message affects only what the relay forwards. */
 const relayed = language.model({
   name: "relayed",
   source: "a corridor",
@@ -78,20 +78,20 @@ const relayed = language.model({
 });
 
 describe("a loyal relay", () => {
-  it("relays every set of words that a traitor may send to it", async () => {
+  it("forwards every set of values that a traitor can send to it", async () => {
     const properties = ["hears-", "hears-0", "hears-1", "hears-0-1"];
     const report = await check(relayed, { properties });
     expect(report.verdict).toBe("holds-within-bounds");
   });
 
-  it("does not add a lie by relaying one to a second reader", async () => {
+  it("does not increase the lie count by forwarding a lie", async () => {
     const { counterexample } = await check(relayed, { properties: ["true"] });
     expect(counterexample).toMatchObject({ traitors: ["speaker"], lies: 1, length: 2 });
   });
 });
 
-describe("of violations with equal cost", () => {
-  it("the one of the first declared property is reported", async () => {
+describe("among violations of equal cost", () => {
+  it("the first declared property is reported", async () => {
     const never = (word: string) =>
       always(heard, ({ listener }) => !listener.some((log) => log.includes(word)));
     const properties = { second: never("speaker2:0"), first: never("speaker1:0") };
@@ -101,7 +101,7 @@ describe("of violations with equal cost", () => {
 });
 
 describe("an inbox", () => {
-  it("counts as empty if it holds only truths of traitors", async () => {
+  it("counts as empty if it holds only a traitor's truthful messages", async () => {
     const inboxes = observe({ listener: (_, { inboxEmpty }) => inboxEmpty });
     const properties = { empty: always(inboxes, ({ listener }) => !listener.includes(false)) };
     const report = await check(calls({ notes: [[1]], listeners: 2, traitors: 1, properties }));
@@ -112,19 +112,21 @@ describe("an inbox", () => {
 });
 
 describe("a declared recursion that contradicts the rules", () => {
-  it("is an error, without any result", async () => {
+  it("raises an error instead of a result", async () => {
     const recursion = { ...oralMessages.recursion!, vote: (own: string) => own };
     const wrong = check(
       { ...oralMessages, recursion },
       { parameters: { nodes: 5, traitors: 1 }, method: "composition" },
     );
-    await expect(wrong).rejects.toThrow('the strategy found for "ic1" does not bear it out');
+    await expect(wrong).rejects.toThrow(
+      'the strategy found for "ic1" does not reproduce the result',
+    );
   });
 
   it.each([
     ["lies", { lies: 2 }, "2 lies and 2 messages, by the rules 1 and 2"],
     ["length", { length: 3 }, "1 lies and 3 messages, by the rules 1 and 2"],
-  ])("is an error if it violates with other %s", async (_, wrong, message) => {
+  ])("raises an error if the replayed violation differs in %s", async (_, wrong, message) => {
     const instance = generals({ nodes: 3, traitors: 1 });
     const composition = await composed(instance);
     const worst = { ...composition.worst!, ...wrong };

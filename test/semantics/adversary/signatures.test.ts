@@ -1,4 +1,7 @@
-/** Signed values: nobody forges them, and traitors pass on only what has reached one of them. */
+/**
+ * Tests signed values: no node can forge a signature, and traitors relay only signatures that one
+ * of them has received.
+ */
 import { describe, expect, it } from "vitest";
 import { host } from "../../../checks/base/host/host.ts";
 import type { Action } from "../../../checks/semantics/actions.ts";
@@ -47,7 +50,7 @@ const outcomes = {
   ),
 };
 
-/** What loyal nodes can be together, as the search finds it. */
+/** Returns the combinations of loyal nodes' states that the search reaches. */
 const found = async (instance: Instance): Promise<ReadonlySet<string>> => {
   const search = new JudgedSearch(instance, claimsOf(instance, [], true), NONE, host);
   await search.run({});
@@ -65,7 +68,10 @@ const found = async (instance: Instance): Promise<ReadonlySet<string>> => {
   return states;
 };
 
-/** The same by trying every message there could be, whoever would have to sign it. */
+/**
+ * Test oracle: returns the reachable combinations of loyal nodes' states by trying every message of
+ * the schema, regardless of signer.
+ */
 const tried = (instance: Instance, traitor: number): ReadonlySet<string> => {
   const interpreter = new Interpreter(instance, false);
   const outcomes = initialOutcomes(instance).map(([first]) => first!);
@@ -111,11 +117,11 @@ const ELECTION = { nodes: 3, traitors: 1, needed: 2, limits: { Cast: 1 } };
 describe("traitors", () => {
   const elections: readonly Partial<Election>[] = [
     { countsOnly: true },
-    // Traitors keep what they know while the links of a node that is down are reset.
+    // Traitors must keep their collected signatures when a crash resets a node's links.
     { faults: { crash: 1, restart: 1 }, resetsLinks: true },
   ];
   it.each(elections.slice(0, sized(1, 2)))(
-    "reach what can be reached by trying every message: %o",
+    "reach the same states as a brute-force attempt of every message: %o",
     async (scenario) => {
       const instance = instanceOf(election({ ...ELECTION, ...scenario }), {});
       const ofFirst = [...(await found(instance))].filter((state) => state.startsWith("traitor"));
@@ -123,7 +129,7 @@ describe("traitors", () => {
     },
   );
 
-  it("cannot prove what fewer voters than needed have signed", async () => {
+  it("cannot forge a certificate without a quorum of signers", async () => {
     const verdicts = [2, 3].map(async (needed) => {
       const { verdict } = await check(
         election({ nodes: 4, traitors: 2, needed, limits: { Cast: 0 }, properties: never }),
@@ -133,7 +139,7 @@ describe("traitors", () => {
     expect(await Promise.all(verdicts)).toEqual(["violated", "holds-within-bounds"]);
   });
 
-  it("may show a certificate that nobody has signed, as loyal nodes may", async () => {
+  it("can send a certificate with no signers, as loyal nodes can", async () => {
     const scenario = { ...ELECTION, limits: { Cast: 0 }, properties: never };
     const [usual, trusting] = [false, true].map((believesNobody) =>
       check(election({ ...scenario, believesNobody })),
@@ -144,7 +150,7 @@ describe("traitors", () => {
     ]);
   });
 
-  it("are found alike with symmetric states counted as one", async () => {
+  it("give the same verdict with symmetry reduction", async () => {
     const [all, some] = await Promise.all(
       [{}, { symmetric: true as const }].map((scenario) =>
         check(election({ ...ELECTION, ...scenario, properties: never })),
@@ -156,7 +162,7 @@ describe("traitors", () => {
 });
 
 describe("a loyal node", () => {
-  it("cannot sign for another", async () => {
+  it("cannot sign for another node", async () => {
     const { verdict, problem } = await check(
       election({ ...ELECTION, named: (voters, self) => new Set([...voters, self]), limits: {} }),
     );
@@ -173,25 +179,28 @@ describe("a loyal node", () => {
 });
 
 describe("signed values", () => {
-  it.each([1, 2, 3])("lead to the same when %d are counted at once", async (needed) => {
-    const [counted, delivered] = await Promise.all(
-      [{ countsVotes: true as const }, {}].map(async (counting) => {
-        const scenario = { ...ELECTION, limits: { Cast: 2 }, needed, ...counting };
-        const { properties } = await check(election({ ...scenario, properties: outcomes }), {
-          goOn: true,
-        });
-        return properties.map(({ name, status }) => [name, status]);
-      }),
-    );
-    expect(counted).toEqual(delivered);
-  });
+  it.each([1, 2, 3])(
+    "give the same results when a quorum of %d is counted in one step",
+    async (needed) => {
+      const [counted, delivered] = await Promise.all(
+        [{ countsVotes: true as const }, {}].map(async (counting) => {
+          const scenario = { ...ELECTION, limits: { Cast: 2 }, needed, ...counting };
+          const { properties } = await check(election({ ...scenario, properties: outcomes }), {
+            goOn: true,
+          });
+          return properties.map(({ name, status }) => [name, status]);
+        }),
+      );
+      expect(counted).toEqual(delivered);
+    },
+  );
 
-  it("are refused where nobody could have signed them", () => {
+  it("are rejected in a certificate whose schema is not declared with signed()", () => {
     const plain = certificate(S.Struct({ value: int(0, 1), by: NodeId }) as never);
     expect(() => shapeOf(plain, {})).toThrow("a certificate of what signed(...) has not made");
   });
 
-  it("need as many signers as a certificate has contents", () => {
+  it("need a distinct signer for each content of a mixed certificate", () => {
     const Choice = signed({ value: int(0, 2) });
     const shape = shapeOf(mixedCertificate(Choice, 3), {});
     const signatures = new Signatures([shape], ["liar", "one", "other"]);
@@ -216,14 +225,14 @@ describe("signed values", () => {
     ]);
   });
 
-  it("may be kept by all who take a joint step in which they are signed", async () => {
+  it("may be stored by all participants of the joint step that signs them", async () => {
     const { verdict, states } = await check(seals);
     expect([verdict, states]).toEqual(["holds-within-bounds", 4]);
   });
 });
 
-describe("traitors in rounds", () => {
-  it("reach what can be reached by saying anything that they can sign", async () => {
+describe("traitors in synchronous rounds", () => {
+  it("reach every state that random validly signed messages reach", async () => {
     const instance = instanceOf(signedMessages, {});
     const ends = await found(instance);
     const dice = diceOf(1, 1);
@@ -249,7 +258,7 @@ describe("traitors in rounds", () => {
     expect(runs).toBeGreaterThan(500);
   });
 
-  it("cannot say in a replayed trace what they cannot sign", async () => {
+  it("cannot send a forged signature in a replayed trace", async () => {
     const report = await check(signedMessages, { bug: "believes-whoever-signs" });
     const text = JSON.stringify(recordedOf(report, ["ic2"]));
     const forged = text.replace(/"by":\["lieutenant\d"\]/, '"by":["commander"]');

@@ -1,4 +1,7 @@
-/** Voters who sign their votes, and prove an outcome with the signatures of enough of them. */
+/**
+ * Toy models with signatures: voters sign their votes, and prove an outcome with a quorum
+ * certificate.
+ */
 import { Schema as S } from "@effect/schema";
 import {
   add,
@@ -32,7 +35,7 @@ const { model, observe, rules, to } = vocabulary({
       receives: {
         Vote: { vote: Vote },
         Proof: { proof: certificate(Vote) },
-        /** The same without names. */
+        /** A certificate that does not name its signers. */
         Count: { proof: certificate(Vote, "needed") },
         Poll: { votes: mixedCertificate(Vote, "needed") },
       },
@@ -48,15 +51,18 @@ export interface Election extends Partial<Scenario> {
   readonly traitors: number;
   readonly needed: number;
   readonly properties?: Readonly<Record<string, Property>>;
-  /** Whether a proof without a signature convinces. */
+  /** Whether voters accept a certificate without any signature. */
   readonly believesNobody?: boolean;
-  /** Whether a voter proves an outcome without names. */
+  /** Whether voters send certificates that do not name their signers. */
   readonly countsOnly?: boolean;
-  /** In whose names a voter proves an outcome; by default those whose votes it has. */
+  /**
+   * Returns the signers that a voter lists in its certificate; by default, those whose votes it
+   * has.
+   */
   readonly named?: (voters: ReadonlySet<NodeId>, self: NodeId) => ReadonlySet<NodeId>;
 }
 
-/** All loyal voters vote for 1. */
+/** Toy election with signed votes, in which all loyal voters vote for 1. */
 export const election = ({
   nodes,
   traitors,
@@ -117,7 +123,7 @@ const treaties = vocabulary({
   roles: { state: { state: S.Struct({ treaty: S.NullOr(certificate(Vote)) }) } },
 });
 
-/** Two of three states sign a treaty together, and both keep it. */
+/** Toy model in which two of three nodes sign a certificate in a joint step, and both store it. */
 export const seals: Model = treaties.model({
   name: "treaties",
   source: "this file",

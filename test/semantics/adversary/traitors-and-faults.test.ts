@@ -1,4 +1,4 @@
-/** Traitors in asynchronous networks, beside what else a scenario may have. */
+/** Tests traitors in asynchronous models, combined with faults and other scenario options. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
@@ -15,7 +15,7 @@ import {
   type Scenario,
 } from "../../../models/language/protocol.ts";
 
-/** Nodes that take one step by themselves, or when another one tells them to. */
+/** Toy model in which nodes take one step on a timer, or when they receive a message. */
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({ walkers: int(3, 4), traitors: int(0, 2) }),
   roles: {
@@ -32,7 +32,8 @@ const walker = rules.walker({
   Late: (node) => (node.steps > 0 && !node.isLate ? become({ ...node, isLate: true }) : null),
   Alarm: (node, { about }, { nodes }) =>
     node.steps === 0 && about === nodes.walker.at(-1) ? become({ ...node, steps: 1 }) : null,
-  // Only a crowd chats, so that the shadows of other traitors come to rest.
+  // Enabled only with at least four nodes, so that in smaller tests the traitors' honest copies
+  // become quiescent.
   Chat: (node, _, { self, peers }) => (peers.length < 3 ? null : become(node, to(self, "Go"))),
   Step: (node, _, { peers }) => become({ ...node, steps: node.steps + 1 }, to(peers, "Go")),
 });
@@ -40,7 +41,7 @@ const steps = observe({ walker: ({ steps, isTold }) => steps + Number(isTold) })
 const late = observe({ walker: ({ isLate }, { self }) => (isLate ? `${self} late` : self) });
 const walks = sometimes(steps, ({ walker }) => walker.includes(1));
 
-/** Nothing happens but what a traitor makes of it. */
+/** Limits that disable all timers, so that only traitors cause steps. */
 const QUIET = { Step: 0, Alarm: 0, Chat: 0 };
 
 const walkers = (
@@ -73,22 +74,22 @@ const walkers = (
   });
 
 describe("with a traitor", () => {
-  it("a lie overtakes nothing in a lossy queue", async () => {
+  it("a forged message overtakes no message in a lossy queue", async () => {
     const still = always(steps, ({ walker }) => walker.every((count) => count === 0));
     const report = await check(walkers({ still }, { network: "queue", lossy: true }));
     expect(report).toMatchObject({ verdict: "violated", counterexample: { length: 1 } });
     expect(report.counterexample!.steps[0]).not.toHaveProperty("lost");
   });
 
-  it("`initially` speaks of all nodes, and a traitor may have started in any way", async () => {
+  it("`initially` constrains all nodes, and a traitor may have any initial state", async () => {
     const oneAhead = (all: readonly number[]) => all.filter((count) => count === 1).length === 1;
-    // The one ahead is either of the two loyal nodes, or the traitor.
+    // The node that starts one step ahead is either of the two loyal nodes, or the traitor.
     expect(await check(walkers({ walks }, {}, oneAhead))).toMatchObject({ initial: 3 * 3 });
   });
 
-  it("what a loyal node in its place could not do is no fault of the model", async () => {
+  it("an invalid step of the traitor's honest copy does not make the model invalid", async () => {
     const still = always(steps, ({ walker }) => walker.every((count) => count === 0));
-    // Without its limit, a second step would leave the schema.
+    // Without the limit on Step, a second step would violate the schema.
     const report = await check(walkers({ still }, { limits: { ...QUIET, Step: 1 } }));
     expect(report).toMatchObject({
       verdict: "violated",
@@ -97,29 +98,29 @@ describe("with a traitor", () => {
     });
   });
 
-  it("one traitor is heard while another one is cut off", async () => {
+  it("one traitor's messages arrive while another traitor is partitioned away", async () => {
     const onTime = always(late, ({ walker }) => walker.join() !== "walker3 late,walker4");
     const scenario = {
       parameters: { walkers: 4, traitors: 2 },
       limits: { Step: 0, Chat: 0 },
       silence: ["Alarm"],
-      // The alarm about a loyal node needs the cut, which leaves one of the traitors to be heard.
+      // Suspecting a loyal node needs the partition, which leaves one traitor connected.
       faults: { oneWay: { times: 1, sides: [["walker1", "walker4"]] } },
     };
     const report = await check(walkers({ onTime }, scenario));
     expect(report).toMatchObject({ verdict: "violated", counterexample: { length: 3 } });
   });
 
-  it("a run is stuck although it could speak", async () => {
+  it("a deadlock is reported even though the traitor could still send", async () => {
     const goesOn = noDeadlock(steps, ({ walker }) => !walker.includes(1));
-    // What the traitor would have sent to the other node, had it been loyal, is never read.
+    // The message that the traitor's honest copy sends to the other node is never delivered.
     expect(await check(walkers({ goesOn }, {}))).toMatchObject({
       verdict: "violated",
       counterexample: { length: 1, lies: 0, minimal: true },
     });
   });
 
-  it("a run is stuck although it was down at the start", async () => {
+  it("a deadlock is reported even if the traitor started down", async () => {
     const goesOn = noDeadlock(steps, () => false);
     const down = { down: ["walker1"], faults: { restart: 1 }, unused: ["restart"] } as const;
     expect(await check(walkers({ goesOn }, down))).toMatchObject({
@@ -128,17 +129,17 @@ describe("with a traitor", () => {
     });
   });
 
-  it("a lie is found although a loyal node in its place would never be quiet", async () => {
+  it("a lie is found even if the traitor's honest copy never becomes quiescent", async () => {
     const onTime = always(late, ({ walker }) => !walker.includes("walker3 late"));
     const crowd = { parameters: { walkers: 4, traitors: 1 }, limits: { ...QUIET, Alarm: 1 } };
     const report = await check(walkers({ onTime }, crowd));
     expect(report).toMatchObject({ counterexample: { length: 2, lies: 1, minimal: false } });
   });
 
-  it("only loyal nodes use up a budget of restarts", async () => {
+  it("only loyal nodes use up the restart budget", async () => {
     const goesOn = noDeadlock(steps, () => false);
     const down = { down: ["walker1", "walker2"], faults: { restart: 1 } } as const;
-    // One of them is loyal, and comes up.
+    // One of the two crashed nodes is loyal, and restarts.
     expect(await check(walkers({ goesOn }, down))).toMatchObject({
       verdict: "violated",
       counterexample: { length: 1, lies: 0 },

@@ -1,4 +1,4 @@
-/** Traitors in asynchronous networks: what they can do, and which of it is a lie. */
+/** Tests what traitors can do in asynchronous models, and which of their messages count as lies. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
@@ -16,7 +16,10 @@ import {
   type Scenario,
 } from "../../../models/language/protocol.ts";
 
-/** Speakers tell their own number, once; a listener keeps the first that each of them tells. */
+/**
+ * Toy model: each speaker sends its own number once, and a listener keeps the first number from
+ * each.
+ */
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({ speakers: int(1, 3), traitors: int(0, 3) }),
   roles: {
@@ -82,21 +85,21 @@ const statusOf = async (property: Property, scenario?: Parameters<typeof talk>[1
   (await check(talk({ property }, scenario))).properties[0]!.status;
 
 describe("a traitor in an asynchronous network", () => {
-  it("is any node, and tells each value of the schema", async () => {
+  it("can be any node, and can send every value of the schema", async () => {
     const report = await check(talk({ any: hears("speaker1: 3") }));
     expect(report).toMatchObject({ initial: 3, adversary: { traitors: 1, coalitions: 3 } });
     expect(await statusOf(hears("speaker1: 3"))).toBe("met");
     expect(await statusOf(hears("speaker2: 3"))).toBe("met");
   });
 
-  it("cannot speak for others", async () => {
+  it("cannot impersonate other nodes", async () => {
     expect(await statusOf(hears("speaker1: 3", "speaker2: 3"))).toBe("not-met");
     expect(await statusOf(hears("speaker1: 3", "speaker2: 3"), { speakers: 3, traitors: 2 })).toBe(
       "met",
     );
   });
 
-  it("is not seen by properties, and need not speak for a run to end", async () => {
+  it("is invisible to properties, and need not send for a run to end", async () => {
     const seesAll = sometimes(
       nodes,
       ({ speaker, listener }) => speaker.length + listener.length > 2,
@@ -110,7 +113,7 @@ describe("a traitor in an asynchronous network", () => {
     });
   });
 
-  it("may seem to be down, and then no timer errs", async () => {
+  it("can trigger a perfect failure detector by staying silent", async () => {
     const isGivenUp = sometimes(gaveUp, ({ listener }) => listener.includes(true));
     expect(await statusOf(isGivenUp, { perfect: ["Silence"] })).toBe("met");
     expect(await statusOf(isGivenUp, { perfect: ["Silence"], traitors: 0 })).toBe("not-met");
@@ -127,7 +130,7 @@ describe("a lie", () => {
     return { report, counterexample: report.counterexample! };
   };
 
-  it("is what a loyal node in the place of the traitor would not say", async () => {
+  it("is a message that an honest node in the traitor's place would not send", async () => {
     const { counterexample } = await traceOf(never("speaker1: 3", "speaker2: 2"));
     expect(counterexample).toMatchObject({
       length: 3,
@@ -138,12 +141,12 @@ describe("a lie", () => {
     expect(counterexample.steps.map(({ lie }) => lie).filter(Boolean)).toHaveLength(1);
   });
 
-  it("is not needed where the truth does as well", async () => {
+  it("is not counted if a truthful message causes the same violation", async () => {
     const { counterexample } = await traceOf(never("speaker1: 1", "speaker2: 2"));
     expect(counterexample).toMatchObject({ lies: 0, minimal: true });
   });
 
-  it("is told again when its trace is replayed", async () => {
+  it("is reproduced when its trace is replayed", async () => {
     const { report, counterexample } = await traceOf(never("speaker1: 3", "speaker2: 2"));
     const recorded = recordedOf(report, ["property"])!;
     const model = talk({ property: never("speaker1: 3", "speaker2: 2") });

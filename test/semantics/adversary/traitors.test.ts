@@ -1,4 +1,7 @@
-/** Traitors: what they can say and cannot, what is tried of it, and which of it is a lie. */
+/**
+ * Tests traitors in synchronous models: which messages they can send, which are explored, and which
+ * count as lies.
+ */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
@@ -23,7 +26,7 @@ const never = (holds: (listener: readonly (readonly string[])[]) => boolean): Pr
   always(heard, ({ listener }) => !holds(listener));
 
 describe("a traitor", () => {
-  it("does not excuse a message to a loyal node that does not receive it", async () => {
+  it("does not mask the error of sending a message that the receiver lacks", async () => {
     const Round = (node: object, { round }: { readonly round: number }, { self }: Context) =>
       round > 0 ? null : become(node, { to: [self], tag: "Report", payload: {} });
     const rules = { ...generals.rules, commander: { Round } };
@@ -88,7 +91,7 @@ describe("a traitor", () => {
     expect(await check(model)).toMatchObject({ verdict: "violated", counterexample: { lies: 1 } });
   });
 
-  it("is not seen by properties", async () => {
+  it("is invisible to properties", async () => {
     const properties = { two: sometimes(heard, ({ listener }) => listener.length === 2) };
     const model = calls({ notes: [[1]], listeners: 3, traitors: 1, properties });
     expect((await check(model)).verdict).toBe("holds-within-bounds");
@@ -108,7 +111,7 @@ describe("the parameter that counts traitors", () => {
   it.each([
     ["hosts", "no such parameter: hosts"],
     ["names", "actual many: names"],
-  ])("has to exist and to be a number: %s", async (name, actual) => {
+  ])("must exist and be a number: %s", async (name, actual) => {
     const model = { ...calls({ notes: [[1]] }), traitors: name };
     const parameters = S.Struct({
       traitors: int(0, 9),
@@ -122,7 +125,7 @@ describe("the parameter that counts traitors", () => {
   });
 });
 
-describe("a menu", () => {
+describe("a traitor's menu of possible messages", () => {
   const first = (before: readonly object[]) => before.length === 0;
 
   it("is reduced to choices with different effects", async () => {
@@ -135,11 +138,12 @@ describe("a menu", () => {
 
   it("is reported with its size and the number of strategies", async () => {
     const report = await check(calls({ notes: [[1], [1]], listeners: 2, traitors: 1, most: 3 }));
-    // One of two speakers says one of four things to each of two listeners; listeners are mute.
+    // A traitorous speaker (2 choices) sends one of 4 values to each of 2 listeners; listeners send
+    // nothing.
     expect(report.adversary).toEqual({ traitors: 1, coalitions: 4, menu: 4, strategies: 34 });
   });
 
-  it("is refused if it is infinite, with the path of the field", async () => {
+  it("is rejected if it is infinite, with the path of the unbounded field", async () => {
     const { model, rules } = vocabulary({
       parameters: S.Struct({ traitors: int(0, 3) }),
       synchronous: true,
@@ -161,7 +165,7 @@ describe("a menu", () => {
     expect(report.verdict).toBe("invalid-model");
     expect(report.problem).toMatchObject({ rule: "node.Word", field: "of.text" });
     expect(report.problem!.message).toBe(
-      "a traitor cannot choose what to say: of.text has no finite number of values: it is any " +
+      "cannot enumerate a traitor's messages: of.text has no finite number of values: it is any " +
         "string; bound it with literals, int(min, max) or list(item, max)",
     );
     expect((await check(words, { parameters: { traitors: 0 } })).verdict).toBe(
@@ -209,15 +213,15 @@ describe("a lie", () => {
     return [verdict, counterexample?.lies, counterexample?.length];
   };
 
-  it("differs from what a loyal node would send, and counts once per slot", async () => {
+  it("differs from what a loyal node would send, and counts once per message slot", async () => {
     const properties = { zero: never((logs) => logs.some((log) => log.includes("speaker1:0"))) };
     const notes = [[1], [1]];
-    // Both listeners are read to: the first by both speakers, and there the lie is found out.
+    // The violation appears at the first listener, once it has received from both speakers.
     expect(await liesOf({ notes, properties })).toEqual(["violated", 1, 2]);
     expect(await liesOf({ notes, properties, isMarked: true })).toEqual(["violated", 1, 3]);
   });
 
-  it("can be an omitted message that was due", async () => {
+  it("can be the omission of an expected message", async () => {
     const misses = always(
       heard,
       ({ listener }) => !listener.some((log) => log.includes("speaker2:1") && log.length === 1),
@@ -238,7 +242,7 @@ describe("a lie", () => {
     ]);
   });
 
-  it("is not what a loyal node would have said", async () => {
+  it("excludes messages that a loyal node would also have sent", async () => {
     const properties = { hears: never((logs) => logs.some((log) => log.includes("speaker1:1"))) };
     expect(await liesOf({ notes: [[1], [1]], properties })).toEqual(["violated", 0, 2]);
   });
@@ -251,7 +255,7 @@ describe("a lie", () => {
     expect(await liesOf(model)).toEqual(["violated", 3, 6]);
   });
 
-  it("may be shared by several traitors", async () => {
+  it("is counted for each of several traitors", async () => {
     const both = (log: readonly string[]) =>
       log.includes("speaker1:0") && log.includes("speaker2:0");
     const properties = { both: never((logs) => logs.some(both)) };

@@ -16,13 +16,13 @@ const breakers = (
 
 const is = (wanted: number) => (count: number) => count === wanted;
 
-describe("the nodes that break a property", () => {
-  it("are the first ones of each kind that must not be together", () => {
+describe("the nodes blamed for a violation", () => {
+  it("are the first nodes in each of two mutually exclusive states", () => {
     const apart = always(counted, ({ counter }) => !(counter.some(is(1)) && counter.some(is(2))));
     expect(breakers(apart, snapshot([0, 1, 2, 2]))).toEqual(["counter2", "counter3"]);
   });
 
-  it("depend on nodes whose earlier states would have kept it", () => {
+  it("also depend on the nodes whose earlier states would have satisfied the property", () => {
     const none = always(counted, ({ counter }) => {
       const [first, ...others] = counter;
       return !(first === 2 && others.every(is(1)));
@@ -33,24 +33,24 @@ describe("the nodes that break a property", () => {
     expect(needed.map(({ node }) => node?.id)).toEqual(["counter1", "counter3"]);
   });
 
-  it("are a single node if one exception is enough", () => {
+  it("are a single node if one node suffices to violate the property", () => {
     const all = always(counted, ({ counter }) => counter.every(is(0)));
     expect(breakers(all, snapshot([1, 0, 3]))).toEqual(["counter1"]);
   });
 
-  it("are all nodes if it is broken by what none of them is", () => {
+  it("are all nodes if the property requires some node to be in a state, and none is", () => {
     const any = always(counted, ({ counter }) => counter.some(is(1)));
     expect(breakers(any, snapshot([0, 2]))).toEqual(["counter1", "counter2"]);
   });
 
-  it("include those without which the predicate throws", () => {
+  it("include the nodes without which the predicate throws", () => {
     const least = always(counted, ({ counter }) => counter.reduce((a, b) => Math.min(a, b)) > 0);
     expect(breakers(least, snapshot([0, 0, 2]))).toEqual(["counter1"]);
     const third = always(counted, ({ counter }) => counter[2]!.toFixed() !== "2");
     expect(breakers(third, snapshot([0, 0, 2]))).toEqual(["counter1", "counter2", "counter3"]);
   });
 
-  it("include those that the predicate picks by their place", () => {
+  it("include the nodes that the predicate selects by index", () => {
     const picking: readonly ((counter: readonly number[]) => number | undefined)[] = [
       (counter) => counter[1],
       (counter) => counter.at(1),
@@ -62,14 +62,14 @@ describe("the nodes that break a property", () => {
     }
   });
 
-  it("are found for properties of steps too", () => {
+  it("are also found for alwaysStep properties", () => {
     const rises = alwaysStep(counted, (before, after) =>
       before.counter.every((count, at) => count <= after.counter[at]!),
     );
     expect(breakers(rises, snapshot([4, 1, 5]), snapshot([4, 3, 4]))).toEqual(["counter2"]);
   });
 
-  it("are one node if one meets a witness, and all if all have to", () => {
+  it("are one node if one satisfies a witness, and all nodes if all are needed", () => {
     const one = sometimes(counted, ({ counter }) => counter.some(is(1)));
     expect(breakers(one, snapshot([0, 1, 1]))).toEqual(["counter2"]);
     const all = sometimes(counted, ({ counter }) => counter.every(is(1)));
@@ -82,7 +82,7 @@ describe("the nodes that break a property", () => {
     expect(breakers(all, { ...snapshot([1, 0, 3]), isLoyal })).toEqual(["counter3"]);
   });
 
-  it("are none if the history alone breaks it", () => {
+  it("are none if the history variable alone violates the property", () => {
     const observation = { ...counted, history: ({ total }: { total: number }) => total };
     const low: Property = {
       ...always(observation, ({ history }) => history < 3),
@@ -93,14 +93,15 @@ describe("the nodes that break a property", () => {
     ]);
   });
 
-  it("are found with a few calls of the predicate for each", () => {
+  it("are found with a few predicate calls per node", () => {
     let asked = 0;
     const counting = always(counted, ({ counter }) => {
       asked++;
       return counter.every(is(0));
     });
     breakers(counting, snapshot([1, 0, 3]));
-    // Each time twice, as predicates always are: without the node, and with what it was before.
+    // Every predicate call is made twice, as a purity check. Nodes are tested both removed and
+    // rolled back.
     expect(asked).toBe(2 * 3 * 3);
   });
 });

@@ -1,4 +1,4 @@
-/** Every bug of the catalogue, and every scenario that is there to show a violation. */
+/** Lists every bug of the model catalogue, and every scenario that expects a violation. */
 import type { CheckReport, Counterexample } from "../../../checks/index.ts";
 import { catalogue } from "../../../models/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
@@ -28,7 +28,10 @@ interface Found {
   readonly counterexample: Counterexample;
 }
 
-/** By composition where a model declares it, since a search would take long. */
+/**
+ * Checks a bug or scenario and returns its counterexample. Uses the compositional method if the
+ * model declares a recursion, since a search would be slow.
+ */
 export const found = async (model: Model, choice: Choice): Promise<Found> => {
   const isComposed = model.recursion !== undefined && "scenario" in choice;
   const method = isComposed ? ({ method: "composition" } as const) : {};

@@ -12,7 +12,7 @@ import type { Why } from "../../../checks/results/report.ts";
 import type { Property } from "../../../models/language/protocol.ts";
 import { broken, found } from "./broken.ts";
 
-/** What a predicate is given where it sees these nodes alone. */
+/** Builds a predicate's input from the observed values of only the given nodes. */
 const seenOf = (
   instance: Instance,
   { observation }: Property,
@@ -29,7 +29,7 @@ const seenOf = (
     ]),
   );
 
-/** What is seen of these nodes before the last step, for a claim about that step. */
+/** Returns the blamed nodes' observed values before the last step, for an `alwaysStep` property. */
 const seenBefore = (
   instance: Instance,
   { kind, observation }: Property,
@@ -48,7 +48,7 @@ const seenBefore = (
   return [seen.filter(({ node }) => node === null || nodes.includes(node))];
 };
 
-describe("the catalogue explains", () => {
+describe("the explanation of each counterexample in the catalogue is consistent", () => {
   it.each(broken)(
     "%s",
     async (_, model, choice) => {
@@ -58,15 +58,15 @@ describe("the catalogue explains", () => {
       const instance = instanceOf(model, choice);
 
       expect(why.property).toBe(report.property);
-      // Models of a folder may share a predicate.
+      // Models in one folder may share a predicate.
       const file = `(?:${model.name}|shared/[a-z]+)`;
       expect(why.source).toMatch(new RegExp(String.raw`^models/[a-z]+/${file}\.ts:\d+$`));
 
       const { holds } = why.truths.find(({ property }) => property === why.property)!;
       const property = model.properties[why.property]!;
-      // A witness that should be out of reach is violated where it is met.
+      // A witness that is expected to be unreachable is violated by the state that satisfies it.
       const isMet = property.kind === "sometimes";
-      // Where a goal is not kept, or not reached, says less than that it never will be.
+      // For liveness, check only the last state: a goal may be pending earlier without a violation.
       const isPromise = KINDS[property.kind].asked === "run";
       expect(isPromise ? holds.at(-1) : holds).toEqual(
         isPromise ? false : [...steps.map(() => !isMet), isMet],
@@ -81,7 +81,7 @@ describe("the catalogue explains", () => {
       expect(why.past).toEqual(expect.arrayContaining(before));
 
       const views = [...seenBefore(instance, property, counterexample, why), why.seen];
-      // The history alone may break it: then no node is to blame.
+      // If the history variable alone violates the property, no node is blamed.
       expect(why.seen).not.toEqual([]);
       expect(why.seen.flatMap(({ node }) => node ?? [])).toEqual(why.nodes);
       expect(property.holds(...views.map((seen) => seenOf(instance, property, seen)))).toBe(isMet);

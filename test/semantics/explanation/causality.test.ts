@@ -25,7 +25,7 @@ describe("a relay of three nodes", () => {
     expect(pastOf([], predecessors)).toEqual([]);
   });
 
-  it("gives nodes no knowledge without a message", () => {
+  it("advances a node's vector clock only through messages", () => {
     expect(heardIn(relay, predecessors)).toEqual({
       a: { b: 0, c: 0 },
       b: { a: 1, c: 0 },
@@ -34,16 +34,16 @@ describe("a relay of three nodes", () => {
   });
 });
 
-describe("a traitor that passes on a signature", () => {
+describe("a traitor's message", () => {
   const told = [asks("a", "b Vote"), asks("c"), gets("c", "b", "Vote")];
   const past = (areSigned: boolean): readonly number[] | undefined =>
     predecessorsOf({ ...way(abc, told), traitors: ["b"] }, under({ areSigned })).at(-1);
 
-  it("follows whoever has signed it for a traitor", () => {
+  it("causally follows the steps that sent signatures to a traitor", () => {
     expect(past(true)).toEqual([1, 2]);
   });
 
-  it("follows nobody if nothing is signed", () => {
+  it("has no cause at another node if nothing is signed", () => {
     expect(past(false)).toEqual([2]);
   });
 });
@@ -71,11 +71,11 @@ describe("equal messages", () => {
       return predecessorsOf(way(abc, [...twice, lost, gets("b", "a", "Ping")])).slice(2);
     };
     expect(after("discard")).toEqual([[1], [2, 3]]);
-    // A loss is at no node.
+    // A message loss belongs to no node.
     expect(after("drop")).toEqual([[1], [2]]);
   });
 
-  it("are one more after a duplication", () => {
+  it("gain one copy from a duplication", () => {
     const copied = befalls("duplicate", "b", "a", "Ping");
     const read = gets("b", "a", "Ping");
     const trace = way(abc, [asks("a", "b Ping"), copied, asks("c"), read, read]);
@@ -89,7 +89,7 @@ describe("equal messages", () => {
     expect(predecessorsOf(trace)[3]).toEqual([2, 3]);
   });
 
-  it("replace older ones in a latest network", () => {
+  it("overwrite older copies in a latest network", () => {
     const sends = [asks("a", "b Ping"), asks("a", "b Ping"), gets("b", "a", "Ping")];
     expect(predecessorsOf(way(abc, sends), under({ network: () => "latest" }))[2]).toEqual([2]);
   });
@@ -107,7 +107,7 @@ describe("equal messages", () => {
     expect(predecessorsOf(trace)[5]).toEqual([1, 4]);
   });
 
-  it("of a joint step may come from any participant", () => {
+  it("may come from any participant of the joint step that sent them", () => {
     const together = (node: string, partner: string) =>
       step({
         action: "joint",
@@ -124,7 +124,7 @@ describe("losses and duplications", () => {
   const lost = befalls("drop", "b", "a", "Ping");
   const sends = [asks("a", "b Ping"), asks("a", "b Pong")];
 
-  it("give no knowledge before a message is delivered", () => {
+  it("do not advance the receiver's vector clock", () => {
     const heardAfter = (action: "drop" | "duplicate") => {
       const trace = way(abc, [asks("a", "b Ping"), befalls(action, "b", "a", "Ping"), asks("b")]);
       return heardIn(trace, predecessorsOf(trace))["b"];
@@ -139,13 +139,13 @@ describe("losses and duplications", () => {
     expect(predecessorsOf(trace)[3]).toEqual([2]);
   });
 
-  it("precede a timer that waits until no message of its peer is in flight", () => {
+  it("precede a failure detector that waits until no message from its peer is in flight", () => {
     const waits = [null, null, null, { peer: "a", seesCuts: false }];
     const silent = [asks("a", "b Ping"), suffers("crash", "a"), lost, suffers("timer", "b")];
     expect(predecessorsOf(way(abc, silent), under({ waits }))[3]).toEqual([2, 3]);
   });
 
-  it("follow the restart of their receiver, which has to be up", () => {
+  it("follow the restart of the receiver, which must be up", () => {
     const trace = way(abc, [asks("a", "b Ping"), suffers("restart", "b"), lost]);
     expect(predecessorsOf(trace)[2]).toEqual([1, 2]);
   });
@@ -159,25 +159,25 @@ describe("losses and duplications", () => {
 describe("crashes", () => {
   const waits = [null, null, null, { peer: "a", seesCuts: false }];
 
-  it("precede the timer that reports them", () => {
+  it("precede the failure detector that reports them", () => {
     const steps = [asks("a"), suffers("crash", "a"), asks("c"), suffers("timer", "b")];
     const trace = way(abc, steps);
     expect(predecessorsOf(trace, under({ waits }))[3]).toEqual([2]);
     expect(predecessorsOf(trace)[3]).toEqual([]);
   });
 
-  it("do not precede it where the peer was down at the start", () => {
+  it("do not precede the failure detector if the peer was initially down", () => {
     const trace = { ...way(abc, [asks("c"), asks("c"), asks("c"), suffers("timer", "b")]) };
     expect(predecessorsOf({ ...trace, down: ["a"] }, under({ waits }))[3]).toEqual([]);
   });
 
-  it("in the middle of a step precede it too", () => {
+  it("precede the failure detector even if they happen mid-step", () => {
     const stops = step({ node: "a", unsent: [] });
     const trace = way(abc, [asks("c"), asks("c"), stops, suffers("timer", "b")]);
     expect(predecessorsOf(trace, under({ waits }))[3]).toEqual([3]);
   });
 
-  it("precede the restart, and cause no timer after it", () => {
+  it("precede the restart, and are not a cause of timeouts after the restart", () => {
     const trace = way(abc, [
       suffers("power-loss", "a"),
       suffers("restart", "a"),
@@ -189,11 +189,11 @@ describe("crashes", () => {
   });
 });
 
-describe("cuts", () => {
+describe("partitions", () => {
   const cut = step({ action: "partition", side: ["a"] });
   const heal = step({ action: "heal" });
 
-  it("make deliveries over their links follow the heal, and no others", () => {
+  it("make only the deliveries over partitioned links follow the heal", () => {
     const trace = way(abc, [
       cut,
       asks("b", "a Ping", "c Ping"),
@@ -204,7 +204,7 @@ describe("cuts", () => {
     expect(predecessorsOf(trace)).toEqual([[], [], [1], [2, 3], [2]]);
   });
 
-  it("in one direction do not affect the other", () => {
+  it("in one direction do not affect the opposite direction", () => {
     const oneWay = step({ action: "one-way", side: ["a"] });
     const sends = [asks("a", "b Ping"), asks("b", "a Ping")];
     const reads = [gets("b", "a", "Ping"), gets("a", "b", "Ping")];
@@ -215,19 +215,19 @@ describe("cuts", () => {
     ]);
   });
 
-  it("that are there at the start follow nothing, and end with the heal", () => {
+  it("in the initial state have no cause, and end with the heal", () => {
     const waits = [{ peer: "a", seesCuts: true }, null, null, null];
     const steps = [suffers("timer", "b"), heal, gets("b", "a", "Ping"), gets("b", "c", "Ping")];
     const trace = { ...way(abc, steps, ["a b Ping", "c b Ping"]), apart: ["a"] };
     expect(predecessorsOf(trace, under({ waits }))).toEqual([[], [], [1, 2], [3]]);
   });
 
-  it("follow the heal of the links that they cut again", () => {
+  it("follow the previous heal of the same links", () => {
     expect(predecessorsOf(way(abc, [cut, heal, cut, heal]))).toEqual([[], [1], [2], [3]]);
   });
 });
 
-describe("rounds", () => {
+describe("synchronous rounds", () => {
   const trace = way(
     ["t", "a", "b"],
     [
@@ -238,11 +238,11 @@ describe("rounds", () => {
     ],
   );
 
-  it("link a turn to the turns that sent what it reads", () => {
+  it("link a turn to the turns that sent the messages it receives", () => {
     expect(predecessorsOf(trace)).toEqual([[], [], [1, 2], [1, 2]]);
   });
 
-  it("give no knowledge of a traitor", () => {
+  it("leave a traitor's vector clock entries at zero", () => {
     expect(heardIn(trace, predecessorsOf(trace))).toEqual({
       t: { a: 0, b: 0 },
       a: { t: 0, b: 2 },

@@ -16,7 +16,10 @@ const messageOf = (text: string): Message => {
   return { from, to, tag, payload: {} };
 };
 
-/** Each as `a b Ping 1>2 delivered`: sender, receiver, what, the two steps, and its fate. */
+/**
+ * Formats each message as `a b Ping 1>2 delivered`: sender, receiver, tag, first and last step, and
+ * fate.
+ */
 const told = (steps: readonly Step[], others: Else = {}): readonly string[] => {
   const { sent = [], pending = [], traitors = [], circumstances = {} } = others;
   const trace = { ...way(["a", "b", "c"], steps, sent), pending: pending.map(messageOf), traitors };
@@ -26,8 +29,8 @@ const told = (steps: readonly Step[], others: Else = {}): readonly string[] => {
   );
 };
 
-describe("a message is followed", () => {
-  it("from the step that sends it to the one that takes it", () => {
+describe("message tracking", () => {
+  it("links the step that sends a message to the step that receives it", () => {
     const steps = [asks("a", "b Ping"), asks("c"), gets("b", "a", "Ping", "c Ping")];
     expect(told([...steps, gets("c", "b", "Ping")])).toEqual([
       "a b Ping 1>3 delivered",
@@ -35,13 +38,13 @@ describe("a message is followed", () => {
     ]);
   });
 
-  it("from the start if it was in flight initially", () => {
+  it("uses step 0 for a message that was initially in flight", () => {
     expect(told([gets("b", "a", "Ping")], { sent: ["a b Ping"] })).toEqual([
       "a b Ping 0>1 delivered",
     ]);
   });
 
-  it("apart from equal ones, in the order in which they were sent", () => {
+  it("matches equal messages in send order", () => {
     const twice = [asks("a", "b Ping"), asks("a", "b Ping"), gets("b", "a", "Ping")];
     expect(told(twice, { pending: ["a b Ping"] })).toEqual([
       "a b Ping 1>3 delivered",
@@ -53,7 +56,7 @@ describe("a message is followed", () => {
     ]);
   });
 
-  it("to the delivery that overtakes it in a lossy queue", () => {
+  it("marks a message as lost when a delivery overtakes it in a lossy queue", () => {
     const late = { ...gets("b", "a", "Pong"), lost: [{ tag: "Ping", payload: {} }] };
     expect(told([asks("a", "b Ping", "b Pong"), late])).toEqual([
       "a b Ping 1>2 lost",
@@ -61,7 +64,7 @@ describe("a message is followed", () => {
     ]);
   });
 
-  it("to where it is lost or discarded", () => {
+  it("records the step at which a message is dropped or discarded", () => {
     expect(told([asks("a", "b Ping"), befalls("drop", "b", "a", "Ping")])).toEqual([
       "a b Ping 1>2 lost",
     ]);
@@ -70,7 +73,7 @@ describe("a message is followed", () => {
     ]);
   });
 
-  it("from the original's sender if it is a duplicate", () => {
+  it("traces a duplicate back to the step that sent the original", () => {
     const copied = [asks("a", "b Ping"), befalls("duplicate", "b", "a", "Ping")];
     expect(told([...copied, gets("b", "a", "Ping"), gets("b", "a", "Ping")])).toEqual([
       "a b Ping 1>3 delivered",
@@ -78,7 +81,7 @@ describe("a message is followed", () => {
     ]);
   });
 
-  it("once, though two nodes may have sent it together", () => {
+  it("lists a joint step's message once, although it has two possible senders", () => {
     const together = step({
       action: "joint",
       node: "a",
@@ -91,14 +94,14 @@ describe("a message is followed", () => {
     ]);
   });
 
-  it("until a later one replaces it in a latest network", () => {
+  it("marks a message as replaced when a later one overwrites it in a latest network", () => {
     const circumstances: Partial<Circumstances> = { network: () => "latest" };
     expect(told([asks("a", "b Ping"), asks("a", "b Ping")], { circumstances })).toEqual([
       "a b Ping 1>2 replaced",
     ]);
   });
 
-  it("through all its deliveries from a set network", () => {
+  it("lists every redelivery by a set network", () => {
     const circumstances: Partial<Circumstances> = { network: () => "set" };
     const steps = [asks("a", "b Ping"), gets("b", "a", "Ping"), gets("b", "a", "Ping")];
     expect(told(steps, { circumstances, pending: ["a b Ping"] })).toEqual([
@@ -108,7 +111,7 @@ describe("a message is followed", () => {
     ]);
   });
 
-  it("until its receiver crashes, if crashes reset links", () => {
+  it("marks a message as lost when its receiver crashes, if crashes reset links", () => {
     const steps = [asks("a", "b Ping"), suffers("crash", "b"), asks("c", "b Ping")];
     expect(told(steps, { circumstances: { resetsLinks: true } })).toEqual([
       "a b Ping 1>2 lost",
@@ -121,7 +124,7 @@ describe("a message is followed", () => {
   });
 });
 
-describe("in rounds", () => {
+describe("message tracking in synchronous rounds", () => {
   it("a message without a sending step comes from a traitor", () => {
     const lie = step({ ...turns("b", 1, ["a Order", "c Order"]) });
     const reads = lie.reads.map((read) => ({ ...read, rule: "b.Order", lie: read.from === "c" }));
@@ -132,7 +135,7 @@ describe("in rounds", () => {
     ]);
   });
 
-  it("a noticed silence is reported, and a message without an enabled rule is discarded", () => {
+  it("an omitted message is reported as silence, and an unhandled one as discarded", () => {
     const turn = turns("b", 1, ["a Order", "c"]);
     const reads = turn.reads.map((read) => ({ ...read, lie: read.from === "c" }));
     expect(told([turns("a", 0, [], "b Order"), { ...turn, reads }])).toEqual([

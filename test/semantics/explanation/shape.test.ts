@@ -7,7 +7,7 @@ import { asks, gets, suffers, turns, way } from "./steps.ts";
 const shape = (...steps: readonly Step[]): string =>
   shapeOf(steps, predecessorsOf(way(["a", "b", "c"], steps)));
 
-describe("the shape of a trace", () => {
+describe("the causal shape of a trace", () => {
   it("counts the steps of each kind, with their causes", () => {
     expect(shape(asks("a", "b Ping"), asks("c"), gets("b", "a", "Ping"))).toBe(
       `2 ["request","","Ask",false,0,0,[],[]]\n1 ["deliver","","Ping",false,0,0,[],[0]]`,

@@ -1,4 +1,4 @@
-/** Hand-made snapshots of counters, and claims about them. */
+/** Test fixtures: state snapshots of the counter model, and properties over them. */
 import { instanceOf } from "../../../checks/model/instance.ts";
 import type { Claim } from "../../../checks/model/properties/claims.ts";
 import type { Snapshot } from "../../../checks/model/properties/evaluate.ts";

@@ -1,22 +1,22 @@
-/** Steps written by hand, and what a counterexample has of them. */
+/** Builders for the trace steps used in tests of causal analysis. */
 import type { Circumstances } from "../../../checks/semantics/explanation/causality.ts";
 import type { Step } from "../../../checks/results/trace.ts";
 import { blankStep } from "../../support/blank-step.ts";
 
-/** What is not said is not there. */
+/** Builds a trace step; omitted fields are empty. */
 export const step = (said: Partial<Step>): Step => ({ ...blankStep, ...said });
 
 const letter = (tag: string) => ({ tag, payload: {} });
 
-/** A node does something unasked, and sends messages, as `b Ping`. */
+/** Builds a request step. Sent messages are written as `b Ping` (receiver and tag). */
 export const asks = (node: string, ...sends: readonly string[]): Step =>
   step({ node, message: letter("Ask"), sends: sends.map(sent) });
 
-/** A node reads a message of another one, and may send some itself. */
+/** Builds a delivery step, in which the receiver may send further messages. */
 export const gets = (node: string, from: string, tag: string, ...sends: readonly string[]): Step =>
   step({ action: "deliver", node, from, message: letter(tag), sends: sends.map(sent) });
 
-/** What happens to a message of one node to another. */
+/** Builds a step that drops, duplicates or discards a message. */
 export const befalls = (
   action: "drop" | "duplicate" | "discard",
   node: string,
@@ -24,11 +24,14 @@ export const befalls = (
   tag: string,
 ): Step => step({ action, node, from, message: letter(tag) });
 
-/** What happens to a node. */
+/** Builds a crash, power loss, restart or timer step. */
 export const suffers = (action: "crash" | "power-loss" | "restart" | "timer", node: string): Step =>
   step({ action, node });
 
-/** In a round a node reads what others say, as `a Order`; a tag may be missing: a silence. */
+/**
+ * Builds a synchronous turn. Received messages are written as `a Order`; a sender without a tag is
+ * an omitted message.
+ */
 export const turns = (
   node: string,
   round: number,
@@ -60,7 +63,10 @@ export const way = (
   steps,
 });
 
-/** A bag without any timer that waits, unless something else is said. */
+/**
+ * Builds scenario facts for causal analysis. Default: an unordered network without failure
+ * detectors.
+ */
 export const under = (said: Partial<Circumstances> = {}): Circumstances => ({
   network: () => "bag",
   resetsLinks: false,

@@ -11,20 +11,20 @@ import {
 import { counted } from "../../support/toys.ts";
 import { claim, snapshot } from "./snapshots.ts";
 
-/** A counter on its way; nothing more can happen after the last step. */
+/** The successive values of a counter; the last state is quiescent. */
 const counts = [0, 1, 3, 2];
 const snapshots = counts.map((count, at) => snapshot([count], at === counts.length - 1));
 
 const holding = (property: Property): readonly boolean[] =>
   truthsOf([claim(property)], snapshots)[0]!.holds;
 
-describe("after each step", () => {
-  it("an invariant holds or does not", () => {
+describe("the truth values of properties along a trace", () => {
+  it("an invariant is evaluated in every state", () => {
     const low = always(counted, ({ counter }) => counter[0]! < 3);
     expect(holding(low)).toEqual([true, true, false, true]);
   });
 
-  it("a property of steps fails only after those that break it", () => {
+  it("an alwaysStep property is false only directly after a violating step", () => {
     const slow = alwaysStep(
       counted,
       (before, after) => after.counter[0]! <= before.counter[0]! + 1,
@@ -32,7 +32,7 @@ describe("after each step", () => {
     expect(holding(slow)).toEqual([true, true, false, true]);
   });
 
-  it("a witness is met or not, whether or not it is expected out of reach", () => {
+  it("a witness is true where it is satisfied, even if it is expected to be unreachable", () => {
     const high = sometimes(counted, ({ counter }) => counter[0]! >= 2);
     expect(holding(high)).toEqual([false, false, true, true]);
     const beyond = { ...claim(high), outOfReach: true };
@@ -41,7 +41,7 @@ describe("after each step", () => {
     ]);
   });
 
-  it("a property of final states is evaluated in no other state", () => {
+  it("quiescence and deadlock properties are evaluated only in final states", () => {
     for (const kind of [atQuiescence, noDeadlock]) {
       expect(holding(kind(counted, () => false))).toEqual([true, true, true, false]);
       const asked: number[] = [];

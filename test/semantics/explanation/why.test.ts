@@ -21,7 +21,10 @@ const whyOf = async (model: Model, options: CheckOptions = {}): Promise<Why> => 
   return counterexample!.why!;
 };
 
-/** Callers ring a bell, which counts; callers count their calls, and only the history all. */
+/**
+ * Toy model: callers send Ring to a bell. Each node has a local counter, and a history variable
+ * counts all calls.
+ */
 const { model, rules, to, observe } = vocabulary({
   parameters: S.Struct({}),
   history: S.Struct({ calls: int(0, 9) }),
@@ -55,8 +58,8 @@ const bells = (properties: Readonly<Record<string, Property>>): Model =>
     scenarios: { only: { parameters: {} } },
   });
 
-describe("why a trace ends as it does", () => {
-  it("names the nodes at fault, the place of the property, and the causal past", async () => {
+describe("the explanation of a counterexample", () => {
+  it("names the blamed nodes, the property's source location, and the causal past", async () => {
     expect(await whyOf(twoPhaseCommit, { bug: "decides-on-first-vote" })).toMatchObject({
       property: "atomicity",
       kind: "always",
@@ -70,7 +73,7 @@ describe("why a trace ends as it does", () => {
     });
   });
 
-  it("lists the truth of each property, and who could know of whom", async () => {
+  it("lists each property's truth values, and each node's vector clock", async () => {
     const rung = observe({ bell: ({ rings }) => rings });
     const called = observe({ caller: ({ calls }) => calls });
     const why = await whyOf(
@@ -96,7 +99,7 @@ describe("why a trace ends as it does", () => {
     expect(why).toMatchObject({ nodes: ["lieutenant1", "lieutenant3"], past: [1, 2, 3, 4, 5, 6] });
   });
 
-  it("includes all changes of the history if the history alone breaks the property", async () => {
+  it("includes all updates of the history variable if it alone violates the property", async () => {
     const all = observe({ history: ({ calls }) => calls });
     const why = await whyOf(bells({ few: always(all, ({ history }) => history < 2) }));
     expect(why).toMatchObject({ nodes: [], seen: [{ node: null, value: 2 }], past: [1, 2] });
@@ -108,7 +111,7 @@ describe("why a trace ends as it does", () => {
       bell: ({ rings }, { inboxEmpty }) => (rings === 1 && !inboxEmpty ? "busy" : "idle"),
     });
     const why = await whyOf(bells({ idle: always(waiting, ({ bell }) => bell[0] === "idle") }));
-    // The bell rings for the first caller, while the second one waits.
+    // The first caller's message is delivered, while the second caller's is still in flight.
     expect(why).toMatchObject({ nodes: ["bell"], past: [1, 2, 3] });
     expect(why.heard["bell"]).toEqual({ caller1: 1, caller2: 0 });
   });

@@ -1,4 +1,4 @@
-/** Nodes that a scenario starts cut off from all others. */
+/** Tests scenarios in which some nodes are initially partitioned from the others. */
 import { describe, expect, it } from "vitest";
 import { check, replay, simulate, type Trace } from "../../../checks/index.ts";
 import { always } from "../../../models/language/protocol.ts";
@@ -9,32 +9,32 @@ const apart = ["member2"];
 const three = { parameters: { members: 3 } };
 const parts = (side: string) => ({ partition: { times: 1, sides: [[side]] } });
 
-describe("nodes that are apart at the start", () => {
-  it("reach each other only, and the others reach each other", async () => {
+describe("initially partitioned nodes", () => {
+  it("communicate only within their side of the partition", async () => {
     expect(await figures(club({ apart }))).toEqual([1, 1, 1]);
-    // Two of three hear each other, in either order.
+    // Two of the three nodes exchange messages, in either order.
     expect(await figures(club({ ...three, apart }))).toEqual([4, 5, 3]);
     expect(await figures(club({ ...three, apart: ["member1", "member3"] }))).toEqual([4, 5, 3]);
   });
 
-  it("stay apart, unless partitions have a budget", async () => {
+  it("stay partitioned unless the scenario has a partition budget", async () => {
     const notes = [[1], [2]];
     expect(await figures(mail(notes, { apart: ["sender2"] }))).toEqual([2, 2, 2]);
     const none = { partition: 0, oneWay: 0 };
     expect(await figures(mail(notes, { apart: ["sender2"], faults: none }))).toEqual([2, 2, 2]);
-    // The reader has 2 logs before the first heal; then 5, with a whole network, after it is cut
-    // again, and after it has healed again.
+    // The reader has 2 possible logs before the first heal, then 5 in each of three phases: healed,
+    // partitioned again, healed again.
     const faults = parts("sender2");
     expect(await figures(mail(notes, { apart: ["sender2"], faults }))).toEqual([17, 24, 6]);
   });
 
-  it("are silent to the other side for timers of silence, and not for perfect ones", async () => {
+  it("are suspected by `silence` failure detectors, but not by perfect ones", async () => {
     const limits = { Gone: 1 };
     expect(await figures(club({ apart, limits, silence: ["Gone"] }))).toEqual([3, 3, 2]);
     expect(await figures(club({ apart, limits, perfect: ["Gone"] }))).toEqual([1, 1, 1]);
   });
 
-  it("may be any of several that are alike", async () => {
+  it("work with symmetry reduction", async () => {
     expect(await figures(club({ ...three, apart, symmetric: true }))).toEqual([3, 4, 3]);
   });
 
@@ -50,13 +50,13 @@ describe("nodes that are apart at the start", () => {
     expect(story).toContain("apart from all others at first: member2\n");
     expect(replay(club({ apart }, { properties }), trace)).toMatchObject({
       outcome: "cannot-happen",
-      reason: "step 1 cannot happen: no link heals without a budget of partitions",
+      reason: "step 1 cannot happen: links cannot heal without a partition budget",
     });
     const walked = await simulate(heals, { runs: 20, seed: 1 });
     expect(walked.counterexample).toMatchObject({ apart, length: 2 });
   });
 
-  it("are still apart at the end of a trace without a heal", async () => {
+  it("are still partitioned at the end of a trace without a heal", async () => {
     const properties = { deaf: always(seen, ({ member }) => member[0]!.heard === 0) };
     const club3 = club({ ...three, apart }, { properties });
     const report = await check(club3);
@@ -65,14 +65,14 @@ describe("nodes that are apart at the start", () => {
   });
 });
 
-describe("a scenario is refused that sets apart", () => {
-  it("a node that does not exist", async () => {
+describe("a scenario's initial partition (`apart`)", () => {
+  it("is rejected if it names an unknown node", async () => {
     await expect(check(club({ apart: ["membre2"] }))).rejects.toThrow(
       'scenario only: apart: unknown node "membre2"; did you mean "member2"? (known: member1, ',
     );
   });
 
-  it("a node that other parameters have taken away", async () => {
+  it("is rejected if a parameter override removes a node it names", async () => {
     const asked = check(club({ apart }), { parameters: { members: 1 } });
     await expect(asked).rejects.toThrow(
       /^scenario only: apart: unknown node "member2"; .*; members is 1, and not 2$/,
@@ -82,13 +82,13 @@ describe("a scenario is refused that sets apart", () => {
   it.each([
     [0, []],
     [2, ["member1", "member2"]],
-  ])("%i of 2 nodes", async (count, side) => {
+  ])("is rejected if it contains %i of 2 nodes", async (count, side) => {
     await expect(check(club({ apart: side }))).rejects.toThrow(
       `scenario only: apart: a side of ${count} of 2 nodes parts nobody`,
     );
   });
 
-  it("what is no list of names", async () => {
+  it("is rejected if it is not a list of names", async () => {
     await expect(check(club({ apart: "member2" as never }))).rejects.toThrow(
       "club: scenario only: apart: expected a list of names, actual",
     );

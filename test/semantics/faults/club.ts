@@ -1,4 +1,4 @@
-/** A club whose members greet each other, for what a scenario says of nodes at the start. */
+/** Toy model in which nodes greet each other, for testing nodes that start down or partitioned. */
 import { Schema as S } from "@effect/schema";
 import {
   add,
@@ -22,7 +22,7 @@ const { model, observe, rules, to } = vocabulary({
     },
   },
 });
-/** How many each member has heard, and whether it is up. */
+/** Observes the number of greetings each node has received, and whether the node is up. */
 export const seen = observe({ member: ({ heard }, { up }) => ({ heard: heard.size, up }) });
 
 export type Bounds = Pick<Scenario, "apart" | "down" | "faults" | "resetsLinks" | "symmetric"> & {
@@ -32,7 +32,7 @@ export type Bounds = Pick<Scenario, "apart" | "down" | "faults" | "resetsLinks" 
   readonly silence?: readonly ["Gone"];
 };
 
-/** Members say hello when they start, and when they come up. */
+/** Builds the toy model, in which nodes broadcast Hello on startup and after a restart. */
 export const club = (
   bounds: Bounds,
   more: Partial<Pick<Model, "properties" | "initially">> = {},

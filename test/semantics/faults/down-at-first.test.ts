@@ -1,4 +1,7 @@
-/** Nodes that a scenario starts down, in a club whose states can be counted by hand. */
+/**
+ * Tests scenarios in which nodes are initially down, on a model small enough to count its states
+ * manually.
+ */
 import { describe, expect, it } from "vitest";
 import { check, replay, simulate, type Trace } from "../../../checks/index.ts";
 import { always, sometimes, within } from "../../../models/language/protocol.ts";
@@ -8,7 +11,7 @@ import { figures, graph, stepsOf } from "../../support/toys.ts";
 const down = ["member2"];
 const faults = { restart: 1 };
 
-describe("a node that is down at the start", () => {
+describe("a node that is initially down", () => {
   it("does nothing, and has sent nothing", async () => {
     expect(await figures(graph({ a: ["b"] }, { walkers: 2, down: ["walker2"] }))).toEqual([
       2, 2, 2,
@@ -16,14 +19,15 @@ describe("a node that is down at the start", () => {
     expect(await figures(club({ down }))).toEqual([1, 1, 1]);
   });
 
-  it("comes up as any node that restarts, and finds its messages", async () => {
-    // Down, up with one hello each way, and what follows from delivering the two in either order.
+  it("restarts like any crashed node, and receives its queued messages", async () => {
+    // States: down; up with one Hello in flight each way; and three from delivering these in either
+    // order.
     expect(await figures(club({ down, faults }))).toEqual([5, 6, 4]);
-    // The hello to the node that is down is lost.
+    // The Hello to the crashed node is lost.
     expect(await figures(club({ down, faults, resetsLinks: true }))).toEqual([3, 3, 3]);
   });
 
-  it("is down for properties, for `initially` and for timers of silence", async () => {
+  it("appears as down to properties, to `initially` and to failure detectors", async () => {
     const firstUp = sometimes(seen, ({ member }) => member[0]!.up && !member[1]!.up);
     expect(await check(club({ down }, { properties: { firstUp } }))).toMatchObject({
       properties: [{ status: "met", depth: 1 }],
@@ -33,7 +37,7 @@ describe("a node that is down at the start", () => {
       problem: { rule: "initially", message: "there is no way in which all nodes may start" },
     });
     const perfect: Bounds = { limits: { Gone: 1 }, perfect: ["Gone"] };
-    // Only the first member is up, and only the second is silent.
+    // Only member1 is up, and it can suspect only member2.
     expect(await figures(club({ down, ...perfect }))).toEqual([2, 2, 2]);
     expect(await figures(club(perfect))).toEqual([4, 5, 3]);
   });
@@ -74,21 +78,21 @@ describe("a node that is down at the start", () => {
   });
 });
 
-describe("a scenario is refused that starts a node down which", () => {
-  it("does not exist", async () => {
+describe("a scenario's list of initially down nodes (`down`)", () => {
+  it("is rejected if it names an unknown node", async () => {
     await expect(check(club({ down: ["membre2"] }))).rejects.toThrow(
       'scenario only: down: unknown node "membre2"; did you mean "member2"? (known: member1, ',
     );
   });
 
-  it("other parameters have taken away", async () => {
+  it("is rejected if a parameter override removes a node it names", async () => {
     const asked = check(club({ down }), { parameters: { members: 1 } });
     await expect(asked).rejects.toThrow(
       /^scenario only: down: unknown node "member2"; .*\(known: member\); members is 1, and not 2$/,
     );
   });
 
-  it("is no name", async () => {
+  it("is rejected if it is not a list of names", async () => {
     await expect(check(club({ down: "member2" as never }))).rejects.toThrow(
       "club: scenario only: down: expected a list of names, actual",
     );

@@ -1,4 +1,4 @@
-/** Faults of messages and links, in models so small that their states can be counted by hand. */
+/** Tests message and link faults, on models small enough to count their states manually. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import { always } from "../../../models/language/protocol.ts";
@@ -7,19 +7,19 @@ import { figures, graph, logged, mail, statusOf, stepsOf } from "../../support/t
 const neverReads = (log: readonly number[]) =>
   always(logged, ({ reader }) => reader.join() !== String(log));
 
-describe("a dropped message", () => {
-  it("is delivered or dropped, which charges the budget", async () => {
+describe("message loss", () => {
+  it("lets each message be delivered or dropped, and a drop charges the budget", async () => {
     expect(await figures(mail([[1]], { faults: { drop: 1 } }))).toEqual([3, 3, 2]);
     expect(await figures(mail([[1, 2]], { faults: { drop: 1 } }))).toEqual([9, 11, 3]);
   });
 
-  it("is removed from a set for ever", async () => {
+  it("removes a message from a set network forever", async () => {
     const takes = ({ length }: readonly number[]): boolean => length < 1;
     const model = mail([[1]], { takes, network: "set", faults: { drop: { Note: 1 } } });
     expect(await figures(model)).toEqual([4, 4, 3]);
   });
 
-  it("is always the head of a queue", async () => {
+  it("drops only the head of a FIFO queue", async () => {
     const model = mail([[1, 2]], { network: "fifo", faults: { drop: 1 } });
     expect(await figures(model)).toEqual([6, 6, 3]);
   });
@@ -31,7 +31,7 @@ describe("a duplicated message", () => {
     expect(await figures(mail([[1]], { takes, faults: { duplicate: 1 } }))).toEqual([5, 5, 4]);
   });
 
-  it("stands right behind the original in a queue", async () => {
+  it("is placed directly behind the original in a FIFO queue", async () => {
     const properties = { between: neverReads([1, 2, 1]), behind: neverReads([1, 1, 2]) };
     const faults = { duplicate: 1 };
     const report = await check(mail([[1, 2]], { network: "fifo", faults, properties }), {
@@ -46,7 +46,7 @@ describe("a duplicated message", () => {
     ]);
   });
 
-  it.each(["set", "latest"] as const)("is not possible in a %s", async (network) => {
+  it.each(["set", "latest"] as const)("is rejected in a %s network", async (network) => {
     await expect(check(mail([[1]], { network, faults: { duplicate: 1 } }))).rejects.toThrow(
       "faults.duplicate: in a set every message may arrive again, and latest holds one of each",
     );
@@ -66,30 +66,31 @@ describe("a network that keeps the latest message", () => {
 });
 
 describe("a partition", () => {
-  it("cuts off any subset, and heals as often as it occurs", async () => {
+  it("isolates any subset of nodes, and can heal each time", async () => {
     expect(await figures(graph({}, { walkers: 3, faults: { partition: 1 } }))).toEqual([5, 7, 3]);
     expect(await figures(graph({}, { walkers: 3, faults: { partition: 2 } }))).toEqual([10, 20, 4]);
   });
 
-  it("in one direction has twice as many subsets", async () => {
+  it("has twice as many variants if it is one-way", async () => {
     expect(await figures(graph({}, { walkers: 3, faults: { oneWay: 1 } }))).toEqual([8, 13, 3]);
   });
 
-  it("cuts off only the subsets that are listed", async () => {
+  it("isolates only the listed subsets", async () => {
     const faults = { partition: { times: 1, sides: [["walker1"]] } };
     expect(await figures(graph({}, { walkers: 3, faults }))).toEqual([3, 3, 3]);
   });
 
-  it("with unknown nodes is refused", async () => {
+  it("is rejected if it names unknown nodes", async () => {
     const faults = { oneWay: { times: 1, sides: [["walker1", "talker"]] } };
     await expect(check(graph({}, { walkers: 3, faults }))).rejects.toThrow(
       'faults.oneWay.sides: unknown node "talker"',
     );
   });
 
-  it("delays messages in flight, in the direction that is cut", async () => {
+  it("delays the messages in flight in the blocked direction", async () => {
     const parted = (side: string) => ({ oneWay: { times: 1, sides: [[side]] } });
-    // Read before the cut, under it if it is the other direction, and after it is healed.
+    // The message is delivered before the partition, after the heal, or during it if only the other
+    // direction is blocked.
     expect(await figures(mail([[1]], { faults: parted("sender") }))).toEqual([6, 7, 4]);
     expect(await figures(mail([[1]], { faults: parted("reader") }))).toEqual([6, 8, 4]);
   });

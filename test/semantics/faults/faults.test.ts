@@ -1,4 +1,4 @@
-/** Crashes, and what a scenario allows a limited number of times. */
+/** Tests crashes, fault budgets, and limits on timers and requests. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, UsageError } from "../../../checks/index.ts";
@@ -20,12 +20,12 @@ describe("a total budget of crashes", () => {
     expect(await figures(graph({}, { walkers: 3, faults: { crash: 2 } }))).toEqual([7, 10, 3]);
   });
 
-  it("that exceeds the number of nodes crashes each of them once", async () => {
+  it("crashes each node at most once, even if it exceeds the number of nodes", async () => {
     expect(await figures(graph({}, { walkers: 2, faults: { crash: 9 } }))).toEqual([4, 5, 3]);
   });
 
-  it("stops a node for good: it accepts no more requests", async () => {
-    // Up at a, up at b, down at a, down at b; crashes from the first two, and one edge.
+  it("stops a node permanently: it accepts no more requests", async () => {
+    // Four states (up or down, at a or b), linked by two crashes and one move.
     expect(await figures(graph({ a: ["b"] }, { faults: { crash: 1 } }))).toEqual([4, 4, 3]);
   });
 });
@@ -52,14 +52,14 @@ describe("a budget of crashes by role", () => {
     expect(await figures(team({ red: 1, blue: 2 }))).toEqual([12, 21, 4]);
   });
 
-  it("with an unknown role is refused", async () => {
+  it("is rejected for an unknown role", async () => {
     const asked = check(team({ green: 1 }));
     await expect(asked).rejects.toThrow(
       /^scenario only: faults\.crash: unknown name "green" \(known: red, blue\)$/,
     );
   });
 
-  it.each([-1, 1.5, Number.NaN])("of %d is refused", async (amount) => {
+  it.each([-1, 1.5, Number.NaN])("is rejected if it is %d", async (amount) => {
     await expect(check(team(amount))).rejects.toThrow(
       /^scenario only: faults\.crash: expected a whole number/,
     );
@@ -114,8 +114,8 @@ describe("messages to a node that is down", () => {
   });
 
   it("stay in its inbox", async () => {
-    // None, one or two notes posted, of which some have been read, in either order: 1 + 2 + 5
-    // states of a reader that is up, and as many of one that is down.
+    // With 0, 1 or 2 messages sent and any of them delivered in either order, there are 1 + 2 + 5
+    // states with the reader up, and as many with it down.
     const report = await check(posts, { scenario: "crash" });
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states: 16, depth: 6 });
   });
@@ -129,9 +129,10 @@ describe("messages to a node that is down", () => {
 describe("an unlimited budget", () => {
   it("allows a fault any number of times, and adds no states by itself", async () => {
     const lost = await figures(mail([[1, 1, 1]], { faults: { drop: Infinity } }));
-    // Of three copies some are read, some are lost, and some are on their way.
+    // Each of the three copies is delivered, lost or in flight.
     expect(lost).toEqual([10, 13, 4]);
-    // With a budget it matters how many were lost, too; here all others can be told from that.
+    // A finite budget adds the number of losses to the state, but here the rest of the state
+    // determines that number.
     expect(await figures(mail([[1, 1, 1]], { faults: { drop: 3 } }))).toEqual(lost);
   });
 
@@ -141,7 +142,7 @@ describe("an unlimited budget", () => {
   });
 });
 
-describe("a limit", () => {
+describe("a limit on a timer or request", () => {
   it("bounds the number of times that a request or timer fires", async () => {
     expect(await figures(counter({ add: 9 }))).toEqual([10, 10, 10]);
     expect(await figures(counter({ add: 9, limits: { Add: 3 } }))).toEqual([4, 4, 4]);
@@ -152,9 +153,9 @@ describe("a limit", () => {
     expect(await figures(counter({ nodes: 2, add: 9, limits: { Add: 3 } }))).toEqual([10, 13, 4]);
   });
 
-  it("on one input leaves the others unlimited", async () => {
+  it("applies to one input and leaves the others unlimited", async () => {
     const report = await check(counter({ add: 9, tick: 9, limits: { Tick: 1 } }));
-    // Counts 0 to 9 with the tick left, and 1 to 9 without it.
+    // Counter values 0 to 9 with the Tick limit unused, and 1 to 9 with it used.
     expect(report).toMatchObject({ states: 19, generated: 1 + 9 + 9 + 8, depth: 10 });
   });
 
@@ -162,7 +163,7 @@ describe("a limit", () => {
     expect(await figures(graph({ a: ["a"] }, { limits: { Go: 2 } }))).toEqual([3, 3, 3]);
   });
 
-  it("of 0 forbids the action, in replays too", async () => {
+  it("forbids the action if it is 0, also in replays", async () => {
     expect(await figures(graph({ a: ["b"] }, { limits: { Go: 0 } }))).toEqual([1, 1, 1]);
     const low = always(counted, ({ counter: counts }) => counts[0]! < 2);
     const report = await check(
@@ -171,7 +172,7 @@ describe("a limit", () => {
     expect(stepsOf(report)).toEqual(["counter timer Tick", "counter request Add"]);
   });
 
-  it("of 0 reports the rule as one that never fires", async () => {
+  it("reports the rule as never firing if it is 0", async () => {
     const { rules } = await check(counter({ add: 9, tick: 9, limits: { Tick: 0, Add: 1 } }));
     expect(rules).toEqual([
       { rule: "counter.Tick", fired: false, times: 0, depth: null, declined: 0 },
@@ -179,7 +180,7 @@ describe("a limit", () => {
     ]);
   });
 
-  it("on a request called crash is independent of crash faults", async () => {
+  it('is independent of crash faults, even for a request named "crash"', async () => {
     const { model, rules } = vocabulary({
       parameters: S.Struct({}),
       roles: { car: { state: S.Struct({ dents: int(0, 9) }), requests: { crash: {} } } },
@@ -205,7 +206,7 @@ describe("a limit", () => {
     expect(await figures(cars, { scenario: "limited" })).toEqual([3, 3, 3]);
   });
 
-  it("on anything but a timer or request is refused", async () => {
+  it("is rejected for anything but a timer or request", async () => {
     const asked = check(mail([[1]], { limits: { Note: 1 } }));
     await expect(asked).rejects.toThrow(UsageError);
   });

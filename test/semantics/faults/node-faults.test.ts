@@ -1,4 +1,4 @@
-/** Faults of nodes, in models so small that their states can be counted by hand. */
+/** Tests node faults, on models small enough to count their states manually. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
@@ -13,7 +13,7 @@ import {
 } from "../../../models/language/protocol.ts";
 import { figures, statusOf, stepsOf } from "../../support/toys.ts";
 
-// ── A node with a disk, that calls others ───────────────────────────────────────────────────────
+// ── Toy model: a node with a disk, which notifies listeners ─────────────────────────────────────
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({}),
@@ -37,7 +37,10 @@ const seen = observe({
   listener: ({ heard, alarm }) => ({ heard, alarm }),
 });
 
-/** A writer tells its listeners what it has written; they hear of it only if they `listen`. */
+/**
+ * Builds the toy model: a writer notifies its listeners of a write. They accept the message only if
+ * `listen` is set.
+ */
 const disk = (
   listeners: number,
   scenario: Pick<Scenario, "faults" | "resetsLinks"> & {
@@ -85,7 +88,8 @@ describe("a crash in the middle of a step", () => {
       unwritten: always(seen, ({ writer }) => writer[0]!.up || writer[0]!.log === 1),
     };
     const limits = { Sync: 0, Silence: 0 };
-    // The start, written and up, and down with each of four subsets on their way.
+    // Six states: initial, written and up, and down with each of the four subsets of messages in
+    // flight.
     expect(await figures(disk(2, { faults, perfect, limits }))).toEqual([6, 6, 2]);
     const report = await check(disk(2, { faults, perfect, limits }, { listen: true, properties }));
     expect(statusOf(report)).toEqual({ half: "met at 3", unwritten: "holds" });
@@ -118,14 +122,14 @@ describe("a restart", () => {
     ghost: always(seen, ({ writer: [one] }) => one!.ups === 0 || one!.memory === 0),
   };
 
-  it("keeps durable fields, resets the others, and runs the rule", async () => {
+  it("keeps durable fields, resets the others, and runs the Restart rule", async () => {
     const faults = { crash: { writer: 1 }, restart: 1 };
     const limits = { Sync: 0, Silence: 0, Write: 1 };
     const report = await check(disk(0, { faults, limits }, { properties }));
     expect(statusOf(report)).toEqual({
       forgets: "met at 3",
       remembers: "met at 4",
-      // After a restart with nothing written, something may be written.
+      // A node that restarts before writing can still write afterwards.
       ghost: "violated at 4",
     });
     expect(stepsOf(report)).toEqual([
@@ -135,7 +139,7 @@ describe("a restart", () => {
     ]);
   });
 
-  it("needs a budget of its own", async () => {
+  it("needs a separate budget", async () => {
     const limits = { Sync: 0, Silence: 0, Write: 0 };
     expect(await figures(disk(0, { limits, faults: { crash: 1 } }))).toEqual([2, 2, 2]);
     const faults = { crash: 1, restart: 1 };
@@ -165,7 +169,7 @@ describe("a power loss", () => {
   });
 });
 
-describe("a perfect timer", () => {
+describe("a perfect failure detector", () => {
   const faults = { crash: { writer: 1 } };
   const perfect: ["Silence"] = ["Silence"];
   const properties = {
@@ -198,7 +202,7 @@ describe("a perfect timer", () => {
     });
   });
 
-  it("errs at most as often as its budget allows, and is reported as erring", async () => {
+  it("suspects falsely at most as often as its budget allows, and the trace shows it", async () => {
     const model = disk(
       1,
       { faults: { suspect: 1 }, perfect, limits },
@@ -209,7 +213,7 @@ describe("a perfect timer", () => {
     expect(report.counterexample).toMatchObject({ faults: 1 });
   });
 
-  it("has to name a peer", async () => {
+  it("must have a field that names its peer", async () => {
     const { model, rules } = vocabulary({
       parameters: S.Struct({}),
       roles: { clock: { state: S.Struct({}), timers: { Tick: { times: int(0, 1) } } } },

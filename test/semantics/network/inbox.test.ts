@@ -1,4 +1,4 @@
-/** Inboxes against definitions that are too plain to be wrong. */
+/** Property-based tests of inboxes against naive reference definitions. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
@@ -11,7 +11,10 @@ import {
 } from "../../../checks/semantics/network/inbox.ts";
 import type { NetworkKind } from "../../../models/language/protocol.ts";
 
-/** An envelope's number hides its sender and its rank: the order must not come from the number. */
+/**
+ * Sender and rank are scrambled functions of the message id, to detect code that orders messages by
+ * id.
+ */
 const sender = (envelope: number): number => (envelope * 7) % 3;
 const compare = (a: number, b: number): number =>
   sender(a) - sender(b) || ((a * 5) % 12) - ((b * 5) % 12) || a - b;
@@ -39,7 +42,7 @@ const mayLeave = (network: NetworkKind, inbox: readonly number[]): readonly numb
     envelopesOf(() => network),
   ).map((at) => inbox[at]!);
 
-test("a bag is the multiset of what was sent, in canonical order", () => {
+test("a bag network holds the multiset of sent messages, in canonical order", () => {
   fc.assert(
     fc.property(arrivals, (sent) => {
       expect(filled("bag", sent)).toEqual(sent.toSorted(compare));
@@ -47,7 +50,7 @@ test("a bag is the multiset of what was sent, in canonical order", () => {
   );
 });
 
-test("a set is the set of what was sent, in canonical order", () => {
+test("a set network holds the set of sent messages, in canonical order", () => {
   fc.assert(
     fc.property(arrivals, (sent) => {
       expect(filled("set", sent)).toEqual([...new Set(sent)].toSorted(compare));
@@ -78,7 +81,7 @@ test("arrival orders that no receiver can distinguish give equal inboxes", () =>
 const shuffled = (sent: readonly number[]) =>
   fc.shuffledSubarray([...sent], { minLength: sent.length });
 
-test("a bag or a set offers each distinct envelope once", () => {
+test("a bag or set network makes each distinct message deliverable once", () => {
   fc.assert(
     fc.property(fc.constantFrom<NetworkKind>("bag", "set"), arrivals, (network, sent) => {
       const different = [...new Set(sent)].toSorted(compare);
@@ -87,7 +90,7 @@ test("a bag or a set offers each distinct envelope once", () => {
   );
 });
 
-test("FIFO offers the oldest envelope of each sender", () => {
+test("a FIFO network makes only the oldest message of each sender deliverable", () => {
   fc.assert(
     fc.property(arrivals, (sent) => {
       const heads = [0, 1, 2].flatMap((from) => sent.find((one) => sender(one) === from) ?? []);
@@ -96,7 +99,7 @@ test("FIFO offers the oldest envelope of each sender", () => {
   );
 });
 
-test("latest keeps the newest envelope of each sender and tag, in canonical order", () => {
+test("a latest network keeps the newest message per sender and tag, in canonical order", () => {
   fc.assert(
     fc.property(arrivals, (sent) => {
       const register = (one: number): string => `${sender(one)} ${one % 4}`;
@@ -108,7 +111,7 @@ test("latest keeps the newest envelope of each sender and tag, in canonical orde
   );
 });
 
-test("with mixed kinds, a sender's queue comes after messages that may overtake it", () => {
+test("with mixed networks, a sender's FIFO queue comes after its unordered messages", () => {
   const kindOf = (envelope: number): NetworkKind =>
     (["bag", "set", "fifo", "latest"] as const)[envelope % 4]!;
   const envelopes = envelopesOf(kindOf);
@@ -132,7 +135,7 @@ test("with mixed kinds, a sender's queue comes after messages that may overtake 
   );
 });
 
-test("delivery removes one copy, but none from a set", () => {
+test("delivery removes one copy, except in a set network", () => {
   fc.assert(
     fc.property(plain, arrivals, fc.nat(), (network, sent, choice) => {
       const envelopes = envelopesOf(() => network);
@@ -141,7 +144,7 @@ test("delivery removes one copy, but none from a set", () => {
       expect(places.length > 0).toBe(sent.length > 0);
       if (places.length === 0) return;
       const at = places[choice % places.length]!;
-      // Of equal copies it does not matter which one is left out of what was sent.
+      // Equal copies are interchangeable, so remove the earliest from the sent list.
       const earliest = sent.indexOf(inbox[at]!);
       const others = filled(
         network,
@@ -153,7 +156,7 @@ test("delivery removes one copy, but none from a set", () => {
   );
 });
 
-test("a drop removes a message, even from a set; a duplicate stands beside the original", () => {
+test("a drop removes a message, even from a set; a duplicate follows the original", () => {
   fc.assert(
     fc.property(nets, arrivals, fc.nat(), (network, sent, choice) => {
       const inbox = filled(network, sent);

@@ -8,7 +8,7 @@ const writes = (...log: readonly number[]) =>
   sometimes(logged, ({ reader }) => JSON.stringify(reader[0]) === JSON.stringify(log));
 const neverWrites = (note: number) => always(logged, ({ reader }) => !reader[0]?.includes(note));
 
-describe("a bag", () => {
+describe("a bag (multiset) network", () => {
   it("is the default network", async () => {
     const [named, unnamed] = [mail([[1, 2]], { network: "bag" }), mail([[1, 2]])];
     expect(await figures(named)).toEqual(await figures(unnamed));
@@ -41,8 +41,8 @@ describe("a bag", () => {
   });
 });
 
-describe("a set", () => {
-  it("delivers a message again and again", async () => {
+describe("a set network", () => {
+  it("can redeliver a message any number of times", async () => {
     expect(await figures(mail([[1]], { network: "set" }))).toEqual([5, 5, 5]);
   });
 
@@ -51,7 +51,7 @@ describe("a set", () => {
     expect(await figures(twice)).toEqual(await figures(once));
   });
 
-  it("makes all words of two letters up to length four", async () => {
+  it("delivers two messages in every sequence of up to four deliveries", async () => {
     expect(await figures(mail([[1, 2]], { network: "set" }))).toEqual([31, 31, 5]);
   });
 });
@@ -63,7 +63,7 @@ describe("a FIFO network", () => {
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states: 3, generated: 3 });
   });
 
-  it("can be that of all messages without a network of their own", async () => {
+  it('can be the default ("*") for all message types without an explicit network', async () => {
     const all = [{ "*": "fifo" }, "fifo", { "*": "fifo", Note: "bag" }, "bag"] as const;
     const [others, every, named, bag] = await Promise.all(
       all.map((network) => figures(mail([[1, 2]], { network }))),
@@ -80,7 +80,7 @@ describe("a FIFO network", () => {
     expect(await figures(mail([[1, 1, 1]], { network: "fifo" }))).toEqual([4, 4, 4]);
   });
 
-  it("discards a head that is not accepted, as an action of its own", async () => {
+  it("discards a head that is not accepted, as a separate action", async () => {
     const takes = (_: readonly number[], note: number) => note === 2;
     const properties = { never: neverWrites(2) };
     const report = await check(mail([[1, 2]], { network: "fifo", takes, properties }));
@@ -97,13 +97,13 @@ describe("a FIFO network", () => {
   });
 });
 
-describe("a queue", () => {
+describe("a blocking queue network", () => {
   it("keeps the order for each pair of nodes", async () => {
     expect(await figures(mail([[1, 2], [3]], { network: "queue" }))).toEqual([9, 9, 4]);
   });
 
   it("blocks until its head is accepted", async () => {
-    // The first is taken only after a note of another sender.
+    // Message 1 is accepted only after message 3, which comes from another sender.
     const takes = (log: readonly number[], note: number) => note !== 1 || log.includes(3);
     const properties = { late: writes(3, 1, 2) };
     const report = await check(mail([[1, 2], [3]], { network: "queue", takes, properties }));

@@ -1,4 +1,4 @@
-/** A trace is run again through a model that is not the one it was found in any more. */
+/** Tests replaying a trace against a model that has changed since the trace was recorded. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { always, become, int, vocabulary, type Model } from "../../../models/language/protocol.ts";
@@ -8,7 +8,7 @@ import { avoids, counted, counter, graph } from "../../support/toys.ts";
 
 type Whole = CheckReport & { readonly counterexample: Counterexample };
 
-/** The trace of a check that is violated, as a file would hold it. */
+/** Returns the report of a violated check, after a round trip through JSON. */
 const traceOf = async (model: Model, options?: Parameters<typeof check>[1]): Promise<Whole> => {
   const report = await check(model, options);
   expect(report.verdict).toBe("violated");
@@ -20,7 +20,7 @@ const bug = { bug: "decides-on-first-vote" };
 describe("a trace whose model was fixed", () => {
   const low = always(counted, ({ counter: counts }) => counts[0]! < 2);
 
-  it("holds, where its steps can still happen", async () => {
+  it("holds if its steps are still enabled but no longer violate the property", async () => {
     const trace = await traceOf(counter({ add: 9, properties: { low } }));
     const higher = always(counted, ({ counter: counts }) => counts[0]! < 3);
     expect(replay(counter({ add: 9, properties: { low: higher } }), trace)).toMatchObject({
@@ -57,18 +57,18 @@ describe("a trace whose model was fixed", () => {
     const trace = await traceOf(graph({ a: ["b"] }, { properties }));
     expect(replay(graph({ a: ["b"] }, { from: ["c"], properties }), trace)).toMatchObject({
       outcome: "cannot-happen",
-      reason: "initial.walker: not a state in which it starts",
+      reason: "initial.walker: not one of its initial states",
     });
   });
 
-  it("violates, even if only at an earlier step", async () => {
+  it("still violates if the violation moves to an earlier step", async () => {
     const trace = await traceOf(counter({ add: 9, properties: { low } }));
     const lower = always(counted, ({ counter: counts }) => counts[0]! < 1);
     const worse = counter({ add: 1, properties: { low: lower } });
     expect(replay(worse, trace)).toMatchObject({ outcome: "violates", length: 1 });
   });
 
-  it("is replayed from initial states with more fields, or fewer", async () => {
+  it("is replayed even if state fields were added or removed", async () => {
     const { observe, rules, model } = vocabulary({
       parameters: S.Struct({}),
       roles: { log: { state: S.Struct({ n: int(0, 3) }), requests: { Add: {} } } },
@@ -108,7 +108,7 @@ describe("a trace whose model was fixed", () => {
     });
   });
 
-  it("without its bug holds", async () => {
+  it("holds when replayed without its bug", async () => {
     const trace = await traceOf(twoPhaseCommit, bug);
     expect(replay(twoPhaseCommit, { ...trace, bug: null }).outcome).toBe("holds");
   });

@@ -1,4 +1,4 @@
-/** A trace of rounds that was changed by hand is refused where loyal nodes would act otherwise. */
+/** Tests that an edited synchronous trace is rejected if loyal nodes would behave differently. */
 import { describe, expect, it } from "vitest";
 import { check, replay, type CheckReport, type Counterexample } from "../../../checks/index.ts";
 import model from "../../../models/traitors/oral-messages.ts";
@@ -13,7 +13,7 @@ const trace = async (change: (steps: Steps) => Steps): Promise<Whole> => {
   return { ...found, counterexample: { ...counterexample, steps: change(counterexample.steps) } };
 };
 
-describe("a trace of rounds", () => {
+describe("a synchronous trace", () => {
   it("can be replayed", async () => {
     const found = replay(model, await trace((steps) => steps));
     expect(found).toEqual({
@@ -25,7 +25,7 @@ describe("a trace of rounds", () => {
     });
   });
 
-  it("may contain another lie, and then violates nothing", async () => {
+  it("violates nothing if its lie is replaced by the truthful message", async () => {
     const honest = await trace((steps) =>
       steps.map((step) => ({
         ...step,
@@ -37,16 +37,16 @@ describe("a trace of rounds", () => {
 
   it.each([
     [
-      "what a loyal node says",
+      "a loyal node's message",
       (steps: Steps): Steps => steps.map((step, at) => (at === 3 ? { ...step, reads: [] } : step)),
       "step 4: it cannot happen: lieutenant1 reads Report",
     ],
     [
-      "whose turn it is",
+      "the order of turns",
       (steps: Steps): Steps => steps.slice(1),
       "step 1: it cannot happen: it is the turn of commander in round 0",
     ],
-  ])("cannot happen with a change of %s", async (_, change, reason) => {
+  ])("is reported as cannot-happen after editing %s", async (_, change, reason) => {
     const answer = replay(model, await trace(change));
     expect(answer).toMatchObject({
       outcome: "cannot-happen",
@@ -54,10 +54,10 @@ describe("a trace of rounds", () => {
     });
   });
 
-  it("is refused if the kind of a step is changed", async () => {
+  it("is rejected if the kind of a step is changed", async () => {
     const changed = await trace((steps) =>
       steps.map((step) => ({ ...step, action: "crash" as const })),
     );
-    expect(() => replay(model, changed)).toThrow("step 1: a crash, and the model runs in rounds");
+    expect(() => replay(model, changed)).toThrow("step 1: a crash, but the model runs in rounds");
   });
 });

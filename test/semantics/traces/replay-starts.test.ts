@@ -1,4 +1,7 @@
-/** Worlds that differ in what was sent at first: by what the trace says, and by what happens. */
+/**
+ * Tests that replay picks the right initial state among those that differ only in their initial
+ * messages.
+ */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { always, become, int, vocabulary, type Model } from "../../../models/language/protocol.ts";
@@ -15,7 +18,10 @@ describe("initial states that differ only in messages", () => {
       bell: { state: S.Struct({ heard: int(0, 3) }), receives: { Ring: {}, Beat: {} } },
     },
   });
-  /** The bell rings only in the second of its initial worlds, and only after some beats. */
+  /**
+   * Toy model: only the bell's second initial state sends Ring, which is accepted after `beats`
+   * Beat messages.
+   */
   const tower = (beats: number) =>
     model({
       name: "tower",

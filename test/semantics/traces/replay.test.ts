@@ -1,4 +1,4 @@
-/** A trace is run again step by step, and where it cannot go on, the step is named. */
+/** Tests that a trace is replayed step by step, and that the first impossible step is named. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
@@ -23,7 +23,7 @@ import { avoids, graph, logged, mail } from "../../support/toys.ts";
 
 type Whole = CheckReport & { readonly counterexample: Counterexample };
 
-/** The trace of a check that is violated, as a file would hold it. */
+/** Returns the report of a violated check, after a round trip through JSON. */
 const traceOf = async (model: Model, options?: Parameters<typeof check>[1]): Promise<Whole> => {
   const report = await check(model, options);
   expect(report.verdict).toBe("violated");
@@ -40,7 +40,7 @@ const withStep = (trace: Whole, at: number, over: Partial<Step>): Whole =>
 const bug = { bug: "decides-on-first-vote" };
 
 describe("a counterexample", () => {
-  it("of a bug violates again after a round trip through JSON", async () => {
+  it("still violates the property after a round trip through JSON", async () => {
     const trace = await traceOf(twoPhaseCommit, bug);
     expect(replay(twoPhaseCommit, trace)).toEqual({
       outcome: "violates",
@@ -53,7 +53,7 @@ describe("a counterexample", () => {
     });
   });
 
-  it("of a quiescent state, of crashes and of discards violates again", async () => {
+  it("is reproduced if it involves quiescence, crashes or discarded messages", async () => {
     const blocked = await traceOf(twoPhaseCommit, { scenario: "coordinator-crashes" });
     expect(replay(twoPhaseCommit, blocked).outcome).toBe("violates");
     const picky = mail([[1, 2]], {
@@ -69,7 +69,7 @@ describe("a counterexample", () => {
     expect(replay(picky, discarded).outcome).toBe("violates");
   });
 
-  it("of no steps violates again", async () => {
+  it("is reproduced if it has no steps", async () => {
     const wet = graph({}, { properties: { dry: avoids("a") } });
     expect(replay(wet, await traceOf(wet))).toMatchObject({ outcome: "violates", length: 0 });
   });
@@ -104,18 +104,18 @@ describe("a trace that was tampered with", () => {
       /^step 1 cannot happen: coordinator has no request End/,
     ],
     [
-      "fields that it has not",
+      "an unknown request field",
       0,
       { message: { tag: "Begin", payload: { n: 1 } } },
       /^step 1 cannot happen: n: expected no field, actual 1/,
     ],
     [
-      "fields that its message has not",
+      "an unknown message field",
       1,
       { message: { tag: "Prepare", payload: { n: 1 } } },
       /^step 2 cannot happen: .*n/,
     ],
-  ])("by %s cannot happen, and names the step", async (_, at, over, reason) => {
+  ])("is reported as cannot-happen, naming the step, if it has %s", async (_, at, over, reason) => {
     const trace = withStep(await traceOf(twoPhaseCommit, bug), at, over);
     expect(replay(twoPhaseCommit, trace)).toMatchObject({
       outcome: "cannot-happen",
@@ -123,7 +123,7 @@ describe("a trace that was tampered with", () => {
     });
   });
 
-  it("without messages is refused", async () => {
+  it("is rejected if a delivery has no message", async () => {
     const trace = withStep(await traceOf(twoPhaseCommit, bug), 1, { message: null });
     expect(() => replay(twoPhaseCommit, trace)).toThrow(UsageError);
     expect(() => replay(twoPhaseCommit, trace)).toThrow("step 2: a deliver without a message");
@@ -134,7 +134,7 @@ describe("a trace that was tampered with", () => {
       "another sender",
       1,
       { from: "participant2" },
-      /^step 2 cannot happen: Prepare from participant2 is not there/,
+      /^step 2 cannot happen: Prepare from participant2 is not deliverable/,
     ],
     [
       "a crash without a budget",
@@ -143,7 +143,7 @@ describe("a trace that was tampered with", () => {
       /^step 3 cannot happen: the scenario has no budget for crash of \w+/,
     ],
     ["a discard in a bag", 1, { action: "discard" }, /^step 2 cannot happen/],
-  ])("by %s cannot happen", async (_, at, over, reason) => {
+  ])("is reported as cannot-happen if it has %s", async (_, at, over, reason) => {
     const trace = withStep(await traceOf(twoPhaseCommit, bug), at, over);
     expect(replay(twoPhaseCommit, trace)).toMatchObject({
       outcome: "cannot-happen",
@@ -151,19 +151,19 @@ describe("a trace that was tampered with", () => {
     });
   });
 
-  it("without one of its steps names the next that needs it", async () => {
+  it("names the first step that depends on a removed step", async () => {
     const trace = await traceOf(twoPhaseCommit, bug);
     const shorter = withSteps(trace, (steps) => steps.slice(1));
     expect(replay(twoPhaseCommit, shorter).reason).toMatch(/^step 1 cannot happen/);
   });
 
-  it("without its last step holds", async () => {
+  it("holds if its last step is removed", async () => {
     const trace = await traceOf(twoPhaseCommit, bug);
     const shorter = withSteps(trace, (steps) => steps.slice(0, -1));
     expect(replay(twoPhaseCommit, shorter)).toMatchObject({ outcome: "holds", length: 4 });
   });
 
-  it("with a step at a node that is down names the step", async () => {
+  it("names a step that is taken by a crashed node", async () => {
     const trace = await traceOf(twoPhaseCommit, { scenario: "coordinator-crashes" });
     const at = trace.counterexample.steps.findIndex(({ action }) => action === "crash");
     const again = withSteps(trace, (steps) => steps.toSpliced(at, 0, steps[at]!));
@@ -172,7 +172,7 @@ describe("a trace that was tampered with", () => {
     );
   });
 
-  it("with another initial state names the node", async () => {
+  it("names the node whose initial state was changed", async () => {
     const trace = await traceOf(twoPhaseCommit, bug);
     const { counterexample } = trace;
     const initial = { ...counterexample.initial, participant2: { phase: "asleep" } };
@@ -189,7 +189,7 @@ describe("a trace that was tampered with", () => {
     [{ scenario: "somebody-crashes" }, 'unknown scenario "somebody-crashes"'],
     [{ bug: "none" }, 'unknown bug "none"'],
     [{ parameters: { participants: 21 } }, "participants"],
-  ])("by %o says so", async (over, message) => {
+  ])("raises a usage error if its header is changed to %o", async (over, message) => {
     const trace = { ...(await traceOf(twoPhaseCommit, bug)), ...over };
     expect(() => replay(twoPhaseCommit, trace)).toThrow(UsageError);
     expect(() => replay(twoPhaseCommit, trace)).toThrow(message);
@@ -237,7 +237,7 @@ describe("a trace written by hand", () => {
     expect(replay(dial(null), other).outcome).toBe("violates");
   });
 
-  it("names the step at which the model proves invalid", async () => {
+  it("names the step at which the model turns out to be invalid", async () => {
     const trace = await traceOf(dial(null));
     expect(() => replay(dial("nobody"), trace)).toThrow(UsageError);
     expect(() => replay(dial("nobody"), trace)).toThrow(/^step 1: /);

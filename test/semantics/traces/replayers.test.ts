@@ -1,4 +1,7 @@
-/** Violations are replayed before they are reported, with actions and in rounds. */
+/**
+ * Tests that violations are replayed before they are reported, in asynchronous and synchronous
+ * models.
+ */
 import { describe, expect, it } from "vitest";
 import { replayerOf } from "../../../checks/engine/states/path-replayer.ts";
 import { counterexampleOf } from "../../../checks/semantics/traces/replayer.ts";
@@ -25,11 +28,11 @@ describe.each([
     expect(Object.keys(initial)).toEqual(instance.nodes.map(({ id }) => id));
   });
 
-  it("is no counterexample if it does not violate the claim", () => {
+  it("is rejected as a counterexample if it does not violate the property", () => {
     const claim = claims.find(({ property }) => property.kind === "always")!;
     const shown = { claim, claims, minimal: true };
     expect(() => counterexampleOf(replayerOf(tables, claims), path, shown)).toThrow(
-      `the trace found for "${claim.name}" does not bear it out`,
+      `the trace found for "${claim.name}" does not reproduce the result`,
     );
   });
 });
