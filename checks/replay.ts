@@ -1,4 +1,4 @@
-/** `replay`: runs a recorded trace against the current text of its model. */
+/** `replay`: runs a recorded trace against the current version of its model. */
 import type { Model } from "../models/language/protocol.ts";
 import { replayTrace } from "./semantics/traces/replay.ts";
 import type { Trace } from "./semantics/traces/recorded.ts";
@@ -7,20 +7,20 @@ import { storyOf } from "./reports/trace/story.ts";
 import { harmless } from "./reports/text/terminal.ts";
 
 export interface Replay {
-  /** `cannot-happen`: the model has changed, and does not allow some step any more. */
+  /** `cannot-happen`: the model has changed, and a step of the trace is no longer enabled. */
   readonly outcome: "violates" | "holds" | "cannot-happen";
   readonly property: string;
-  /** The number of actions; in rounds, of messages that loyal nodes read. */
+  /** The trace length in actions or, for synchronous models, in messages read by loyal nodes. */
   readonly length: number;
-  /** The step that cannot happen, and why; null if all can. */
+  /** Names the step that is not enabled, and why; null if the whole trace replays. */
   readonly reason: string | null;
-  /** The replayed trace in sentences; the reason, if it cannot happen. */
+  /** The replayed trace as readable text, or the reason why it cannot be replayed. */
   readonly story: string;
 }
 
 /**
- * Replays a trace until its property is violated, or to its end.
- * @throws UsageError for a trace with names or values that the model does not have.
+ * Replays a trace until its property is violated or the trace ends.
+ * @throws UsageError if the trace has names or values that are invalid for the model.
  */
 export const replay = (model: Model, trace: Trace): Replay => {
   try {
@@ -41,6 +41,6 @@ export const replay = (model: Model, trace: Trace): Replay => {
   }
 };
 
-/** The length of the trace as recorded, since a replay that fails has none. */
+/** The recorded length of a trace, reported when the replay fails partway. */
 const lengthOf = (steps: Trace["counterexample"]["steps"]): number =>
   steps.reduce((sum, { action, reads = [] }) => sum + (action === "turn" ? reads.length : 1), 0);

@@ -13,14 +13,14 @@ declare module "vitest" {
      */
     toHold: OfModel<T, [options?: Asked]>;
     /**
-     * Passes if the given property, or any, is violated; with `within`, after at most so many
-     * actions.
+     * Passes if the given property (by default, any property) is violated; with `within`, in at
+     * most that many actions.
      */
     toViolate: OfModel<
       T,
       [options?: AskedWithin] | [property: string | undefined, options?: AskedWithin]
     >;
-    /** Passes if this `sometimes` property is met; with `within`, after at most so many actions. */
+    /** Passes if this `sometimes` property is met; with `within`, in at most that many actions. */
     toReach: OfModel<T, [witness: string, options?: AskedWithin]>;
   }
 }

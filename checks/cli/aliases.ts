@@ -1,4 +1,4 @@
-/** Names that other tools use for our commands and options, to suggest ours. */
+/** Other tools' names for our commands and options, used in "did you mean" suggestions. */
 
 const COMMANDS: Readonly<Record<string, string>> = {
   check: "verify run test model-check modelcheck mc explore search validate prove analyze analyse",
@@ -15,7 +15,7 @@ const COMMANDS: Readonly<Record<string, string>> = {
 const VERSION = "version -v";
 
 /**
- * Options by our name. An alias may stand for several of them: the first that the command has wins.
+ * Aliases for each of our options. If an alias fits several, the first that the command has wins.
  */
 const OPTIONS: Readonly<Record<string, string>> = {
   "--property": "--invariant --invariants --inv --prop --properties --temporal --assert",
@@ -35,13 +35,13 @@ const OPTIONS: Readonly<Record<string, string>> = {
 
 const isAmong = (words: string, word: string): boolean => words.split(" ").includes(word);
 
-/** Our name of a command that other tools call `word`; null if none is known. */
+/** The Strategos command that other tools call `word`; null if there is none. */
 export const commandAlias = (word: string): string | null =>
   Object.keys(COMMANDS).find((ours) => isAmong(COMMANDS[ours]!, word.toLowerCase())) ?? null;
 
 /**
- * Our name of an option that other tools call `word`; null if none is known.
- * @param known options of the command in use.
+ * The Strategos option that other tools call `word`; null if there is none.
+ * @param known the options of the current command.
  */
 export const optionAlias = (word: string, known: readonly string[]): string | null =>
   Object.keys(OPTIONS).find((ours) => known.includes(ours) && isAmong(OPTIONS[ours]!, word)) ??

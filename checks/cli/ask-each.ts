@@ -1,4 +1,4 @@
-/** Asks several protocols the same question, for commands that compare them. */
+/** Runs one analysis on several catalogue protocols, for `compare` and `split-brain`. */
 import type { Model } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
 import { unknownName } from "../base/names.ts";
@@ -7,13 +7,13 @@ import { explore, onInterrupt } from "./explore.ts";
 import { loadModel } from "./input/load-model.ts";
 
 interface Entry {
-  /** The name of its model. */
+  /** The name of a catalogue model. */
   readonly model: string;
 }
 
 /**
- * The entry of a name, or all without one.
- * @throws UsageError for a name that has none.
+ * Selects the entry for the named model, or all entries if no name is given.
+ * @throws UsageError for an unknown name.
  */
 export const chosen = <E extends Entry>(
   entries: readonly E[],
@@ -27,7 +27,7 @@ export const chosen = <E extends Entry>(
   throw new UsageError(unknownName(kind, name, known));
 };
 
-/** Answers in the order of the entries. Ctrl-C ends all searches that are left. */
+/** Analyses each entry's model, in order. Ctrl-C stops all remaining searches. */
 export const askEach = async <E extends Entry, Answer>(
   entries: readonly E[],
   question: (model: Model, entry: E, ask: Ask) => Promise<Answer>,

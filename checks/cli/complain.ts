@@ -1,6 +1,6 @@
 import { harmless } from "../reports/text/terminal.ts";
 
-/** Writes an error or a warning to standard error, as one line. It may quote users' text. */
+/** Prints a one-line error or warning to standard error, escaping control characters. */
 export const complain = (line: string): void => {
   process.stderr.write(`strategos: ${harmless(line)}\n`);
 };

@@ -12,14 +12,11 @@ export const statusOf = (report: CheckReport, differences: readonly string[]): E
   return report.verdict === "budget-exceeded" ? 3 : 1;
 };
 
-/** The most severe status: invalid input, then an unexpected answer, then an exhausted budget. */
+/** The most severe exit status: invalid input (2), unexpected result (1), exhausted budget (3). */
 export const worstOf = (statuses: readonly ExitStatus[]): ExitStatus =>
   ([2, 1, 3] as const).find((status) => statuses.includes(status)) ?? 0;
 
-/**
- * The most severe status of all checks. Checks that an interrupt skipped count as an exhausted
- * budget.
- */
+/** The most severe exit status of all checks. An interrupted run counts as an exhausted budget. */
 export const statusOfAll = ({ results, interrupted }: CheckAllReport): ExitStatus => {
   const statuses = results.map((result) => statusOf(result, result.differences));
   return worstOf(interrupted === true ? [...statuses, 3] : statuses);

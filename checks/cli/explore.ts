@@ -11,7 +11,7 @@ export interface Interrupt {
   readonly stopListening: () => void;
 }
 
-/** Removes the previous listener, which a failed command may have left behind. */
+/** Removes the previous SIGINT listener, which a failed command may have left behind. */
 let stopLast = (): void => {};
 
 /**

@@ -1,4 +1,4 @@
-/** Leads from `check` to the gallery, whose bugs users take for models and models for bugs. */
+/** Hints from `check` to `gallery`, since users confuse the names of famous bugs and of models. */
 import { gallery, type FamousBug } from "../../models/gallery.ts";
 import { commandLine } from "../base/command-line.ts";
 import { choiceWords } from "../reports/text/command-lines.ts";
@@ -6,7 +6,7 @@ import { choiceWords } from "../reports/text/command-lines.ts";
 const checkOf = ({ model, shown }: FamousBug): string =>
   commandLine("check", model, ...choiceWords("bug" in shown ? shown : { scenario: shown.fails }));
 
-/** Says what to type for a name of the gallery that is no model; null for any other name. */
+/** The error message for a famous bug's name given as a model; null for any other name. */
 export const insteadOfFamousBug = (name: string): string | null => {
   const famous = gallery.find((bug) => bug.name === name);
   if (famous === undefined) return null;
@@ -14,8 +14,8 @@ export const insteadOfFamousBug = (name: string): string | null => {
   return `"${name}" is a bug of the gallery, not a model: ${commands}`;
 };
 
-/** One line for each famous bug of a model of the catalogue, for a check that has not met it. */
+/** One hint per famous bug of a catalogue model, with the command that reproduces it. */
 export const famousBugsOf = (model: string): readonly string[] =>
   gallery
     .filter((famous) => famous.model === model)
-    .map((famous) => `its famous bug ${famous.name} is not in this check: ${checkOf(famous)}`);
+    .map((famous) => `its famous bug ${famous.name} is not enabled; try: ${checkOf(famous)}`);

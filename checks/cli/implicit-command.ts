@@ -1,4 +1,4 @@
-/** Command lines without a command, if it is clear which one is meant. */
+/** Infers the subcommand when the command line omits it. */
 import type { Command } from "commander";
 import { isVersion } from "./aliases.ts";
 

@@ -1,13 +1,11 @@
 #!/usr/bin/env node
-/**
- * Entry point of the `strategos` executable: everything that concerns the process and its streams.
- */
+/** Entry point of the `strategos` executable: sets up signals, streams and process exit. */
 import * as nodeModule from "node:module";
 import { cacheFolder } from "../base/host/places.ts";
 import { exitWith, reportUnexpectedExits } from "./process-exit.ts";
 import { watchInterrupts } from "./watchdog.ts";
 
-// Available since Node 22.1. It ignores a folder that is not writable.
+// The compile cache exists since Node 22.1, and ignores a folder that is not writable.
 const enableCompileCache: unknown = Reflect.get(nodeModule, "enableCompileCache");
 if (typeof enableCompileCache === "function") enableCompileCache(cacheFolder);
 // A static import would be compiled before the cache is enabled.
@@ -29,8 +27,8 @@ const flushed = (stream: NodeJS.WriteStream): Promise<void> =>
     stream.write("", () => resolve());
   });
 
-// Not in the commands themselves, which also run inside other processes. `linearize` runs no code
-// of the user's, so it does without the watchdog's thread and its 10 MiB.
+// Process-wide setup belongs here, since commands also run inside other processes. `linearize` runs
+// no user code, so it skips the watchdog thread and saves its 10 MiB.
 if (process.argv[2] === "linearize") (await import("./small-memory.ts")).preferSmallMemory();
 else watchInterrupts();
 

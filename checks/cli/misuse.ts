@@ -31,7 +31,7 @@ const unknownOption = (option: string, command: Command, program: Command): stri
   return `unknown option "${option}"${where}; did you mean "${meant}"?`;
 };
 
-/** Another command that has this option, with the option; null if there is none. */
+/** Suggests another command that accepts this option; null if there is none. */
 const otherCommand = (option: string, program: Command): string | null => {
   if (isVersion(option)) return "strategos --version";
   const owners = program.commands.filter(({ options }) =>

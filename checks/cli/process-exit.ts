@@ -1,5 +1,5 @@
 /**
- * Exit of the process. User modules run in it, and may end it before there is an answer. That must
+ * Handles process exit. A user's module may end the process before there is a result, which must
  * never look like success.
  */
 import { writeSync } from "node:fs";
@@ -7,11 +7,9 @@ import { placeOfThrow } from "../base/host/stack.ts";
 import { harmless } from "../reports/text/terminal.ts";
 import { described } from "../model/schema/print.ts";
 
-/** Exit status for errors in the user's code, as for wrong usage. */
+/** Exit status for errors in the user's code; the same as for usage errors. */
 const USER_ERROR = 2;
-/**
- * Exit status for internal errors, `EX_SOFTWARE` of sysexits.h. It says nothing about the model.
- */
+/** Exit status for a bug in Strategos itself: `EX_SOFTWARE` of sysexits.h. */
 const INTERNAL_ERROR = 70;
 
 let isExpected = false;
@@ -20,11 +18,11 @@ let isIdle = false;
 
 export const exitWith = (status?: number): never => {
   isExpected = true;
-  // Without an argument it keeps `process.exitCode`; `undefined` would reset it.
+  // `process.exit()` keeps `process.exitCode`, but `process.exit(undefined)` would reset it.
   return status === undefined ? process.exit() : process.exit(status);
 };
 
-/** Reports every exit that does not come from `exitWith` in one line, and makes it fail. */
+/** Turns every exit that bypasses `exitWith` into a failure with a one-line message. */
 export const reportUnexpectedExits = (): void => {
   process.on("beforeExit", () => (isIdle = true));
   process.on("exit", () => {
@@ -33,8 +31,8 @@ export const reportUnexpectedExits = (): void => {
     const place = placeOfThrow(new Error("ended here")) ?? "a module";
     complain(
       isIdle
-        ? "a module waits for what never comes, so there is no answer"
-        : `${place} ended the process, so there is no answer`,
+        ? "a module awaits a promise that never settles, so there is no result"
+        : `${place} ended the process, so there is no result`,
     );
   });
   process.on("unhandledRejection", failed);
@@ -42,7 +40,7 @@ export const reportUnexpectedExits = (): void => {
 };
 
 const failed = (reason: unknown): void => {
-  const { text, status } = uncaught(reason, ", which nobody waits for");
+  const { text, status } = uncaught(reason, " (unhandled)");
   say(text);
   exitWith(status);
 };
@@ -50,7 +48,7 @@ const failed = (reason: unknown): void => {
 /**
  * The message and exit status for an uncaught error: one line if a user's module threw it,
  * otherwise a stack trace for a bug report.
- * @param aside is appended to the line about a user's module.
+ * @param aside a suffix for the one-line message.
  */
 export const uncaught = (
   reason: unknown,
@@ -66,7 +64,7 @@ export const uncaught = (
   return { text: `${lineOf(OURS)}${stack}\n`, status: INTERNAL_ERROR };
 };
 
-const OURS = "this is a bug of strategos, not of your model; please report it with these lines:";
+const OURS = "this is a bug in strategos, not in your model; please report it with these lines:";
 
 const lineOf = (text: string): string => `strategos: ${harmless(text.replaceAll(/\s+/g, " "))}\n`;
 

@@ -20,36 +20,36 @@ import { addTransactions } from "./commands/transactions.ts";
 import { addWitness } from "./commands/witness.ts";
 import { exampleText } from "./input/options.ts";
 
+/** The commands by purpose, under their headings and in the order of `--help`. */
+const GROUPS = {
+  "Checking a model:": [addCheck, addSimulate, addBounds],
+  "Understanding a result:": [addReplay, addWitness, addScenes],
+  "Real code and recorded histories:": [addConform, addLinearize, addTransactions],
+  "The catalogue:": [addList, addGallery, addCompare, addSplitBrain],
+  "Projects and CI:": [addInit, addMerge],
+};
+
 /** @param done receives the exit status of the command. */
 export const programOf = (version: string, done: (status: number) => void): Command => {
   const program = new Command("strategos")
-    .description("Explores formal models of distributed protocols, and explains what it finds.")
+    .description("A model checker and test harness for distributed protocols.")
     .version(version)
     .showSuggestionAfterError(false)
     .configureOutput({ outputError: () => {} })
     .exitOverride()
     .addHelpText("after", exampleText("strategos check two-phase-commit", statuses));
-  addList(program, done);
-  addGallery(program, done);
-  addCheck(program, done);
-  addMerge(program, done);
-  addWitness(program, done);
-  addBounds(program, done);
-  addScenes(program, done);
-  addSplitBrain(program, done);
-  addCompare(program, done);
-  addReplay(program, done);
-  addSimulate(program, done);
-  addConform(program, done);
-  addTransactions(program, done);
-  addLinearize(program, done);
-  addInit(program, done);
+  for (const [heading, commands] of Object.entries(GROUPS)) {
+    program.commandsGroup(heading);
+    for (const add of commands) add(program, done);
+  }
+  // The implicit `help` command joins a group only if it is enabled explicitly.
+  program.commandsGroup("Help:").helpCommand("help [COMMAND]", "show the options of a command");
   return program;
 };
 
 const statuses = `
 Exit status:
-  0  the answer is the expected one
-  1  it is not, or the check is vacuous
+  0  the result is as expected
+  1  the result is unexpected, or the check is vacuous
   2  wrong usage, unreadable input, or an invalid model
-  3  the budget ran out first`;
+  3  a limit stopped the search before it finished`;

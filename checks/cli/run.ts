@@ -8,7 +8,6 @@ import { complain } from "./complain.ts";
 import { withCommand } from "./implicit-command.ts";
 import { uncaught } from "./process-exit.ts";
 import { misuseText } from "./misuse.ts";
-import { placeTyped } from "./place-typed.ts";
 import { programOf } from "./program.ts";
 
 export const run = async (typed: readonly string[]): Promise<number> => {
@@ -57,3 +56,19 @@ const whereAndWhat = (error: Error & { rule?: unknown; field?: unknown }): strin
 
 const versionOf = (): string =>
   String(JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8")).version);
+
+/**
+ * Names a parameter in an error by the flag that set it, such as `--param prepare` or `--nodes`;
+ * `parameter m` if no flag did.
+ */
+const placeTyped = (parameter: string, args: readonly string[]): string => {
+  const isAssigned = args.some((word, at) =>
+    word === "--param"
+      ? args[at + 1]?.startsWith(`${parameter}=`)
+      : word.startsWith(`--param=${parameter}=`),
+  );
+  if (isAssigned) return `--param ${parameter}`;
+  const short = `--${parameter}`;
+  const isShort = args.some((word) => word === short || word.startsWith(`${short}=`));
+  return isShort ? short : `parameter ${parameter}`;
+};

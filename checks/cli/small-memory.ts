@@ -1,12 +1,12 @@
-/** Makes V8 spend less memory, for a command whose own data are smaller than V8's reserves. */
+/** Tunes V8 for a small memory footprint, for commands whose data is smaller than V8's overhead. */
 import { setFlagsFromString } from "node:v8";
 
-/** Applies to the whole process, until its end. `npm run bench -- --only histories` measures it. */
+/** Sets V8 flags for the whole process. `npm run bench -- --only histories` measures the effect. */
 export const preferSmallMemory = (): void => {
-  // The young generation grows by 30 MiB once a few MiB of new objects have survived.
+  // By default, V8's young generation grows by 30 MiB once a few MiB of objects have survived.
   setFlagsFromString("--semi-space-growth-factor=1");
-  // Each compiler thread keeps the memory that its largest function has needed.
+  // Each JIT thread retains the memory of its largest compilation, which inlining inflates.
   setFlagsFromString("--no-turbo-inlining");
-  // Collects the old generation sooner.
+  // Makes V8 collect the old generation sooner.
   setFlagsFromString("--optimize-for-size");
 };

@@ -7,9 +7,9 @@ import { runInNewContext } from "node:vm";
 import { parentPort, workerData } from "node:worker_threads";
 import type { WatchdogData } from "./watchdog.ts";
 
-/** Far longer than any step of a search, so that only a blocked process loses its report. */
+/** Seconds that the main thread has to react to Ctrl-C; far longer than any step of a search. */
 const GRACE_SECONDS = 10;
-/** The most copies of one Ctrl-C that are absorbed: each parent process may forward one. */
+/** The maximum number of duplicate SIGINTs to ignore: each parent process may forward one. */
 const DUPLICATES = 3;
 
 const { duplicateMs, received } = workerData as WatchdogData;
@@ -31,10 +31,13 @@ const untilSigint = (task: () => void): void => {
 
 let firstAt: number | undefined;
 
-/** A signal ends only the innermost `untilSigint`, so each level of nesting absorbs a duplicate. */
+/**
+ * Waits for SIGINT and forwards it to the main thread. A signal ends only the innermost
+ * `untilSigint`, so each level of nesting absorbs one duplicate.
+ */
 const forwardInterrupt = (duplicates: number): void => {
   untilSigint(() => (duplicates > 0 ? forwardInterrupt(duplicates - 1) : sleep(Infinity)));
-  // On every level, since a duplicate may have ended the inner one before it got here.
+  // Post at every nesting level: a duplicate SIGINT may have aborted the inner level's post.
   parentPort?.postMessage("SIGINT", []);
   firstAt ??= performance.now();
   sleep(firstAt + duplicateMs - performance.now());

@@ -1,6 +1,6 @@
 /**
- * Lets Ctrl-C end the process while a rule never returns. Node calls signal listeners from the
- * event loop, which such a rule blocks. So a thread receives SIGINT instead, and passes it on.
+ * Lets Ctrl-C end the process even if a rule loops forever. Node runs signal listeners on the event
+ * loop, which such a rule blocks, so a watchdog thread receives SIGINT and forwards it.
  */
 import { Worker } from "node:worker_threads";
 import { builtFile } from "../base/host/places.ts";
@@ -16,13 +16,13 @@ export const DUPLICATE_MS = 300;
 
 export interface WatchdogData {
   readonly duplicateMs: number;
-  /** One shared number, which the main thread sets to 1 when the interrupt has reached it. */
+  /** A shared flag that the main thread sets to 1 once it has received the interrupt. */
   readonly received: Int32Array;
 }
 
 /**
- * Starts the thread whenever a listener for SIGINT is added: without one, Ctrl-C kills the process
- * anyway. Does nothing when running from sources, which a thread cannot load.
+ * Starts the watchdog thread whenever a SIGINT listener is added; without a listener, Ctrl-C kills
+ * the process anyway. Does nothing when running from sources, which a thread cannot load.
  */
 export const watchInterrupts = (): void => {
   const file = builtFile("checks/cli/watchdog-thread.js");
@@ -40,7 +40,7 @@ const startThread = (file: string): void => {
       Atomics.store(received, 0, 1);
       if (!process.emit("SIGINT", "SIGINT")) exitWith(INTERRUPTED);
     })
-    // Where no thread can be started, the listeners receive the signal themselves.
+    // If the thread cannot start, the SIGINT listeners receive the signal directly.
     .on("error", () => {})
     .unref();
 };

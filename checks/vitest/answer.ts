@@ -1,4 +1,4 @@
-/** The result of one matcher. */
+/** The outcome of the check behind one Vitest matcher. */
 import type { Model } from "../../models/language/protocol.ts";
 import type { CheckOptions, CheckReport } from "../results/report.ts";
 
@@ -7,11 +7,13 @@ export interface Answer {
   /** The options passed to `check`. */
   readonly options: CheckOptions;
   readonly report: CheckReport;
-  /** The expectation, as it follows "to": `violate agreement within 12 actions`. */
+  /**
+   * The expectation, phrased to follow "expected MODEL to": `violate agreement within 12 actions`.
+   */
   readonly asked: string;
   /** Whether the expectation is met; null if that is unknown or the result is vacuous. */
   readonly isSo: boolean | null;
-  /** The result in words. Shown unless `isSo` is null. */
+  /** The actual result, phrased for the failure message. Unused if the result is unknown. */
   readonly found: string;
 }
 

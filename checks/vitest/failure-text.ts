@@ -7,11 +7,14 @@ import { faultOf } from "../reports/text/problem-text.ts";
 import { boundsOf, parametersText } from "../reports/text/bounds-text.ts";
 import { tracesText, traceText } from "../reports/trace/counterexample-text.ts";
 import { statesText } from "../reports/text/figures.ts";
-import { HEAP } from "../reports/text/limits.ts";
+import { HEAP, limitWords } from "../reports/text/limits.ts";
 import { counted, grouped } from "../base/counted.ts";
 import { harmlessReport } from "../reports/text/harmless-report.ts";
 import { harmless, wrapped } from "../reports/text/terminal.ts";
-import { againText } from "./again.ts";
+import { commandLine } from "../base/command-line.ts";
+import { fileOf } from "../base/host/model-file.ts";
+import { choiceWords } from "../reports/text/command-lines.ts";
+import type { CheckReport } from "../results/report.ts";
 import type { Answer } from "./answer.ts";
 import { caveatNotes } from "../reports/text/caveats.ts";
 
@@ -58,14 +61,16 @@ const traceOf = ({ model, options, report }: Answer): readonly string[] => {
   return traceText(shown.counterexample, words, inRounds);
 };
 
-/** Explains a result that is unknown or vacuous. */
+/**
+ * Explains why a check was inconclusive: a limit, vacuity, an invalid model, or no minimal trace.
+ */
 const unsettledText = (answer: Answer): string => {
   const { report } = answer;
   return match(report.verdict)
     .with("budget-exceeded", () => `unknown, since ${stopText(answer)}`)
-    .with("vacuous", () => `too little happens for an answer to count: ${vacuityText(answer)}`)
+    .with("vacuous", () => `the check is vacuous: ${vacuityText(answer)}`)
     .with("invalid-model", () => `the model is invalid: ${problemText(answer)}`)
-    .with("violated", () => `${answer.found}, and whether fewer would do was not found out`)
+    .with("violated", () => `${answer.found}, but a shorter counterexample may exist`)
     .with("holds-within-bounds", () => answer.found)
     .exhaustive();
 };
@@ -79,7 +84,7 @@ const stopText = ({ options, report }: Answer): string => {
     .with("strategies", () => `maxStrategies (${options.maxStrategies})`)
     .with("heap", () => HEAP)
     .with("memory", () => "memory")
-    .with("interrupt", () => "its signal")
+    .with("interrupt", () => "the abort signal")
     .with(null, () => "a limit")
     .exhaustive();
   const covered = `${statesText(states, method)}, ${counted(depth, "level")}`;
@@ -89,4 +94,38 @@ const stopText = ({ options, report }: Answer): string => {
 const vacuityText = ({ report }: Answer): string => report.vacuity.join("; ");
 
 const problemText = ({ report }: Answer): string =>
-  report.problem === null ? "for no reason that is known" : faultOf(report.problem);
+  report.problem === null ? "unknown reason" : faultOf(report.problem);
+
+/**
+ * Builds the command line that reproduces a matcher's result. Returns null if the model's file is
+ * unknown, or a parameter cannot be passed as an argument.
+ */
+const againText = ({ model, options, report }: Answer): string | null => {
+  const file = fileOf(model);
+  const assigned = Object.keys(options.parameters ?? {}).map(
+    (name) => [name, textOf(report, name)] as const,
+  );
+  const param = assigned.flatMap(([name, text]) => (text === null ? [] : [[name, text] as const]));
+  if (file === null || param.length < assigned.length) return null;
+  const { scenario, bug, properties, seek } = options;
+  const chosen = {
+    param,
+    ...(scenario !== undefined && { scenario }),
+    ...(bug !== undefined && { bug }),
+  };
+  // Without a counterexample, the result depends on the search limits, so include them.
+  const limits = report.counterexample === null ? limitWords(options) : [];
+  const path = report.counterexample?.path ?? null;
+  if (seek !== undefined) return commandLine("witness", file, seek, ...choiceWords(chosen, limits));
+  const judged = { ...chosen, ...(properties !== undefined && { property: properties }) };
+  if (path !== null) return commandLine("replay", file, "--path", path, ...choiceWords(judged));
+  const method = options.method === undefined ? [] : ["--method", options.method];
+  return commandLine("check", file, ...choiceWords(judged, [...method, ...limits]));
+};
+
+const textOf = ({ parameters }: CheckReport, name: string): string | null => {
+  const value = parameters[name];
+  return value === undefined || (typeof value === "object" && value !== null)
+    ? null
+    : String(value);
+};

@@ -1,4 +1,4 @@
-/** The matchers that Vitest calls. Each runs one check. */
+/** The Vitest matchers `toHold`, `toViolate` and `toReach`. Each runs one check. */
 import { UsageError } from "../base/errors.ts";
 import { isModel } from "../model/validate.ts";
 import type { Model } from "../../models/language/protocol.ts";
@@ -7,11 +7,13 @@ import type { Answer } from "./answer.ts";
 import { failureText } from "./failure-text.ts";
 import { holding, reaching, violating } from "./questions.ts";
 
-/** Options of `check`. The matcher sets `seek` itself. */
+/** Options that a matcher passes on to `check`. The matcher sets `seek` itself. */
 export type Asked = Omit<CheckOptions, "seek" | "from">;
 
 export interface AskedWithin extends Asked {
-  /** The most actions; in rounds, the most messages that loyal nodes read. */
+  /**
+   * The maximum trace length: in actions or, for synchronous models, messages read by loyal nodes.
+   */
   readonly within?: number;
 }
 
@@ -25,7 +27,7 @@ interface Result {
   readonly message: () => string;
 }
 
-/** `this.isNot` tells whether the matcher stands behind `not`. */
+/** The matchers for `expect.extend`. Vitest sets `this.isNot` when one is negated with `.not`. */
 export const matchers = {
   async toHold(this: Matching, received: unknown, options: Asked = {}): Promise<Result> {
     const model = modelFor("toHold", received);
@@ -54,7 +56,7 @@ export const matchers = {
   },
 };
 
-/** An unknown result fails both with and without `not`. */
+/** An inconclusive check fails the test, whether or not the matcher is negated with `.not`. */
 const resultOf = (answer: Answer, isNot: boolean): Result => ({
   pass: answer.isSo ?? isNot,
   message: () => failureText(answer, isNot),
@@ -62,7 +64,7 @@ const resultOf = (answer: Answer, isNot: boolean): Result => ({
 
 const modelFor = (matcher: string, received: unknown): Model => {
   if (isModel(received)) return received;
-  throw new UsageError(`${matcher} expects a model: what model({ ... }) gives back`);
+  throw new UsageError(`${matcher} expects a model, as returned by model({ ... })`);
 };
 
 const most = (within: number | undefined): number => {

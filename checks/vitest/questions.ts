@@ -1,4 +1,4 @@
-/** Runs the check behind each matcher. */
+/** Runs the check behind each Vitest matcher. */
 import type { Model } from "../../models/language/protocol.ts";
 import { check } from "../analyses/check/check.ts";
 import { refuseOthers, refuseWitness } from "../model/properties/witnesses.ts";
@@ -9,8 +9,8 @@ import { unitOf, type Answer } from "./answer.ts";
 import { assumingText, warnOfAssumptions } from "../reports/text/caveats.ts";
 
 /**
- * Warns of messages that pile up, since the test might time out and not say why; and of what a
- * verdict assumes, since a matcher that passes prints nothing.
+ * Runs `check` and prints warnings: about unbounded channels, since the test could otherwise time
+ * out unexplained, and about unverified assumptions, since a passing matcher prints nothing.
  */
 const checked = async (model: Model, options: CheckOptions): Promise<CheckReport> => {
   const report = await check(model, { onPile: (pile) => warnOfPile(model.name, pile), ...options });
@@ -31,8 +31,8 @@ const isHolding = (report: CheckReport): boolean | null => {
 };
 
 /**
- * Properties that need not hold although the verdict is `holds-within-bounds`: kinds that cannot be
- * checked in rounds, and with a bug, all but the property that it breaks.
+ * Properties that the verdict `holds-within-bounds` does not cover: kinds unsupported in
+ * synchronous models and, with a bug, all but the property that the bug should violate.
  */
 const uncovered = ({ properties }: CheckReport): readonly PropertyReport[] =>
   properties.filter(({ status }) => ["not-judged", "undecided", "violated"].includes(status));
@@ -43,10 +43,10 @@ const foundText = (model: Model, report: CheckReport): string => {
   const names = uncovered(report).map(({ name, status }) => `${name} (${status})`);
   return names.length === 0
     ? `it holds within these bounds${assumingText(report)}`
-    : `the verdict does not cover ${names.join(", ")}; the option properties selects what counts`;
+    : `the verdict does not cover ${names.join(", ")}; choose properties with the option "properties"`;
 };
 
-/** @param property undefined: any property will do. */
+/** @param property the property that must be violated; undefined accepts any. */
 export const violating = async (
   model: Model,
   property: string | undefined,
@@ -72,14 +72,14 @@ export const reaching = async (
   const report = await checked(model, options);
   const asked = `reach ${witness}${withinText(model, within)}`;
   const isMet = report.verdict === "violated";
-  const met = `it reaches it${lengthText(model, report)}`;
-  const found = isMet ? met : "it is reached in no state within these bounds";
+  const met = `it is reached${lengthText(model, report)}`;
+  const found = isMet ? met : "it is unreachable within these bounds";
   return { model, options, report, asked, isSo: isEndingWithin(report, within), found };
 };
 
 /**
- * Whether a violation was found within the length. A longer one proves the opposite only if it is
- * minimal.
+ * Whether a violation occurs within the given trace length; null if unknown. A longer
+ * counterexample rules that out only if it is minimal.
  */
 const isEndingWithin = (report: CheckReport, within: number): boolean | null => {
   const isHeld = isHolding(report);

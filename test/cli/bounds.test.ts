@@ -12,7 +12,7 @@ const cellsOf = async (...args: readonly string[]): Promise<readonly Cell[]> =>
   (await document([...generals, ...args]))["cells"] as readonly Cell[];
 
 describe("bounds", () => {
-  it("prints the grid of the paper, with a command for each failure", async () => {
+  it("prints the n > 3m grid of oral messages, with a command for each violation", async () => {
     const args = [...generals, "--nodes", "3..4", "--traitors", "0..2"];
     const { status, out, err } = await strategosHere(args);
     expect({ status, err }).toEqual({ status: 0, err: "" });
@@ -72,7 +72,7 @@ describe("bounds", () => {
     expect(out).toContain(`\`npx strategos check ${model} --nodes 3 --traitors 1\``);
   });
 
-  it("accepts other parameters, which stay the same in all cells", async () => {
+  it("accepts other parameters, which are fixed across all grid cells", async () => {
     const args = ["--nodes", "4..5", "--traitors", "1", "--param", "m=2"];
     const cells = await cellsOf(...args);
     expect(cells.map(({ verdict, lies }) => [verdict, lies])).toEqual([
@@ -84,7 +84,7 @@ describe("bounds", () => {
     expect(out).toContain(`check ${model} --nodes 4 --traitors 1 --param m=2\n`);
   });
 
-  it("leaves cells with more traitors than nodes empty", async () => {
+  it("reports n/a for cells with more traitors than nodes", async () => {
     const cells = await cellsOf("--nodes", "3..4", "--traitors", "4");
     expect(cells.map(({ verdict, states }) => [verdict, states])).toEqual([
       ["n/a", 0],
@@ -96,7 +96,7 @@ describe("bounds", () => {
 describe("the exit status of bounds", () => {
   const one = ["--nodes", "4", "--traitors", "1"];
 
-  it("is 1 if a bug makes the grid differ from the theory", async () => {
+  it("is 1 if a bug makes a verdict differ from the predicted one", async () => {
     const args = [...generals, ...one, "--bug", "one-round-too-few"];
     const { status, out } = await strategosHere(args);
     expect(status).toBe(1);
@@ -104,7 +104,7 @@ describe("the exit status of bounds", () => {
     expect(out).toContain(`check ${model} --nodes 4 --traitors 1 --bug one-round-too-few\n`);
   });
 
-  it("is 3 if a limit ends the search of a cell", async () => {
+  it("is 3 if a limit stops the search of a grid cell", async () => {
     const args = [...generals, ...one, "--max-states", "5"];
     const { status, out } = await strategosHere(args);
     expect(status).toBe(3);
@@ -131,7 +131,7 @@ describe("the exit status of bounds", () => {
 });
 
 describe("the axes of bounds", () => {
-  it("start at the least values that the model allows, unless given", () => {
+  it("default to the smallest values that the model allows", () => {
     expect(Object.fromEntries(axesOf(oralMessages, {}, {}))).toEqual({
       nodes: { least: 3, most: 7 },
       traitors: { least: 0, most: 2 },
@@ -143,7 +143,7 @@ describe("the axes of bounds", () => {
     });
   });
 
-  it("are the other parameters of a model that has a usual number of nodes, unless given", () => {
+  it("default to the other parameters if the model has a default node count", () => {
     const exchange = ["show-of-hands", "oral", "signed"];
     expect(Object.fromEntries(axesOf(tenGenerals, { traitors: "2..4" }, {}))).toEqual({
       exchange,
@@ -154,14 +154,14 @@ describe("the axes of bounds", () => {
     expect(Object.fromEntries(axesOf(tenGenerals, { nodes: "3..7" }, {}))).toEqual(usual);
   });
 
-  it("are named in the command for a cell", async () => {
+  it("appear in the command that reproduces a grid cell", async () => {
     const { out } = await strategosHere(["bounds", "ten-generals", "--traitors", "4"]);
     expect(out).toContain("strategos check ten-generals --traitors 4 --param exchange=oral\n");
     expect(out).not.toContain("exchange=signed");
   });
 });
 
-describe("bounds exits with 2 and one line for", () => {
+describe("bounds exits with 2 and a one-line error for", () => {
   const nodes = (typed: string): string =>
     `--nodes: expected a range within 3..10 such as 3..7, actual "${typed}"`;
   const traitors = (typed: string, most = 7): string =>
@@ -181,7 +181,7 @@ describe("bounds exits with 2 and one line for", () => {
     [["--traitors", "1.5"], traitors("1.5")],
     [["--nodes", "3..4", "--traitors", "0..5"], traitors("0..5", 4)],
     [["--nodes", "3", "--nodes", "4"], "--nodes is given twice"],
-    [["--param", "nodes=4"], "--param nodes: here it is a range, such as --nodes 3..4"],
+    [["--param", "nodes=4"], "--param nodes: bounds takes a range instead, such as --nodes 3..4"],
     [["--param", "m=11"], "--param m: expected a whole number from 0 to 10, actual 11"],
     [["--param", "m=1", "--param", "m=2"], 'parameter "m" is given twice'],
     [
@@ -234,12 +234,12 @@ describe("bounds of a user's model", () => {
     const { status, err } = await strategosHere(["bounds", "./nobody.ts"], { cwd: folder });
     expect(status).toBe(2);
     expect(err).toBe(
-      "strategos: voters has no traitors: it does not say which parameter counts them " +
+      "strategos: voters has no traitors: it does not declare which parameter counts them " +
         '(traitors: "traitors")\n',
     );
   });
 
-  it("compares nothing if the model predicts nothing", async () => {
+  it("skips the comparison with theory if the model has no predicts", async () => {
     write(folder, "voters.ts", ...voters('traitors: "traitors",', vote));
     const args = ["bounds", "./voters.ts", "--nodes", "2..4"];
     const { status, out } = await strategosHere(args, { cwd: folder });
@@ -248,7 +248,7 @@ describe("bounds of a user's model", () => {
     expect(out).toMatch(/ 2 +holds +n\/a\n +3 +holds +holds\n +4 +holds +holds\n/);
   });
 
-  it("exits with 2 and one line if a rule is invalid", async () => {
+  it("exits with 2 and a one-line error if a rule is invalid", async () => {
     const strays = "(node, { round }) => round === 0 ? become({ ...node, voted: 2 }) : null";
     write(folder, "strays.ts", ...voters('traitors: "traitors",', strays));
     const { status, out, err } = await strategosHere(["bounds", "./strays.ts"], { cwd: folder });
@@ -259,8 +259,8 @@ describe("bounds of a user's model", () => {
   });
 
   it("exits with 3 after Ctrl-C, with the results so far and the rest unknown", async () => {
-    // The model itself sends the signal, when it is asked for five nodes. Processes of jobs do not
-    // hear it, so there is none.
+    // The model sends SIGINT to its own process when instantiated with five nodes. A worker process
+    // would ignore that signal, hence `--jobs 1`.
     const lines = voters('traitors: "traitors",', vote, 10).map((line) =>
       line.replace("({ nodes }) => (", "({ nodes }) => nodes === 5 && interrupted() || ("),
     );

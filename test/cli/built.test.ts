@@ -1,4 +1,4 @@
-/** What the built program does otherwise than its sources, to be quick. */
+/** Tests the start-up optimisations that exist only in the built program, not in the sources. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
@@ -6,14 +6,14 @@ import { describe, expect, it } from "vitest";
 import { root, strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 describe("the built program", () => {
-  it("lists the catalogue from a stored file that matches the models", async () => {
+  it("lists the catalogue from a cached file that matches the models", async () => {
     const args = ["list", "--json"];
     const { status, out } = await strategos(args);
     expect(status).toBe(0);
     expect(out).toBe((await strategosHere(args)).out);
   });
 
-  it("gives modules all of the schema library, though only a part is loaded", async () => {
+  it("exposes the whole schema library to user modules, although it loads lazily", async () => {
     const folder = temporaryFolder();
     write(
       folder,

@@ -9,7 +9,7 @@ const twoPhase = "test/reference/two-phase.ts";
 const bug = ["--bug", "commits-when-one-is-prepared"];
 
 describe("the report of a check", () => {
-  it("has bounds, verdict, counts and properties if the model holds", async () => {
+  it("shows bounds, verdict, counts and properties if the model holds", async () => {
     const { status, out, err } = await strategos(["check", "two-phase-commit"]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out).toContain("two-phase-commit, scenario nobody-crashes");
@@ -20,7 +20,7 @@ describe("the report of a check", () => {
     expect(out).not.toMatch(/\bproved|\bproven|\[\d+m/);
   });
 
-  it("has the counterexample step by step, and the command to see it again", async () => {
+  it("shows the counterexample step by step, and the command that reproduces it", async () => {
     const { status, out } = await strategos(["check", twoPhase, ...bug]);
     expect(status).toBe(0);
     expect(out).toContain("violated: consistent");
@@ -32,12 +32,12 @@ describe("the report of a check", () => {
       /violates consistent \(test\/reference\/two-phase.ts:\d+\), broken by rm\d and rm\d:\n/,
     );
     expect(out).toContain(`  npx strategos check ${twoPhase} ${bug.join(" ")}\n`);
-    // A command stays in one line: it is to be pasted.
+    // Commands are exempt from line wrapping, so that they can be pasted.
     const lines = out.split("\n").filter((line) => !line.startsWith("  npx "));
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(100);
   });
 
-  it("names the source line of each rule, in built and in loaded models", async () => {
+  it("names the source line of each rule, for bundled and user models", async () => {
     const named = ["check", "two-phase-commit", "--bug", "decides-on-first-vote", "--json"];
     const built = await strategos(named);
     const loaded = await strategos(["check", twoPhase, ...bug, "--json"]);
@@ -56,7 +56,7 @@ describe("the report of a check", () => {
 describe("the report of a check with traitors", () => {
   const generals = "models/traitors/oral-messages.ts";
 
-  it("shows who lies to whom, and the command to see it again", async () => {
+  it("shows which traitor lies to which node, and the command that reproduces it", async () => {
     const { status, out, err } = await strategosHere(["check", generals]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out).toContain("adversary  1 traitor among 3 nodes, in 3 coalitions; at most ");
@@ -68,7 +68,7 @@ describe("the report of a check with traitors", () => {
     expect(out).toContain(`  npx strategos check ${generals}\n`);
   });
 
-  it("names the method composition, and has the same lies as a search", async () => {
+  it("names the method composition, which finds as many lies as a search", async () => {
     const args = ["check", generals, "--nodes", "4", "--traitors", "1", "--param", "m=2"];
     const search = await strategosHere([...args, "--method", "search"]);
     const composed = await strategosHere([...args, "--method", "composition"]);
@@ -82,14 +82,14 @@ describe("the report of a check with traitors", () => {
     expect(composed.out).toContain(`check ${generals} --method composition --param nodes=4`);
   });
 
-  it("says that a check with too few loyal nodes is vacuous", async () => {
+  it("reports a check with too few loyal nodes as vacuous", async () => {
     const args = ["check", generals, "--nodes", "3", "--traitors", "2"];
     const { status, out } = await strategosHere(args);
     expect(status).toBe(1);
     expect(out).toContain("fewer than two loyal nodes remain, and there is nobody to agree with");
   });
 
-  it("is an error for --method composition if the model declares none", async () => {
+  it("is an error for --method composition if the model declares no recursion", async () => {
     const args = ["check", "two-phase-commit", "--method", "composition"];
     const { status, err } = await strategosHere(args);
     expect(status).toBe(2);
@@ -127,7 +127,7 @@ describe("the exit status of a check", () => {
     expect({ verdict, stopped }).toEqual({ verdict: "budget-exceeded", stopped: "interrupt" });
   });
 
-  it("is that of the answer even if the reader closes the pipe", async () => {
+  it("reflects the result even if the reader closes the pipe", async () => {
     const all = ["check", "two-phase-commit", "--json"];
     const { status, err } = await strategos(all, { closeOutput: true });
     expect({ status, err }).toEqual({ status: 0, err: "" });
@@ -162,21 +162,21 @@ describe("a user's model", () => {
   const add =
     "({ count }, _, c) => count < c.parameters.most ? become({ count: count + 1 }) : null";
 
-  it("prints to standard error while it is loaded", async () => {
+  it("has its load-time logging redirected to standard error", async () => {
     write(folder, "prints.ts", 'console.log("hello");', ...counter(add, "0"));
     const { out, err } = await strategos(["check", "./prints.ts", "--json"], { cwd: folder });
     expect(err).toBe("hello\n");
     expect(JSON.parse(out)).toMatchObject({ version: 1, module: "prints.ts" });
   });
 
-  it("loads without installed packages, and cannot send terminal escapes", async () => {
+  it("loads without installed packages, and cannot inject terminal escapes", async () => {
     write(folder, "counter.ts", ...counter(add, "0"));
     const { status, out } = await strategosHere(["check", "./counter.ts"], { cwd: folder });
     expect({ status, coloured: out.includes("\u001b") }).toEqual({ status: 0, coloured: false });
     expect(out).toContain("counter\\u{1b}[31m, scenario few");
   });
 
-  it("is checked with other parameters, and its rules have source lines", async () => {
+  it("can be checked with other parameters, and its rules have source lines", async () => {
     write(folder, "counter.ts", ...counter(add, "0"));
     const args = ["check", "./counter.ts", "--param", "most=4"];
     const { status, out } = await strategosHere(args, { cwd: folder });
@@ -185,7 +185,7 @@ describe("a user's model", () => {
     expect(out).toContain("strategos check ./counter.ts --param most=4");
   });
 
-  it("is invalid if a rule leaves its schema: 2, and a line with rule and field", async () => {
+  it("exits with 2 and names the rule and field if a rule violates the state schema", async () => {
     write(folder, "stray.ts", ...counter("(node) => become({ count: node.count + 1 })", "0"));
     const text = await strategosHere(["check", "./stray.ts"], { cwd: folder });
     const json = await strategosHere(["check", "./stray.ts", "--json"], { cwd: folder });
@@ -202,7 +202,7 @@ describe("a user's model", () => {
     for (const stream of streams) stream.isTTY = true;
     try {
       const { status, out, err } = await strategosHere(["check", "./stray.ts"], { cwd: folder });
-      // What is left of the line of progress, which is gone from the screen.
+      // Standard error holds only the escape codes that cleared the progress line.
       expect({ status, err: stripVTControlCharacters(err).trim() }).toEqual({ status: 2, err: "" });
       expect(out).toMatch(/^problem +[^\n]*\n(?:[^\n]*\n)*place +\S*stray\.ts:10$/m);
     } finally {
@@ -210,7 +210,7 @@ describe("a user's model", () => {
     }
   });
 
-  it("is vacuous if too little happens: 1", async () => {
+  it("exits with 1 as vacuous if no rule ever fires", async () => {
     write(folder, "idle.ts", ...counter("() => null", "0"));
     const { status, out } = await strategosHere(["check", "./idle.ts"], { cwd: folder });
     expect(status).toBe(1);

@@ -4,7 +4,7 @@ import { plain } from "../../checks/reports/text/terminal.ts";
 import { agreements } from "../../models/compare.ts";
 import { strategosHere as strategos } from "./strategos.ts";
 
-/** The only protocol in the document that `compare --json` prints. */
+/** Runs `compare NAME --json`, and returns the entry of that protocol. */
 const compared = async (name: string) => {
   const { status, out } = await strategos(["compare", name, "--json"]);
   expect(status).toBe(0);
@@ -12,13 +12,13 @@ const compared = async (name: string) => {
 };
 
 describe("compare", () => {
-  it("shows after which steps participants need their coordinator", async () => {
+  it("shows after which steps two-phase commit blocks without its coordinator", async () => {
     const { status, out } = await strategos(["compare", "two-phase-commit"]);
     expect(status).toBe(0);
     expect(out).toMatch(/^participant1, participant2( +●){5}( +·){3}$/m);
   });
 
-  it("shows side by side what a cut takes from the two registers", async () => {
+  it("shows side by side what the CP and BASE registers lose in a partition", async () => {
     const { status, out } = await strategos(["compare", "cap-register"]);
     expect(status).toBe(0);
     expect(out).toMatch(/^ +CP, no cut +BASE, no cut +CP in a cut +BASE in a cut$/m);
@@ -27,40 +27,40 @@ describe("compare", () => {
     expect(out).toMatch(/^CP in a cut: 2 actions[^]*^BASE in a cut: 5 actions/m);
   });
 
-  it("tells protocols apart by the servers that may stop", async () => {
+  it("distinguishes protocols by the number of crashes that they tolerate", async () => {
     const [commit, raft] = [await compared("two-phase-commit"), await compared("raft")];
     expect(commit).toMatchObject({ mayStop: 0, withoutLeader: false, loss: "side-without-leader" });
     expect(raft).toMatchObject({ mayStop: 1, withoutLeader: true, loss: "smaller-side" });
   });
 
-  it("shows how three-phase commit loses agreement in a network that is cut", async () => {
+  it("shows how three-phase commit loses agreement in a network partition", async () => {
     const { mayStop, loss, disagreement } = await compared("three-phase-commit");
     expect([mayStop, loss]).toEqual([2, "agreement"]);
     const seen: readonly { readonly value: unknown }[] = disagreement.run.why.seen;
     expect(seen.map(({ value }) => value)).toEqual([["commit"], ["abort"]]);
   });
 
-  it("tells how many servers may lie, and shows how one more breaks agreement", async () => {
+  it("reports how many Byzantine servers are tolerated, and how one more breaks agreement", async () => {
     const { mayLie, betrayal } = await compared("hotstuff");
     expect([mayLie, betrayal.traitors]).toEqual([1, 2]);
     const seen: readonly { readonly value: readonly string[] }[] = betrayal.run.why.seen;
     expect(new Set(seen.flatMap(({ value }) => value))).toEqual(new Set(["a", "b"]));
   });
 
-  it("says of a model without traitors that it knows no lies", async () => {
+  it("reports Byzantine faults as not modelled for a model without traitors", async () => {
     expect(await compared("quorum-register")).toMatchObject({
       mayLie: "not-modelled",
       betrayal: null,
     });
   });
 
-  it("counts messages between servers, an election in the first decision only", async () => {
+  it("counts inter-server messages, with leader election only in the first decision", async () => {
     const [paxos, raft] = [await compared("paxos"), await compared("raft")];
     expect(paxos).toMatchObject({ messages: 4, chain: 4, next: 4 });
     expect(raft).toMatchObject({ messages: 4, chain: 4, next: 2 });
   });
 
-  it("prints a table of no more than 100 columns, even if all is unknown", () => {
+  it("prints a table of at most 100 columns, even if every value is unknown", () => {
     const unknown = {
       messages: null,
       chain: null,
@@ -85,7 +85,7 @@ describe("compare", () => {
     ).toBeLessThanOrEqual(100);
   });
 
-  it("names the protocols that it knows", async () => {
+  it("lists the supported protocols for an unknown name", async () => {
     const { status, err } = await strategos(["compare", "raff"]);
     expect([status, err]).toEqual([2, expect.stringContaining('did you mean "raft"?')]);
     for (const { model } of agreements) expect(err).toContain(model);

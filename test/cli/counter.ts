@@ -1,16 +1,18 @@
-/** A model that is made up: one node counts, and some of what is pinned of it is wrong. */
+/** Source text of toy models for CLI tests; some of the counter's expected results are wrong. */
 
 interface Changes {
-  /** As JavaScript would write it. */
+  /** The model's name, escaped as inside a JavaScript string literal. */
   readonly name?: string;
   readonly few?: string;
   readonly many?: string;
-  /** Whether the rule `Clear` fires where there is room for more than two. */
+  /** Whether the rule `Clear` can fire; it does in scenarios where the count reaches 3. */
   readonly clears?: boolean;
   readonly bugs?: string;
 }
 
-/** Its property `low` is in line 16, its rule `Add` in line 8. */
+/**
+ * The source of a one-node counter model, with property `low` on line 16 and rule `Add` on line 8.
+ */
 export const counter = ({
   name = "counter",
   few = "few",
@@ -48,7 +50,7 @@ export const counter = ({
   "});",
 ];
 
-/** A king tells an order once, and one traitor is enough. */
+/** The source of a model in which a king broadcasts one order, so one traitor breaks agreement. */
 export const king = (): readonly string[] => [
   'import { Schema as S } from "@effect/schema";',
   'import { always, become, int, vocabulary } from "strategos/model";',

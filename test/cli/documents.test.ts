@@ -54,7 +54,7 @@ describe("the published JSON Schemas", () => {
   );
 });
 
-/** What is wrong with a document; null if nothing is. */
+/** Validates a document against its published JSON Schema; returns the errors, or null. */
 const faultsOf = (name: string, value: unknown): unknown => {
   const file = join(root, `docs/schemas/${name}.schema.json`);
   const validate = new Ajv({ strict: false }).compile(JSON.parse(readFileSync(file, "utf8")));
@@ -92,10 +92,10 @@ describe("the output of --json matches its schema:", () => {
     expect(faultsOf("check-all", all)).toBeNull();
   });
 
-  // In rounds, by search and by composition; by night everything.
+  // By default one shard, which covers search and composition in rounds; nightly, every model.
   const some = sized(["oral-messages", "--shard", "1/3"], []);
 
-  it("check --all, if all is as expected", async () => {
+  it("check --all, if every result is as expected", async () => {
     const { status, out, err } = await strategos(["check", "--all", ...some, "--json"]);
     const all = JSON.parse(out);
     expect({ status, err }).toEqual({ status: 0, err: "" });
@@ -207,22 +207,19 @@ describe("a file of --out", () => {
   it.each([
     ["check", ["two-phase-commit", "--bug", "decides-on-first-vote"]],
     ["witness", ["two-phase-commit", "commits"]],
-  ])(
-    "of %s matches the schema that it refers to, which the package exports",
-    async (command, args) => {
-      await strategos([command, ...args, "--out", join(folder, command)]);
-      const file = readFileSync(join(folder, command, "trace.json"), "utf8");
-      const { $schema } = JSON.parse(file);
-      expect(import.meta.resolve($schema)).toBe(
-        pathToFileURL(join(root, `docs/schemas/${command}.schema.json`)).href,
-      );
-      expect(faultsOf(command, JSON.parse(file))).toBeNull();
-    },
-  );
+  ])("of %s matches its $schema, which the package exports", async (command, args) => {
+    await strategos([command, ...args, "--out", join(folder, command)]);
+    const file = readFileSync(join(folder, command, "trace.json"), "utf8");
+    const { $schema } = JSON.parse(file);
+    expect(import.meta.resolve($schema)).toBe(
+      pathToFileURL(join(root, `docs/schemas/${command}.schema.json`)).href,
+    );
+    expect(faultsOf(command, JSON.parse(file))).toBeNull();
+  });
 });
 
 describe("the text output of list", () => {
-  it("names models, and the scenarios, properties and bugs of one", async () => {
+  it("lists the models, and the scenarios, properties and bugs of one model", async () => {
     const all = await strategos(["list"]);
     const one = await strategos(["list", "two-phase-commit"]);
     expect(all.out).toMatch(/^two-phase-commit +\d+ scenarios +\d+ bugs/m);
@@ -233,12 +230,12 @@ describe("the text output of list", () => {
     expect(one.out).toMatch(/decides-on-first-vote +breaks atomicity of nobody-crashes/);
   });
 
-  it("says why the nodes of a role are ordered", async () => {
+  it("shows why the nodes of a role are ordered rather than symmetric", async () => {
     const { out } = await strategos(["list", "models/commit/three-phase-commit.ts"]);
     expect(out).toContain("roles\n  coordinator\n  participant  ordered: they take over in turn\n");
   });
 
-  it("marks synchronous models, and counts their messages", async () => {
+  it("marks synchronous models, and gives their trace lengths in messages", async () => {
     const { out } = await strategos(["list", "models/traitors/oral-messages.ts"]);
     expect(out).toMatch(/one-traitor +nodes = 3; .*; synchronous rounds: violates/);
     expect(out).toMatch(/ violates ic2 in 2\s+messages\n/);

@@ -1,5 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { differencesOf, expectationOf } from "../../checks/analyses/suite/expectation.ts";
+import {
+  differencesOf,
+  expectationOf,
+  type Expectation,
+} from "../../checks/analyses/suite/expectation.ts";
 import { statusOf, worstOf } from "../../checks/cli/exit-status.ts";
 import type { CheckOptions, CheckReport } from "../../checks/index.ts";
 import { silentRules, markVacuous } from "../../checks/analyses/suite/silence.ts";
@@ -10,10 +14,10 @@ import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
 const shown = async (...args: readonly string[]): Promise<string> =>
   (await strategosHere(["check", "two-phase-commit", ...args])).out;
 
-describe("the report of the first scenario of several", () => {
+describe("the report of a model's default scenario", () => {
   const line = "one of 4 scenarios; npx strategos check --all two-phase-commit checks them all\n";
 
-  it("says that there are others if none was chosen", async () => {
+  it("mentions the other scenarios if none was chosen", async () => {
     expect(await shown()).toContain(`\nas expected of scenario nobody-crashes\n${line}`);
   });
 
@@ -22,7 +26,7 @@ describe("the report of the first scenario of several", () => {
     [["--bug", "decides-on-first-vote"]],
     [["--expect", "holds-within-bounds"]],
     [["--json"]],
-  ])("does not say so with %j", async (args) => {
+  ])("does not mention the other scenarios with %j", async (args) => {
     expect(await shown(...args)).not.toContain("one of 4 scenarios");
   });
 
@@ -39,8 +43,8 @@ const expected = (options: CheckOptions, scenario: string) => {
   return { verdict, property, figures: Object.keys(figures) };
 };
 
-describe("the expected answer", () => {
-  it("of a scenario is the one it pins, with its figures", () => {
+describe("the expected result", () => {
+  it("of a scenario is its pinned verdict and counts", () => {
     expect(expected({}, "nobody-crashes")).toEqual({
       verdict: "holds-within-bounds",
       property: undefined,
@@ -53,7 +57,7 @@ describe("the expected answer", () => {
     });
   });
 
-  it("of a bug is a violation of its property, with its length in its own scenario", () => {
+  it("of a bug is a violation of its property, with a pinned length only in its own scenario", () => {
     const bug = { bug: "decides-on-first-vote" };
     const broken = { verdict: "violated", property: "atomicity" };
     expect(expected(bug, "nobody-crashes")).toEqual({ ...broken, figures: ["length"] });
@@ -62,20 +66,20 @@ describe("the expected answer", () => {
     expect(expected(smaller, "nobody-crashes")).toEqual({ ...broken, figures: [] });
   });
 
-  it("with other parameters is that all holds, even if they equal the scenario's", () => {
+  it("with overridden parameters is that all properties hold, even for equal values", () => {
     const options = { parameters: { participants: 2 } };
     const { verdict, figures } = expected(options, "coordinator-crashes");
     expect({ verdict, figures }).toEqual({ verdict: "holds-within-bounds", figures: [] });
   });
 
-  it("has no figures if fewer properties are checked, but has them with any limits", () => {
+  it("drops the counts if properties are filtered, but keeps them under search limits", () => {
     const figuresWith = (options: CheckOptions) => expected(options, "nobody-crashes").figures;
     expect(figuresWith({ properties: ["atomicity"] })).toEqual([]);
     expect(figuresWith({ maxStates: 9, timeout: 9 })).toEqual(["states", "generated", "depth"]);
   });
 });
 
-describe("an answer", () => {
+describe("a result", () => {
   const report = {
     verdict: "holds-within-bounds",
     property: null,
@@ -86,26 +90,26 @@ describe("an answer", () => {
   const answer = (part: Partial<CheckReport>): CheckReport =>
     ({ stopped: null, counterexample: null, ...report, ...part }) as CheckReport;
 
-  it("differs by verdict, then property, then figures", () => {
-    const holds = {
+  it("is compared by verdict, then property, then counts", () => {
+    const holds: Expectation = {
       verdict: "holds-within-bounds",
       figures: { states: 6, depth: 3 },
       of: "",
-    } as const;
+    };
     expect(differencesOf(holds, answer({}))).toEqual(["states: expected 6, actual 5"]);
     expect(differencesOf(holds, answer({ stopped: "states" }))).toEqual([]);
     expect(differencesOf(holds, answer({ verdict: "vacuous" }))).toEqual([
       "verdict: expected holds-within-bounds, actual vacuous",
     ]);
-    const violated = { verdict: "violated", property: "a", figures: {}, of: "" } as const;
+    const violated: Expectation = { verdict: "violated", property: "a", figures: {}, of: "" };
     expect(differencesOf(violated, answer({ verdict: "violated", property: "b" }))).toEqual([
       "property: expected a, actual b",
     ]);
   });
 
-  it("of a composition is compared by length, since it has no state count", () => {
+  it("of a compositional check is compared by trace length, since it has no state count", () => {
     const figures = { states: 6, length: 3 };
-    const violated = { verdict: "violated", figures, of: "" } as const;
+    const violated: Expectation = { verdict: "violated", figures, of: "" };
     const found = { verdict: "violated", counterexample: { length: 2 } } as Partial<CheckReport>;
     expect(differencesOf(violated, answer({ ...found, method: "composition" }))).toEqual([
       "length: expected 3, actual 2",
@@ -123,7 +127,7 @@ describe("an answer", () => {
     expect(statusOf(answer({ verdict, stopped }), differences)).toBe(status);
   });
 
-  it("of many checks is the most severe: 2, 1, 3, 0", () => {
+  it("of several checks has the most severe exit status: 2, 1, 3, 0", () => {
     expect([[0, 3, 1, 2], [3, 1, 0], [0, 3], [0], []].map((all) => worstOf(all as 0[]))).toEqual([
       2, 1, 3, 0, 0,
     ]);
@@ -144,7 +148,7 @@ describe("a rule that fires in no scenario", () => {
       rules: ["a.Go", "a.Stop"].map((rule) => ({ rule, fired: fired.includes(rule) })),
     }) as unknown as CheckResult;
 
-  it("makes passing checks of its model vacuous", () => {
+  it("makes the passing checks of its model vacuous", () => {
     const results = [
       result(null, "holds-within-bounds", "a.Go"),
       result(null, "violated"),
@@ -159,7 +163,7 @@ describe("a rule that fires in no scenario", () => {
     ]);
   });
 
-  it("is not reported if another scenario or a bug fires it, or a search was cut short", () => {
+  it("is not reported if another scenario or a bug fires it, or a search was incomplete", () => {
     const go = result(null, "holds-within-bounds", "a.Go");
     expect(silentRules([go, result(null, "violated", "a.Stop")])).toEqual([]);
     expect(silentRules([go, result("late", "violated", "a.Stop")])).toEqual([]);

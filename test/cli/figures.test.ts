@@ -1,11 +1,11 @@
-/** What `bounds` shows of numbers that a user's model computes from its parameters alone. */
+/** Tests how `bounds` shows metrics (`figures`) that a model computes from its parameters. */
 import { describe, expect, it } from "vitest";
 import type { Cell } from "../../checks/results/bounds-report.ts";
 import { strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 const folder = temporaryFolder();
 
-/** Dice that are thrown once: no search can tell how likely it is that all of them show a six. */
+/** A dice model with a metric that no search can compute: the probability that all show a six. */
 const dice = (figures: string, predicts = '"holds"'): readonly string[] => [
   'import { Schema as S } from "@effect/schema";',
   'import { always, become, int, sometimes, vocabulary } from "strategos/model";',
@@ -39,8 +39,8 @@ const boundsOf = (name: string, ...args: readonly string[]) =>
 
 write(folder, "dice.ts", ...dice(`${SIXES}, ${LINES}`));
 
-describe("the figures of a model", () => {
-  it("stand below the verdicts, each over the parameters on which it depends", async () => {
+describe("the metrics of a model", () => {
+  it("are printed below the verdicts, each tabulated by the parameters that affect it", async () => {
     const { status, out, err } = await boundsOf("dice");
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out.slice(out.indexOf("all 6 verdicts"))).toBe(
@@ -91,7 +91,7 @@ describe("the figures of a model", () => {
     });
   });
 
-  it("are shown for a list of values, sorted and without repetitions", async () => {
+  it("are shown for a list of values, sorted and deduplicated", async () => {
     const args = ["bounds", "./dice.ts", "--param", "dice=1", "--param", "sides=8,2,4..5,2"];
     const { out } = await strategosHere([...args, "--param", "most=3..4"], { cwd: folder });
     expect(out).toContain(
@@ -104,7 +104,7 @@ describe("the figures of a model", () => {
     );
   });
 
-  it("are left out where parameters do not go together", async () => {
+  it("are n/a for parameter combinations that the model rejects", async () => {
     const lines = dice(SIXES).map((line) =>
       line.replace("dice: int(1, 9)", 'dice: int(1, "sides")'),
     );
@@ -115,17 +115,21 @@ describe("the figures of a model", () => {
   });
 });
 
-describe("bounds exits with 2 and one line for", () => {
+describe("bounds exits with 2 and a one-line error for", () => {
   const place = 'invalid model: figure "odds" for {dice: 1, sides: 5, most: 2}';
 
   it.each([
-    ["a figure that throws", "odds: () => { throw new Error('no luck'); }", "it throws: no luck"],
-    ["one that divides by zero", "odds: () => 1 / 0", "expected a finite number, actual Infinity"],
-    ["one that reads a name that is none", "odds: (given) => 2 * given.die", "actual NaN"],
-    ["one that returns a text", "odds: () => '1/6'", 'expected a finite number, actual "1/6"'],
-    ["one that answers later", "odds: async () => 1", "it is asynchronous"],
-    ["one that changes its parameters", "odds: (given) => given.dice++", "it mutates its input"],
-    ["one that has no fixed value", "odds: () => Math.random()", "odds"],
+    ["a metric that throws", "odds: () => { throw new Error('no luck'); }", "it throws: no luck"],
+    [
+      "a metric that divides by 0",
+      "odds: () => 1 / 0",
+      "expected a finite number, actual Infinity",
+    ],
+    ["a metric that misspells a parameter", "odds: (given) => 2 * given.die", "actual NaN"],
+    ["a string-valued metric", "odds: () => '1/6'", 'expected a finite number, actual "1/6"'],
+    ["an asynchronous metric", "odds: async () => 1", "it is asynchronous"],
+    ["a metric that mutates its input", "odds: (given) => given.dice++", "it mutates its input"],
+    ["a nondeterministic metric", "odds: () => Math.random()", "odds"],
   ])("%s", async (_, figure, message) => {
     write(folder, "odd.ts", ...dice(figure));
     const { status, out, err } = await boundsOf("odd");
@@ -135,14 +139,14 @@ describe("bounds exits with 2 and one line for", () => {
     expect(err).toContain(message);
   });
 
-  it("figures that are no functions", async () => {
+  it("a metric that is not a function", async () => {
     write(folder, "odd.ts", ...dice("odds: 0.5"));
     const { status, err } = await boundsOf("odd");
     expect(status).toBe(2);
     expect(err).toBe("strategos: dice: figures.odds: expected a function, actual 0.5\n");
   });
 
-  it("a prediction that is none, whatever the axes", async () => {
+  it("an invalid prediction, on any axes", async () => {
     write(folder, "odd.ts", ...dice(SIXES, '"perhaps"'));
     const { status, err } = await boundsOf("odd");
     expect(status).toBe(2);

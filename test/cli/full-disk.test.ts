@@ -1,4 +1,4 @@
-/** Where a file may not grow, as on a full disk, nothing is left of what was to be written. */
+/** Tests that a failed write, as on a full disk, leaves no partial files behind. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -8,7 +8,7 @@ import { root, temporaryFolder, write } from "./strategos.ts";
 
 const main = join(root, "dist/checks/cli/main.js");
 
-/** Runs the program where no file gets longer than so many KiB. */
+/** Runs the program with a file size limit (`ulimit -f`), in KiB. */
 const runWithin = async (most: number, folder: string, ...args: readonly string[]) => {
   const limited = ['ulimit -f "$1"; shift; exec "$@"', "bash", String(most)];
   const command = ["-c", ...limited, process.execPath, main, ...args];
@@ -24,7 +24,7 @@ const tooLarge = (option: string) => ({
 it.each([
   [["--out", "new/folder"], "--out"],
   [["--dump", "states.dot"], "--dump"],
-])("leaves nothing behind: check with %j", async (args, option) => {
+])("leaves no files behind on a full disk: check with %j", async (args, option) => {
   const folder = temporaryFolder();
   write(folder, "counter.ts", ...counter());
   const ended = await runWithin(0, folder, "check", "counter.ts", "--scenario", "many", ...args);
@@ -32,7 +32,7 @@ it.each([
   expect(readdirSync(folder)).toEqual(["counter.ts"]);
 });
 
-it("removes the files that were already written", async () => {
+it("removes the files already written when the disk fills up", async () => {
   const folder = temporaryFolder();
   write(folder, "counter.ts", ...counter());
   const args = ["check", "counter.ts", "--scenario", "many", "--out", "."];
@@ -40,7 +40,7 @@ it("removes the files that were already written", async () => {
   expect(readdirSync(folder)).toEqual(["counter.ts"]);
 });
 
-it("keeps package.json as it was if init cannot replace it", async () => {
+it("keeps package.json unchanged if init cannot replace it", async () => {
   const folder = temporaryFolder();
   const file = write(folder, "package.json", JSON.stringify({ long: "x".repeat(30_000) }));
   const before = readFileSync(file, "utf8");
@@ -49,7 +49,7 @@ it("keeps package.json as it was if init cannot replace it", async () => {
   expect(existsSync(join(folder, "models"))).toBe(false);
 });
 
-it("writes everything if there is room", async () => {
+it("writes every file if there is enough space", async () => {
   const folder = temporaryFolder();
   write(folder, "counter.ts", ...counter());
   const args = ["check", "counter.ts", "--scenario", "many", "--out", "new"];

@@ -1,4 +1,4 @@
-/** The gallery of famous bugs, against what the checker finds in their models. */
+/** Tests that the checker reproduces each famous bug of the gallery in its model. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -11,7 +11,7 @@ import { root, strategosHere as strategos } from "./strategos.ts";
 
 const modelOf = (name: string) => catalogue.find((model) => model.name === name)!;
 
-/** Code without its line breaks, its indentation and the sections that it cites. */
+/** Normalises source code for comparison: collapses whitespace and strips `cite` wrappers. */
 const bare = (text: string): string =>
   text
     .replaceAll(/\s+/g, " ")
@@ -19,7 +19,7 @@ const bare = (text: string): string =>
     .trim();
 
 describe("the gallery", () => {
-  it("has names that people can type, each once, by year", () => {
+  it("has unique kebab-case names, sorted by year", () => {
     const names = gallery.map(({ name }) => name);
     expect(names.filter((name) => !/^[a-z0-9]+(-[a-z0-9]+)*$/.test(name))).toEqual([]);
     expect(new Set(names).size).toBe(names.length);
@@ -27,7 +27,7 @@ describe("the gallery", () => {
     expect(years).toEqual(years.toSorted((one, other) => one - other));
   });
 
-  it.for(gallery)("is told by a model that has the bug: $name", async ({ model: name, shown }) => {
+  it.for(gallery)("has a model that reproduces the bug: $name", async ({ model: name, shown }) => {
     const model = modelOf(name);
     if ("bug" in shown) {
       const { breaks, length } = model.bugs[shown.bug]!;
@@ -42,7 +42,7 @@ describe("the gallery", () => {
     }
   });
 
-  it.for(gallery)("shows the sources, faulty and mended: $name", (famous) => {
+  it.for(gallery)("shows the faulty and the fixed source: $name", (famous) => {
     const { model: name, shown } = famous;
     const changes = changesOf(modelOf(name), shown, modelOf(soundModelOf(famous)));
     expect(changes.length).toBeGreaterThan(0);
@@ -66,7 +66,7 @@ describe("strategos gallery", () => {
     expect(out).toMatch(/^figure-8 +2013 +LogCabin/m);
   });
 
-  it("tells one: its report, its counterexample, and both rules side by side", async () => {
+  it("shows one bug: its report, its counterexample, and the faulty and fixed rule", async () => {
     const { status, out } = await strategos(["gallery", "figure-8"]);
     expect(status).toBe(0);
     expect(out).toContain("https://github.com/logcabin/logcabin/issues/44");
@@ -77,7 +77,7 @@ describe("strategos gallery", () => {
     expect(out).toContain("npx strategos check figure-8 --bug commits-old-entries\n");
   });
 
-  it("shows where a protocol holds that has the flaw itself, and why", async () => {
+  it("contrasts a flaw in a protocol's design with a protocol that avoids it", async () => {
     const { out } = await strategos(["gallery", "two-phase-blocking"]);
     expect(out).toMatch(/In three-phase commit nobody waits/);
     expect(out).toMatch(
@@ -85,7 +85,7 @@ describe("strategos gallery", () => {
     );
   });
 
-  it("refuses an unknown name, and says which one is near", async () => {
+  it("rejects an unknown name, and suggests the nearest", async () => {
     const { status, err } = await strategos(["gallery", "figure8"]);
     expect(status).toBe(2);
     expect(err).toContain('unknown bug "figure8" of the gallery; did you mean "figure-8"?');
@@ -93,15 +93,15 @@ describe("strategos gallery", () => {
 });
 
 describe("check points to the gallery", () => {
-  it("where a model holds without its famous bug", async () => {
-    const hint = "is not in this check: npx strategos check figure-8 --bug commits-old-entries\n";
+  it("if a model holds because its famous bug is not enabled", async () => {
+    const hint = "is not enabled; try: npx strategos check figure-8 --bug commits-old-entries\n";
     expect((await strategos(["check", "figure-8"])).out).toContain(hint);
     const found = await strategos(["check", "figure-8", "--bug", "commits-old-entries"]);
     expect(found.out).not.toContain("famous bug");
   });
 
   it.each([[["check", "etcd-stale-read"]], [["etcd-stale-read"]]])(
-    "where a famous bug is taken for a model: %j",
+    "if a famous bug's name is given as a model: %j",
     async (args) => {
       const { status, err } = await strategos(args);
       expect(status).toBe(2);

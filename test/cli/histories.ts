@@ -1,7 +1,7 @@
-/** Files of histories for the tests of `linearize`. */
+/** History files for the tests of `linearize`. */
 import { strategosHere, temporaryFolder, write } from "./strategos.ts";
 
-/** A call of a client that is answered at once. */
+/** The JSON lines of a client's invocation, immediately followed by its response. */
 export const call = (client: string, rest: object, answer: unknown): readonly string[] => [
   JSON.stringify({ client, ...rest }),
   JSON.stringify({ client, answer }),
@@ -10,7 +10,9 @@ export const writes = (client: string, value: unknown) =>
   call(client, { do: "write", value }, null);
 export const reads = (client: string, value: unknown) => call(client, { do: "read" }, value);
 
-/** A folder with `good.jsonl` and `stale.jsonl`, and the command in it. */
+/**
+ * Creates a folder with `good.jsonl` and `stale.jsonl`, and a function to run `linearize` in it.
+ */
 export const folderOfHistories = () => {
   const folder = temporaryFolder();
   const run = (...args: readonly string[]) =>
@@ -23,7 +25,7 @@ export const folderOfHistories = () => {
     ...writes("ann", 1),
     ...writes("bob", 2),
     ...reads("carl", 1),
-    // It comes too late to explain what carl has read.
+    // This write starts after carl's read has ended, so it cannot explain that read.
     ...writes("ann", 1),
   );
   return { folder, run };

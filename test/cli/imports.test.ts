@@ -1,4 +1,4 @@
-/** What a module may import wherever it lies, also where nothing is installed beside it. */
+/** Tests what a user's module can import, even in a folder with no packages installed. */
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -41,7 +41,9 @@ it("resolves submodules of the schema library to one instance", async () => {
   expect(err).toMatch(/^true 0\n/);
 });
 
-/** A project whose `tsconfig.json` is as given, with a model that imports another by `@lib`. */
+/**
+ * Creates a project with this `tsconfig.json`, and a model that imports through the alias `@lib`.
+ */
 const mapped = (config: string, name = "counter"): string => {
   const folder = temporaryFolder();
   for (const below of ["src", "models"]) mkdirSync(join(folder, below));
@@ -79,7 +81,7 @@ it.each([
     "Cannot find module 'effect'; if it is for a schema, " +
       'write it with import { Schema } from "strategos/model"\n',
   ],
-])("names an unknown module as the import does: %s", async (name, message) => {
+])("names an unknown module by its import specifier: %s", async (name, message) => {
   const folder = temporaryFolder();
   write(folder, "odd.ts", `import "${name}";`);
   const { status, err } = await strategos(["check", "odd.ts"], { cwd: folder });

@@ -33,7 +33,7 @@ const strict = JSON.stringify({
   include: ["models", "test"],
 });
 
-/** Of JavaScript, only what says `@ts-check` is looked at. */
+/** Compiler flags that mimic an editor: JavaScript is checked only if it has `@ts-check`. */
 const asEditorsDo =
   "--noEmit --allowJs --strict --skipLibCheck --module nodenext --target es2023 --types ''";
 
@@ -46,7 +46,7 @@ describe("a project after init", () => {
   ];
   const cases = all.slice(0, sized(1, 4));
 
-  // Each starts Vitest and the compiler, beside the others.
+  // Each case starts Vitest and the TypeScript compiler, and the cases run concurrently.
   const timeout = 180_000;
 
   it.concurrent.for(cases)(
@@ -97,7 +97,7 @@ describe("a project after init", () => {
   });
 });
 
-describe("a folder of a project", () => {
+describe("a subfolder of a project", () => {
   it("gets the files, and the nearest package.json gets the script", async () => {
     const made = project('{ "type": "module" }', ["tsconfig.json"]);
     mkdirSync(join(made.folder, "parts/my lock"), { recursive: true });
@@ -121,7 +121,7 @@ describe("a folder of a project", () => {
     expect(checked?.text).toContain("as expected of scenario two-clients");
   });
 
-  it("is a separate project if it has a package.json, as workspaces have", async () => {
+  it("is a separate project if it has its own package.json, as a workspace does", async () => {
     const made = project('{ "workspaces": ["packages/*"] }', ["tsconfig.json"]);
     made.write("packages/lock/package.json", '{ "type": "module" }');
     const cwd = join(made.folder, "packages/lock");
@@ -157,7 +157,7 @@ describe("package.json", () => {
     );
   });
 
-  it("keeps a script of the same name, and the text around it", async () => {
+  it("keeps an existing script named check, and the file's formatting", async () => {
     const manifest = '{"type":"module",  "scripts":{"check":"eslint ."}}';
     const { now, out } = await init(manifest);
     expect(now).toBe(manifest);
@@ -257,12 +257,12 @@ describe("init", () => {
     },
   );
 
-  it("accepts only one language", async () => {
+  it("rejects --ts together with --js", async () => {
     const made = project("{}");
     const { status, err } = await strategosHere(["init", "--ts", "--js"], { cwd: made.folder });
     expect({ status, err }).toEqual({
       status: 2,
-      err: "strategos: --ts and --js exclude each other\n",
+      err: "strategos: --ts and --js are mutually exclusive\n",
     });
   });
 });

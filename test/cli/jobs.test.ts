@@ -1,4 +1,4 @@
-/** Several processes answer the checks of one run, and the answers are those of one process. */
+/** Tests that a run on several processes (`--jobs`) gives the same results as a sequential run. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -6,8 +6,8 @@ import { strategos, temporaryFolder, write } from "./strategos.ts";
 import { timeless } from "./told.ts";
 
 /**
- * A model with three checks. The first ends only when the file `told` exists, so a worker has to
- * ask the rule of the second, which does its `duty`.
+ * A model with three checks. The first blocks until the file `told` exists, which forces a worker
+ * to run the second, whose rule executes the code in `duty`.
  */
 const shared = (duty: string): readonly string[] => [
   'import { existsSync, readFileSync, writeFileSync } from "node:fs";',
@@ -48,7 +48,7 @@ const folderWith = (duty: string): string => {
   return folder;
 };
 
-/** The parts of the source that the page of `bounds` shows. */
+/** Extracts the source excerpts from the HTML page of `bounds`. */
 const excerptsIn = (folder: string): object => {
   const page = readFileSync(join(folder, "bounds.html"), "utf8");
   return JSON.parse(/<script id="document"[^>]*>(.*)<\/script>/.exec(page)![1]!).excerpts;
@@ -56,8 +56,8 @@ const excerptsIn = (folder: string): object => {
 
 const all = ["check", "--all", "shared.ts", "--jobs", "2"];
 
-describe.concurrent("a run of several processes", () => {
-  it("prints what one process prints", async () => {
+describe.concurrent("a run with worker processes", () => {
+  it("prints the same output as a sequential run", async () => {
     const cwd = folderWith("tell();");
     const several = await strategos(all, { cwd });
     expect(several).toMatchObject({ status: 1, err: "" });
@@ -66,7 +66,7 @@ describe.concurrent("a run of several processes", () => {
     expect(timeless(several.out)).toBe(timeless(alone.out));
   });
 
-  it("writes the page that one process writes", async () => {
+  it("writes the same page as a sequential run", async () => {
     const cwd = folderWith("tell();");
     const bounds = ["bounds", "shared.ts", "--traitors", "0"];
     await strategos([...bounds, "--jobs", "2", "--out", "several"], { cwd });
@@ -79,11 +79,11 @@ describe.concurrent("a run of several processes", () => {
     expect(several).toEqual(alone);
   });
 
-  it("loses one answer if a process is killed, and says which", async () => {
+  it("loses only one result if a worker is killed, and names that check", async () => {
     const cwd = folderWith('tell(); process.kill(process.pid, "SIGKILL");');
     const { status, out, err } = await strategos([...all, "--json"], { cwd });
     expect(err).toBe(
-      "strategos: shared second: no answer, since SIGKILL ended the process that checked it; " +
+      "strategos: shared second: no result: its worker process was killed by SIGKILL; " +
         "--jobs 1 needs less memory\n",
     );
     expect(status).toBe(3);
@@ -94,21 +94,21 @@ describe.concurrent("a run of several processes", () => {
     ]);
   });
 
-  it("asks again what a process could not answer, and tells the error", async () => {
+  it("reruns a failed worker's check in the main process, and reports the error", async () => {
     const { status, err } = await strategos(all, { cwd: folderWith("tell(); process.exit(0);") });
     expect(status).toBe(2);
-    expect(err).toBe("strategos: shared.ts:18 ended the process, so there is no answer\n");
+    expect(err).toBe("strategos: shared.ts:18 ended the process, so there is no result\n");
   });
 
-  it("ends with its first process, even if a rule never returns", async () => {
+  it("ends its workers when the main process dies, even if a rule never returns", async () => {
     const cwd = folderWith('process.kill(process.ppid, "SIGKILL"); for (;;);');
-    // Both processes write to the same pipe, which closes with the last of them.
+    // Both processes write to the same pipe, so it closes only once both have exited.
     expect(await strategos(all, { cwd })).toMatchObject({ status: null, err: "" });
   });
 
   it("prints the results so far after Ctrl-C", async () => {
     const cwd = temporaryFolder();
-    // Once only, though the rule is called twice: a second Ctrl-C would end the process.
+    // Send SIGINT only once, though the rule runs twice: a second Ctrl-C would end the process.
     const once = 'if (!globalThis.sent) globalThis.sent = process.kill(process.ppid, "SIGINT");';
     const endless = shared(once).map((line) =>
       line.replace(": 3)", ": 1e9)").replace("nodes !== 2 || n < 3", "true"),
@@ -124,7 +124,7 @@ describe.concurrent("a run of several processes", () => {
     ]);
   });
 
-  it("gives all memory to a check that needs more than its part", async () => {
+  it("reruns a check with all the memory if its share is too small", async () => {
     const cwd = temporaryFolder();
     write(cwd, "texts.ts", ...texts);
     const args = ["check", "--all", "texts.ts", "--json", "--jobs", "8"];
@@ -136,7 +136,7 @@ describe.concurrent("a run of several processes", () => {
   });
 });
 
-/** The first of its eight checks needs about 130 MiB beside what the process needs anyway. */
+/** A model with eight checks, of which the first needs about 130 MiB above the baseline. */
 const texts: readonly string[] = [
   'import { become, int, Schema as S, vocabulary } from "strategos/model";',
   "const { model, rules } = vocabulary({",

@@ -1,4 +1,4 @@
-/** The XML of JUnit, as a parser of it reads it. */
+/** Tests the JUnit reporter, by parsing its XML. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { XMLParser, XMLValidator } from "fast-xml-parser";
@@ -24,7 +24,7 @@ interface Junit {
 
 const parsedJunit = (text: string): Junit => {
   expect(XMLValidator.validate(text)).toBe(true);
-  // What XML 1.0 forbids, which not every validator minds.
+  // Reject characters that XML 1.0 forbids, since not every validator does.
   expect(text).not.toMatch(/[^\t\n\r\u{20}-\u{d7ff}\u{e000}-\u{fffd}\u{10000}-\u{10ffff}]/u);
   const parser = new XMLParser({
     ignoreAttributes: false,
@@ -36,7 +36,7 @@ const parsedJunit = (text: string): Junit => {
   return parser.parse(text);
 };
 
-/** Of its `junit-10.xsd`, those that we write. */
+/** The attributes that we write, all allowed by `junit-10.xsd` of Jenkins' xUnit plugin. */
 const KNOWN_TO_XUNIT = [
   ...["name", "tests", "failures", "errors", "time"].map((name) => `testsuites ${name}`),
   ...["name", "tests", "failures", "errors", "time", "skipped"].map((name) => `testsuite ${name}`),
@@ -77,7 +77,7 @@ describe("the reporter junit", () => {
     const repository = temporaryFolder();
     const inside = join(repository, "packages/one");
     mkdirSync(inside, { recursive: true });
-    // As in a submodule.
+    // `.git` is a file here, as in a Git submodule.
     write(repository, ".git", "gitdir: elsewhere");
     write(inside, "counter.ts", ...counter());
     const args = ["check", "--all", "counter.ts", "--reporter", "junit"];
@@ -85,7 +85,7 @@ describe("the reporter junit", () => {
     expect(out).toContain(' file="packages/one/counter.ts" line="8">');
   });
 
-  it("has only attributes that Jenkins' xUnit plugin allows, if it is strict", async () => {
+  it("writes only attributes that Jenkins' xUnit plugin allows, as junit-strict", async () => {
     const strict = await told("counter", "junit-strict");
     const lines = await told("counter", "junit");
     expect(strict).toEqual(lines.map((line) => line.replace(/ file="[^"]*" line="\d+"/, "")));
@@ -97,7 +97,7 @@ describe("the reporter junit", () => {
     expect(new Set(attributes)).toEqual(new Set(KNOWN_TO_XUNIT));
   });
 
-  it("reports checks without an answer as errors", async () => {
+  it("reports checks of an invalid model as errors, not failures", async () => {
     const { out } = await run("stray", "--reporter", "junit");
     expect(parsedJunit(out).testsuites).toMatchObject({ "@failures": "0", "@errors": "4" });
     expect(out.match(/<error message="verdict: [^"]*" type="invalid-model">/g)).toHaveLength(4);

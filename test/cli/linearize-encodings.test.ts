@@ -1,4 +1,4 @@
-/** `strategos linearize` on files that are not in UTF-8. */
+/** Tests `strategos linearize` on files that are not UTF-8. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -14,7 +14,7 @@ describe("linearize", () => {
     expect(out).toBe((await run("stale.jsonl")).out.replace("stale.jsonl", "wide.txt"));
   });
 
-  it("reads UTF-32 in both orders of bytes", async () => {
+  it("reads UTF-32 in both byte orders", async () => {
     const text = `\u{feff}${readFileSync(join(folder, "good.jsonl"), "utf8")}`;
     const bytes = Buffer.from(Uint32Array.from(text, (letter) => letter.codePointAt(0)!).buffer);
     writeFileSync(join(folder, "little.txt"), bytes);
@@ -22,7 +22,7 @@ describe("linearize", () => {
     expect((await run("little.txt", "big.txt")).out).toContain("2 histories: 2 yes");
   });
 
-  it("reads a code page of Windows, and keeps its letters apart", async () => {
+  it("reads a Windows code page as Latin-1, and keeps distinct characters distinct", async () => {
     const lines = [...writes("Zoë", "é"), ...writes("Zoë", "è"), ...reads("bob", "é")];
     writeFileSync(join(folder, "latin.txt"), lines.join("\r\n"), "latin1");
     const { status, out, err } = await run("latin.txt");
@@ -31,8 +31,8 @@ describe("linearize", () => {
     expect(out).toMatch(/Zoë +├ write "é" ┤ ├ write "è" ┤/);
   });
 
-  it("reads the code page that is named, and gives wide letters two columns", async () => {
-    // The second byte of this letter is a backslash in ASCII.
+  it("honours --encoding, and gives wide characters two columns", async () => {
+    // In Shift JIS, the second byte of this character is an ASCII backslash.
     const lines = [...writes("ann", "?"), ...reads("bob", null)].join("\n");
     writeFileSync(join(folder, "sjis.txt"), lines.replace("?", "\x95\x5c"), "latin1");
     const { out } = await run("sjis.txt", "--encoding", "Shift_JIS");

@@ -1,4 +1,4 @@
-/** `strategos linearize`, as a user runs it on files. */
+/** Tests `strategos linearize` end to end, on history files. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -16,7 +16,7 @@ const { folder, run } = folderOfHistories();
 const demand = "cannot be ordered so that each takes effect between its beginning and its end:";
 
 describe("linearize", () => {
-  it("says yes with the status 0", async () => {
+  it("exits with 0 for a linearizable history", async () => {
     expect(await run("good.jsonl")).toEqual({
       status: 0,
       out: "good.jsonl: linearizable (register, 2 calls of 2 clients)\n",
@@ -24,7 +24,7 @@ describe("linearize", () => {
     });
   });
 
-  it("draws the calls that cannot be ordered, and says on which lines they stand", async () => {
+  it("draws the operations that cannot be linearized, with their line numbers", async () => {
     const { status, out, err } = await run("stale.jsonl");
     expect({ status, err }).toEqual({ status: 1, err: "" });
     expect(out.split("\n")).toEqual([
@@ -44,7 +44,7 @@ describe("linearize", () => {
     ]);
   });
 
-  it("asks for the guarantee, the object and the initial value that are named", async () => {
+  it("honours --guarantee, --object and --initial", async () => {
     expect((await run("stale.jsonl", "--guarantee", "sequential")).out).toContain(
       "stale.jsonl: sequentially consistent",
     );
@@ -54,15 +54,15 @@ describe("linearize", () => {
     expect((await run("initial.jsonl", "--object", "counter")).out).toContain("(counter, 1 call");
   });
 
-  it("names no file where --initial itself is wrong", async () => {
+  it("blames no file if the value of --initial is invalid", async () => {
     expect(await run("good.jsonl", "stale.jsonl", "--initial", '{"a')).toEqual({
       status: 2,
       out: "",
-      err: 'strategos: --initial: expected JSON or a text without quotes, actual {"a\n',
+      err: 'strategos: --initial: expected JSON or an unquoted string, actual {"a\n',
     });
   });
 
-  it("says how many vague answers it has skipped", async () => {
+  it("reports how many ambiguous responses it skipped", async () => {
     const failed = [
       JSON.stringify({ client: "ann", do: "compare-and-set", from: 1, to: 2 }),
       JSON.stringify({ client: "ann", outcome: "failed" }),
@@ -79,13 +79,13 @@ describe("linearize", () => {
     });
   });
 
-  it("has the worst status of several files, and counts the verdicts", async () => {
+  it("exits with the worst status of several files, and counts the verdicts", async () => {
     const { status, out } = await run("good.jsonl", "stale.jsonl", "good.jsonl");
     expect(status).toBe(1);
     expect(out.endsWith("\n\n3 histories: 2 yes, 1 no, 0 unknown\n")).toBe(true);
   });
 
-  it("names the option or the command that a user may have meant", async () => {
+  it("suggests the option or command that the user may have meant", async () => {
     write(folder, "zero.jsonl", ...reads("ann", 0));
     expect((await run("zero.jsonl")).out).toMatch(/no other call has written 0; .* --initial/);
     write(
@@ -99,12 +99,12 @@ describe("linearize", () => {
     expect((await run("txn.edn")).err).toContain("strategos transactions judges");
   });
 
-  it("names in JSON the files that it could not read", async () => {
+  it("lists unreadable files in its JSON output", async () => {
     const { out } = await run("good.jsonl", "missing.edn", "--json");
     expect(S.decodeSync(S.parseJson(LinearizeDocument))(out).unreadable).toEqual(["missing.edn"]);
   });
 
-  it("names the key of each call where a conflict has several", async () => {
+  it("shows the key of each operation if a conflict spans several keys", async () => {
     const writesAndReads = (client: string, own: string, other: string) => [
       ...call(client, { do: "put", key: own, value: 1 }, null),
       ...call(client, { do: "get", key: other }, null),
@@ -119,7 +119,7 @@ describe("linearize", () => {
     expect(out).toContain("ann  ├ [x] put 1 ┤ ├ [y] get: null ┤");
   });
 
-  it("draws of a long conflict the end, and what was read", async () => {
+  it("truncates a long conflict to its end, but keeps the read", async () => {
     const added = Array.from({ length: 45 }, () => call("ann", { do: "add", amount: 1 }, null));
     write(folder, "sum.jsonl", ...added.flat(), ...reads("bob", 44));
     const { out } = await run("sum.jsonl");
@@ -136,7 +136,7 @@ describe("linearize", () => {
     expect((await run("early.jsonl")).out).toMatch(/^ +1 +1 +bob +get: /m);
   });
 
-  it("judges 10,000 calls with a heap of 16 MiB", async () => {
+  it("checks 10,000 operations with a heap of 16 MiB", async () => {
     write(
       folder,
       "long.jsonl",
@@ -150,8 +150,8 @@ describe("linearize", () => {
     });
   });
 
-  it("says that it does not know if a limit comes first", async () => {
-    // Each write may take effect at any time, or never, and only the last read tells.
+  it("reports unknown if it times out", async () => {
+    // Each pending add may take effect or not, so the search must try 2^40 subsets for the read.
     const open = Array.from({ length: 40 }, (_, at) =>
       JSON.stringify({ client: `w${at}`, do: "add", amount: 2 ** at }),
     );
@@ -164,7 +164,7 @@ describe("linearize", () => {
     expect(out.replaceAll(/\s+/g, " ")).toContain("; 0.1 seconds were not enough");
   });
 
-  it("judges the other files where some cannot be read, and names those", async () => {
+  it("checks the readable files, and names the unreadable ones", async () => {
     write(folder, "cut.edn", "[", " {:process 1");
     const { status, out, err } = await run("good.jsonl", "cut.edn", "stale.jsonl", "lost.edn");
     expect(status).toBe(2);
@@ -182,7 +182,7 @@ describe("linearize", () => {
     [["good.jsonl", "--object", "tree"], "--object: expected one of register, store, queue"],
     [["queue.jsonl", "--initial", "3"], "--initial is for a register or a store"],
     [[], "missing required argument 'FILE'"],
-  ])("exits with 2 and one line for %j", async (args, message) => {
+  ])("exits with 2 and a one-line error for %j", async (args, message) => {
     write(folder, "broken.edn", "[", " {:process 1");
     write(folder, "queue.jsonl", ...call("ann", { do: "dequeue" }, null));
     const { status, out, err } = await run(...args, "--out", "never");
@@ -194,7 +194,7 @@ describe("linearize", () => {
 });
 
 describe("linearize --out", () => {
-  it("writes the document and a page, in which text stays text", async () => {
+  it("writes JSON and an HTML page, with names and values escaped", async () => {
     const name = "</script><img src=x>\u{202e}";
     write(folder, "evil.jsonl", ...writes(name, name), ...reads(name, 2));
     const { out } = await run("evil.jsonl", "--out", "evil", "--json");
@@ -212,7 +212,7 @@ describe("linearize --out", () => {
     });
   });
 
-  it("writes the initial value that was taken into document, page and test", async () => {
+  it("records the inferred initial value in the JSON, the page and the test", async () => {
     write(
       folder,
       "store.jsonl",
@@ -227,7 +227,7 @@ describe("linearize --out", () => {
     expect(test).toContain('initial: ""');
   });
 
-  it("writes no test if all calls can be ordered, and leaves none of others", async () => {
+  it("writes no test for a linearizable history, and deletes a stale one", async () => {
     await run("stale.jsonl", "--out", "fine");
     expect(existsSync(join(folder, "fine/linearize.test.ts"))).toBe(true);
     await run("good.jsonl", "--out", "fine", "--force");
@@ -235,7 +235,7 @@ describe("linearize --out", () => {
     expect(existsSync(join(folder, "fine/linearize.test.ts"))).toBe(false);
   });
 
-  it("writes a test that passes, and that a compiler accepts", async () => {
+  it("writes a test that passes and type-checks", async () => {
     const project = new Project();
     project.write("stale.jsonl", readFileSync(join(folder, "stale.jsonl"), "utf8"));
     const [told, tested, compiled] = await project.run([

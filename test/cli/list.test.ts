@@ -5,7 +5,7 @@ import { document, root, strategosHere, temporaryFolder, write } from "./strateg
 
 const path = "models/traitors/oral-messages.ts";
 
-describe("list tells what parameters mean, in the words of the model:", () => {
+describe("list describes parameters with the comments in the model's source:", () => {
   it.each(["oral-messages", path])("%s", async (name) => {
     const { status, out } = await strategosHere(["list", name]);
     expect(status).toBe(0);
@@ -22,7 +22,7 @@ describe("list tells what parameters mean, in the words of the model:", () => {
     }
   });
 
-  it("for a model of a user, in any encoding that a model may have", async () => {
+  it("for a user's model with a byte-order mark", async () => {
     const folder = temporaryFolder();
     const text = readFileSync(join(root, path), "utf8")
       .replace("../language/protocol.ts", "strategos/model")

@@ -1,8 +1,8 @@
-/** A process that would run out of memory ends before that, with what was covered. */
+/** Tests that a search stops before it runs out of memory, and reports its partial result. */
 import { describe, expect, it } from "vitest";
 import { strategos, temporaryFolder, write } from "./strategos.ts";
 
-/** Its states are texts of 50,000 characters. */
+/** A model whose states are strings of 50,000 characters. */
 const longTexts = `
 import { become, int, Schema as S, vocabulary } from "strategos/model";
 const state = S.Struct({ text: S.String, n: int(0, 9999) });

@@ -1,10 +1,10 @@
-/** What `merge` does not put together, since it is no whole run, or no run at all. */
+/** Tests that `merge` rejects incomplete, inconsistent and malformed reports. */
 import { describe, expect, it } from "vitest";
 import { change, fileOf, merge, saved, shardsOf } from "./merged.ts";
 import { write } from "./strategos.ts";
 import { folder } from "./told.ts";
 
-describe("merge rejects, in one line that names the file,", () => {
+describe("merge rejects, with a one-line error that names the file,", () => {
   const refused = async (...args: readonly string[]): Promise<string> => {
     const { status, out, err } = await merge(...args);
     expect({ status, out, lines: err.split("\n").length }).toEqual({
@@ -22,20 +22,20 @@ describe("merge rejects, in one line that names the file,", () => {
     const whole = await saved("counter", "whole.json");
     const copied = change("copied.json", fileOf(two));
     expect(await refused(one, three)).toBe(
-      "merge: shard 2/3 is missing: no file has its part of 4 checks",
+      "merge: shard 2/3 is missing: no file has its share of 4 checks",
     );
     expect(await refused(three)).toBe(
-      "merge: shard 1/3 is missing, with 1 other: no file has its part of 4 checks",
+      "merge: shard 1/3 is missing, with 1 other: no file has its share of 4 checks",
     );
-    expect(await refused(one, two, copied)).toBe(`copied.json: shard 2/3 is in ${two}, too`);
+    expect(await refused(one, two, copied)).toBe(`copied.json: shard 2/3 is also in ${two}`);
     expect(await refused(one, one)).toBe(`merge: ${one} is given twice`);
     expect(await refused(one, half)).toBe(
-      `${half}: one of 2 shards of 4 checks of counter, and ${one} is one of 3 shards of 4 ` +
+      `${half}: one of 2 shards of 4 checks of counter, but ${one} is one of 3 shards of 4 ` +
         "checks of counter",
     );
-    expect(await refused(one, whole)).toBe(`whole.json: no shard, and ${one} is one`);
+    expect(await refused(one, whole)).toBe(`whole.json: not a shard, but ${one} is one`);
     expect(await refused(king, two, three)).toBe(
-      `${two}: one of 3 shards of 4 checks of counter, and ${king} is one of 3 shards of 4 ` +
+      `${two}: one of 3 shards of 4 checks of counter, but ${king} is one of 3 shards of 4 ` +
         "checks of king",
     );
   });
@@ -44,15 +44,15 @@ describe("merge rejects, in one line that names the file,", () => {
     const [one = "", two = ""] = await shardsOf("counter", 2);
     const document = fileOf(two);
     const short = change("short.json", { ...document, results: document.results.slice(1) });
-    expect(await refused(one, short)).toBe("short.json: 1 check, and shard 2/2 of 4 has 2");
+    expect(await refused(one, short)).toBe("short.json: 1 check, but shard 2/2 of 4 has 2");
     const odd = change("odd.json", {
       ...document,
       shard: { index: 3, count: 2, checks: 4, models: [] },
     });
-    expect(await refused(odd)).toBe("odd.json: no shard is 3/2");
+    expect(await refused(odd)).toBe("odd.json: invalid shard 3/2");
     const results = [...document.results, ...document.results];
     const long = change("long.json", { ...document, results, interrupted: true });
-    expect(await refused(one, long)).toBe("long.json: 4 checks, and shard 2/2 of 4 has 2");
+    expect(await refused(one, long)).toBe("long.json: 4 checks, but shard 2/2 of 4 has 2");
     const huge = { index: 1, count: 1e15, checks: 2e15, models: [] };
     const vast = change("vast.json", { ...document, shard: huge, interrupted: true });
     expect(await refused(vast)).toContain("merge: shard 2/1000000000000000 is missing, with ");
@@ -60,12 +60,12 @@ describe("merge rejects, in one line that names the file,", () => {
 
   it("documents without checks, and shards with checks of another shard", async () => {
     const none = change("none.json", { version: 1, results: [] });
-    expect(await refused(none)).toBe("none.json: no checks in it");
+    expect(await refused(none)).toBe("none.json: contains no checks");
     const whole = await saved("counter", "whole.json");
-    expect(await refused(whole, none)).toBe("none.json: no checks in it");
+    expect(await refused(whole, none)).toBe("none.json: contains no checks");
     const shard = { index: 1, count: 1, checks: 0, models: [] };
     const empty = change("empty.json", { version: 1, shard, results: [] });
-    expect(await refused(empty)).toBe("empty.json: no checks in it");
+    expect(await refused(empty)).toBe("empty.json: contains no checks");
     const [one = "", two = ""] = await shardsOf("counter", 2);
     const swapped = change("swapped.json", { ...fileOf(one), results: fileOf(two).results });
     const back = change("back.json", { ...fileOf(two), results: fileOf(one).results });
@@ -75,26 +75,28 @@ describe("merge rejects, in one line that names the file,", () => {
     const labels = ["counter few", "counter three", "counter most", "counter --bug leaps"];
     const renamed = { index: 2, count: 2, checks: 4, models: ["counter"], labels };
     const other = change("other.json", { ...fileOf(two), shard: renamed });
-    expect(await refused(one, other)).toBe(`other.json: a shard of other checks than ${one}`);
+    expect(await refused(one, other)).toBe(
+      `other.json: a shard of a different set of checks than ${one}`,
+    );
   });
 
   it("duplicate checks, and models whose source differs", async () => {
     const whole = await saved("counter", "whole.json");
     const document = fileOf(whole);
     const copied = change("copied.json", document);
-    expect(await refused(whole, copied)).toBe("copied.json: counter few is in whole.json, too");
+    expect(await refused(whole, copied)).toBe("copied.json: counter few is also in whole.json");
     const [first] = document.results;
     const twice = change("twice.json", { version: 1, results: [first, first] });
-    expect(await refused(twice)).toBe("twice.json: counter few is in it twice");
+    expect(await refused(twice)).toBe("twice.json: counter few appears twice");
     const [one = "", two = ""] = await shardsOf("counter", 2);
     const results = fileOf(two).results.map((result) => ({ ...result, digest: "other" }));
     const other = change("other.json", { ...fileOf(two), results });
     expect(await refused(one, other)).toBe(
-      `other.json: counter is another text of it than in ${one}`,
+      `other.json: counter has different source code than in ${one}`,
     );
   });
 
-  it("other documents than those of check --all", async () => {
+  it("JSON that is not a report of check --all", async () => {
     const document = fileOf(await saved("counter", "whole.json"));
     const [first] = document.results;
     const wrong = change("wrong.json", { version: 1, results: [{ ...first, verdict: "fine" }] });
@@ -103,10 +105,10 @@ describe("merge rejects, in one line that names the file,", () => {
     );
     const later = change("later.json", { ...document, version: 2 });
     expect(await refused(later)).toBe(
-      "later.json: a document of version 2; this one reads version 1",
+      "later.json: a document of version 2; only version 1 is supported",
     );
     change("trace.json", first ?? {});
-    expect(await refused("trace.json")).toBe("trace.json: not what check --all --json prints");
+    expect(await refused("trace.json")).toBe("trace.json: not a report of check --all --json");
     write(folder, "cut-off.json", '{"version": 1,', '"results": [');
     expect(await refused("cut-off.json")).toBe("cut-off.json:3:1: not JSON");
     expect(await refused("nowhere.json")).toBe("nowhere.json: no such file");

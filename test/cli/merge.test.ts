@@ -1,4 +1,4 @@
-/** `check --all --shard` on several machines, and `merge` afterwards, are one `check --all`. */
+/** Tests that `check --all --shard` followed by `merge` equals an unsharded `check --all`. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -10,7 +10,7 @@ import { folder, run, timeless } from "./told.ts";
 import { sized } from "../support/night.ts";
 
 describe("shards of one run", () => {
-  it("are of even size, and together are the whole run in its order", () => {
+  it("are balanced, and interleave to the original order of checks", () => {
     for (let checks = 0; checks < 30; checks++)
       for (let count = 1; count <= 7; count++) {
         const whole = Array.from({ length: checks }, (_, place) => place);
@@ -25,7 +25,7 @@ describe("shards of one run", () => {
   });
 
   it.each([[1], [2], [3], [4], [5]])(
-    "%i of a model have each check exactly once",
+    "cover each check of a model exactly once, for a count of %i",
     async (count) => {
       const named = (document: Document) =>
         document.results.map(({ scenario, bug }) => bug ?? scenario);
@@ -62,7 +62,7 @@ describe("shards of one run", () => {
   });
 
   it.each([["1/0"], ["0/3"], ["4/3"], ["1"], ["1/3/5"], ["-1/3"], ["a/b"]])(
-    "are rejected as %s, in one line",
+    "reject the argument %s with a one-line error",
     async (shard) => {
       expect(await run("counter", "--shard", shard)).toEqual({
         status: 2,
@@ -74,7 +74,7 @@ describe("shards of one run", () => {
     },
   );
 
-  it("say so if they have nothing to check", async () => {
+  it("report that they are empty if they have no checks", async () => {
     for (const reporter of ["text", "dot", "github", "markdown"]) {
       const { status, out } = await run("counter", "--shard", "5/6", "--reporter", reporter);
       expect([status, out.trim()]).toEqual([
@@ -88,14 +88,14 @@ describe("shards of one run", () => {
     const { status, err } = await run("counter", "--shard", "1/2", "--update");
     expect([status, err]).toEqual([
       2,
-      "strategos: --update takes no --shard: figures are written where all are known\n",
+      "strategos: --update cannot be combined with --shard: it needs all results\n",
     ]);
   });
 });
 
 describe("merge", () => {
   it.each(sized([["king"]], [["counter"], ["silent"], ["king"]]))(
-    "joins any number of shards of %s, in any order, to the unsharded run",
+    "restores the unsharded run of %s from any number of shards, in any order",
     async (name) => {
       const whole = await run(name, "--json");
       const lines = timeless((await run(name)).out);
@@ -111,7 +111,7 @@ describe("merge", () => {
     },
   );
 
-  it("reports rules that fire in no scenario, which no shard can", async () => {
+  it("reports rules that fire in no scenario, which no single shard can detect", async () => {
     const files = await shardsOf("silent", 4);
     const few = await run("silent", "--shard", "1/4");
     expect(few.status).toBe(0);
@@ -126,7 +126,7 @@ describe("merge", () => {
     expect((await merge(...(await shardsOf("counter", 4)))).out).not.toContain("vacuous");
   });
 
-  it("prints an unsharded run again, and several in sequence", async () => {
+  it("reprints an unsharded run, and concatenates several", async () => {
     const files = [await saved("counter", "whole.json"), await saved("silent", "other.json")];
     const one = await merge("whole.json");
     expect(timeless(one.out)).toBe(timeless((await run("counter")).out));
@@ -136,7 +136,7 @@ describe("merge", () => {
     expect(timelessJson(again.out)).toEqual(timelessJson(JSON.stringify(fileOf("other.json"))));
   });
 
-  it("writes a file with --output-file, and replaces none", async () => {
+  it("writes a file with --output-file, but does not overwrite one", async () => {
     const [file] = await shardsOf("king", 1);
     const args = [file ?? "", "--reporter", "junit", "--output-file", "king.xml"];
     expect((await merge(...args)).out).toMatch(/\n4 checks, 1 not as expected\nwrote king\.xml\n$/);
@@ -153,7 +153,7 @@ describe("merge", () => {
 });
 
 describe("merge of an interrupted run", () => {
-  it("prints the results so far without silent rules, and exits with 3 at best", async () => {
+  it("prints partial results, reports no dead rules, and never exits with 0", async () => {
     const [first = "", second = ""] = await shardsOf("silent", 2);
     const document = fileOf(second);
     const cut = { ...document, results: document.results.slice(0, 1), interrupted: true };

@@ -1,4 +1,4 @@
-/** The documents of `check --all` that `merge` reads, and what it makes of them. */
+/** Test helpers that create, edit and merge JSON reports of `check --all`. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { strategosHere as strategos, write } from "./strategos.ts";
@@ -14,7 +14,7 @@ export interface Document {
 export const fileOf = (file: string): Document =>
   JSON.parse(readFileSync(join(folder, file), "utf8"));
 
-/** A document without the figures that are those of a machine. */
+/** Parses a JSON report, with its machine-dependent time and memory fields zeroed. */
 export const timelessJson = (text: string): Document =>
   JSON.parse(text.replaceAll(/"(seconds|memory)":[^,]*/g, '"$1":0'));
 
@@ -27,7 +27,7 @@ export const saved = async (
   return file;
 };
 
-/** The files of all shards. */
+/** Runs every shard of a model's checks, and returns the names of their report files. */
 export const shardsOf = async (
   name: string,
   count: number,

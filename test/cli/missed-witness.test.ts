@@ -1,4 +1,4 @@
-/** A bug may break a witness, by keeping it from ever being met. */
+/** Tests bugs that break a witness (a `sometimes` property) by making it unreachable. */
 import { describe, expect, it } from "vitest";
 import { counter } from "./counter.ts";
 import { strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
@@ -8,7 +8,7 @@ const bugOf = (rule: string): string =>
   `odd: { breaks: "moves", in: "few", length: 0, rules: { one: { Add: ${rule} } } }`;
 write(folder, "stands.ts", ...counter({ bugs: bugOf("() => null") }));
 write(folder, "leaps.ts", ...counter({ bugs: bugOf("leap") }));
-/** The limit is never used, so this is vacuous too. */
+/** Adds a limit that is never used, so the check is vacuous although the witness is met. */
 const limited = (line: string): string =>
   line.replace("{ most: 2 }", "{ most: 2 }, limits: { Clear: 1 }");
 write(folder, "limited.ts", ...counter({ bugs: bugOf("leap") }).map(limited));

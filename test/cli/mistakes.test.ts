@@ -1,8 +1,8 @@
-/** Mistakes in the text of a model are refused or warned of, with their place and a remedy. */
+/** Tests that errors in a model's source are rejected or warned about, with a line and a fix. */
 import { describe, expect, it } from "vitest";
 import { strategos, temporaryFolder, write } from "./strategos.ts";
 
-/** A model without mistakes, in which each part has a line of its own. */
+/** A correct model with each part on its own line, into which the tests inject errors. */
 const LINES = [
   'import * as language from "strategos/model";',
   "const { always, become, certificate, eventually, int, leadsTo, list } = language;",
@@ -40,7 +40,7 @@ const FIELDS = "signed({ value: int(0, 1) })";
 const GOAL = "eventually(seen, began)";
 const SCENARIO = "parameters: { traitors: 1 }";
 
-describe("a mistake that keeps a model from being checked", () => {
+describe("a model error that prevents checking is reported", () => {
   it.each([
     [
       FIELDS,
@@ -64,20 +64,20 @@ describe("a mistake that keeps a model from being checked", () => {
     [SCENARIO, `${SCENARIO}, fair: ["Start"]`, '"fair"; leave it out: all messages, timers and'],
     [SCENARIO, `${SCENARIO}, lossless: true`, '"lossless"; "lossy" means the opposite'],
     [SCENARIO, `${SCENARIO}, asymmetric: true`, '"asymmetric"; "symmetric" means the opposite'],
-  ])("in place of %s: %s", async (right, wrong, said) => {
+  ])("if %s is replaced by %s", async (right, wrong, said) => {
     const { status, err } = await checked(right, wrong);
     expect([status, err]).toEqual([2, expect.stringContaining(said)]);
   });
 });
 
-describe("a mistake that leaves the verdict right", () => {
+describe("a model error that does not affect the verdict", () => {
   const warningsOf = async (right: string, wrong: string): Promise<readonly string[]> => {
     const { status, out } = await checked(right, wrong, "--json");
     expect(status).toBe(0);
     return JSON.parse(out).warnings;
   };
 
-  it("is not in the model as it is", async () => {
+  it("is not reported for the correct model", async () => {
     expect(await warningsOf("", "")).toEqual([]);
     expect(await warningsOf(GOAL, "leadsTo(seen, () => true, began)")).toEqual([]);
   });
@@ -90,7 +90,7 @@ describe("a mistake that leaves the verdict right", () => {
     ["{ node: 3 }", "{ node: 3, nodes: 4 }", '14: population: unknown role "nodes"'],
     ["{ vote: Vote }", "{ from: int(0, 1) }", "19: node.Vote reads the sender in place of its"],
     ["Vote: () => null", "Vote: (_, __, all) => all.quorumm ?? null", "19: context has no quorumm"],
-  ])("is warned of, in place of %s: %s", async (right, wrong, said) => {
+  ])("causes a warning if %s is replaced by %s", async (right, wrong, said) => {
     expect(await warningsOf(right, wrong)).toEqual([expect.stringContaining(`toy.js:${said}`)]);
   });
 

@@ -5,7 +5,7 @@ import { strategosHere as strategos, temporaryFolder, write } from "./strategos.
 const twoPhase = "test/reference/two-phase.ts";
 const generals = "models/traitors/oral-messages.ts";
 
-describe("wrong usage exits with 2 and one line that names the mistake", () => {
+describe("wrong usage exits with 2 and a one-line error", () => {
   it.each([
     [["lst"], 'unknown command "lst"; did you mean "list"?'],
     [["explore", "x"], 'unknown command "explore"'],
@@ -28,7 +28,7 @@ describe("wrong usage exits with 2 and one line that names the mistake", () => {
     [["check", "--hlp"], 'unknown option "--hlp" of check; did you mean "--help"?'],
     [["check", "x", "--symmetry"], 'unknown option "--symmetry" of check'],
     [["check"], "name a MODEL, or give --all"],
-    [["check", "--all", "--bug", "x"], "--all takes no --bug"],
+    [["check", "--all", "--bug", "x"], "--all cannot be combined with --bug"],
     [["check", "--all", "two-phase-comit"], 'did you mean "two-phase-commit"?'],
     [["check", "two-phase-commit", "--update"], "--update is for --all only"],
     [["check", "--all", "nowhere.ts", "--update"], "nowhere.ts: no such file"],
@@ -69,7 +69,7 @@ describe("wrong usage exits with 2 and one line that names the mistake", () => {
     [["check", "two-phase-comit"], 'did you mean "two-phase-commit"?'],
     [["list", "two-phase-comit"], 'did you mean "two-phase-commit"?'],
     [["check", "test/reference/two-phase"], "test/reference/two-phase: no such file"],
-    [["check", "vitest.config"], "ends as .ts or .js does: did you mean vitest.config.ts?"],
+    [["check", "vitest.config"], "end in .ts or .js: did you mean vitest.config.ts?"],
     [["check", "nowhere.ts"], "nowhere.ts: no such file"],
     [["check", "test/cli/"], "test/cli/: not a file"],
     [
@@ -94,14 +94,14 @@ describe("wrong usage exits with 2 and one line that names the mistake", () => {
     expect(err).toContain(message);
   });
 
-  it("prints the commands if none is given", async () => {
+  it("lists the commands if none is given", async () => {
     const { status, out, err } = await strategos([]);
     expect({ status, out }).toEqual({ status: 2, out: "" });
-    expect(err).toContain("Commands:");
+    expect(err).toContain("Checking a model:");
   });
 });
 
-describe("an unknown name among many is answered with the nearest and the way to all", () => {
+describe("an unknown name gets the nearest match, and a command that lists all names", () => {
   it.each([
     [["check", "paxox"], 'did you mean "paxos"? (nearest: paxos, '],
     [["check", "paxox"], `; npx strategos list shows all ${catalogue.length}); a path`],
@@ -151,8 +151,25 @@ describe("a command line without a command", () => {
 });
 
 describe("help", () => {
+  it("lists each command once, under a heading for its purpose", async () => {
+    const { out } = await strategos(["--help"]);
+    const groups = out
+      .slice(out.indexOf("\n\n", out.indexOf("Options:")), out.indexOf("Example:"))
+      .trim()
+      .split("\n\n")
+      .map((group) => group.match(/^\S.*|(?<=^ {2})\S+/gm));
+    expect(groups).toEqual([
+      ["Checking a model:", "check", "simulate", "bounds"],
+      ["Understanding a result:", "replay", "witness", "scenes"],
+      ["Real code and recorded histories:", "conform", "linearize", "transactions"],
+      ["The catalogue:", "list", "gallery", "compare", "split-brain"],
+      ["Projects and CI:", "init", "merge"],
+      ["Help:", "help"],
+    ]);
+  });
+
   it.each([[[]], [["list"]], [["check"]], [["bounds"]], [["replay"]], [["conform"]]])(
-    "of %j has an example",
+    "for %j has an example",
     async (command) => {
       const { status, out, err } = await strategos([...command, "--help"]);
       expect({ status, err }).toEqual({ status: 0, err: "" });
@@ -182,11 +199,11 @@ describe("a module that cannot be loaded as a model", () => {
       'misspelt.ts:1: unknown module "strategos/modle"; did you mean "strategos/model"? (known: ',
     ],
     ["through.ts", ['import "./beside.ts";'], "beside.ts:2:14: "],
-    ["five.ts", ["throw 5;"], "five.ts: throws 5 while it is loaded"],
+    ["five.ts", ["throw 5;"], "five.ts: throws 5 while loading"],
     ["none.ts", ["export const model = 1;"], "none.ts exports no model"],
     ["empty.ts", ["export default {};"], "empty.ts exports no model"],
     ["common.cjs", ["module.exports = 3;"], "common.cjs exports no model"],
-  ])("is rejected with its position: %s", async (name, lines, message) => {
+  ])("is rejected with the position of the error: %s", async (name, lines, message) => {
     write(folder, name, ...lines);
     const { status, out, err } = await strategos(["check", `./${name}`], { cwd: folder });
     expect({ status, out }).toEqual({ status: 2, out: "" });

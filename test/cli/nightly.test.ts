@@ -1,4 +1,4 @@
-/** Scenarios and bugs that a model calls `nightly`: who leaves them out, and who asks them. */
+/** Tests which commands skip, and which run, the scenarios and bugs marked `nightly`. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { AllDocument } from "../../checks/reports/documents/all-document.ts";
@@ -13,7 +13,7 @@ import { folder, run, timeless } from "./told.ts";
 
 const leaps = 'leaps: { breaks: "low", in: "few", length: 2, rules: { one: { Add: leap } }';
 
-/** The rule `Clear` fires in the scenario `three` alone, if at all. */
+/** A counter model with a nightly bug, whose rule `Clear` can fire only in a nightly scenario. */
 const nightly = (name: string, clears = true): readonly string[] =>
   counter({ name, clears, bugs: `${leaps}, nightly: true }` })
     .filter((line) => !line.includes('"many"'))
@@ -42,12 +42,12 @@ const here = (...args: readonly string[]) => strategos(args, { cwd: folder });
 const linesOf = (text: string): readonly string[] => timeless(text).split("\n");
 
 describe("check --all", () => {
-  it("leaves out what is nightly, and prints the commands that ask it", async () => {
+  it("skips nightly checks, and prints the commands that run them", async () => {
     const { status, out } = await run("night");
     expect([status, linesOf(out)]).toEqual([0, BY_DAY]);
   });
 
-  it("checks it with --nightly", async () => {
+  it("runs nightly checks with --nightly", async () => {
     const { status, out } = await run("night", "--nightly");
     expect([status, linesOf(out)]).toEqual([
       0,
@@ -63,7 +63,7 @@ describe("check --all", () => {
     expect("nightly" in JSON.parse((await run("night", "--nightly", "--json")).out)).toBe(false);
   });
 
-  it("lists it in JSON", async () => {
+  it("lists skipped nightly checks in JSON", async () => {
     const read = JSON.parse((await run("night", "--json")).out);
     const { nightly: left } = S.decodeUnknownSync(AllDocument)(read);
     const about = { model: "night", module: "night.ts" };
@@ -77,11 +77,11 @@ describe("check --all", () => {
   it.each([
     ["dot", ["·", "", ...BY_DAY.slice(1, 3), ...BY_DAY.slice(4)]],
     ["github", BY_DAY],
-  ])("lists it with the reporter %s", async (reporter, lines) => {
+  ])("lists skipped nightly checks with the reporter %s", async (reporter, lines) => {
     expect(linesOf((await run("night", "--reporter", reporter)).out)).toEqual(lines);
   });
 
-  it("lists it at the end of a summary", async () => {
+  it("lists skipped nightly checks at the end of a Markdown summary", async () => {
     const lines = linesOf((await run("night", "--reporter", "markdown")).out);
     expect(lines[0]).toBe("## 1 check, all as expected; 2 nightly checks left out");
     expect(lines.slice(lines.indexOf("Left out:"))).toEqual([
@@ -95,7 +95,7 @@ describe("check --all", () => {
     ]);
   });
 
-  it("counts it as skipped in JUnit's XML", async () => {
+  it("marks nightly checks as skipped in JUnit XML", async () => {
     const skipped = (name: string, asks: string) => [
       `    <testcase classname="night" name="${name}" time="0.000">`,
       `      <skipped message="nightly: npx strategos check night.ts ${asks}"/>`,
@@ -114,7 +114,7 @@ describe("check --all", () => {
     ]);
   });
 
-  it("judges rules that fire in no scenario only if it checks all scenarios", async () => {
+  it("reports rules that fire in no scenario only if no scenario was skipped", async () => {
     expect((await run("silent-night")).status).toBe(0);
     const { status, out } = await run("silent-night", "--nightly");
     expect(status).toBe(1);
@@ -124,7 +124,7 @@ describe("check --all", () => {
 
 describe("merge", () => {
   it.each([["night"], ["silent-night"]])(
-    "joins shards of %s by day, and at night",
+    "merges the shards of %s, with and without --nightly",
     async (name) => {
       for (const args of [[], ["--nightly"]]) {
         const whole = await run(name, ...args);
@@ -135,7 +135,7 @@ describe("merge", () => {
     },
   );
 
-  it("joins what several models leave out", async () => {
+  it("combines the skipped nightly checks of several models", async () => {
     const files = [await saved("night", "night.json"), await saved("silent-night", "silent.json")];
     await merge(...files, "--output-file", "both.json", "--force");
     const { nightly: left } = fileOf("both.json") as unknown as typeof AllDocument.Type;
@@ -147,7 +147,7 @@ describe("merge", () => {
     );
   });
 
-  it("refuses a shard by day beside one at night", async () => {
+  it("rejects a mix of shards with and without --nightly", async () => {
     const day = await saved("night", "day.json", "--shard", "1/2");
     const night = await saved("night", "at-night.json", "--shard", "2/2", "--nightly");
     const { status, err } = await merge(day, night);
@@ -156,8 +156,8 @@ describe("merge", () => {
   });
 });
 
-describe("what is nightly", () => {
-  it("is asked by name as ever", async () => {
+describe("a nightly scenario or bug", () => {
+  it("still runs if it is selected by name", async () => {
     for (const choice of [
       ["--scenario", "three"],
       ["--bug", "leaps"],
@@ -181,7 +181,7 @@ describe("what is nightly", () => {
     expect(model?.bugs.map((bug) => bug.nightly)).toEqual([true]);
   });
 
-  it("is left out of checkAll unless it is asked for", async () => {
+  it("is skipped by checkAll unless the option nightly is set", async () => {
     const scenarios = { only: { parameters: {}, nightly: true as const } };
     const models = [graph({}), { ...counting({ add: 3 }), scenarios }];
     const [day, night] = [await checkAll(models), await checkAll(models, { nightly: true })];
@@ -208,7 +208,7 @@ describe("conform", () => {
     "export default { roles: { one } };",
   );
 
-  it("leaves out nightly scenarios, and prints the commands that compare them", async () => {
+  it("skips nightly scenarios, and prints the commands that compare them", async () => {
     const { status, out } = await here("conform", "night.ts", ...adapter);
     expect(status).toBe(0);
     expect(out).toContain(
@@ -231,7 +231,7 @@ describe("conform", () => {
   });
 });
 
-describe("one line says what is wrong", () => {
+describe("misuse of nightly gives a one-line error", () => {
   const spoilt = (name: string, line: string, value: string): string =>
     write(
       folder,

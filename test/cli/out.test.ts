@@ -1,4 +1,4 @@
-/** The files of `check --out`. */
+/** Tests the files that `check --out` writes. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -12,7 +12,7 @@ const bug = ["--bug", "commits-when-one-is-prepared"];
 describe("--out", () => {
   const folder = temporaryFolder();
 
-  it("writes the document, and replaces it only with --force", async () => {
+  it("writes the JSON report, and overwrites it only with --force", async () => {
     const out = join(folder, "a/b");
     const file = join(out, "trace.json");
     const args = ["check", twoPhase, ...bug, "--out", out];
@@ -50,7 +50,7 @@ describe("--out", () => {
     expect(readFileSync(join(out, name), "utf8")).toBe("mine\n");
   });
 
-  it("keeps different traces side by side, but writes equal ones once", async () => {
+  it("keeps distinct traces side by side, but writes a duplicate only once", async () => {
     const out = temporaryFolder();
     const found = (...more: readonly string[]) =>
       strategosHere(["check", "two-phase-commit", "--out", out, ...more]);
@@ -62,10 +62,10 @@ describe("--out", () => {
     const known = join(out, "trace-2.json");
     const { out: told } = await found("--bug", second);
     expect(told).toContain(`  npx strategos replay ${known}\n`);
-    expect(told).toContain(`\n${known} tells the same, so nothing was written\n`);
+    expect(told).toContain(`\n${known} has the same trace, so nothing was written\n`);
   });
 
-  it("writes nothing if a file was created during the search", () => {
+  it("writes nothing if one of its files appeared during the search", () => {
     const out = temporaryFolder();
     const destination = destinationIn(out, ["a", "b"], false);
     write(out, "b", "theirs");
@@ -76,7 +76,7 @@ describe("--out", () => {
     expect({ texts, files: readdirSync(out) }).toEqual({ texts: ["1", "2"], files: ["a", "b"] });
   });
 
-  it("says if there is nothing to write, and leaves no folder behind", async () => {
+  it("reports if there is nothing to write, and leaves no folder behind", async () => {
     const { out } = await strategosHere(["check", twoPhase, "--out", join(folder, "new/holds")]);
     expect(out).toContain("no counterexample, so --out had nothing to write");
     expect(existsSync(join(folder, "new"))).toBe(false);

@@ -1,4 +1,4 @@
-/** A document goes to a file, and the lines stay where people read them. */
+/** Tests `--output-file`: the report goes to a file, and progress lines to standard output. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -18,7 +18,7 @@ describe("--output-file", () => {
   });
 
   it.each([["text"], ["dot"], ["github"]])(
-    "takes JSON beside the lines of %s",
+    "receives JSON while the reporter %s prints its lines",
     async (reporter) => {
       const file = `${reporter}.json`;
       const { out } = await run("counter", "--reporter", reporter, "--output-file", file);
@@ -29,7 +29,7 @@ describe("--output-file", () => {
   );
 
   it.each([["--json"], ["--reporter=json"]])(
-    "takes the document that %s prints, and nothing else is printed",
+    "receives the same JSON that %s prints, with no other output",
     async (asked) => {
       const file = `beside${asked}.json`;
       const { status, out } = await run("counter", asked, "--output-file", file);
@@ -72,8 +72,8 @@ describe("--output-file", () => {
     [["--output-file", ""], "--output-file: expected a file, actual nothing"],
     [["--output-file", "."], "--output-file: . exists, and is not a file"],
     [["--output-file", "king.ts/x"], "is a file, not a folder"],
-    [["--force"], "--force is for --output-file only, where many results are told"],
-    [["--update", "--reporter", "dot"], "--update is told by the reporters text and json, not by"],
+    [["--force"], "--force needs --output-file with check --all or merge"],
+    [["--update", "--reporter", "dot"], "--update needs the reporter text or json, not"],
   ])("is rejected if misused: %j", async (args, message) => {
     const { status, out, err } = await run("counter", ...args);
     expect({ status, out, lines: err.split("\n").length }).toEqual({

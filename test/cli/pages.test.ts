@@ -1,4 +1,4 @@
-/** What `bounds`, `scenes` and `gallery` write with `--out`: the document and its page. */
+/** Tests the JSON file and HTML page that `bounds`, `scenes` and `gallery` write with `--out`. */
 import {
   existsSync,
   mkdirSync,
@@ -29,7 +29,7 @@ describe.each([
 ])("%s --out", (name, args, answer) => {
   const files = [`${name}.json`, `${name}.html`];
 
-  it("writes the document and the page, and names them after the report", async () => {
+  it("writes the JSON file and the page, and lists them after the report", async () => {
     const out = join(folder, name, "new", "folder");
     const { status, out: text, err } = await strategosHere([...args, "--out", out]);
     const [json = "", html = ""] = files.map((file) => join(out, file));
@@ -44,7 +44,7 @@ describe.each([
     expect(pageIn(html)).toMatchObject({ kind: name });
   });
 
-  it("prints only the document with --json, equal to the file", async () => {
+  it("prints only the JSON with --json, equal to the file", async () => {
     const out = join(folder, name, "json");
     const { out: text } = await strategosHere([...args, "--out", out, "--json"]);
     const { $schema, ...written } = jsonIn(join(out, `${name}.json`));
@@ -84,7 +84,7 @@ describe.each([
     [["--force"], "--force is for --out only"],
     [["--out", ""], "--out: expected a folder, actual nothing"],
     [["--out", "a", "--out", "b"], "--out is given twice"],
-  ])("exits with 2 and one line for %j", async (more, message) => {
+  ])("exits with 2 and a one-line error for %j", async (more, message) => {
     const ended = await strategosHere([...args, ...more]);
     expect(ended).toEqual({ status: 2, out: "", err: `strategos: ${message}\n` });
   });
@@ -92,14 +92,14 @@ describe.each([
   it("is listed in the help", async () => {
     const { out } = await strategosHere([name, "--help"]);
     expect(out.replaceAll(/\s+/g, " ")).toContain(
-      `--out <DIR> write the answer to DIR: ${name}.json, and ${name}.html for a browser ` +
+      `--out <DIR> write the result to DIR: ${name}.json, and ${name}.html for a browser ` +
         "--force let --out replace files",
     );
   });
 });
 
 describe("bounds --out", () => {
-  it("has counterexamples in the page, but not in the document", async () => {
+  it("includes counterexamples in the page, but not in the JSON", async () => {
     const out = join(folder, "kept");
     await strategosHere([...small, "--out", out]);
     expect(JSON.stringify(jsonIn(join(out, "bounds.json")))).not.toContain("counterexample");
@@ -118,7 +118,7 @@ describe("bounds --out", () => {
     expect(readdirSync(out).toSorted()).toEqual(["bounds.html", "bounds.json"]);
   });
 
-  it("writes partial results if a limit ends a cell", async () => {
+  it("writes partial results if a limit stops the search of a grid cell", async () => {
     const out = join(folder, "limited");
     const { status } = await strategosHere([...small, "--max-states", "60", "--out", out]);
     expect(status).toBe(3);
@@ -127,7 +127,7 @@ describe("bounds --out", () => {
     });
   });
 
-  it("writes a page that is small enough for a mail", async () => {
+  it("writes a page that is small enough to email", async () => {
     const out = join(folder, "grid");
     const grid = ["--nodes", sized("3..4", "3..7"), "--traitors", "0..2", "--out", out];
     expect((await strategosHere(["bounds", generals, ...grid])).status).toBe(0);
@@ -167,7 +167,7 @@ describe("scenes --out", () => {
     expect([status, existsSync(join(folder, "refused"))]).toEqual([2, false]);
   });
 
-  it("writes a page if there is no chain, or a limit ends the search", async () => {
+  it("writes a page if there is no indistinguishability chain, or a limit stops the search", async () => {
     const [none, limited] = [join(folder, "none"), join(folder, "stopped")];
     await strategosHere([...scenes, "--nodes", "7", "--out", none]);
     const stopped = await strategosHere([...scenes, "--max-states", "5", "--out", limited]);
@@ -194,7 +194,7 @@ describe("--out of a command with invalid arguments", () => {
   });
 });
 
-describe("a cell that holds", () => {
+describe("a grid cell that holds", () => {
   const told = async (...args: readonly string[]): Promise<readonly string[]> => {
     const out = temporaryFolder();
     const { err } = await strategosHere(["bounds", ...args, "--out", out]);
@@ -205,7 +205,7 @@ describe("a cell that holds", () => {
       .flatMap(({ place, cases }) => (cases === null ? [] : [`${place}: ${cases.command}`]));
   };
 
-  it("shows all that its traitors can do, if there are some and it is small", async () => {
+  it("lists its traitors' strategies, if it has traitors and is small", async () => {
     const command = (nodes: number): string =>
       `nodes ${nodes}, traitors 1: npx strategos scenes ${generals} --nodes ${nodes} --traitors 1`;
     expect(await told(generals, "--nodes", "3..7", "--traitors", "0..1")).toEqual([
@@ -215,13 +215,13 @@ describe("a cell that holds", () => {
     ]);
   });
 
-  it("shows none if a bug has changed the rules, or if the model has no votes", async () => {
+  it("lists no strategies if a bug is enabled, or the model has no scenes.vote", async () => {
     const four = ["--nodes", "4", "--traitors", "1"];
     expect(await told(generals, ...four, "--bug", "keeps-own-order-on-a-tie")).toEqual([]);
     expect(await told("modular-redundancy", "--nodes", "5", "--traitors", "1")).toEqual([]);
   });
 
-  it("is refused if its model counts votes that are from nobody", async () => {
+  it("is an error if scenes.vote.counts does not return votes by sender", async () => {
     const file = write(
       temporaryFolder(),
       "odd.ts",

@@ -13,7 +13,7 @@ describe("replay --path", () => {
     expect(out).toContain("violates ic2 (models/traitors/shared/generals.ts:");
   });
 
-  it("checks the properties that were checked when the path was printed", async () => {
+  it("checks the same properties as the run that printed the path", async () => {
     const properties = ["--property", "validity-commit", "--property", "atomicity"];
     const choice = ["--bug", "decides-on-first-vote", ...properties];
     const { out } = await strategos(["check", "two-phase-commit", ...choice]);
@@ -24,7 +24,7 @@ describe("replay --path", () => {
     expect(again.out).toContain("violates validity-commit (");
   });
 
-  it("writes the files of a violation, and replay reads them", async () => {
+  it("writes the files of a violation, which replay can read", async () => {
     const out = join(temporaryFolder(), "way");
     const said = await strategos([...generals, "4.0.0.0.0.0.0.0.1", "--out", out]);
     expect(said).toMatchObject({ status: 0, err: "" });
@@ -33,17 +33,17 @@ describe("replay --path", () => {
     expect(again.out).toContain("after 2 messages: still violates ic2");
   });
 
-  it("writes no test without a violation, and replay finds none in the file", async () => {
+  it("writes no test if nothing is violated, and replay rejects that file", async () => {
     const out = join(temporaryFolder(), "way");
     await strategos(["replay", "two-phase-commit", "--path", "0.0", "--out", out]);
     const names = ["html", "itf.json", "json", "mmd", "shiviz.log"];
     expect(readdirSync(out).toSorted()).toEqual(names.map((name) => `trace.${name}`));
     const { status, err } = await strategos(["replay", join(out, "trace.json")]);
     expect(status).toBe(2);
-    expect(err).toMatch(/trace\.json: no counterexample in it \(its outcome is holds\)\n$/);
+    expect(err).toMatch(/trace\.json: contains no counterexample \(its outcome is holds\)\n$/);
   });
 
-  it("exits with 0 if a witness is met, and with 1 if nothing is", async () => {
+  it("exits with 0 if the path meets a witness, and with 1 if it meets or violates nothing", async () => {
     const witness = await strategos(["witness", "two-phase-commit", "aborts", "--json"]);
     const { path } = JSON.parse(witness.out).witness;
     const met = await strategos(["replay", "two-phase-commit", "--path", path]);
@@ -62,9 +62,15 @@ describe("replay --path", () => {
     ],
     [[...generals, "6"], "--path: it begins in initial state 6, and there are 6, from 0 on"],
     [[...generals, "4.0.2"], "--path: step 2 is action 2, and there are 1, from 0 on"],
-    [[...generals, "0", "--model", "x"], "--model is for files; with --path, name it first"],
-    [["replay", "trace.json", "--bug", "x"], "--bug is for --path only: a file says it itself"],
-  ])("exits with 2 and one line: %j", async (args, line) => {
+    [
+      [...generals, "0", "--model", "x"],
+      "--model is for trace files; with --path, pass the model as argument",
+    ],
+    [
+      ["replay", "trace.json", "--bug", "x"],
+      "--bug is for --path only: a trace file already specifies it",
+    ],
+  ])("exits with 2 and a one-line error: %j", async (args, line) => {
     const { status, out, err } = await strategos(args);
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err).toContain(line);

@@ -1,4 +1,4 @@
-/** Whatever ends the process before there is an answer is no success, and is told in one line. */
+/** Tests that a process that ends before it has a result fails with a one-line error. */
 import { describe, expect, it } from "vitest";
 import { sized } from "../support/night.ts";
 import { counter } from "./counter.ts";
@@ -7,23 +7,23 @@ import { strategos, temporaryFolder, write } from "./strategos.ts";
 const folder = temporaryFolder();
 write(folder, "counter.ts", ...counter());
 
-describe("a module that", () => {
+describe("a check fails with a one-line error if the user's module", () => {
   it.each([
-    ["ends the process", "process.exit(0);", "odd.ts:2 ended the process, so there is no answer"],
+    ["ends the process", "process.exit(0);", "odd.ts:2 ended the process, so there is no result"],
     [
       "awaits a promise that never settles",
       "await new Promise(() => {});",
-      "a module waits for what never comes, so there is no answer",
+      "a module awaits a promise that never settles, so there is no result",
     ],
     [
       "leaves a rejected promise unhandled",
       'Promise.reject(new Error("later"));',
-      "odd.ts:2: Error: later, which nobody waits for",
+      "odd.ts:2: Error: later (unhandled)",
     ],
     [
       "throws in a timer",
       'setImmediate(() => { throw new TypeError("late"); }); await new Promise(() => {});',
-      "odd.ts:2: TypeError: late, which nobody waits for",
+      "odd.ts:2: TypeError: late (unhandled)",
     ],
   ])("%s", async (_, line, message) => {
     write(folder, "odd.ts", 'import model from "./counter.ts";', line, "export default model;");
@@ -39,15 +39,15 @@ describe("a module that", () => {
     const { status, err } = await strategos(["check", "rule.ts"], { cwd: folder });
     expect([status, err]).toEqual([
       2,
-      "strategos: rule.ts:8 ended the process, so there is no answer\n",
+      "strategos: rule.ts:8 ended the process, so there is no result\n",
     ]);
   });
 });
 
 describe.concurrent("a rule that never returns", () => {
   /**
-   * Writes a model whose rule presses Ctrl-C again and again, so that no test depends on how soon
-   * the program is ready for it.
+   * Writes a model whose rule loops forever and sends itself SIGINT periodically, so that no test
+   * depends on when the program installs its signal handler.
    */
   const pressing = (periodMs: number): string => {
     const wait = (ms: number) =>
@@ -60,12 +60,15 @@ describe.concurrent("a rule that never returns", () => {
     return write(temporaryFolder(), "endless.ts", ...lines);
   };
 
-  it.each(["check", "check --all", "simulate"])("is ended by Ctrl-C twice: %s", async (command) => {
-    const ended = await strategos([...command.split(" "), pressing(400)]);
-    expect(ended).toEqual({ status: null, out: "", err: "" });
-  });
+  it.each(["check", "check --all", "simulate"])(
+    "is killed by a second Ctrl-C: %s",
+    async (command) => {
+      const ended = await strategos([...command.split(" "), pressing(400)]);
+      expect(ended).toEqual({ status: null, out: "", err: "" });
+    },
+  );
 
-  it.runIf(sized(false, true))("is ended ten seconds after one Ctrl-C", async () => {
+  it.runIf(sized(false, true))("is killed ten seconds after a single Ctrl-C", async () => {
     expect(await strategos(["check", pressing(60_000)])).toEqual({
       status: null,
       out: "",

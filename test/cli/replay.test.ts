@@ -24,7 +24,7 @@ const withSteps = (change: (steps: readonly Step[]) => readonly Step[]): string 
 };
 
 describe("replay", () => {
-  it("says that the property is still violated", async () => {
+  it("reports that the property is still violated", async () => {
     const { status, out, err } = await strategos(["replay", join(folder, "trace.json")]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out).toContain("after 5 actions: still violates consistent");
@@ -84,7 +84,7 @@ describe("replay", () => {
     });
   });
 
-  it("replays a trace of a changed model, and says so", async () => {
+  it("replays a trace on a changed model, and notes the change", async () => {
     const file = write(
       folder,
       "other.json",
@@ -92,10 +92,10 @@ describe("replay", () => {
     );
     const { status, out } = await strategos(["replay", file]);
     expect(status).toBe(0);
-    expect(out).toContain("The trace was written for another text of this model.");
+    expect(out).toContain("The trace was recorded for another version of this model.");
   });
 
-  it("accepts --model if the recorded path is wrong", async () => {
+  it("accepts --model if the recorded model path is wrong", async () => {
     const file = write(
       folder,
       "lost.json",
@@ -110,7 +110,7 @@ describe("replay", () => {
   });
 });
 
-describe("replay of a counterexample in rounds", () => {
+describe("replay of a counterexample of a synchronous model", () => {
   const generals = "models/traitors/oral-messages.ts";
 
   it("counts messages, whether the property is still violated or not", async () => {
@@ -127,17 +127,13 @@ describe("replay of a counterexample in rounds", () => {
   });
 });
 
-describe("replay exits with 2 and one line for", () => {
+describe("replay exits with 2 and a one-line error for", () => {
   const bad = (change: (report: CheckReport) => unknown) => (): string =>
     JSON.stringify(change(trace()));
 
   it.each<[string, () => string, string]>([
-    [
-      "what is not JSON",
-      () => '{\n  "version": 1,\n  oops\n}',
-      "what-is-not-JSON.json:3:3: not JSON",
-    ],
-    ["what ends too soon", () => text.slice(0, 40), "not JSON"],
+    ["invalid JSON", () => '{\n  "version": 1,\n  oops\n}', "invalid-JSON.json:3:3: not JSON"],
+    ["truncated JSON", () => text.slice(0, 40), "not JSON"],
     ["another document", () => "[1]", "not a trace"],
     ["another version", bad((it) => ({ ...it, version: 2 })), "a trace of version 2"],
     [
@@ -155,7 +151,7 @@ describe("replay exits with 2 and one line for", () => {
     [
       "no counterexample",
       bad((it) => ({ ...it, counterexample: null })),
-      "no counterexample in it",
+      "contains no counterexample",
     ],
     [
       "a wrong field",

@@ -1,4 +1,4 @@
-/** How `check --all` tells its results: reporters by what they print of models that are made up. */
+/** Tests the output of each reporter of `check --all`, on toy models. */
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { counter, king } from "./counter.ts";
@@ -43,7 +43,7 @@ describe("the reporter dot", () => {
     ]);
   });
 
-  it("prints invalid models and silent rules below", async () => {
+  it("prints invalid models and dead rules below the dots", async () => {
     const { status, out } = await run("stray", "--reporter", "dot");
     expect({ status, first: out.split("\n")[0] }).toEqual({ status: 2, first: "!!!!" });
     expect(out).toContain("verdict: expected violated, actual invalid-model");
@@ -63,7 +63,7 @@ describe("the reporter github", () => {
   const commandsOf = (lines: readonly string[]): readonly string[] =>
     lines.filter((line) => line.trimStart().startsWith("::"));
 
-  it("prints the lines of text, and an annotation at the rule that fired last", async () => {
+  it("prints the text report, and an annotation at the rule that fired last", async () => {
     delete process.env["GITHUB_WORKSPACE"];
     const lines = await told("counter", "github");
     const commands = [
@@ -75,7 +75,7 @@ describe("the reporter github", () => {
     expect(lines.indexOf(commands[1] ?? "")).toBe(lines.indexOf(`      ${many[2]}`) + 1);
   });
 
-  it("names files relative to the workspace, and outside it to the current folder", async () => {
+  it("names files relative to the workspace or, outside it, to the current folder", async () => {
     process.env["GITHUB_WORKSPACE"] = join(folder, "..");
     const here = folder.split("/").at(-1);
     const [, inside] = commandsOf(await told("counter", "github"));
@@ -85,7 +85,7 @@ describe("the reporter github", () => {
     expect(outside).toContain("::error file=counter.ts,line=8,");
   });
 
-  it("annotates errors of a model, and silent rules", async () => {
+  it("annotates model errors and dead rules", async () => {
     delete process.env["GITHUB_WORKSPACE"];
     const throws = counter().map((line) => line.replace("({ count }) => count ===", "() => x ==="));
     write(folder, "throws.ts", ...throws);
@@ -115,7 +115,7 @@ describe("the reporter github", () => {
     expect(lines.filter((line) => line.includes("##["))).toEqual([]);
   });
 
-  it("starts no wrapped line with a workflow command", async () => {
+  it("never lets a wrapped line start with a workflow command", async () => {
     const long = `${"x".repeat(80)} ::stop-commands::y`;
     write(folder, "long.ts", ...counter({ many: long }));
     const lines = await told("long", "github");
@@ -125,7 +125,7 @@ describe("the reporter github", () => {
 });
 
 describe("a summary that is too long for GitHub", () => {
-  /** What is told of the failing check of the counter, under so many names of such a length. */
+  /** The Markdown summary of `count` copies of a failing check, with names of the given length. */
   const summaryOf = async (count: number, length: number): Promise<string> => {
     const { results } = fileOf(await saved("counter", "whole.json"));
     const failed = results.find(({ scenario }) => scenario === "many");
@@ -140,7 +140,7 @@ describe("a summary that is too long for GitHub", () => {
     return out;
   };
 
-  it("omits counterexamples first, and says how to see them", async () => {
+  it("omits counterexamples first, and gives the commands that show them", async () => {
     const out = await summaryOf(1_500, 10);
     const [shown, left] = [/<summary>/g, /^The counterexample is left out, since GitHub drops/gm];
     expect(out.match(shown)!.length + out.match(left)!.length).toBe(1_500);
@@ -148,7 +148,7 @@ describe("a summary that is too long for GitHub", () => {
     expect(out.match(/^\| `\d+-x+` \|/gm)).toHaveLength(1_500);
   });
 
-  it("is then cut off, and says where the full report is", async () => {
+  it("is truncated as a last resort, with a pointer to the full report", async () => {
     const out = await summaryOf(1_000, 900);
     expect(out).not.toContain("<summary>");
     const [end] = out.trimEnd().split("\n").slice(-1);
@@ -245,7 +245,7 @@ describe("the reporter json", () => {
     ]);
   });
 
-  it("treats an invalid prediction as none", async () => {
+  it("treats an invalid prediction as absent", async () => {
     write(folder, "odd.ts", ...king().map((line) => line.replace("predicts: (", "predicts: (x, ")));
     const { results } = JSON.parse((await run("odd", "--json")).out);
     const [first] = results;

@@ -1,9 +1,9 @@
-/** One shard by itself, in a process that can be interrupted. */
+/** Tests interrupting a single shard, which needs a real child process. */
 import { describe, expect, it } from "vitest";
 import { strategos } from "./strategos.ts";
 
 describe("an interrupted shard", () => {
-  it("prints its results so far, and says that they are incomplete", async () => {
+  it("prints its partial results, and marks them as interrupted", async () => {
     const args = ["check", "--all", "test/reference/two-phase.ts", "--shard", "5/6", "--json"];
     const { status, out } = await strategos(args, { isInterrupted: true });
     const document = JSON.parse(out);

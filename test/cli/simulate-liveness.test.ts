@@ -1,4 +1,4 @@
-/** What `simulate` prints of liveness properties, and its exit status. */
+/** Tests the output and exit status of `simulate` for liveness properties. */
 import { describe, expect, it } from "vitest";
 import { strategosHere, temporaryFolder, write } from "./strategos.ts";
 

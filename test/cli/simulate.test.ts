@@ -66,20 +66,20 @@ describe("simulate", () => {
     expect(existsSync(out)).toBe(false);
   });
 
-  it("repeats --property in the commands to see it again", async () => {
+  it("repeats --property in the commands that reproduce the result", async () => {
     const { out } = await strategos(["simulate", ...hasty, "--property", "atomicity"]);
     expect(out).toMatch(/^ {2}npx strategos simulate .* --property atomicity( |$)/m);
     expect(out).toMatch(/^ {2}npx strategos replay .* --property atomicity$/m);
   });
 
-  it("exits with 1 for a bug that is not found, and says that it exists", async () => {
+  it("exits with 1 if a known bug is not found, and names the expected violation", async () => {
     const args = ["three-phase-commit", "--bug", "heeds-a-former-leader", "--runs", "5"];
     const { status, out } = await strategos(["simulate", ...args]);
     expect(status).toBe(1);
     expect(out).toContain("not as expected\n  property: expected atomicity, actual none\n");
   });
 
-  it("exits with 0 for a scenario with an expected violation, in rounds too", async () => {
+  it("exits with 0 for a scenario with an expected violation, also in a synchronous model", async () => {
     const { status, out } = await strategos(["simulate", "oral-messages"]);
     expect(status).toBe(0);
     expect(out).toMatch(/^found: 1 lie, \d+ messages read; traitor: \w+$/m);
@@ -91,7 +91,7 @@ describe("simulate", () => {
     expect((await strategos(["simulate", ...args])).status).toBe(1);
   });
 
-  it("draws equal schedules for equal seeds only", async () => {
+  it("generates the same schedules for the same seed, and different ones for another", async () => {
     const drawn = async (seed: string) => {
       const args = ["simulate", "presumed-abort", "--runs", "50", "--seed", seed, "--json"];
       const { seconds: _, ...report } = JSON.parse((await strategos(args)).out);
@@ -152,7 +152,7 @@ export default model({
     ],
     [["simulate", "two-phase-commit", "--scenario", "x"], 'unknown scenario "x"'],
     [["simulate", "two-phase-commit", "--property", "x"], 'unknown property "x"'],
-  ])("exits with 2 and one line: %j", async (args, line) => {
+  ])("exits with 2 and a one-line error: %j", async (args, line) => {
     const { status, out, err } = await strategos(args);
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err).toContain(line);

@@ -1,14 +1,14 @@
-/** How sizes and ranges are typed, and how `bounds` counts nodes. */
+/** Tests the syntax of node counts and ranges, and how `bounds` counts nodes. */
 import { describe, expect, it } from "vitest";
 import { document, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
 
-describe("--nodes, for a model without such a parameter,", () => {
-  it("sets the one that counts all nodes", async () => {
+describe("--nodes, for a model without a parameter of that name,", () => {
+  it("sets the parameter that counts all nodes", async () => {
     const report = await document(["check", "raft-atomic", "--nodes", "2"]);
     expect(report["parameters"]).toEqual({ servers: 2 });
   });
 
-  it("makes it an axis of bounds", async () => {
+  it("makes the node-count parameter an axis of bounds", async () => {
     const { out } = await strategos(["bounds", "raft", "--nodes", "2..3", "--max-states", "9"]);
     expect(out).toMatch(/\n {2}servers\n {2}2 +3\n {2}unknown +unknown\n/);
   });
@@ -17,7 +17,7 @@ describe("--nodes, for a model without such a parameter,", () => {
     ["two-phase-commit", "set its size with --param participants\n"],
     ["zab-observers", "set its size with --param servers and --param observers\n"],
     ["cap-register", "it always has 2 nodes\n"],
-  ])("names what sets the size of %s", async (model, remedy) => {
+  ])("names the parameters that determine the size of %s", async (model, remedy) => {
     const { status, err } = await strategos(["check", model, "--nodes", "3"]);
     expect([status, err]).toEqual([2, expect.stringContaining(remedy)]);
   });
@@ -30,7 +30,7 @@ describe("a range", () => {
     ["bounds paxos --nodes 2..3 --param nodes=3..4", "nodes"],
     ["bounds raft --nodes 2..3 --param servers=3..4", "servers"],
     ["check raft --nodes 2 --param servers=3", "servers"],
-  ])("is not dropped for another one: %s", async (command, name) => {
+  ])("is rejected if its parameter is given twice: %s", async (command, name) => {
     const { status, err } = await strategos(command.split(" "));
     expect([status, err]).toEqual([2, `strategos: parameter "${name}" is given twice\n`]);
   });
@@ -39,7 +39,7 @@ describe("a range", () => {
     ...["1-3", "1...3", "1..", "..3", "1:3"].map((text) => `bounds paxos --param prepare=${text}`),
     "check paxos --param prepare=1..3",
     "check paxos --nodes 1-3",
-  ])("is shown as it is written: %s", async (command) => {
+  ])("that is malformed or misplaced gets a syntax hint: %s", async (command) => {
     const { status, err } = await strategos(command.split(" "));
     expect([status, err]).toEqual([2, expect.stringContaining("a range is written 1..3")]);
   });
@@ -47,7 +47,7 @@ describe("a range", () => {
   it.each([
     ["two-phase-commit --param participants=1..2", "participants"],
     ["chang-roberts --nodes 2..3", "nodes"],
-  ])("gives one row if it is the only one: %s", async (words, axis) => {
+  ])("gives a single row if it is the only axis: %s", async (words, axis) => {
     const { axes, cells } = await document(["bounds", ...words.split(" ")]);
     const holds = { verdict: "holds-within-bounds" };
     expect({ axes, cells }).toMatchObject({ axes: [axis], cells: [holds, holds] });
@@ -55,7 +55,9 @@ describe("a range", () => {
 });
 
 describe("a model whose parameter nodes counts only one role", () => {
-  /** A client takes what two senders say. Loyal ones say nothing. */
+  /**
+   * Runs a command on a model whose clients accept an offer from two senders; only traitors send.
+   */
   const run = (command: string, more = "") => {
     const cwd = temporaryFolder();
     write(
@@ -86,23 +88,26 @@ describe("a model whose parameter nodes counts only one role", () => {
     return strategos([name, "quotes.js", ...options], { cwd });
   };
 
-  it.each([3, 1])("has the verdict of check in bounds, with nodes = %i", async (nodes) => {
-    const { out } = await run(`bounds --nodes ${nodes} --traitors 2 --json`);
-    expect(JSON.parse(out).cells).toMatchObject([{ verdict: "violated", lies: 2 }]);
-  });
+  it.each([3, 1])(
+    "gets the same verdict from bounds as from check, with nodes = %i",
+    async (nodes) => {
+      const { out } = await run(`bounds --nodes ${nodes} --traitors 2 --json`);
+      expect(JSON.parse(out).cells).toMatchObject([{ verdict: "violated", lies: 2 }]);
+    },
+  );
 
-  it("has the parameters of a bug in its cells", async () => {
+  it("has a bug's parameters applied to its grid cells", async () => {
     const { out } = await run("bounds --nodes 2 --traitors 1 --bug hasty --json");
     expect(JSON.parse(out).cells).toMatchObject([{ verdict: "violated", parameters: { need: 1 } }]);
   });
 
-  it("is not said to agree with a prediction that makes no claim", async () => {
+  it("is not reported to match a prediction of n/a", async () => {
     const { out } = await run("bounds --nodes 3 --traitors 2", 'predicts: () => "n/a",');
     expect(out).toContain("violated: 2 lies");
     expect(out).toContain("\nno prediction for 1 cell (1 violated)\n");
   });
 
-  it("has all its nodes counted by check", async () => {
+  it("has the nodes of all roles counted by check", async () => {
     const { out } = await run("check --nodes 2 --traitors 1");
     expect(out).toContain("1 traitor among 5 nodes");
     expect(out).toContain("takes is never met");

@@ -2,13 +2,13 @@ import { describe, expect, it } from "vitest";
 import { strategosHere as strategos } from "./strategos.ts";
 
 describe("split-brain", () => {
-  it("shows a run for each cut of one election", async () => {
+  it("shows the result for each partition of one election protocol", async () => {
     const { status, out } = await strategos(["split-brain", "chang-roberts"]);
     expect(status).toBe(0);
     expect(out).toContain("2 | 1, leaders at once: none\nnobody leads in any of 72 states\n");
   });
 
-  it("tells the nodes that lead in both parts", async () => {
+  it("reports the leaders on both sides of a partition", async () => {
     const { out } = await strategos(["split-brain", "token-ring-election", "--json"]);
     const [{ divisions }] = JSON.parse(out).elections;
     for (const { sides, leaders, run } of divisions) {
@@ -22,7 +22,7 @@ describe("split-brain", () => {
     }
   });
 
-  it("draws the cut of a model that keeps it in its states, and says its setting", async () => {
+  it("draws a partition that the model encodes in its states, and shows its configuration", async () => {
     const { out } = await strategos(["split-brain", "zen-discovery"]);
     const [head, first] = out.split(/^\d \| \d/m);
     expect(head).toContain("`minimum_master_nodes` = 1");
@@ -34,7 +34,7 @@ describe("split-brain", () => {
     expect(first).toContain("bounds  nodes = 3; minimum = 1; no Cut");
   });
 
-  it("names the elections that it knows", async () => {
+  it("suggests the nearest election protocol for an unknown name", async () => {
     const { status, err } = await strategos(["split-brain", "raff"]);
     expect([status, err]).toEqual([2, expect.stringContaining('did you mean "raft"?')]);
   });

@@ -1,4 +1,4 @@
-/** Runs the built command line as a user would, and folders for what it reads and writes. */
+/** Test helpers that run the CLI as a user would, and create temporary folders for it. */
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
@@ -13,13 +13,13 @@ export const main: string = join(root, "dist/checks/cli/main.js");
 
 export interface Conditions {
   readonly cwd?: string;
-  /** Sends the signal of Ctrl-C as soon as the program listens for it. */
+  /** Sends SIGINT as soon as the program installs a listener for it. */
   readonly isInterrupted?: boolean;
   /** Closes standard output before anything is read. */
   readonly closeOutput?: boolean;
-  /** In MiB, what the machine has free. */
+  /** The free memory, in MiB, that the program is made to see. */
   readonly freeMemory?: number;
-  /** What differs from the environment of the tests. */
+  /** Environment variables to set in addition to those of the test process. */
   readonly env?: NodeJS.ProcessEnv;
 }
 
@@ -39,13 +39,13 @@ export const strategos = (
   return ended(child);
 };
 
-/** Arguments of Node for a program that tells when a signal would be heard. */
+/** Node arguments that make the program send an IPC message once it listens for SIGINT. */
 const LISTENING = [
   "--import",
   'data:text/javascript,process.on("newListener",(name)=>name==="SIGINT"&&process.send("listens"))',
 ];
 
-/** Arguments of Node for a machine that says that it has so much memory free. */
+/** Node arguments that fake the free memory in /proc/meminfo. */
 const machineOf = (freeMemory: number | undefined): readonly string[] => {
   if (freeMemory === undefined) return [];
   const script = `
@@ -59,8 +59,8 @@ const machineOf = (freeMemory: number | undefined): readonly string[] => {
 };
 
 /**
- * The same without a process of its own, which takes a third of a second to start: for what depends
- * on neither signals nor the build.
+ * Runs the CLI in the test process, which saves a third of a second of start-up. Use it for tests
+ * that depend on neither signals nor the build.
  */
 export const strategosHere = async (
   args: readonly string[],
@@ -84,15 +84,15 @@ export const strategosHere = async (
   } finally {
     process.chdir(before);
     for (const spy of spies) spy.mockRestore();
-    // The next one may find another text under the same name, as a new process would.
+    // Evict temporary modules, so that the next run reloads changed files as a new process would.
     for (const file of Object.keys(modules)) if (file.startsWith(tmpdir())) delete modules[file];
   }
 };
 
-/** Those that were loaded. */
+/** Node's cache of loaded modules. */
 const modules = createRequire(import.meta.url).cache;
 
-/** What was printed as one JSON document; throws if there is anything beside it. */
+/** Runs a command with `--json` and parses its output; throws if it prints anything else. */
 export const document = async (args: readonly string[]): Promise<Record<string, unknown>> =>
   JSON.parse((await strategosHere([...args, "--json"])).out);
 

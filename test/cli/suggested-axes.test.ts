@@ -6,7 +6,7 @@ import { catalogue } from "../../models/index.ts";
 import { sized } from "../support/night.ts";
 import { root, strategosHere } from "./strategos.ts";
 
-describe("bounds refuses", () => {
+describe("bounds rejects", () => {
   const paxos = "paxos has no traitors; try npx strategos bounds paxos --nodes 3..4";
   const both = "--param prepare=1..3 --param accept=1..3";
 
@@ -23,7 +23,7 @@ describe("bounds refuses", () => {
       "strategos: --param prepare: expected a",
     ],
     [["paxos", "--param", "nodes=1..9", "--param", "accept=1"], "strategos: --param nodes: expec"],
-  ])("axes that the model does not have, with better ones: %j", async (args, message) => {
+  ])("axes that the model lacks, and suggests valid ones: %j", async (args, message) => {
     const { status, out, err } = await strategosHere(["bounds", ...args]);
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err).toContain(message);
@@ -36,7 +36,7 @@ describe("the command that bounds suggests for a model without traitors", () => 
     .filter((model) => rangesOf(model).some(({ range }) => range.includes("..")))
     .filter((_, at) => sized(at % 4 === 0, true));
 
-  it.each(others)("can be pasted: $name", async ({ name }) => {
+  it.each(others)("runs as printed: $name", async ({ name }) => {
     const { err } = await strategosHere(["bounds", name]);
     const [, words = ""] = /npx strategos (.*)\n$/.exec(err) ?? [];
     expect(words).toMatch(new RegExp(`^bounds ${name} --`));
@@ -46,15 +46,15 @@ describe("the command that bounds suggests for a model without traitors", () => 
   });
 });
 
-it("bounds says so where a model has nothing to vary", async () => {
+it("bounds reports that a model has no numeric parameters to vary", async () => {
   const { err } = await strategosHere(["bounds", "ccf-rollback"]);
-  expect(err).toMatch(/ has neither; ccf-rollback has no numbers to vary\n$/);
+  expect(err).toMatch(/ has neither; ccf-rollback has no numeric parameters to vary\n$/);
 });
 
-describe("the commands for bounds in the documentation", () => {
+describe("the bounds commands in the documentation", () => {
   const pages = ["README.md", "docs/CLI.md", "docs/protocols/paxos.md"];
 
-  it.each(pages)("can be pasted: %s", async (page) => {
+  it.each(pages)("run as printed: %s", async (page) => {
     const text = readFileSync(join(root, page), "utf8");
     const commands = [...text.matchAll(/npx strategos (bounds paxos [^`\n]+)/g)];
     expect(commands).not.toEqual([]);

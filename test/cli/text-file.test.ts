@@ -1,4 +1,4 @@
-/** Files as editors and shells save them: with a byte-order mark, and in UTF-16. */
+/** Tests input files with a byte-order mark or in UTF-16, as some editors and shells write them. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
@@ -20,7 +20,7 @@ const saved = [
 
 const run = (...args: readonly string[]) => strategos(args, { cwd: folder });
 
-/** Saves a text as `other.json`. */
+/** Re-encodes a file, and saves the copy as `other.json`. */
 const other = (name: string, bytesOf: (text: string) => Buffer): void =>
   writeFileSync(join(folder, "other.json"), bytesOf(readFileSync(join(folder, name), "utf8")));
 
@@ -53,7 +53,7 @@ it("names the encoding of a module in UTF-16, which compilers cannot read", asyn
   expect(await run("check", "wide.ts")).toEqual({
     status: 2,
     out: "",
-    err: "strategos: wide.ts: text in UTF-16LE; save it as UTF-8\n",
+    err: "strategos: wide.ts: encoded in UTF-16LE; save it as UTF-8\n",
   });
 });
 
@@ -62,7 +62,7 @@ it("rejects bytes that are invalid in their encoding", async () => {
   const { status, err } = await run("merge", "latin.json");
   expect({ status, err }).toEqual({
     status: 2,
-    err: "strategos: latin.json: not text in UTF-8\n",
+    err: "strategos: latin.json: not valid UTF-8\n",
   });
 });
 

@@ -1,4 +1,4 @@
-/** What `check --all` tells of models that are made up, in a folder of their own. */
+/** Fixtures for reporter tests: toy models in a temporary folder, and their expected output. */
 import { expect } from "vitest";
 import { counter, king } from "./counter.ts";
 import { strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
@@ -9,9 +9,9 @@ write(folder, "king.ts", ...king());
 write(folder, "stray.ts", ...counter().map((line) => line.replace("int(0, 9)", "int(0, 1)")));
 write(folder, "silent.ts", ...counter({ name: "silent", clears: false }));
 
-/** Whatever could be a mark of some format, a command, or no character at all. */
+/** A hostile model name, with markup, workflow commands, control codes and a noncharacter. */
 const NAME = String.raw`a|b<c>&'d\`e\`\"%0A::error::f\u001b[31m\n##[error]\n::g::h\ufffe]]> , \\`;
-/** The same as it may be shown. */
+/** The hostile model name as it must be displayed, with control characters escaped. */
 export const SHOWN =
   "a|b<c>&'d`e`\"%0A::error::f\\u{1b}[31m\\u{a}##[error]\\u{a}::g::h\ufffe]]> , \\";
 const hostile = counter({ name: NAME, few: ":: ::warning::x|`", many: "<!--]]>", bugs: "" });
@@ -20,7 +20,7 @@ write(folder, "hostile.ts", ...hostile);
 export const run = (name: string, ...args: readonly string[]) =>
   strategos(["check", "--all", `${name}.ts`, ...args], { cwd: folder });
 
-/** Without times and sizes of the process, which are those of a machine. */
+/** Replaces machine-dependent times and memory sizes in output with constants. */
 export const timeless = (text: string): string =>
   text
     .replaceAll(/\d+\.\d+ s/g, "0.00 s")

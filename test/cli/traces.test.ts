@@ -5,7 +5,7 @@ import { pageIn } from "../pages/page-in.ts";
 import { strategosHere as strategos, temporaryFolder } from "./strategos.ts";
 
 describe("the traces of check", () => {
-  it("shows several counterexamples of different causal shape", async () => {
+  it("include several causally distinct counterexamples on request", async () => {
     const args = ["check", "three-phase-commit", "--scenario", "both-sides-suspect"];
     const { status, out } = await strategos([...args, "--counterexamples", "3"]);
     expect(status).toBe(0);
@@ -14,7 +14,7 @@ describe("the traces of check", () => {
     expect(out.match(/^ {2}npx strategos replay /gm)).toHaveLength(3);
   });
 
-  it("says if there are fewer than requested", async () => {
+  it("come with a note if there are fewer counterexamples than requested", async () => {
     const args = ["check", "presumed-abort", "--bug", "commits-when-uncertain", "--property"];
     const { out } = await strategos([...args, "validity-commit", "--counterexamples", "999"]);
     expect(out).toMatch(
@@ -22,7 +22,7 @@ describe("the traces of check", () => {
     );
   });
 
-  it("shows three samples if the model holds, or the requested number", async () => {
+  it("include three samples, or the requested number, if the model holds", async () => {
     const three = await strategos(["check", "le-lann", "--samples"]);
     expect(three.out.match(/^sample \d of 3: \d+ actions$/gm)).toEqual([
       "sample 1 of 3: 12 actions",
@@ -33,7 +33,7 @@ describe("the traces of check", () => {
     expect(one.out.match(/^sample 1 of 1: 12 actions$/gm)).toHaveLength(1);
   });
 
-  it("has no samples if a property is violated, and says so", async () => {
+  it("include no samples if a property is violated, with a note", async () => {
     const { status, out } = await strategos([
       "check",
       "two-phase-commit",

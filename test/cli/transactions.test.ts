@@ -14,21 +14,24 @@ describe("transactions", () => {
   it.each([
     ["snapshot-isolation", 0],
     ["serializable", 1],
-  ])("tells by its status whether a level is possible: %s", async (level, expected) => {
-    const { status, out } = await strategos(["transactions", skewed, "--level", level]);
-    expect(status).toBe(expected);
-    expect(out).toContain("T1 before T2: T1 read [] in x, without 1, which T2 appended\n");
-    expect(out).toMatch(/excluded {2}serializable, strict-serializable\n/);
-  });
+  ])(
+    "exits with 1 only if the history violates the isolation level: %s",
+    async (level, expected) => {
+      const { status, out } = await strategos(["transactions", skewed, "--level", level]);
+      expect(status).toBe(expected);
+      expect(out).toContain("T1 before T2: T1 read [] in x, without 1, which T2 appended\n");
+      expect(out).toMatch(/excluded {2}serializable, strict-serializable\n/);
+    },
+  );
 
-  it("judges the other histories where one file is wrong", async () => {
+  it("checks the other histories if one file is invalid", async () => {
     const wrong = write(folder, "wrong.edn", "{:type :ok, :f");
     const { status, out, err } = await strategos(["transactions", skewed, wrong]);
     expect([status, err]).toEqual([2, expect.stringContaining("wrong.edn:1")]);
     expect(out).toContain("excluded  serializable");
   });
 
-  it("reads the same history in EDN, in lines of JSON and in one array", async () => {
+  it("reads the same history as EDN, JSON lines and a JSON array", async () => {
     const operations = [
       {
         type: "ok",
@@ -60,7 +63,7 @@ describe("transactions", () => {
     ]);
   });
 
-  it("takes no two numbers for one, and reads objects on several lines", async () => {
+  it("keeps integers above 2^53 distinct, and reads multi-line objects", async () => {
     const append = (element: string) => `{"type": "ok",\n "value": [["append", "x", ${element}]]}`;
     const appends = [append("9007199254740992"), append("9007199254740993")];
     const { status, err } = await strategos([
@@ -85,7 +88,7 @@ describe("transactions", () => {
       "{:type :ok, :value [[:append 1 2]]}\n{:type :ok, :value [[:append 1 2]]}",
       " operation 1: 2 is appended to 1 a second time",
     ],
-  ])("says what is wrong with a file: %j", async (text, message) => {
+  ])("reports what is wrong with a file: %j", async (text, message) => {
     const file = write(folder, "wrong.edn", text);
     const { status, out, err } = await strategos(["transactions", file]);
     expect([status, out]).toEqual([2, ""]);

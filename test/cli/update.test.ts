@@ -1,4 +1,4 @@
-/** `check --all MODEL --update` writes figures, and nothing else, into the source of a model. */
+/** Tests that `check --all --update` rewrites expected counts in a model, and nothing else. */
 import { chmodSync, readdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -16,7 +16,7 @@ const right = readFileSync(join(root, "models/commit/two-phase-commit.ts"), "utf
   '"strategos/model"',
 );
 
-/** A copy of a model, with parts of its text replaced. */
+/** Writes a copy of the two-phase commit model, with the given text replacements. */
 const copy = (name: string, ...changes: readonly (readonly [string, string])[]): string => {
   let text = right;
   for (const [before, after] of changes) {
@@ -31,7 +31,7 @@ const wrong = [
   ['in: "nobody-crashes",\n      length: 7,', 'in: "nobody-crashes",\n      length: 8,'],
 ] as const;
 
-/** The line on which the model has a text. */
+/** The line number at which a text first occurs in the model's source. */
 const lineOf = (text: string): number => right.slice(0, right.indexOf(text)).split("\n").length;
 
 const run = (...args: readonly string[]) => strategos(["check", "--all", ...args]);
@@ -53,7 +53,7 @@ describe("check --all with a model", () => {
     ]);
   });
 
-  it("accepts a path, and repeats it in the commands to see failures", async () => {
+  it("accepts a path, and repeats it in the commands that reproduce failures", async () => {
     const file = copy("told.ts", wrong[1]);
     const { status, out } = await run(file);
     expect(status).toBe(1);
@@ -64,7 +64,7 @@ describe("check --all with a model", () => {
 });
 
 describe("--update", () => {
-  it("replaces only the changed figures, and prints their lines", async () => {
+  it("replaces only the changed counts, and prints their lines", async () => {
     const file = copy("stale.ts", ...wrong);
     chmodSync(file, 0o640);
     const { status, out, err } = await run(file, "--update");
@@ -89,7 +89,7 @@ describe("--update", () => {
     expect(readFileSync(file, "utf8")).toBe(right);
   });
 
-  it("writes nothing if all is as pinned", async () => {
+  it("writes nothing if all counts match", async () => {
     const file = copy("right.ts");
     const before = statSync(file).mtimeMs;
     const { status, out } = await run(file, "--update");
@@ -97,7 +97,7 @@ describe("--update", () => {
     expect(out).toContain("8 checks, all as expected\n");
   });
 
-  it("never updates a verdict or property, and says so", async () => {
+  it("never updates a verdict or property, and reports that", async () => {
     const file = copy(
       "other.ts",
       [
@@ -115,7 +115,7 @@ describe("--update", () => {
     expect(text).not.toContain("length: 8,\n      quorum");
   });
 
-  it("names figures that are not number literals, and exits with 1", async () => {
+  it("reports counts that are not number literals, and exits with 1", async () => {
     const computed = ["length: 7,", "length: 4 * 2,"] as const;
     const file = copy("computed.ts", computed, ["states: 235,", "states: 236,"]);
     const { status, out } = await run(file, "--update", "--json");
@@ -135,14 +135,14 @@ describe("--update", () => {
     const told = await run(other, "--update");
     expect(told.status).toBe(1);
     expect(told.out.replaceAll(/\s+/g, " ")).toContain(
-      `${other}: length 8 -> 7 of the bug decides-by-majority: no number there, or more ` +
-        "than one that it may be; change it by hand",
+      `${other}: length 8 -> 7 of the bug decides-by-majority: no unambiguous number literal ` +
+        "found; change it by hand",
     );
   });
 });
 
 describe("--update with several candidate objects", () => {
-  it("changes none, and asks to change the figure by hand", async () => {
+  it("changes none, and asks the user to edit the count by hand", async () => {
     const file = copy("published.ts", ["states: 235,", "states,"]);
     const rest = readFileSync(file, "utf8");
     const text = `const states = 99;
@@ -152,15 +152,15 @@ ${rest}`;
     const { status, out } = await run(file, "--update");
     expect(status).toBe(1);
     expect(out.replaceAll(/\s+/g, " ")).toContain(
-      `${file}: states 99 -> 235 of scenario messages-repeat: no number there, or more than one ` +
-        "that it may be; change it by hand",
+      `${file}: states 99 -> 235 of scenario messages-repeat: no unambiguous number literal ` +
+        "found; change it by hand",
     );
     expect(out).toContain("8 checks, 1 not as expected\n");
     expect(readFileSync(file, "utf8")).toBe(text);
   });
 });
 
-describe("the source of a model of the catalogue", () => {
+describe("the source of a catalogue model", () => {
   const subject = { model: twoPhaseCommit, module: null };
 
   it("can be changed in a clone", () => {
@@ -168,7 +168,7 @@ describe("the source of a model of the catalogue", () => {
   });
 
   it.each([
-    ["/home/node_modules/strategos", "the catalogue is installed, and not to be changed"],
+    ["/home/node_modules/strategos", "cannot change the catalogue of an installed package"],
     [folder, "models/two-phase-commit.ts: no such file"],
   ])("cannot be changed in %s", (installed, message) => {
     expect(() => sourceOf(subject, installed)).toThrow(UsageError);
@@ -176,7 +176,7 @@ describe("the source of a model of the catalogue", () => {
   });
 });
 
-describe("the position of a pinned figure", () => {
+describe("the source position of a pinned count", () => {
   const pin: ChangedFigure = {
     of: "scenarios",
     name: "a-b",
@@ -230,7 +230,7 @@ describe("the position of a pinned figure", () => {
     "scenarios: { [name]: other }",
     "scenarios: scenariosOf(3)",
     "scenarios",
-  ])("is ambiguous if another object may be meant: %s", (scenarios) => {
+  ])("is ambiguous if another object could hold it: %s", (scenarios) => {
     const published = 'published: { scenarios: { "a-b": { expect: { states: 1_091 } } } }';
     expect(found(model(published))).toBe("1_091");
     expect(found(model(`${scenarios}, ${published}`))).toBeNull();
@@ -242,7 +242,7 @@ describe("the position of a pinned figure", () => {
     expect(found("({ bugs: { late } }); ({ bugs: { late: { length: 5 } } })", bug)).toBeNull();
   });
 
-  it("of a bug is next to the property that it breaks", () => {
+  it("of a bug is its field length", () => {
     const bug: ChangedFigure = { of: "bugs", name: "late", figure: "length", from: 5, to: 6 };
     expect(found('({ bugs: { late: { breaks: "x", in: "y", length: 5 } } })', bug)).toBe("5");
   });
@@ -261,7 +261,7 @@ describe("the position of a pinned figure", () => {
     ["9999", 10_000, "10_000"],
     ["18260", 18_261, "18261"],
     ["999", 1_234_567, "1_234_567"],
-  ])("%s becomes, with the value %i, %s", (old, value, written) => {
+  ])("holding the literal %s gets the value %i formatted as %s", (old, value, written) => {
     expect(writtenAs(old, value)).toBe(written);
   });
 });

@@ -1,4 +1,4 @@
-/** `check --watch`, as a process that is left running while files are saved. */
+/** Tests `check --watch` as a child process that keeps running while files change. */
 import { once } from "node:events";
 import { mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { main, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 const folder = temporaryFolder();
 
-/** Counts up to a limit, which is a module of its own. */
+/** A model that counts up to a limit, which it imports from another module. */
 const model = [
   'import { always, become, int, Schema as S, vocabulary } from "strategos/model";',
   'import { limit } from "./parts/limit.js";',
@@ -34,7 +34,7 @@ class Watch {
   readonly #ended;
 
   constructor(...args: readonly string[]) {
-    // On one way out, so that texts come in their order.
+    // Merge standard error into standard output, to preserve the order of lines.
     const command = ["-c", 'exec "$@" 2>&1', "sh", process.execPath, main, "check", ...args];
     this.#child = start("sh", [...command, "--watch"], { cwd: folder });
     this.#ended = once(this.#child, "close");
@@ -42,9 +42,9 @@ class Watch {
     running.push(this);
   }
 
-  /** What was printed since it was asked last, up to the time when it waits. */
+  /** Waits until the watcher is idle again, and returns its output since the last call. */
   answer(): Promise<string> {
-    return this.until(/^watching .*; Ctrl-C ends\n/m);
+    return this.until(/^watching .*; press Ctrl-C to stop\n/m);
   }
 
   async until(pattern: RegExp): Promise<string> {
@@ -67,12 +67,12 @@ class Watch {
 const running: Watch[] = [];
 afterAll(() => Promise.all(running.map((watch) => watch.end("SIGTERM"))));
 
-/** In one step, as editors do it. */
+/** Saves a file by an atomic rename, as editors do. */
 const save = (name: string, ...lines: readonly string[]): void =>
   renameSync(write(folder, "draft", ...lines), join(folder, name));
 
 describe("check --watch", () => {
-  it("checks again after each save, also after errors, until Ctrl-C", async () => {
+  it("checks again after each save, even after errors, until Ctrl-C", async () => {
     save("counter.ts", ...model);
     const watch = new Watch("counter.ts");
     expect(await watch.answer()).toContain("Cannot find module './parts/limit.js'");
@@ -105,17 +105,20 @@ describe("check --watch", () => {
     expect(await watch.answer()).toMatch(/high\.ts changed:[^]*4,096 states/);
     save("high.ts", "export const limit = 8;");
     await watch.until(/high\.ts changed:[^]*asked/);
-    // In its first moments a check is ended by Ctrl-C without an answer.
+    // A Ctrl-C just after start-up ends the check without a result, with status 130.
     expect([3, 130]).toContain(await watch.end());
   });
 
   it.each([
-    [["--all"], "--watch: name the file of a model, which can be saved"],
-    [["two-phase-commit"], "--watch: name the file of a model, which can be saved"],
+    [["--all"], "--watch needs the path of a model file"],
+    [["two-phase-commit"], "--watch needs the path of a model file"],
     [["nowhere.ts"], "nowhere.ts: no such file"],
-    [["--all", "nowhere.ts", "--update"], "--watch takes no --update: it would hide what changes"],
-    [["nowhere.ts", "--dump", "a"], "--watch writes --dump again and again; give it --force"],
-  ])("is rejected if it is pointless: %j", async (args, message) => {
+    [
+      ["--all", "nowhere.ts", "--update"],
+      "--watch cannot be combined with --update, which would hide changes",
+    ],
+    [["nowhere.ts", "--dump", "a"], "--watch overwrites --dump on every run; add --force"],
+  ])("rejects unsuitable arguments: %j", async (args, message) => {
     const { status, out, err } = await strategosHere(["check", ...args, "--watch"]);
     expect({ status, out, err }).toEqual({ status: 2, out: "", err: `strategos: ${message}\n` });
   });

@@ -1,4 +1,4 @@
-/** Ways on through a model: to a witness, from the end of a trace, beyond a violation, drawn. */
+/** Tests `witness`, and the options `--from`, `--continue` and `--dump` of `check`. */
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -7,7 +7,7 @@ import { counter } from "./counter.ts";
 import { document, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
 
 const folder = temporaryFolder();
-/** Without line breaks, which depend on the length of a path. */
+/** Collapses whitespace, since line wrapping depends on the length of temporary paths. */
 const flat = (text: string): string => text.replace(/\s+/g, " ");
 const blocked = ["two-phase-commit", "--scenario", "coordinator-crashes"];
 
@@ -23,7 +23,7 @@ describe("witness", () => {
     expect(out).toContain("step by step:\n  commits  met from step 13 on\n");
   });
 
-  it("is found in rounds too, with the fewest lies", async () => {
+  it("is also found in a synchronous model, with the fewest lies", async () => {
     const args = ["witness", "oral-messages", "commander-is-a-traitor"];
     const { err } = await strategos(args);
     expect(err).toMatch(/unknown property "commander-is-a-traitor" of oral-messages/);
@@ -31,7 +31,7 @@ describe("witness", () => {
     expect(found).toMatchObject({ status: "met", witness: { lies: 0 } });
   });
 
-  it("exits with 1 if there is none, and with 3 if the search was cut short", async () => {
+  it("exits with 1 if the property is unreachable, and with 3 if a limit stops the search", async () => {
     const args = ["witness", "two-phase-commit", "commits", "--bug", "waits-for-every-vote"];
     expect((await strategos(args)).status).toBe(0);
     const short = await strategos(["witness", "two-phase-commit", "commits", "--max-depth", "5"]);
@@ -43,7 +43,7 @@ describe("witness", () => {
     expect(missed.out).toContain("not met: ends");
   });
 
-  it("is written like a trace, but without a test", async () => {
+  it("writes the same files as a counterexample, except the test", async () => {
     const out = join(folder, "commits");
     const { out: text } = await strategos(["witness", "two-phase-commit", "commits", "--out", out]);
     const names = ["trace.json", "trace.itf.json", "trace.mmd", "trace.shiviz.log", "trace.html"];
@@ -63,7 +63,7 @@ describe("witness", () => {
     expect(page).toMatchObject({ traces: [{ end: "meets commits", isBad: false }] });
   });
 
-  it("exists only for a sometimes", async () => {
+  it("accepts only a sometimes property", async () => {
     const { status, err } = await strategos(["witness", "two-phase-commit", "atomicity"]);
     expect(status).toBe(2);
     expect(err).toBe(
@@ -81,11 +81,11 @@ describe("check --from", () => {
     const steps = JSON.parse(readFileSync(at, "utf8")).witness.steps.length;
     const { status, out: text } = await strategos(["check", "two-phase-commit", "--from", at]);
     expect(status).toBe(0);
-    expect(flat(text)).toContain(`from where ${at} ends`);
+    expect(flat(text)).toContain(`starting from the end of ${at}`);
     expect(steps).toBeGreaterThan(0);
   });
 
-  it("continues a counterexample, which is still one", async () => {
+  it("continues a counterexample, whose property stays violated", async () => {
     const out = join(folder, "blocked");
     await strategos(["check", ...blocked, "--out", out]);
     const from = ["check", "two-phase-commit", "--from", join(out, "trace.json")];
@@ -105,14 +105,14 @@ describe("check --from", () => {
     expect(flat(text)).toContain("it may not be minimal");
   });
 
-  it("takes scenario, bug and parameters from the trace, and its model only", async () => {
+  it("takes scenario, bug and parameters from the trace, and rejects another model", async () => {
     const file = join(folder, "blocked", "trace.json");
     const told = async (...args: readonly string[]) => (await strategos(["check", ...args])).err;
     expect(await told(...blocked, "--from", file)).toBe(
-      "strategos: --from takes no --scenario: the trace says them\n",
+      "strategos: --from cannot be combined with --scenario: the trace sets it\n",
     );
     expect(await told("oral-messages", "--from", file)).toBe(
-      `strategos: ${file}: a trace of two-phase-commit, and not of oral-messages\n`,
+      `strategos: ${file}: a trace of two-phase-commit, not of oral-messages\n`,
     );
     expect(await told("two-phase-commit", "--from", join(folder, "nothing"))).toMatch(
       /nothing: no such file\n$/,
@@ -121,7 +121,7 @@ describe("check --from", () => {
 });
 
 describe("check --continue", () => {
-  it("gives every property its status, even after a violation", async () => {
+  it("reports the status of every property, even after a violation", async () => {
     const stopped = await strategos(["check", ...blocked]);
     const whole = await strategos(["check", ...blocked, "--continue"]);
     expect([stopped.status, whole.status]).toEqual([0, 0]);
@@ -134,7 +134,7 @@ describe("check --continue", () => {
 describe("check --dump", () => {
   const one = ["check", "two-phase-commit", "--param", "participants=1"];
 
-  it("draws every state, and every transition that changes it", async () => {
+  it("draws every state, and every transition that is not a self-loop", async () => {
     const file = join(folder, "space.dot");
     expect((await strategos([...one, "--dump", file])).status).toBe(0);
     const { states, coverage } = (await document(one)) as {
@@ -158,7 +158,7 @@ describe("check --dump", () => {
     expect(title).toBe(String.raw`digraph "a&amp;lt;b & \"c\" &amp;#65; \\N few" {`);
   });
 
-  it("replaces a file only with --force, and accepts only names in .dot", async () => {
+  it("overwrites a file only with --force, and requires the extension .dot", async () => {
     const file = join(folder, "space.dot");
     const before = readFileSync(file, "utf8");
     const { status, err } = await strategos([...one, "--dump", file]);
@@ -179,7 +179,7 @@ describe("check --dump", () => {
     expect(status).toBe(2);
     expect(out).toContain("6,623 states");
     expect(err).toBe(
-      "strategos: --dump: 6,623 states are not drawn; at most 2,000 of a search are\n",
+      "strategos: --dump: 6,623 states cannot be drawn; it needs a search of at most 2,000 states\n",
     );
     expect(existsSync(file)).toBe(false);
   });

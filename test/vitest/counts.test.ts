@@ -10,7 +10,7 @@ describe("counts", () => {
     expect(twoPhaseCommit.scenarios["nobody-crashes"]?.expect).toEqual(expected);
   });
 
-  it("suit inline snapshots, also for a search that ends at maxStates", async () => {
+  it("work in inline snapshots, even for a search that stops at maxStates", async () => {
     const options = { bug: "decides-on-first-vote" };
     expect(await counts(twoPhaseCommit, options)).toMatchInlineSnapshot(`
       {
@@ -22,7 +22,7 @@ describe("counts", () => {
     expect(await counts(twoPhaseCommit, { maxStates: 5 })).toMatchObject({ states: 5 });
   });
 
-  it("are refused if they are not reproducible, or mean something else", async () => {
+  it("throw if they are not reproducible, or no states were searched", async () => {
     await expect(counts(twoPhaseCommit, { signal: AbortSignal.abort() })).rejects.toThrow(
       "two-phase-commit has no counts to compare: interrupt ended the search",
     );

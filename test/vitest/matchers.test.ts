@@ -13,7 +13,7 @@ const broken = {
   rules: { ...rules, coordinator: { ...rules["coordinator"], Begin: () => Object(null).x.y } },
 };
 
-/** What a test prints that fails with this expectation; null, if it passes. */
+/** The failure message of an expectation; null if it passes. */
 const failureOf = async (expectation: Promise<void>): Promise<string | null> => {
   try {
     await expectation;
@@ -27,7 +27,7 @@ const headlineOf = async (expectation: Promise<void>): Promise<string | undefine
   (await failureOf(expectation))?.split("\n")[0];
 
 describe("toHold", () => {
-  it("passes if everything holds within the bounds, and fails then with not", async () => {
+  it("passes if every property holds within the bounds, and then fails when negated", async () => {
     await expect(twoPhaseCommit).toHold();
     await expect(twoPhaseCommit).toHold({ scenario: "messages-repeat" });
     expect(await headlineOf(expect(twoPhaseCommit).not.toHold())).toBe(
@@ -35,7 +35,7 @@ describe("toHold", () => {
     );
   });
 
-  it("fails if a property is violated, and passes then with not", async () => {
+  it("fails if a property is violated, and then passes when negated", async () => {
     await expect(twoPhaseCommit).not.toHold(hasty);
     expect(await headlineOf(expect(twoPhaseCommit).toHold(hasty))).toBe(
       "expected two-phase-commit to hold: it violates atomicity after 5 actions",
@@ -68,7 +68,7 @@ describe("toHold", () => {
   });
 });
 
-/** The command of which these words are the choices, as a trace with or without a path has it. */
+/** The command that a failure should print: `replay` if the trace has a path, otherwise `check`. */
 const again = async (options: { readonly bug: string }, words: string): Promise<string> => {
   const [model = "", ...choices] = words.split(" ");
   const path = (await check(twoPhaseCommit, options)).counterexample?.path ?? null;
@@ -85,7 +85,7 @@ describe("toViolate", () => {
     await expect(twoPhaseCommit).not.toViolate("nobody-blocked", hasty);
   });
 
-  it("measures length in actions, and in rounds in messages read", async () => {
+  it("measures length in actions or, for synchronous models, in messages read", async () => {
     const tooLong = expect(twoPhaseCommit).toViolate("atomicity", { ...hasty, within: 4 });
     expect(await headlineOf(tooLong)).toBe(
       "expected two-phase-commit to violate atomicity within 4 actions: " +
@@ -106,7 +106,7 @@ describe("toViolate", () => {
     );
   });
 
-  it("fails if the property holds, and passes with not only then", async () => {
+  it("fails if the property holds, and passes when negated only in that case", async () => {
     await expect(changRoberts).not.toViolate();
     expect(await headlineOf(expect(twoPhaseCommit).toViolate("atomicity"))).toBe(
       "expected two-phase-commit to violate atomicity: it holds within these bounds",
@@ -129,19 +129,19 @@ describe("toReach", () => {
     const parts = text?.split("\n\n") ?? [];
     expect(parts[0]).toBe(
       "expected two-phase-commit not to reach commits within 13 actions: " +
-        "it reaches it after 13 actions",
+        "it is reached after 13 actions",
     );
     expect(parts[1]).toMatch(/^scenario {2}nobody-crashes\n/);
     expect(parts[2]).toMatch(/^witness: 13 actions\n/);
     expect(text).not.toContain("violate");
   });
 
-  it("fails if the witness is met nowhere", async () => {
+  it("fails if the witness is unreachable", async () => {
     const stuck = { ...twoPhaseCommit.scenarios["nobody-crashes"]!, limits: { Begin: 0 } };
     const idle = { ...twoPhaseCommit, scenarios: { stuck } };
     await expect(idle).not.toReach("commits");
     expect(await headlineOf(expect(idle).toReach("commits"))).toBe(
-      "expected two-phase-commit to reach commits: it is reached in no state within these bounds",
+      "expected two-phase-commit to reach commits: it is unreachable within these bounds",
     );
   });
 
@@ -152,12 +152,12 @@ describe("toReach", () => {
   });
 });
 
-describe("an unknown result fails", () => {
+describe("an inconclusive check fails", () => {
   const limited = { maxStates: 5 };
   const deserted = { parameters: { nodes: 3, traitors: 2 } };
   const cases = [
     {
-      name: "beyond a limit",
+      name: "if a limit stops the search",
       ask: (not: boolean) => {
         const asked = expect(twoPhaseCommit);
         return [
@@ -170,7 +170,7 @@ describe("an unknown result fails", () => {
       says: /: unknown, since maxStates \(5\) ended the search \(\d+ states, \d+ levels\)\n/,
     },
     {
-      name: "where too little happens",
+      name: "if it is vacuous",
       ask: (not: boolean) => {
         const asked = expect(oralMessages);
         return [
@@ -178,10 +178,10 @@ describe("an unknown result fails", () => {
           (not ? asked.not : asked).toViolate("ic1", deserted),
         ];
       },
-      says: /: too little happens for an answer to count: fewer than two nodes are loyal\n/,
+      says: /: the check is vacuous: fewer than two nodes are loyal\n/,
     },
     {
-      name: "of an invalid model",
+      name: "if the model is invalid",
       ask: (not: boolean) => {
         const asked = expect(broken);
         return [
@@ -194,20 +194,20 @@ describe("an unknown result fails", () => {
     },
   ];
 
-  it.each(cases)("$name, with not and without", async ({ ask, says }) => {
+  it.each(cases)("$name, whether negated or not", async ({ ask, says }) => {
     const texts = await Promise.all([...ask(false), ...ask(true)].map(failureOf));
     expect(texts).toEqual(texts.map(() => expect.stringMatching(says)));
   });
 
-  it("names the limit in the command that reproduces it", async () => {
+  it("and names the limit in the command that reproduces it", async () => {
     const text = await failureOf(expect(twoPhaseCommit).toHold(limited));
     expect(text?.split("\n").at(-1)).toBe("  npx strategos check two-phase-commit --max-states 5");
   });
 });
 
-describe("misuse fails, with not and without", () => {
+describe("misuse fails, whether negated or not", () => {
   const asked = expect(twoPhaseCommit);
-  // What the compiler refuses, a JavaScript user may still write.
+  // JavaScript users can write calls that the TypeScript compiler would reject.
   const ofThree = expect(3) as unknown as { readonly toHold: () => Promise<void> };
 
   it.each([
@@ -217,7 +217,7 @@ describe("misuse fails, with not and without", () => {
     ["not.toViolate", () => expect(twoPhaseCommit).not.toViolate("x"), 'unknown property "x"'],
     ["not.toReach", () => expect(twoPhaseCommit).not.toReach("x"), 'unknown property "x"'],
     ["within", () => asked.toViolate({ within: -1 }), "within: expected a whole number of at le"],
-    ["a number", () => ofThree.toHold(), "toHold expects a model: what model({ ... }) gives back"],
+    ["a number", () => ofThree.toHold(), "toHold expects a model, as returned by model({ ... })"],
   ])("%s", async (_, ask, says) => {
     await expect(ask()).rejects.toThrow(says);
   });

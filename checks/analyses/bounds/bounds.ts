@@ -1,4 +1,4 @@
-/** Computes verdicts by number of nodes and of traitors, with one check for each cell. */
+/** `bounds`: checks a model over a grid of parameter values, by default nodes by traitors. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { MAX_SEARCHED } from "../check/plan.ts";
 import { InvalidModel } from "../../base/errors.ts";
@@ -13,27 +13,27 @@ import type {
 import { type Answering, oneByOne, type SuiteCheck } from "../suite/answering.ts";
 import { cellOf, cellQuestionsOf, type CellQuestion, type GridOptions } from "./cells.ts";
 
-/** Options of `bounds`. Limits apply to each cell separately. */
+/** Options of `bounds`. Search limits apply to each grid cell separately. */
 export interface BoundsOptions extends GridOptions, AskedLimits, Pick<CheckOptions, "signal"> {
-  /** Called after the check of each cell, with its full report, counterexample included. */
+  /** Called after each grid cell is checked, with its full report, including any counterexample. */
   readonly onReport?: (report: CheckReport, cell: CellSize) => void;
   readonly onProgress?: (progress: Progress, cell: CellSize) => void;
   readonly onPile?: (pile: Pile, cell: CellSize) => void;
 }
 
-/** Numbers of nodes and of traitors, and those of other axes by name. */
+/** Coordinates of a grid cell: node count, traitor count, and any other numeric axes by name. */
 export type CellSize = Pick<Cell, "nodes" | "traitors"> & Readonly<Record<string, number>>;
 
 /**
- * Checks the first scenario of a model, or that of a bug, for every number of nodes and of traitors
- * in the given ranges, or for all values of other parameters.
- * @throws UsageError for a model without these parameters, and for a range that it does not allow;
- * InvalidModel.
+ * Checks a model's first scenario (or a bug's scenario) for every combination of node and traitor
+ * counts in the given ranges, or of the values of other parameters.
+ * @throws UsageError if the model lacks these parameters or does not allow a range.
+ * @throws InvalidModel if a check finds the model invalid.
  */
 export const bounds = (model: Model, options: BoundsOptions = {}): Promise<BoundsReport> =>
   boundsBy(oneByOne, model, options);
 
-/** Computes the report of `bounds`, with another way to answer the checks of the cells. */
+/** Like `bounds`, but runs the checks with the given runner, such as a process pool. */
 export const boundsBy = async (
   answering: Answering,
   model: Model,
@@ -49,7 +49,7 @@ export const boundsBy = async (
     if (report.verdict === "invalid-model") throw invalidOf(report);
     known.set(question, cellOf(question, report, report.verdict));
   }
-  // After an interrupt, cells are left that nobody has asked.
+  // Grid cells that an interrupt left unchecked are reported as `budget-exceeded`.
   const cells = questions.map((question): Cell => {
     const { blank, isEmpty } = question;
     if (isEmpty) return blank;
@@ -100,13 +100,13 @@ const invalidOf = ({ problem, verdict }: CheckReport): InvalidModel => {
   });
 };
 
-/** Timeout of a cell that may be too large for any search, in seconds. */
+/** Default timeout, in seconds, for a grid cell whose state space may be too large to search. */
 const CELL_TIMEOUT_S = 10;
 
 /**
- * Returns the default timeout of a cell. A bug that replaces only rules leaves no recursion to
- * compose the answer from, so its cells are searched, however large they are. Returns null if a
- * timeout is given, or none is needed.
+ * Returns the default timeout per grid cell; null if the user gave one or none is needed. A bug
+ * that replaces rules but not the model's `recursion` disables compositional checking, so its cells
+ * need a full state search, however large they are.
  */
 export const defaultTimeout = (
   model: Model,

@@ -1,18 +1,18 @@
-/** All that traitors can do in those cells of a grid that hold, if it is little. */
+/** Enumerates the traitors' strategies, case by case, for small grid cells that hold. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { parametersFromJson } from "../../model/parameters.ts";
 import type { BoundsReport } from "../../results/bounds-report.ts";
 import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
 import { scenes } from "../scenes/scenes.ts";
 
-/** Each of these cells is searched once more, which should not be noticed beside the first time. */
+/** Enumerating cases repeats a grid cell's search; this cap keeps the extra time negligible. */
 const MAX_STRATEGIES = 200;
-/** Applies where strategies have no number, since messages are signed. */
+/** Size cap for models with signed messages, where traitor strategies cannot be counted. */
 const MAX_STATES = 1_000;
 
 /**
- * Returns one report of `scenes` for each cell; null for cells without cases.
- * @param options limits apply to each cell by itself.
+ * Returns a `scenes` report for each grid cell, or null where no cases are enumerated.
+ * @param options search limits, applied to each cell separately.
  */
 export const casesInCells = async (
   model: Model,

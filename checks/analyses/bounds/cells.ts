@@ -1,4 +1,4 @@
-/** The cells of a grid: the question that each asks, and its answer, compared with the theory. */
+/** Plans the cells of a `bounds` grid (parameters, predicted verdict) and fills in results. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { leavesTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
@@ -20,41 +20,39 @@ type CellSize = Pick<Cell, "nodes" | "traitors">;
 export interface CellQuestion {
   /** Parameters that override those of the scenario. */
   readonly replaced: Readonly<Record<string, unknown>>;
-  /** The cell as far as it is known before the search. */
+  /** The grid cell's fields that are known before the search. */
   readonly blank: Cell;
   /**
-   * Whether fewer than two loyal nodes remain, or the model does not allow these parameters
-   * together; such a cell is not checked.
+   * Whether the grid cell is skipped: fewer than two nodes are loyal, or the model rejects this
+   * combination of parameters.
    */
   readonly isEmpty: boolean;
 }
 
 export interface GridOptions extends Pick<CheckOptions, "bug"> {
-  /**
-   * A range such as `"3..7"`, or one number. By default, the five smallest that the model allows.
-   */
+  /** Node counts: a range such as `"3..7"`, or one number. Default: the five smallest allowed. */
   readonly nodes?: string | number;
   /**
-   * A range such as `"0..2"`, or one number. By default, the three smallest that the model allows.
+   * Traitor counts: a range such as `"0..2"`, or one number. Default: the three smallest allowed.
    */
   readonly traitors?: string | number;
-  /** Ranges of other parameters, such as `{ prepare: "1..3" }`, in place of traitors. */
+  /** Other parameters to vary instead of traitors, such as `{ prepare: "1..3" }`. */
   readonly axes?: Readonly<Record<string, string | number>>;
-  /** Parameters that override those of the scenario in all cells. */
+  /** Parameters that override the scenario's in every grid cell. */
   readonly parameters?: Readonly<Record<string, unknown>>;
 }
 
-/** The questions of all cells, row by row, and the parameters that they vary. */
+/** The cells of a grid in row-major order, and the names of the parameters that vary. */
 export interface GridQuestions {
   readonly axes: readonly string[];
-  /** Whether the axes are nodes and traitors, by default or as typed. */
+  /** Whether the two axes are nodes and traitors, either by default or as given. */
   readonly isUsual: boolean;
   readonly cells: readonly CellQuestion[];
 }
 
 /**
- * Returns all cells of a grid. Call it before the first check, so that misuse is reported at once
- * and not after an hour.
+ * Plans every cell of a grid. Call it before the first check, so that usage errors surface
+ * immediately rather than an hour into the run.
  * @throws UsageError
  */
 export const cellQuestionsOf = (model: Model, options: GridOptions): GridQuestions => {
@@ -71,15 +69,15 @@ export const cellQuestionsOf = (model: Model, options: GridOptions): GridQuestio
     const replaced = { ...others, ...place };
     return questionOf(model, { given, withBug, replaced }, isUsual);
   });
-  // Where no values go together, the refusal of the first ones tells why.
+  // If the model rejects every combination, throw the validation error of the first one.
   if (!isUsual && cells.every(({ isEmpty }) => isEmpty))
     parametersOf(model, withBug, cells[0]!.replaced);
   return { axes: [...axes.keys()], isUsual, cells };
 };
 
 /**
- * Adds the axes that the model takes by default. One that is typed comes after the first of them;
- * with two or more, none is added.
+ * Adds the default axes from the model's `grid`. If the user gave one axis, only the first default
+ * axis is added, before it; if the user gave two or more, none is added.
  */
 const withOwnGrid = ({ grid = {} }: Model, options: GridOptions): GridOptions => {
   const { axes: typed = {}, parameters = {} } = options;
@@ -97,7 +95,7 @@ const withOwnGrid = ({ grid = {} }: Model, options: GridOptions): GridOptions =>
   };
 };
 
-/** Makes a typed range of nodes or of traitors the only axis, for a model that lacks the other. */
+/** For a model that has only one of `nodes` and `traitors`, makes the given range the only axis. */
 const withSingleAxis = (model: Model, options: GridOptions): GridOptions => {
   const { nodes, traitors, ...others } = options;
   const [only, ...more] = rangesOf(model).filter(({ name }) => /^(nodes|traitors)$/.test(name));
@@ -107,7 +105,7 @@ const withSingleAxis = (model: Model, options: GridOptions): GridOptions => {
   return { ...others, axes: { [only.name]: range } };
 };
 
-/** All values of the axes together, in the order of the rows. */
+/** The Cartesian product of the axes, in row-major order. */
 const combinationsOf = ([first, ...others]: readonly (readonly [
   string,
   Axis,
@@ -120,7 +118,7 @@ const combinationsOf = ([first, ...others]: readonly (readonly [
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** Parameters of the scenario, without and with those of a bug, and the cell's own. */
+/** Sources of a grid cell's parameters: the scenario, the scenario plus bug, and overrides. */
 interface Sources {
   readonly given: object;
   readonly withBug: object;
@@ -128,9 +126,9 @@ interface Sources {
 }
 
 /**
- * The question of one cell. In a grid of nodes and traitors it is empty if too few nodes are loyal,
- * in any other if the model does not allow its values together.
- * @throws UsageError for nodes and traitors that the model refuses, although enough are loyal.
+ * Plans one grid cell. In a nodes-by-traitors grid it is empty if too few nodes are loyal; in other
+ * grids, if the model rejects its combination of values.
+ * @throws UsageError if the model rejects node and traitor counts that leave enough loyal nodes.
  */
 const questionOf = (model: Model, sources: Sources, isUsual: boolean): CellQuestion => {
   const { given, withBug, replaced } = sources;
@@ -144,24 +142,24 @@ const questionOf = (model: Model, sources: Sources, isUsual: boolean): CellQuest
     return { replaced, blank, isEmpty: true };
   }
   const size = sizeOf(parameters, () => populationOf(model, parameters));
-  // The parameter `nodes` may count only one role, so the population has the last word.
+  // The parameter `nodes` may count only one role, so also check the total number of nodes.
   const isEmpty =
     isUsual &&
     leavesTooFewLoyal(size.nodes, size.traitors) &&
     leavesTooFewLoyal(populationOf(model, parameters), size.traitors);
-  // The theory is about the model without the bug.
+  // Theory predicts verdicts for the model without the bug, so ignore the bug's parameters.
   const sound = allowedOf(model, given, replaced);
   const blank = blankOf(size, parameters, sound && predictedOf(model, sound));
   return { replaced, blank: { ...blank, ...(!isEmpty && figuresOf(model, parameters)) }, isEmpty };
 };
 
-/** @param everyone counts the nodes, for a model without a parameter of that name. */
+/** @param countNodes supplies the node count if the model has no parameter `nodes`. */
 const sizeOf = (parameters: Values, everyone: () => number): CellSize => ({
   nodes: Number(parameters["nodes"] ?? everyone()),
   traitors: Number(parameters["traitors"] ?? 0),
 });
 
-/** @throws UsageError unless the model has the axes as parameters, and traitors by default. */
+/** @throws UsageError unless each axis (by default nodes and traitors) is a model parameter. */
 const assertAxes = (model: Model, options: GridOptions): void => {
   const { bug, axes = {}, parameters = {}, nodes, traitors } = options;
   validateParts(model);
@@ -178,7 +176,7 @@ const assertAxes = (model: Model, options: GridOptions): void => {
     if (!known.includes(name)) throw unknownPart("parameter", name, known, model);
   for (const name of Object.keys(parameters))
     if (name === "nodes" || name === "traitors")
-      throw new UsageError(`--param ${name}: here it is a range, such as --${name} 3..4`);
+      throw new UsageError(`--param ${name}: bounds takes a range instead, such as --${name} 3..4`);
 };
 
 const assertTraitors = (model: Model, known: readonly string[], options: GridOptions): void => {
@@ -191,7 +189,7 @@ const assertTraitors = (model: Model, known: readonly string[], options: GridOpt
     );
   if (model.traitors !== "traitors")
     throw new UsageError(
-      `${model.name} has no traitors: it does not say which parameter counts them ` +
+      `${model.name} has no traitors: it does not declare which parameter counts them ` +
         '(traitors: "traitors")',
     );
 };
@@ -212,7 +210,7 @@ const blankOf = (size: CellSize, parameters: object, expected: Cell["expected"])
   };
 };
 
-/** Returns the fields of a cell that its check determines, except for the verdict. */
+/** Extracts a grid cell's fields, except the verdict, from its check report. */
 export const answerOf = ({
   method,
   states,
@@ -230,7 +228,7 @@ export const answerOf = ({
   method,
   states,
   seconds,
-  // Without traitors nobody can lie.
+  // A lie count is meaningful only for models with traitors.
   lies: parameters["traitors"] === undefined ? null : (counterexample?.lies ?? null),
   length: counterexample?.length ?? null,
   property,

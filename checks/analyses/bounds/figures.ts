@@ -1,4 +1,4 @@
-/** The figures of a model: numbers that follow from its parameters, without any search. */
+/** Evaluates a model's `figures`: metrics computed from its parameters alone, with no search. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { callModel } from "../../model/apply.ts";
@@ -7,8 +7,8 @@ import type { Cell } from "../../results/bounds-report.ts";
 import { described, print, quote } from "../../model/schema/print.ts";
 
 /**
- * Returns the figures of a model for these parameters, as a part of a cell.
- * @throws InvalidModel for a figure that throws, or is no finite number.
+ * Evaluates a model's metrics for the parameters of one grid cell.
+ * @throws InvalidModel if a metric throws or does not return a finite number.
  */
 export const figuresOf = (
   { figures }: Pick<Model, "figures">,

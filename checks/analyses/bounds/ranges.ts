@@ -1,4 +1,4 @@
-/** Parses ranges of whole numbers: `3..7`, `4` alone, or a list of them. */
+/** Builds the axes of a `bounds` grid from integer ranges: `3..7`, `4`, or lists of these. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { WrongParameter } from "../../base/errors.ts";
 import { quote } from "../../model/schema/print.ts";
@@ -11,30 +11,29 @@ export interface Range {
   readonly most: number;
 }
 
-/** The values of a parameter in a grid: a range of numbers, or all of its literals. */
+/** The values that a parameter takes in a grid: an integer range, or a list of literals. */
 export type Axis = Range | readonly Literal[];
 
-/** The parameters that a grid varies, with their values. The last one has the columns. */
+/** The parameters that a grid varies, with their values. The last axis forms the columns. */
 export type Axes = ReadonlyMap<string, Axis>;
 
-/** Axes as a user gives them: as ranges in text, or one number. */
+/** Grid axes as the user specifies them: each a range string or a single number. */
 export interface Typed {
   readonly nodes?: string | number;
   readonly traitors?: string | number;
   readonly axes?: Readonly<Record<string, string | number>>;
 }
 
-/** Usual lengths of axes: the largest value minus the smallest. */
+/** Default spans (maximum minus minimum) of the node axis and of other axes. */
 const NODES = 4;
 export const OTHERS = 2;
-/** The usual length of an axis that the model has chosen. */
+/** Default span of an axis that is derived from the model's parameters, not given by the user. */
 const CHOSEN = 5;
 
 /**
- * Returns the ranges that were typed. Without `axes` these are nodes and traitors, by default a few
- * of the smallest values that the model allows; or the parameters of a model that has a usual
- * number of nodes. Where the limit of a parameter is another one, the largest value of that applies
- * to the whole axis.
+ * Resolves the axes of a grid. Without `axes`, these are nodes and traitors (by default their
+ * smallest allowed values) or, if the model has a default node count, its other parameters. If one
+ * parameter bounds another, its largest value is the bound for the whole axis.
  * @throws UsageError
  */
 export const axesOf = (
@@ -61,8 +60,8 @@ interface Sizes {
 type Values = Readonly<Record<string, unknown>>;
 
 /**
- * Returns the axes of a model whose number of nodes has a default: all parameters without one. Null
- * if a number of nodes is typed, or fewer than two such parameters are open.
+ * For a model with a default node count, uses every parameter that has no default as an axis.
+ * Returns null if the user gave a node count, or fewer than two such parameters are unset.
  */
 const ownAxes = (model: Model, { nodes, traitors }: Sizes, others: Values): Axes | null => {
   if (model.defaults?.["nodes"] === undefined || nodes !== undefined) return null;
@@ -82,7 +81,7 @@ const usualAxes = (model: Model, typed: Sizes, others: Values): Axes => {
   const declared = allowedRange(model, "nodes", others);
   const nodes = rangeOf("nodes", typed.nodes, declared, NODES);
   const liars = allowedRange(model, "traitors", { ...others, nodes: nodes.most });
-  // More traitors than `nodes` may be typed, since that parameter may count only one role.
+  // Traitors may exceed the parameter `nodes`, which may count only one role.
   const everyone = liars.most > nodes.most ? everyoneAt(model, nodes.most, others) : 0;
   const most = Math.min(liars.most, Math.max(nodes.most, everyone));
   const traitors = rangeOf("traitors", typed.traitors, { least: liars.least, most }, OTHERS);
@@ -92,7 +91,9 @@ const usualAxes = (model: Model, typed: Sizes, others: Values): Axes => {
   ]);
 };
 
-/** The number of all nodes for a value of the parameter `nodes`; 0 if that is not allowed. */
+/**
+ * The total node count over all roles for a value of `nodes`; 0 if the model rejects that value.
+ */
 const everyoneAt = (model: Model, nodes: number, others: Values): number => {
   const [scenario] = Object.values(model.scenarios);
   const parameters = allowedOf(model, scenario?.parameters ?? {}, { ...others, nodes });
@@ -124,7 +125,7 @@ export const valuesOf = (axis: Axis): readonly Literal[] =>
 const valuesBetween = ({ least, most }: Range): readonly number[] =>
   Array.from({ length: most - least + 1 }, (_, index) => least + index);
 
-/** Parses ranges and single numbers with commas between them: `10,25,40`. @throws UsageError */
+/** Parses a comma-separated list of ranges and numbers, such as `10,25,40`. @throws UsageError */
 export const rangesOfList = (
   name: string,
   typed: string | number,
@@ -146,7 +147,7 @@ const rangeOf = (
   const [, first, last = first] = /^(\d{1,9})(?:\.\.(\d{1,9}))?$/.exec(text) ?? [];
   const range = { least: Number(first), most: Number(last) };
   if (range.least >= least && range.least <= range.most && range.most <= most) return range;
-  const within = most === Infinity ? `from ${least} on` : `within ${least}..${most}`;
+  const within = most === Infinity ? `from ${least} upwards` : `within ${least}..${most}`;
   throw new WrongParameter(
     name,
     `: expected a range ${within} such as ${least}..${usual.most}, actual ${quote(text)}`,
@@ -154,8 +155,8 @@ const rangeOf = (
 };
 
 /**
- * Returns the range that the model allows for a parameter. A bound may be the name of another
- * parameter; if that is not in `known`, there is no bound.
+ * Returns the range that the model allows for a parameter. A bound that names another parameter is
+ * looked up in `known`, and ignored if missing there.
  */
 export const allowedRange = (
   model: Model,

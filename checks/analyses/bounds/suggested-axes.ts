@@ -1,4 +1,4 @@
-/** Suggests ranges for `bounds`, where it was asked for a grid that the model does not have. */
+/** Suggests a working `bounds` command when the model lacks the requested grid axes. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { rangesOf } from "../../model/parameters.ts";
@@ -12,17 +12,17 @@ interface Asked extends Typed {
   readonly parameters?: Values;
 }
 
-/** The number of parameters that a suggestion varies at most, since cells multiply. */
+/** The maximum number of axes to suggest, since each one multiplies the number of grid cells. */
 const MOST_AXES = 3;
 
 /**
- * Returns the options of `bounds` for a grid that says something about the model: over the
- * parameters that its prediction reads, near the sizes of its first scenario. Ranges that are
- * already asked for stay. Null if the model has no parameter that is a number.
+ * Suggests `bounds` options for an informative grid: it varies the parameters that the model's
+ * `predicts` reads, near their values in the first scenario, and keeps ranges the user gave.
+ * Returns null if the model has no numeric parameter.
  */
 export const suggestedAxes = (model: Model, asked: Asked = {}): readonly string[] | null => {
   const { bug, axes = {}, parameters = {}, traitors } = asked;
-  // The number of nodes is always an axis of `bounds`, perhaps with one value.
+  // `bounds` always treats the node count as an axis, even if it has a single value.
   const { nodes = asked.nodes, ...others } = parameters;
   const typed: Values = {
     ...(nodes !== undefined && { nodes }),
@@ -51,11 +51,11 @@ export const suggestedAxes = (model: Model, asked: Asked = {}): readonly string[
   return [...words, ...fixed, ...(bug === undefined ? [] : ["--bug", bug])];
 };
 
-/** Names a command that answers, after one that asked for a grid which the model does not have. */
+/** The hint for an error about missing grid axes: a `bounds` command that works for the model. */
 export const insteadOf = (model: Model, asked: Asked): string => {
   const file = fileOf(model) ?? "MODEL";
   const words = suggestedAxes(model, asked);
-  if (words === null) return `${model.name} has no numbers to vary`;
+  if (words === null) return `${model.name} has no numeric parameters to vary`;
   return `try ${commandLine("bounds", file, ...words)}`;
 };
 
@@ -71,11 +71,11 @@ const namesToVary = (model: Model, typed: Values, others: Values): readonly stri
   const first = (best ?? numbers).filter((name) => isRelated(model, name));
   const all = new Set([...asked, ...first, ...(best ?? numbers)]);
   const wanted = new Set([...all].slice(0, MOST_AXES));
-  // In declared order, since a limit may be the name of a parameter before.
+  // Keep declaration order: a parameter's bound may refer to an earlier parameter.
   return numbers.filter((name) => wanted.has(name));
 };
 
-/** Whether the limit of a parameter is another one, or the other way round, as with quorums. */
+/** Whether a parameter bounds or is bounded by another, as quorum size is by node count. */
 const isRelated = (model: Model, name: string): boolean =>
   rangesOf(model).some((one) => {
     const limits = one.range.split("..");
@@ -83,13 +83,14 @@ const isRelated = (model: Model, name: string): boolean =>
   });
 
 /**
- * A few values near the usual one: larger ones for a prediction, to see how it goes on, and smaller
- * ones otherwise, so that no cell takes longer than the scenario.
+ * A short range near the parameter's value in the first scenario. It extends upwards if the model
+ * predicts verdicts, to show the trend; otherwise downwards, so that no grid cell takes longer than
+ * the scenario.
  */
 const rangeNear = (model: Model, name: string, known: Values): Range => {
   const { least, most } = allowedRange(model, name, known);
   const declared = rangesOf(model).find((one) => one.name === name)?.range ?? "";
-  // Where another parameter is the limit, all values up to it belong together.
+  // A parameter bounded by another, such as a quorum size, is varied from its minimum.
   if (!/\.\.\d*$/.test(declared)) return { least, most: Math.min(most, least + OTHERS) };
   const usual = Number(known[name] ?? least);
   const first = model.predicts === undefined ? usual - 1 : usual;

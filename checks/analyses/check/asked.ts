@@ -1,4 +1,4 @@
-/** The question of a check, as options and as report fields: model, scenario, bug, parameters. */
+/** Identifies the subject of a check (model, scenario, bug, parameters) in options and reports. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { digestOf } from "../../base/host/host.ts";
 import { validateParts } from "../../model/parts.ts";
@@ -6,7 +6,7 @@ import type { CheckOptions } from "../../results/report.ts";
 
 type Asked = Pick<CheckOptions, "scenario" | "bug" | "parameters">;
 
-/** Only the options that were set. */
+/** Picks `scenario`, `bug` and `parameters` from the options, omitting undefined ones. */
 export const choiceOf = ({ scenario, bug, parameters }: Asked) => ({
   ...(scenario !== undefined && { scenario }),
   ...(bug !== undefined && { bug }),
@@ -14,8 +14,8 @@ export const choiceOf = ({ scenario, bug, parameters }: Asked) => ({
 });
 
 /**
- * Report fields that name the question. The default scenario is the bug's, or the model's first.
- * @throws UsageError for a model with a part of the wrong type.
+ * Report fields that identify the check. The scenario defaults to the bug's, or the model's first.
+ * @throws UsageError if a part of the model has the wrong type.
  */
 export const namesOf = (model: Model, { scenario, bug }: Asked) => {
   validateParts(model);
@@ -29,8 +29,8 @@ export const namesOf = (model: Model, { scenario, bug }: Asked) => {
 };
 
 /**
- * A digest of the schemas, data and compiled functions of a model, which tells versions of its text
- * apart. Helpers that its functions call are not included.
+ * Hashes a model's schemas, data and function sources, to detect that the model has changed.
+ * Helpers that those functions call are not covered.
  */
 export const modelDigest = (model: Model): string => digestOf(textOf(model));
 
@@ -42,7 +42,7 @@ const textOf = (model: Model): string => {
       return "ast" in value ? value.ast : String(value);
     });
   } catch {
-    // Schemas of some other libraries cannot be serialised. Such models are refused later.
+    // Schemas from some other libraries cannot be serialised; validation rejects such models later.
     return "";
   }
 };

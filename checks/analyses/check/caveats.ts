@@ -1,4 +1,4 @@
-/** The parts of a report that qualify its verdict. */
+/** The caveats on a verdict: assumptions, abandoned reductions, and sampled checks. */
 import type { Claim } from "../../model/properties/claims.ts";
 import {
   assumptionsOfHolding,
@@ -11,11 +11,11 @@ import type { Promised } from "./liveness.ts";
 
 interface Findings {
   readonly promised: readonly Promised[];
-  /** Assumptions that the verification of reductions had to make. */
+  /** Assumptions about state-space reductions that could not be verified. */
   readonly unverified: readonly string[];
-  /** Whether the report says of any property that it holds. */
+  /** Whether at least one property is reported to hold. */
   readonly holdsAny: boolean;
-  /** The claim that decides the verdict, if one is violated. */
+  /** The violated property that determines the verdict, if any. */
   readonly violated: Claim | undefined;
 }
 
@@ -42,7 +42,7 @@ export const caveatsOf = (
   ];
   const fallbacks = promised.flatMap((one) => one.fallbacks);
   const { runs, repeated } = tables.steps.repeats;
-  const purity = `purity: ${grouped(repeated)} of ${grouped(runs)} calls of rules were repeated`;
+  const purity = `purity: ${grouped(repeated)} of ${grouped(runs)} rule calls were repeated`;
   return {
     ...(assumptions.length > 0 && { assumptions }),
     ...(fallbacks.length > 0 && { fallbacks }),

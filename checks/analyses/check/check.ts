@@ -1,4 +1,4 @@
-/** `check`: from a model and options to a report with a verdict. */
+/** `check`: model-checks one scenario and builds the report with its verdict. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
 import { hasTooFewLoyal, TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
@@ -32,8 +32,8 @@ import { emptyPromises } from "./statuses.ts";
 import { RelayedVote } from "../../semantics/network/votes.ts";
 
 /**
- * Explores every behaviour of a model within the bounds of a scenario, and judges its properties.
- * @throws UsageError for a name or a value that the model does not have.
+ * Explores every behaviour of a model within the bounds of a scenario, and checks its properties.
+ * @throws UsageError for an unknown scenario, bug or property, or an invalid parameter.
  */
 export const check = async (model: Model, options: CheckOptions = {}): Promise<CheckReport> => {
   const since = host.now();
@@ -46,8 +46,9 @@ export const check = async (model: Model, options: CheckOptions = {}): Promise<C
     chosen = { parameters: toJsonRecord(instance.parameters) };
     const answer = await exploredSoundly(instance, claims, options);
     const asked = options.seek === undefined ? options.properties : [options.seek];
-    const properties = withUnjudged(model, asked, answer.properties ?? []);
-    return { ...named, ...blank, ...chosen, ...answer, properties, ...warningsOf(instance) };
+    const reports = withUnjudged(model, asked, answer.properties ?? []);
+    const report = { ...named, ...blank, ...chosen, ...answer, properties: reports };
+    return { ...report, ...warningsOf(instance) };
   } catch (error) {
     if (!(error instanceof InvalidModel)) throw error;
     const seconds = host.now() - since;
@@ -62,7 +63,7 @@ const claimsFor = (instance: Instance, options: CheckOptions): readonly Claim[] 
   return claimsOf(instance, [seek], true).map((claim) => ({ ...claim, outOfReach: true }));
 };
 
-/** Starts again without each reduction that turns out to be unsound for the model. */
+/** Runs the check, and restarts it without any reduction that proves unsound for the model. */
 const exploredSoundly = async (
   instance: Instance,
   claims: readonly Claim[],
@@ -113,17 +114,17 @@ const explored = async (
     return { ...plan, ...unexplored(instance, claims), stopped: "strategies" };
   const searchWithout = searches(instance, claims, limits, options);
   const search = await searchWithout([]);
-  // Coverage is read first: the steps below use the same tables, which would count as covered.
+  // Read coverage first: later phases reuse the memo tables and would inflate their counters.
   const covered = coveredBy(instance, claims, search);
   const promised = await judgePromises(claims, search, searchWithout, options);
   const unverified = await verifyReductions(search, claims, promised, options);
   warnOfTrivialGoals(promised);
   if (search.found.size <= MAX_DRAWN) options.onGraph?.(graphOf(search));
-  // The report is built before `findCounterexamples` continues the search for more counterexamples.
+  // Build the report first: `findCounterexamples` may deepen the search and change its counts.
   const answer = reportOf(claims, search, covered, promised);
   const count = options.counterexamples ?? 1;
   const plain = hasComparablePaths(search, options) ? search : await searchWithout(["symmetric"]);
-  // Without symmetry, a budget may run out before the violation is reached.
+  // The search without symmetry reduction may exhaust its budget before it finds the violation.
   const toTell = plain.judge.hasSeenEnough ? plain : search;
   const violation =
     (await findCounterexamples(instance, claims, toTell, { count, watching: options })) ??
@@ -151,9 +152,9 @@ const explored = async (
 };
 
 /**
- * Whether counterexamples can be sought in a search itself. One that counts symmetric states as one
- * knows the least, but neither others, nor lies, nor where else a trace that goes on could begin.
- * Where these are asked for, a small one is repeated without symmetry.
+ * Whether counterexamples should be extracted from this search. A symmetry-reduced search yields
+ * the minimal counterexample, but cannot list others, count lies, or continue a trace (`from`). If
+ * one of these is needed and the search is small, it is repeated without symmetry.
  */
 const hasComparablePaths = (
   { judge, generated, tables: { instance, symmetry } }: JudgedSearch,
@@ -164,11 +165,14 @@ const hasComparablePaths = (
   (counterexamples === 1 && from === undefined && !hasCountedLies(instance)) ||
   generated * symmetry.permutations.length > MAX_COMPARED;
 
-/** Whether the question concerns only a part of the scenario's behaviour. */
+/** Whether the check covers only part of the scenario: it seeks a witness or continues a trace. */
 const isPartial = ({ seek, from }: CheckOptions): boolean =>
   seek !== undefined || from !== undefined;
 
-/** In a part, unmet witnesses and unused rules are expected; an undecided property is no pass. */
+/**
+ * Suppresses vacuity for a partial check, where unmet witnesses and unfired rules are expected. An
+ * undecided liveness property still makes the verdict vacuous.
+ */
 const withoutVacuity = (report: ReturnType<typeof reportOf>, promised: readonly Promised[]) => {
   const vacuity = emptyPromises(promised.filter(({ answer }) => answer?.status === "undecided"));
   const isExcused = report.verdict === "vacuous" && vacuity.length === 0;
@@ -179,7 +183,7 @@ const withoutVacuity = (report: ReturnType<typeof reportOf>, promised: readonly 
   };
 };
 
-/** Report fields of a check that stops before its search. */
+/** Report fields for a check that stops before the search starts. */
 const unexplored = (instance: Instance, claims: readonly Claim[]): Partial<CheckReport> => ({
   verdict: "budget-exceeded",
   properties: claims.map(({ name, property }) => ({
@@ -191,7 +195,7 @@ const unexplored = (instance: Instance, claims: readonly Claim[]): Partial<Check
   rules: unfiredRules(instance),
 });
 
-/** Default report fields, as they are for an invalid model. */
+/** Default report fields, which are also those reported for an invalid model. */
 const blank = {
   parameters: {},
   method: "search",

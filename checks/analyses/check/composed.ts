@@ -1,4 +1,4 @@
-/** Builds the report of a finished composition. */
+/** Builds the report of a compositional check, which combines the outcomes of sub-instances. */
 import type { Composition } from "../../engine/composition/compose.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { strategyReplayer, turnsUntil } from "../../semantics/traces/round-counterexample.ts";
@@ -9,7 +9,7 @@ import { unfiredRules } from "./coverage.ts";
 import { missedWitnesses, propertyReport, unviolatedVerdict } from "./statuses.ts";
 import { RECURSION } from "../../engine/reductions/assumptions.ts";
 
-/** @throws Error if the rules contradict the result: then the declared recursion is not theirs. */
+/** @throws Error if the counterexample does not replay: the model's `recursion` is then wrong. */
 export const composedReportOf = (instance: Instance, composition: Composition) => {
   const { statuses, states, initial, depth, seconds, stopped, worst } = composition;
   const isSettled = (claim: Claim): boolean =>
@@ -36,7 +36,10 @@ export const composedReportOf = (instance: Instance, composition: Composition) =
   };
 };
 
-/** Runs the worst strategy through the rules. Violation, lies and length have to be the same. */
+/**
+ * Validates a compositional result by replaying the traitors' worst strategy through the rules,
+ * which must give the same violation, lie count and length.
+ */
 const verifiedCounterexample = (
   instance: Instance,
   { statuses }: Composition,
@@ -48,7 +51,7 @@ const verifiedCounterexample = (
   const found = counterexampleOf(strategyReplayer(instance), { strategy, turns }, shown);
   if (found.lies === lies && found.length === length) return found;
   throw new Error(
-    `the recursion of ${instance.model.name} is not that of its rules: by composition ` +
-      `${lies} lies and ${length} messages, by the rules ${found.lies} and ${found.length}`,
+    `the recursion of ${instance.model.name} does not match its rules: composition gives ` +
+      `${lies} lies and ${length} messages, the rules give ${found.lies} and ${found.length}`,
   );
 };

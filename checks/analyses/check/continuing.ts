@@ -12,8 +12,8 @@ import { UnreducedRun } from "../../semantics/traces/unreduced.ts";
 import { instanceWithout } from "../../model/instance.ts";
 
 /**
- * The last state of a trace as an initial state, with the path to it.
- * @throws UsageError that names the step which cannot happen.
+ * Turns the last state of a trace into an initial state, and keeps the path that leads to it.
+ * @throws UsageError naming the first step that is not enabled.
  */
 export const startAtEndOf = (
   tables: Tables,
@@ -21,7 +21,8 @@ export const startAtEndOf = (
   keepsHistory: boolean,
 ): Start => {
   const { instance, envelopes } = tables;
-  if (instance.inRounds) throw new UsageError("--from: a trace in rounds cannot be gone on from");
+  if (instance.inRounds)
+    throw new UsageError("--from: cannot continue a trace of a synchronous model");
   const interpreter = new Interpreter(instance, keepsHistory, envelopes);
   const { world, outcomes, traitors, actions } = followed(
     interpreter,
@@ -31,7 +32,7 @@ export const startAtEndOf = (
   return { columns: columnsOf(tables, world), outcomes, traitors, past: actions, key: [] };
 };
 
-/** The trace may have reductions that the search has not. */
+/** Replays a recorded trace, translating it if it used reductions that this search does not. */
 const followed = (
   interpreter: Interpreter,
   recorded: NonNullable<CheckOptions["from"]>["counterexample"],
@@ -48,7 +49,7 @@ const followed = (
   } catch (error) {
     if (!(error instanceof Impossible)) throw error;
     throw new UsageError(
-      `--from: the trace cannot happen without the scenario's reductions: ${error.message}`,
+      `--from: the trace is impossible without the scenario's reductions: ${error.message}`,
     );
   }
   return { ...path, actions: run.actions, world: run.world };

@@ -13,10 +13,10 @@ import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
 import { findFewestLies } from "./fewest-lies.ts";
 import type { FoundViolation, CounterexampleRequest } from "./found-violation.ts";
 
-/** The most paths that are compared to find several of different shape. */
+/** The maximum number of paths compared when looking for causally distinct counterexamples. */
 const MAX_CANDIDATES = 2_000;
 
-/** The violated claim with the least depth; of several, the one declared first. */
+/** The property violated at the smallest BFS depth; ties go to the one declared first. */
 const firstViolated = (claims: readonly Claim[], search: JudgedSearch): Claim | undefined => {
   const { settled } = search.judge;
   const depth = (claim: Claim): number => search.found.depthOf(settled.get(claim)!);
@@ -25,13 +25,13 @@ const firstViolated = (claims: readonly Claim[], search: JudgedSearch): Claim | 
     .toSorted((a, b) => depth(a) - depth(b))[0];
 };
 
-/** Whether counterexamples are compared by their lies. Of counted votes, none is a lie. */
+/** Whether counterexamples are ranked by lie count. With `countsVotes`, no vote counts as a lie. */
 export const hasCountedLies = ({ inRounds, traitors, scenario }: Instance): boolean =>
   inRounds || (traitors > 0 && scenario.countsVotes !== true);
 
 /**
- * Finds the least counterexample of the first violated claim; on request also others of different
- * shape, which may take further levels of the search. Returns null if nothing is violated.
+ * Finds the minimal counterexample of the first violated property and, on request, causally
+ * distinct alternatives, which may require deepening the BFS. Returns null if nothing is violated.
  */
 export const findCounterexamples = async (
   instance: Instance,
@@ -45,7 +45,7 @@ export const findCounterexamples = async (
   const { count, watching } = request;
   const settled = search.judge.settled.get(claim)!;
   const replayer = replayerOf(search.tables, claims);
-  // Of counted votes, nobody has asked how many a traitor has to cast.
+  // With `countsVotes`, the number of votes that traitors cast is not minimised.
   const minimal = !search.goesOn && instance.traitors === 0;
   const shown = { claim, claims, minimal };
   const shape = (path: Path): string => traceShape(instance, replayer.traceOf(path));
@@ -56,7 +56,7 @@ export const findCounterexamples = async (
   if (found.paths.length < count && !found.isCut && (await deepened(search, watching)))
     found = await ofDifferentShape(pathsTo(search.found.levels.length), shape, count);
   const isKnown = found.paths.length > 0;
-  // A search that is too large to find the least: the path on which the violation was found.
+  // If the search is too large to minimise, fall back to the BFS path to the violation.
   const paths = isKnown ? found.paths : [search.found.pathTo(settled.row, settled.after)];
   const [counterexample, ...others] = paths.map((path) => counterexampleOf(replayer, path, shown));
   const notLeast = found.isCut ? "limit" : isKnown ? null : "size";
@@ -65,7 +65,7 @@ export const findCounterexamples = async (
 
 interface Found {
   readonly paths: readonly Path[];
-  /** Whether a limit ended the search for paths. */
+  /** Whether a limit interrupted the enumeration of paths. */
   readonly isCut: boolean;
 }
 
@@ -90,7 +90,7 @@ const ofDifferentShape = async (
   return { paths: [...found.values()], isCut };
 };
 
-/** Expands further levels, while the search stays small enough for `leastPaths`. */
+/** Expands further BFS levels while the search stays small enough to enumerate shortest paths. */
 const deepened = async (search: JudgedSearch, watching: Watching): Promise<boolean> => {
   if (search.tables.symmetry !== null) return false;
   const before = search.found.levels.length;

@@ -11,9 +11,9 @@ export interface Counts {
 }
 
 /**
- * Checks a model, and returns counts that are equal on every machine.
- * @throws UsageError if time or memory ended the search, since counts then differ from run to run;
- * also for an invalid model.
+ * Checks a model and returns its state counts, which are the same on every machine.
+ * @throws UsageError if the model is invalid, or if a time or memory limit stopped the search,
+ * since counts then vary between runs.
  */
 export const counts = async (
   model: Model,
@@ -30,6 +30,6 @@ const vagueness = ({ stopped, problem, method }: CheckReport): string | null => 
   if (problem !== null) return `the model is invalid: ${problem.rule}: ${problem.message}`;
   if (method === "composition") return "it was composed of sub-instances, and no state was visited";
   if (stopped !== null && ["memory", "heap", "time", "interrupt"].includes(stopped))
-    return `${stopped} ended the search, elsewhere on every run`;
+    return `${stopped} ended the search, so counts vary between runs`;
   return stopped === "strategies" ? "nothing was searched" : null;
 };

@@ -7,10 +7,10 @@ import type { Search } from "../../engine/search/search.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Coverage, RuleReport } from "../../results/report.ts";
 
-/** Local states per node that are sampled for the values of their fields. */
+/** The number of local states sampled per node to count the distinct values of each field. */
 const LOOKED_AT = 2_000;
 
-/** Fire counts of the rules in the model. Restarts without a rule are left out. */
+/** Counts the firings of each rule. Restarts that have no explicit rule are omitted. */
 export const rulesOf = (search: Search): readonly RuleReport[] => {
   const written = new Set(unfiredRules(search.tables.instance).map(({ rule }) => rule));
   const rules = search.tables.steps.coverage.rules.filter(({ rule }) => written.has(rule));
@@ -23,7 +23,7 @@ export const rulesOf = (search: Search): readonly RuleReport[] => {
   }));
 };
 
-/** All rules as unfired, for a model that was not searched. */
+/** Reports every rule as unfired, for a check that ran no search. */
 export const unfiredRules = ({ model }: Instance): readonly RuleReport[] => {
   const own = Object.entries(model.rules).flatMap(([role, table]) =>
     Object.keys(table).map((tag) => `${role}.${tag}`),
@@ -52,7 +52,7 @@ const widestOf = ({ tables: { instance, adversary } }: Search): Pick<Coverage, "
   return widest === undefined || widest.values < 2 ? {} : { widest };
 };
 
-/** Counts of actions by role, in declared order, and by kind. */
+/** Transition counts by role (in declaration order) and by kind of action. */
 const actionsOf = ({ tables }: Search): Coverage["actions"] => {
   const { instance, steps } = tables;
   const byRole = new Map<string | null, Map<Kind, number>>();
@@ -73,7 +73,7 @@ const actionsOf = ({ tables }: Search): Coverage["actions"] => {
   );
 };
 
-/** Counts the distinct values of each field, by role, in a sample of local states. */
+/** Counts the distinct values of each state field, per role, in a sample of local states. */
 const fieldsOf = ({ tables }: Search): Coverage["fields"] => {
   const { instance, steps } = tables;
   const values = new Map<string, Set<string>>();
@@ -92,7 +92,7 @@ const fieldsOf = ({ tables }: Search): Coverage["fields"] => {
     .toSorted((a, b) => b.values - a.values);
 };
 
-/** A text that identifies a value: the engine keeps sets and maps in canonical order. */
+/** A string key for a value; unique because the engine keeps sets and maps in canonical order. */
 const keyOf = (value: unknown): string =>
   JSON.stringify(value, (_, part: unknown) =>
     part instanceof Set || part instanceof Map ? [...part] : part,

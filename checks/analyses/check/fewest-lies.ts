@@ -1,4 +1,4 @@
-/** Finds the counterexamples with the fewest lies, in rounds and wherever there are traitors. */
+/** Minimises the number of lies in counterexamples, for synchronous and Byzantine models. */
 import { replayerOf } from "../../engine/states/path-replayer.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { liesIn } from "../../engine/states/shadows.ts";
@@ -18,15 +18,15 @@ import type { FoundViolation, CounterexampleRequest } from "./found-violation.ts
 
 interface Fewest {
   readonly found: Cheapest;
-  /** Whether it is proved that no run has fewer lies, and none with as few is shorter. */
+  /** Whether the run is proved minimal, first by lie count and then by length. */
   readonly minimal: boolean;
-  /** Bounds of the search for further counterexamples. */
+  /** Bounds to use when searching for further counterexamples. */
   readonly within: Parameters<typeof cheapest>[3];
 }
 
 /**
- * Searches again with lies counted, which the first search did not do. If a limit ends this second
- * search, the counterexample of the first one is returned.
+ * Runs a second search that counts traitors' lies, to find the counterexample with the fewest. If a
+ * limit stops it, returns the counterexample of the first search.
  */
 export const findFewestLies = async (
   instance: Instance,
@@ -66,10 +66,10 @@ export const findFewestLies = async (
   return { claim: found.claim, counterexample, notLeast: null, others };
 };
 
-/** Decides whether to give up. Polled regularly. */
+/** Polled during a search; resolves to true if the search should stop. */
 type Stop = () => Promise<boolean>;
 
-/** @param depth the level on which the first search found a violation; it begins with level 1. */
+/** @param depth the BFS level (1-based) at which the first search found a violation. */
 const fewestInRounds = async (
   tables: Tables,
   claims: readonly Claim[],
@@ -78,7 +78,7 @@ const fewestInRounds = async (
 ): Promise<Fewest | null> => {
   const { instance } = tables;
   const isEndless = leastRounds(instance) >= MAX_ROUNDS;
-  // Every loyal node has one turn in a round.
+  // Each loyal node takes one turn per round, so the BFS depth bounds the number of rounds.
   const loyal = instance.nodes.length - instance.traitors;
   const mostRounds = isEndless ? Math.floor(Math.max(0, depth - 2) / loyal) : Infinity;
   const within = { mostRounds };
@@ -87,18 +87,20 @@ const fewestInRounds = async (
 };
 
 /**
- * The most states to visit in search of fewer lies, in runs as short as possible and in others.
- * What a loyal node would do in the place of a traitor has no bounds: a small model may have many.
+ * State limits for lie minimisation, among shortest runs and among longer ones. Detecting lies
+ * means tracking what each traitor would do if loyal, which is unbounded even in a small model.
  */
 const MAX_SHORT = 2 ** 17;
 const MAX_LONGER = 2 ** 16;
-/** For each state of the first search. */
+/**
+ * The search for a run with fewer lies may visit this many times the states of the first search.
+ */
 const MAX_RATIO = 2 ** 6;
 const MIN_VISITED = 2 ** 12;
 
 /**
- * Finds the fewest lies of a shortest run, and then, as far as that can be searched, of longer
- * ones: without rounds, a run with fewer lies may be of any length.
+ * Minimises lies in an asynchronous model: first among shortest runs, then, within a state limit,
+ * among longer runs, since a run with fewer lies can have any length.
  */
 const fewestByActions = async (
   tables: Tables,

@@ -1,4 +1,4 @@
-/** Types for finding the counterexamples of a violation. */
+/** Input and output types of the search for counterexamples. */
 import type { Watching } from "../../engine/search/search.ts";
 import type { Claim } from "../../model/properties/claims.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
@@ -6,13 +6,13 @@ import type { CheckReport, Counterexample } from "../../results/report.ts";
 export interface FoundViolation {
   readonly claim: Claim;
   readonly counterexample: Counterexample;
-  /** Further counterexamples, each with a causal shape of its own. */
+  /** Further counterexamples, each with a different causal order of events. */
   readonly others: readonly Counterexample[];
   readonly notLeast: CheckReport["notLeast"];
 }
 
 export interface CounterexampleRequest {
-  /** The number of counterexamples to find, all of different causal shape. */
+  /** The number of causally distinct counterexamples to find. */
   readonly count: number;
   readonly watching: Watching;
 }

@@ -6,7 +6,7 @@ import type { JudgedSearch } from "../../engine/search/judged-search.ts";
 import type { GraphState, GraphTransition, StateGraph } from "../../results/state-graph.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 
-/** Includes every state that was found, and the transitions between them. */
+/** Returns the state graph: every state that the search found, and the transitions between them. */
 export const graphOf = (search: JudgedSearch): StateGraph => {
   const { found, tables } = search;
   const states = Array.from({ length: found.size }, (_, row) => stateOf(search, row));
@@ -69,7 +69,7 @@ const transitionOf = (
     to,
     node: node < 0 ? null : idOf(node),
     action: leaving === undefined ? kind : `${kind}, crash`,
-    // For a restart, the kind says it all.
+    // A restart needs no label beyond its kind.
     about: kind === "restart" ? null : about,
   };
 };

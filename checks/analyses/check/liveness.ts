@@ -1,4 +1,4 @@
-/** Judges the promises of a check after its search. */
+/** Checks the liveness properties of a model, after the safety search has built its state space. */
 import type { Answer } from "../../engine/liveness/answer.ts";
 import { brokenPromise } from "../../engine/liveness/broken.ts";
 import { judgePromise } from "../../engine/liveness/judge.ts";
@@ -11,17 +11,17 @@ import type { Reduction } from "../../results/trace.ts";
 
 export interface Promised {
   readonly claim: Claim;
-  /** The search by which it was judged. */
+  /** The search whose state space the liveness property was checked on. */
   readonly search: JudgedSearch;
-  /** Null if a limit ended the work. */
+  /** Null if a limit stopped the liveness check. */
   readonly answer: Answer | null;
-  /** The reductions that could not decide it. */
+  /** Reductions that were dropped because the liveness check was inconclusive with them. */
   readonly fallbacks: readonly Fallback[];
 }
 
 /**
- * Checks each liveness property; none if the search ended early with a violation.
- * @param searchWithout searches again, without these reductions.
+ * Checks each liveness property, unless a safety violation ended the search early.
+ * @param searchWithout repeats the search without the given reductions.
  */
 export const judgePromises = async (
   claims: readonly Claim[],
@@ -33,7 +33,7 @@ export const judgePromises = async (
     const search = await searchWithout(fallbacks.map(({ reduction }) => reduction));
     const answer = await search.finish(watching, (isOver) => judgePromise(search, claim, isOver));
     if (answer?.status !== "inconclusive") return { claim, search, answer, fallbacks };
-    // A search with more states does not get further within the same budget.
+    // The reduced search already hit a limit, so a larger, unreduced search would hit it too.
     if (!search.isComplete) return { claim, search, answer: null, fallbacks };
     return judge(claim, [...fallbacks, answer.fallback]);
   };
@@ -43,7 +43,7 @@ export const judgePromises = async (
   return promised;
 };
 
-/** The first promise that is broken, with the run that breaks it; null if none is. */
+/** The first violated liveness property, with its counterexample; null if there is none. */
 export const findBroken = (
   claims: readonly Claim[],
   promised: readonly Promised[],

@@ -1,4 +1,4 @@
-/** Chooses between search and composition, and counts the strategies of the adversary. */
+/** Chooses between state search and compositional checking, and counts adversary strategies. */
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { strategiesOf as strategiesOfRun } from "../../semantics/rounds/good-faith.ts";
 import { largestMenu } from "../../semantics/adversary/forgeries.ts";
@@ -11,11 +11,16 @@ import { InvalidModel, UsageError } from "../../base/errors.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Adversary, Method } from "../../results/report.ts";
 
-/** Above this many strategies, composition is preferred to search. */
+/** Above this many adversary strategies, compositional checking is preferred to search. */
 export const MAX_SEARCHED = 2_000_000;
-/** Above this many messages read in one loyal run, composition is preferred to search. */
+/**
+ * Above this many messages in a traitor-free run, compositional checking is preferred to search.
+ */
 const MAX_READ = 2_000;
-/** Above this many choices in one menu, composition is preferred to search. */
+/**
+ * Above this many choices in one menu (what a traitor may send to one node), compositional checking
+ * is preferred to search.
+ */
 const MAX_OFFERED = 200;
 
 export interface Plan {
@@ -23,7 +28,7 @@ export interface Plan {
   readonly adversary: Adversary | null;
 }
 
-/** @throws UsageError for a method that the instance does not have. */
+/** @throws UsageError if `method` is composition and the model does not support it. */
 export const planOf = (instance: Instance, chosen: Method | undefined): Plan => {
   const { traitors } = instance;
   const refusal = refusalOf(instance);
@@ -40,7 +45,7 @@ export const planOf = (instance: Instance, chosen: Method | undefined): Plan => 
   return { method, adversary: { traitors, coalitions, menu, strategies } };
 };
 
-/** Whether a search would take long. Asked only where composition is possible instead. */
+/** Estimates whether a search would be too slow. Called only if composition is an alternative. */
 const isTooLarge = (instance: Instance, strategies: number | null): boolean => {
   const { relays, lieutenants } = rolesOf(instance);
   const read = readsOf(lieutenants.length, relays) * lieutenants.length;
@@ -54,17 +59,17 @@ const isTooLarge = (instance: Instance, strategies: number | null): boolean => {
 };
 
 /**
- * Whether strategies have a number, which tells how long a search will take. Without rounds, and
- * where messages are signed, what a traitor may say follows from what has happened.
+ * Whether adversary strategies can be counted in advance, to estimate the cost of a search. In
+ * asynchronous models, or with signatures, a traitor's options depend on the run so far.
  */
 export const hasCountedStrategies = ({ inRounds, signatures }: Instance): boolean =>
   inRounds && signatures.isEmpty;
 
-/** The number of strategies: a formula for a recursion, otherwise counted along a loyal run. */
+/** Counts adversary strategies: by formula for a recursive model, else along a traitor-free run. */
 const strategiesOf = (instance: Instance): number | null => {
   const recursion = recursionOf(instance);
   if (recursion === null) {
-    // Throws if the messages that a traitor may send are unbounded.
+    // Called to throw if the set of messages that a traitor may send is unbounded.
     largestMenu(instance);
     return hasCountedStrategies(instance) ? strategiesOfRun(instance) : null;
   }

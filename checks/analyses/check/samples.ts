@@ -5,19 +5,19 @@ import type { Search } from "../../engine/search/search.ts";
 import type { Claim } from "../../model/properties/claims.ts";
 import type { Counterexample } from "../../results/report.ts";
 
-/** The number of candidate states, evenly spread over all that were found. */
+/** The number of candidate end states for sample paths, spread evenly over the state space. */
 const CANDIDATES = 200;
 
 interface Candidate {
   readonly row: number;
   readonly path: Path;
-  /** Pairs of consecutive actions, to compare paths by. */
+  /** Pairs of consecutive actions (bigrams), used to measure how different two paths are. */
   readonly pairs: ReadonlySet<string>;
 }
 
 /**
- * Chooses `count` paths: first one to a deepest state; then always the one with the most pairs of
- * actions that were not shown yet, and of these the longest.
+ * Greedily picks `count` diverse sample paths: first a longest one, then repeatedly the path with
+ * the most action pairs not yet covered, preferring longer paths on ties.
  */
 export const samplesOf = (
   claims: readonly Claim[],
@@ -48,7 +48,7 @@ export const samplesOf = (
   });
 };
 
-/** Evenly spread states, and always the first of the last level. */
+/** Paths to evenly spaced states in BFS order, plus the first state of the deepest level. */
 const candidatesOf = ({ found }: Search): readonly Candidate[] => {
   const step = Math.max(1, Math.ceil(found.size / CANDIDATES));
   const deepest = found.levels[found.depth - 1] ?? 0;

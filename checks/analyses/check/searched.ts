@@ -8,14 +8,16 @@ import type { Promised } from "./liveness.ts";
 import { emptyPromises, promiseReport, propertyReport, unviolatedVerdict } from "./statuses.ts";
 import { vacuityOf } from "./vacuity.ts";
 
-/** Coverage and vacuity of a search. Must be called before anything else uses its tables. */
+/**
+ * Reads the coverage and vacuity of a search. Call it before other phases reuse the memo tables.
+ */
 export const coveredBy = (instance: Instance, claims: readonly Claim[], search: JudgedSearch) => ({
   vacuity: vacuityOf(instance, claims, search),
   rules: rulesOf(search),
   coverage: coverageOf(search),
 });
 
-/** The report without a violation, which `violationOf` adds. */
+/** Builds a search's report as if no property were violated; `violationOf` adds a violation. */
 export const reportOf = (
   claims: readonly Claim[],
   search: JudgedSearch,
@@ -46,7 +48,7 @@ export const reportOf = (
   };
 };
 
-/** Report fields that a violation replaces. */
+/** The report fields to overwrite when a property is violated. */
 export const violationOf = ({ claim, counterexample, others, notLeast }: FoundViolation) => ({
   verdict: "violated" as const,
   property: claim.name,

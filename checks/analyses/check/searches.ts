@@ -1,4 +1,4 @@
-/** Runs the searches of one check: the first, and any that it needs without a reduction. */
+/** Runs the searches of one check: the main search, and reruns with reductions disabled. */
 import { OutsideSchema } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { distinctStarts, type Start } from "../../engine/states/starts.ts";
@@ -13,7 +13,7 @@ import type { Watching } from "../../engine/search/search.ts";
 import { startAtEndOf } from "./continuing.ts";
 import { pileOf } from "./unbounded.ts";
 
-/** Returns a function that searches without some reductions, once for each list of them. */
+/** Returns a memoised function that runs the search with the given reductions disabled. */
 export const searches = (
   instance: Instance,
   claims: readonly Claim[],
@@ -47,8 +47,8 @@ export const searches = (
 };
 
 /**
- * Whether all permutations of the initial states are initial states. Otherwise a symmetric search
- * runs the model in states that cannot be reached, where it may fail without being at fault.
+ * Whether the set of initial states is closed under node permutations. If not, symmetry reduction
+ * runs the model on unreachable states, where even a correct model may throw.
  */
 export const hasSymmetricStart = (instance: Instance): boolean => {
   const tables = tablesOf(instance, false, true);
@@ -67,7 +67,7 @@ export const hasSymmetricStart = (instance: Instance): boolean => {
   }
 };
 
-/** Seconds after which to look for a message that piles up without bound. */
+/** Seconds of searching after which to look for an unbounded channel and warn about it. */
 const LONG = 3;
 
 const watching = (search: JudgedSearch, { onPile, ...options }: CheckOptions): Watching => {

@@ -1,6 +1,6 @@
 /**
- * Holds the reductions of a finished search to one rule: each gives the verdict of the plain
- * search, or is not used, or is named as an assumption.
+ * Verifies state-space reductions after a search. Each must preserve the verdict of the unreduced
+ * search; otherwise it is dropped, or reported as an assumption.
  */
 import { NotReducible } from "../../model/reductions.ts";
 import { runOf } from "../../engine/liveness/broken.ts";
@@ -14,7 +14,7 @@ import type { CheckOptions } from "../../results/report.ts";
 import type { Promised } from "./liveness.ts";
 
 /**
- * Returns the assumptions under which the search has missed no run.
+ * Verifies the reductions `lossy` and `countsVotes`, and returns what remains assumed.
  * @throws NotReducible if a reduction may have changed the status of a property.
  */
 export const verifyReductions = async (

@@ -1,4 +1,4 @@
-/** The status of each claim and the verdict, for any method of checking. */
+/** Derives each property's status and the overall verdict, for search and composition alike. */
 import { isViolation, isWitness, type Claim } from "../../model/properties/claims.ts";
 import type { Violated } from "../../engine/liveness/answer.ts";
 import type { Search } from "../../engine/search/search.ts";
@@ -6,9 +6,9 @@ import type { Promised } from "./liveness.ts";
 import type { PropertyReport, Verdict } from "../../results/report.ts";
 
 /**
- * Reports one claim.
- * @param depth where it was settled, or null if it was not.
- * @param isComplete whether everything within the bounds was covered.
+ * Builds the report entry of one property.
+ * @param depth the BFS level at which it was violated or met; null if neither happened.
+ * @param isComplete whether the whole bounded state space was explored.
  */
 export const propertyReport = (
   claim: Claim,
@@ -22,7 +22,9 @@ export const propertyReport = (
   return { ...seen, status: isWitness(claim) ? "not-met" : "holds" };
 };
 
-/** Reports a promise, as far as a search can tell. */
+/**
+ * Builds the report entry of a liveness property; an incomplete search cannot show that it holds.
+ */
 export const promiseReport = ({ claim, answer, search }: Promised): PropertyReport => {
   const seen = { name: claim.name, kind: claim.property.kind, depth: null };
   if (answer?.status === "violated") {
@@ -40,19 +42,19 @@ const lengthsOf = ({ found }: Search, { lasso }: Violated): Pick<PropertyReport,
   return { lasso: { length: loop + lasso.loop.length, loop } };
 };
 
-/** A reason for the verdict `vacuous` for each promise that says nothing within the bounds. */
+/** Vacuity reasons for liveness properties: never triggered, undecided, or wrongly `outOfReach`. */
 export const emptyPromises = (promised: readonly Promised[]): readonly string[] =>
   promised.flatMap(({ claim: { name, decides, outOfReach }, answer, search }) => {
     if (!decides || answer === null || !search.isComplete) return [];
-    if (answer.status === "never-due") return [`${name} is never due`];
+    if (answer.status === "never-due") return [`${name} is never triggered`];
     if (answer.status === "undecided")
       return outOfReach ? [] : [`${name} is undecided: ${answer.reason}`];
     return outOfReach && answer.status === "holds"
-      ? [`${name} holds, although the scenario says that it is out of reach`]
+      ? [`${name} holds, although the scenario lists it in outOfReach`]
       : [];
   });
 
-/** A reason for the verdict `vacuous` for each witness that is missing. */
+/** Vacuity reasons for witnesses (`sometimes` properties) that no reachable state satisfies. */
 export const missedWitnesses = (
   claims: readonly Claim[],
   isSettled: (claim: Claim) => boolean,
@@ -61,7 +63,7 @@ export const missedWitnesses = (
     .filter((claim) => claim.decides && isWitness(claim) && !isSettled(claim))
     .map(({ name }) => `${name} is never met`);
 
-/** The verdict if no claim that decides is violated. */
+/** The verdict of a check that found no violation: budget exceeded, vacuous, or holds. */
 export const unviolatedVerdict = (stopped: string | null, vacuity: readonly string[]): Verdict => {
   if (stopped !== null) return "budget-exceeded";
   return vacuity.length > 0 ? "vacuous" : "holds-within-bounds";

@@ -1,22 +1,22 @@
-/** Finds messages that pile up in flight: the usual reason why a search does not end. */
+/** Detects unbounded channels, the usual reason why a search does not terminate. */
 import type { Search } from "../../engine/search/search.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import type { Pile } from "../../results/report.ts";
 
-/** The number of rows that are sampled from the end of a level. */
+/** The number of states sampled from the end of a BFS level. */
 const LOOKED_AT = 256;
 
-/** Fewer messages of one kind in flight are common in models that end. */
+/** Fewer in-flight messages of one type than this are common in finite models, so not reported. */
 const MANY = 8;
 
 /**
- * The message that piles up: the most frequent one in flight, if one state holds more of it than
- * states near the middle level did. Null if there is none.
+ * Finds the message type that accumulates without bound: the most frequent one in flight, if its
+ * peak count has grown since the middle BFS level. Returns null if there is none.
  */
 export const pileOf = (search: Search): Pile | null => {
   const { found, tables } = search;
   const { levels, size } = found;
-  // In rounds nothing piles up: every message is read in the next round.
+  // Synchronous channels are bounded: every message is read in the next round.
   if (tables.instance.inRounds) return null;
   const [tag, most] = mostIn(search, size);
   const [, before] = mostIn(search, levels[Math.ceil(levels.length / 2)] ?? 0);
@@ -24,7 +24,9 @@ export const pileOf = (search: Search): Pile | null => {
   return { tag, most, ...sourceOf(tables, tag) };
 };
 
-/** The message with the most copies in flight in any one state, among the last rows before `to`. */
+/**
+ * The message type with the highest in-flight count in one state, sampled just before index `to`.
+ */
 const mostIn = (search: Search, to: number): readonly [string | null, number] => {
   const { cells, envelopes, instance } = search.tables;
   let [tag, most]: [string | null, number] = [null, 0];
@@ -33,7 +35,7 @@ const mostIn = (search: Search, to: number): readonly [string | null, number] =>
     const columns = search.found.columns(row);
     for (const [node, table] of cells.entries())
       for (const envelope of table.envelopesIn(table.inbox(columns[node]!))) {
-        // These inboxes hold no message twice, so they are bounded by the schema.
+        // `set` and `latest` networks hold no duplicates, so the message schema bounds their size.
         if (["set", "latest"].includes(envelopes.kind(envelope))) continue;
         const name = instance.nodes[node]!.receives[envelopes.tag(envelope)]!.tag;
         counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -44,8 +46,9 @@ const mostIn = (search: Search, to: number): readonly [string | null, number] =>
 };
 
 /**
- * The rule that sends the message. Preferred is one of an unlimited timer or request that changes
- * nothing else, since it can fire forever; `limits` then names the limit that would stop it.
+ * Finds the rule that sends the accumulating message. Prefers an unlimited timer or request that
+ * leaves the node's state unchanged, since it can fire forever; `limits` then names the limit that
+ * would stop it.
  */
 const sourceOf = (
   { steps, envelopes, instance }: Tables,

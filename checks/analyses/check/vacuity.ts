@@ -1,4 +1,4 @@
-/** Reasons for the verdict `vacuous`, such as missed witnesses and unused budgets. */
+/** Detects vacuous checks: unmet witnesses, unused fault budgets, properties never evaluated. */
 import { lowerBound } from "../../engine/search/levels.ts";
 import type { JudgedSearch } from "../../engine/search/judged-search.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -6,7 +6,7 @@ import { askedOf, type Claim } from "../../model/properties/claims.ts";
 import { missedWitnesses } from "./statuses.ts";
 import { stoppedSteps } from "../../engine/reductions/stopped-steps.ts";
 
-/** One line for each reason; none for a search that a limit ended. */
+/** Lists the reasons why a check is vacuous; empty if the search was incomplete. */
 export const vacuityOf = (
   instance: Instance,
   claims: readonly Claim[],
@@ -25,7 +25,7 @@ export const vacuityOf = (
   );
   return [
     ...missedWitnesses(claims, (claim) => judge.settled.has(claim)),
-    ...unasked.map(({ name }) => `${name} is never asked: nothing ever comes to rest`),
+    ...unasked.map(({ name }) => `${name} is never checked: no reachable state is quiescent`),
     ...unused.map(({ name }) => `${name} is never used`),
     ...stoppedSteps(instance).map(
       (tag) => `${tag} never happens: it needs a node that is down, cut off or a traitor`,
@@ -34,7 +34,10 @@ export const vacuityOf = (
   ];
 };
 
-/** Reasons if no action is possible: then claims are judged in initial states only, or nowhere. */
+/**
+ * Vacuity reasons for a search with no transition inside the bounds, which checks properties on
+ * initial states at most.
+ */
 const inactivityReasons = (
   { budgets, scenario }: Instance,
   claims: readonly Claim[],
@@ -43,14 +46,14 @@ const inactivityReasons = (
   if (generated > starts.length) {
     const startsOutside = lowerBound(outside, starts.length);
     const staysInside = states > starts.length - startsOutside || outside.length === startsOutside;
-    return staysInside ? [] : ["whatever can happen leads out of the bounds"];
+    return staysInside ? [] : ["every action leads outside the bounds"];
   }
   const ofSteps = claims.filter((claim) => claim.decides && askedOf(claim) === "step");
   const excused: ReadonlySet<string> = new Set(scenario.unused);
   const shut = budgets.pools.filter(({ amount, excuse }) => amount === 0 && !excused.has(excuse));
   return [
-    ...ofSteps.map(({ name }) => `${name} is never asked: nothing ever happens`),
-    ...(states === 0 ? ["all initial states are outside the bounds: nothing follows"] : []),
-    ...shut.map(({ name }) => `${name} is 0, and nothing ever happens`),
+    ...ofSteps.map(({ name }) => `${name} is never checked: no action is ever enabled`),
+    ...(states === 0 ? ["all initial states are outside the bounds: none is expanded"] : []),
+    ...shut.map(({ name }) => `${name} is 0, and no action is ever enabled`),
   ];
 };

@@ -1,4 +1,4 @@
-/** Collects the warnings of a check, and finds those that no function of the model gives away. */
+/** Collects a check's warnings about the model, and adds those that need separate analysis. */
 import { View } from "../../engine/evaluation/view.ts";
 import { misreadBeside } from "../../model/guarded.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -8,7 +8,7 @@ import type { CheckReport } from "../../results/report.ts";
 import { locateProperty } from "../../base/host/property.ts";
 import type { Promised } from "./liveness.ts";
 
-/** Call it last: functions of the model cause warnings while they run. */
+/** Collects all warnings. Call it last, since running the model's functions can add warnings. */
 export const warningsOf = (instance: Instance): Pick<CheckReport, "misread" | "warnings"> => {
   warnOfIgnoredObsolete(instance);
   warnOfHiddenFields(instance);
@@ -16,50 +16,52 @@ export const warningsOf = (instance: Instance): Pick<CheckReport, "misread" | "w
   return { misread, warnings: [...misread, ...warningsBeside(instance.parameters)] };
 };
 
-/** Warns of a claim of `obsolete` all of whose messages are in queues, which keep them. */
+/**
+ * Warns about an `obsolete` predicate with no effect: FIFO channels never drop obsolete messages.
+ */
 const warnOfIgnoredObsolete = ({ model, bug, nodes, parameters }: Instance): void => {
-  const claims = { ...model.obsolete, ...bug?.obsolete };
+  const obsolete = { ...model.obsolete, ...bug?.obsolete };
   for (const { role, receives } of nodes) {
-    const claimed = claims[role] ?? {};
+    const declared = obsolete[role] ?? {};
     const parts =
-      typeof claimed === "function"
-        ? [{ name: role, claim: claimed, about: receives }]
-        : receives.map((one) => ({ name: one.name, claim: claimed[one.tag], about: [one] }));
-    for (const { name, claim, about } of parts)
+      typeof declared === "function"
+        ? [{ name: role, predicate: declared, about: receives }]
+        : receives.map((one) => ({ name: one.name, predicate: declared[one.tag], about: [one] }));
+    for (const { name, predicate, about } of parts)
       if (
-        claim !== undefined &&
+        predicate !== undefined &&
         about.length > 0 &&
         about.every(({ network }) => isInOrder(network))
       )
-        warn(parameters, claim, `obsolete.${name} has no effect: ${KEPT}`);
+        warn(parameters, predicate, `obsolete.${name} has no effect: ${KEPT}`);
   }
 };
 
 const KEPT = "a fifo or queue network keeps obsolete messages";
 
-/** Warns of fields of messages that the engine overwrites before a rule can read them. */
+/** Warns about message fields named `from` or `round`, which the engine overwrites on delivery. */
 const warnOfHiddenFields = ({ model, inRounds, parameters }: Instance): void => {
   const reserved = { from: "the sender", ...(inRounds && { round: "the current round" }) };
   for (const [role, { receives = {} }] of Object.entries(model.vocabulary.roles))
     for (const [tag, fields] of Object.entries(receives))
       for (const [name, meaning] of Object.entries(reserved))
         if (name in fields) {
-          const text = `${role}.${tag} reads ${meaning} in place of its field ${name}; rename it`;
+          const text = `${role}.${tag} reads ${meaning} instead of its field ${name}; rename it`;
           warn(parameters, model.rules[role]![tag]!, text);
         }
 };
 
-/** Warns of liveness properties that hold because their goal is there whenever it is asked for. */
+/** Warns about liveness properties whose goal is already true whenever they are triggered. */
 export const warnOfTrivialGoals = (promised: readonly Promised[]): void => {
   for (const { claim, search, answer } of promised) {
-    const { name, property } = claim;
+    const { name, property: definition } = claim;
     const { found, tables, isComplete, goesOn } = search;
-    const isResponse = property.kind === "leadsTo";
+    const isResponse = definition.kind === "leadsTo";
     if (answer?.status !== "holds" || !isComplete || goesOn) continue;
-    if (!isResponse && property.kind !== "eventually") continue;
+    if (!isResponse && definition.kind !== "eventually") continue;
     const isPending = (...seen: readonly object[]): boolean =>
-      !property.holds(...seen) && (!isResponse || property.due(...seen));
-    const view = new View(tables, property.observation, [
+      !definition.holds(...seen) && (!isResponse || definition.due(...seen));
+    const view = new View(tables, definition.observation, [
       { name: `property ${name}`, holds: isPending },
     ]);
     const rows = isResponse ? found.size : found.starts.length;
@@ -72,7 +74,7 @@ export const warnOfTrivialGoals = (promised: readonly Promised[]): void => {
   }
 };
 
-const WHENEVER_DUE = "its goal is already true in every state in which it is due";
+const WHENEVER_DUE = "its goal is already true in every state that triggers it";
 const AT_START =
-  "its goal is already true in every initial state; for a goal that has to come back, use " +
+  "its goal is already true in every initial state; for a goal that must recur, use " +
   "infinitelyOften or leadsTo";

@@ -1,4 +1,4 @@
-/** Asks about models that the checker makes of those of the catalogue. */
+/** Helpers for checking the model variants that `compare` and `split-brain` derive. */
 import type { Model } from "../../../models/language/protocol.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
 import { witnessOf, type WitnessReport } from "../../results/witness-report.ts";
@@ -6,8 +6,8 @@ import { witnessOf, type WitnessReport } from "../../results/witness-report.ts";
 export type Ask = (model: Model, options: CheckOptions) => Promise<CheckReport>;
 
 /**
- * Seeks a shortest run to a property that was added to a model.
- * @throws Error if the model does not work with what was changed in it.
+ * Searches for a shortest run that satisfies a `sometimes` property added to a model.
+ * @throws Error if the derived model is invalid.
  */
 export const sought = async (
   ask: Ask,
@@ -19,12 +19,14 @@ export const sought = async (
   return { status, witness: witness && withoutPlace(witness), states };
 };
 
-/** @throws Error if the model is invalid. */
+/** Returns the report unchanged. @throws Error if it says that the model is invalid. */
 export const valid = (report: CheckReport): CheckReport => {
   if (report.problem !== null) throw new Error(`${report.model}: ${report.problem.message}`);
   return report;
 };
 
-/** Without the place of a property that is not in the model. */
+/**
+ * Strips the property's source location from a trace, since generated properties are in no model.
+ */
 export const withoutPlace = (run: Counterexample): Counterexample =>
   run.why === null ? run : { ...run, why: { ...run.why, source: null } };

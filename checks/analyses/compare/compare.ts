@@ -1,6 +1,7 @@
 /**
- * Asks a protocol for a shortest run to a decision, and who can still decide if all others are gone
- * after any step of that run. All that `strategos compare` says follows from these answers.
+ * Measures the cost and fault tolerance of an agreement protocol for `strategos compare`. It finds
+ * a shortest fault-free run to a decision, then checks after each step which subsets of servers can
+ * still decide if all others crash.
  */
 import type { Agreement, Model } from "../../../models/language/protocol.ts";
 import { groupedBy } from "../../base/grouped.ts";
@@ -14,17 +15,17 @@ import { agreeingModel, DECIDES, decidingModel, initialAfter } from "./remaining
 
 type Server = readonly string[];
 
-/** Some servers, when all others are gone. */
+/** A set of surviving servers, and whether they can decide once all other servers have crashed. */
 export interface Remaining {
   readonly servers: readonly Server[];
-  /** Whether one of them can decide if the others go after 0, 1, 2, ... steps; null if unknown. */
+  /** Entry i: whether a survivor can decide if the others crash after step i; null if unknown. */
   readonly decide: readonly (boolean | null)[];
 }
 
-/** Names the loss through a cut: decisions on one side or on either, or even agreement. */
+/** The cost of a network partition: which side can no longer decide, or agreement itself. */
 export type Loss = "nothing" | "smaller-side" | "side-without-leader" | "any-side" | "agreement";
 
-/** Two sides that decide differently, since the network is cut after some steps of the run. */
+/** A run in which the two sides decide differently, after a partition that follows step `after`. */
 interface Disagreement {
   readonly after: number;
   readonly run: Counterexample;
@@ -33,22 +34,26 @@ interface Disagreement {
 export interface ComparedProtocol extends Lies {
   readonly model: string;
   readonly because: string;
-  /** The nodes of each server. That which takes the first step is the first one: it leads. */
+  /**
+   * Each server's nodes. The server that takes the first step is the leader, and is listed first.
+   */
   readonly servers: readonly Server[];
-  /** A shortest run to a decision without faults; null if unknown, and then all else is, too. */
+  /**
+   * A shortest fault-free run to a decision; null if none was found, and then so are the metrics.
+   */
   readonly run: Counterexample | null;
-  /** Its messages between servers, and the most of them that follow from each other. */
+  /** The number of inter-server messages in the run; `chain` is their longest causal chain. */
   readonly messages: number | null;
   readonly chain: number | null;
-  /** The messages of the next decision, under the same leader if there is one; null if unknown. */
+  /** The message count of a second decision, under the same leader if any; null if unknown. */
   readonly next: number | null;
-  /** All sets of servers, the smallest first. */
+  /** The outcome for each non-empty proper subset of surviving servers, smallest first. */
   readonly remaining: readonly Remaining[];
-  /** The number of servers that may stop at any time, whichever they are; null if unknown. */
+  /** The number of crashes tolerated, of any servers and at any step; null if unknown. */
   readonly mayStop: number | null;
-  /** Whether the others can always decide if the leader stops; null if unknown. */
+  /** Whether the other servers can decide whenever the leader crashes; null if unknown. */
   readonly withoutLeader: boolean | null;
-  /** The loss if one server is cut off at any time, whichever it is; null if unknown. */
+  /** The worst effect of partitioning off any one server at any step; null if unknown. */
   readonly loss: Loss | null;
   readonly disagreement: Disagreement | null;
 }
@@ -67,7 +72,7 @@ const UNKNOWN = {
   betrayal: null,
 };
 
-/** @param ask the checker, or a cache of its answers. */
+/** @param runCheck the model checker, or a cache of its reports. */
 export const comparedProtocol = async (
   model: Model,
   agreement: Agreement,
@@ -101,7 +106,7 @@ export const comparedProtocol = async (
   }
   const cuts = cutsIn(servers, remaining);
   const lost = await lostBy(cuts, servers[0]!, async ({ server, after }) => {
-    // Counted votes cannot be cut off, and it makes no difference whether they are counted.
+    // Partitions do not work with the reduction `countsVotes`; dropping it keeps the verdict.
     const { countsVotes: _, ...delivering } = scenario;
     const cut = { ...moments[after]!, scenarios: { cut: { ...delivering, apart: server } } };
     return valid(await ask(agreeingModel(cut, agreement), {}));
@@ -120,7 +125,7 @@ export const comparedProtocol = async (
   };
 };
 
-/** The messages of a second decision, from the state after the first one. */
+/** Counts the messages of a second decision, starting from the state after the first. */
 const nextIn = async (ask: Ask, after: Model, agreement: Agreement): Promise<number | null> => {
   const { scenario, again } = agreement;
   const parameters = { ...scenario.parameters, ...again };
@@ -130,7 +135,10 @@ const nextIn = async (ask: Ask, after: Model, agreement: Agreement): Promise<num
   return witness && messagesIn(witness, (node) => serverOf(agreement, node)).messages;
 };
 
-/** Asks after each step. Steps of nodes that are down then make no difference to the others. */
+/**
+ * Checks after each step whether the survivors can decide. A step by a node that then crashes
+ * cannot affect them, so the previous result is reused.
+ */
 const eachMoment = async (
   moments: readonly Model[],
   { steps }: Counterexample,
@@ -140,14 +148,14 @@ const eachMoment = async (
   const decide: (boolean | null)[] = [];
   for (const [after, moment] of moments.entries()) {
     const isAsBefore = after > 0 && down.includes(steps[after - 1]!.node!);
-    // With the last step its node has decided.
+    // The run ends with a decision, so no check is needed after its last step.
     const hasDecided = after === steps.length;
     decide.push(isAsBefore ? decide[after - 1]! : hasDecided || (await canDecide(moment)));
   }
   return decide;
 };
 
-/** Whether there can be a decision; null if unknown. */
+/** Whether a decision is reachable in the model; null if the search was incomplete. */
 const isReached = async (ask: Ask, model: Model): Promise<boolean | null> => {
   const { status } = await sought(ask, model, DECIDES);
   return status === "unknown" ? null : status === "met";
@@ -156,7 +164,7 @@ const isReached = async (ask: Ask, model: Model): Promise<boolean | null> => {
 const serverOf = ({ shared }: Agreement, node: string): string =>
   shared ? /\d*$/.exec(node)![0] : node;
 
-/** A node that takes the first step leads. */
+/** Groups nodes into servers, with the leader (the server that takes the first step) first. */
 const serversOf = (agreement: Agreement, { initial, steps }: Counterexample): readonly Server[] => {
   const nodes = Object.keys(initial);
   const servers = [...groupedBy(nodes, (node) => serverOf(agreement, node)).values()];
@@ -164,7 +172,7 @@ const serversOf = (agreement: Agreement, { initial, steps }: Counterexample): re
   return [leader, ...servers.filter((server) => server !== leader)];
 };
 
-/** True if all are, false if one is not, and otherwise null. */
+/** Three-valued AND, where null means unknown. */
 const always = (answers: readonly (boolean | null)[]): boolean | null => {
   if (answers.includes(false)) return false;
   return answers.includes(null) ? null : true;
@@ -182,7 +190,7 @@ const mostStopped = (
   return servers.length - 1;
 };
 
-/** One server that is cut off from the others, and who can decide then. */
+/** A partition that isolates one server after a given step, and which side can still decide. */
 interface Cut {
   readonly server: Server;
   readonly after: number;
@@ -193,7 +201,7 @@ interface Cut {
 const isOthers = ({ servers }: Remaining, server: Server, all: readonly Server[]): boolean =>
   servers.length === all.length - 1 && !servers.includes(server);
 
-/** While no message passes, a side decides as if the other had stopped. */
+/** Derives partition results from crash results: to each side, the other looks crashed. */
 const cutsIn = (servers: readonly Server[], remaining: readonly Remaining[]): readonly Cut[] =>
   servers.flatMap((server) => {
     const alone = remaining.find((one) => one.servers.length === 1 && one.servers[0] === server)!;
@@ -206,7 +214,7 @@ const cutsIn = (servers: readonly Server[], remaining: readonly Remaining[]): re
     }));
   });
 
-/** Two sides can only decide differently if both decide. */
+/** Classifies the effect of partitions. Agreement is checked only where both sides can decide. */
 const lostBy = async (
   cuts: readonly Cut[],
   leader: Server,

@@ -1,4 +1,4 @@
-/** Asks how many servers may lie, so that no two others decide differently. */
+/** Finds how many Byzantine servers a protocol tolerates before two loyal servers disagree. */
 import type { Agreement, Model } from "../../../models/language/protocol.ts";
 import { instanceOf } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/report.ts";
@@ -6,15 +6,15 @@ import { type Ask, valid, withoutPlace } from "./ask.ts";
 import { agreeingModel } from "./remaining.ts";
 
 export interface Lies {
-  /** The number of servers, whichever they are; null if unknown. Most models have no traitors. */
+  /** The number of Byzantine servers tolerated; null if unknown. Most models have no traitors. */
   readonly mayLie: number | "not-modelled" | null;
-  /** The assumptions of the checks behind `mayLie`; absent if there are none. */
+  /** Unverified assumptions of the checks that established `mayLie`; absent if there are none. */
   readonly assumptions?: readonly string[];
-  /** Two loyal servers that decide differently, since one more lies. */
+  /** A run in which two loyal servers disagree, with one more traitor than is tolerated. */
   readonly betrayal: { readonly traitors: number; readonly run: Counterexample } | null;
 }
 
-/** @param model has the scenario of the agreement, in which nobody lies. */
+/** @param model a variant whose only scenario is the traitor-free one of `agreement`. */
 export const liesBorne = async (
   model: Model,
   agreement: Agreement,
@@ -23,7 +23,7 @@ export const liesBorne = async (
 ): Promise<Lies> => {
   const { scenario, lies } = agreement;
   if (model.traitors === undefined) return { mayLie: "not-modelled", betrayal: null };
-  // Quorums are no larger than where nobody lies. Two loyal servers are needed to disagree.
+  // Keep the quorum sizes of the traitor-free scenario. Disagreement needs two loyal servers.
   const { parameters } = instanceOf(model, {});
   const assumed = new Set<string>();
   const assuming = () => assumed.size > 0 && { assumptions: [...assumed] };

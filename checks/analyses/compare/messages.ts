@@ -1,27 +1,29 @@
-/** Counts the messages of a run. */
+/** Measures a run's message complexity: the total count, and the longest causal chain. */
 import type { Counterexample } from "../../results/report.ts";
 
 export interface Messages {
-  /** The number of messages that were sent and received, from one server to another. */
+  /** The number of messages delivered from one server to another. */
   readonly messages: number;
-  /** The most of them of which each follows from the one before. */
+  /** The length of the longest causal chain of messages, i.e. the number of message delays. */
   readonly chain: number;
 }
 
-/** @param serverOf names the server of a node. Messages within a server do not count. */
+/** @param serverOf maps a node to its server. Messages within one server are not counted. */
 export const messagesIn = (
   { steps }: Counterexample,
   serverOf: (node: string) => string,
 ): Messages => {
   const heard = new Map<string, number>();
-  /** The length of the chain that ends in the last message of a sender, tag and receiver. */
+  /**
+   * By sender, tag and receiver: the length of the causal chain that ends in the latest message.
+   */
   const sent = new Map<string, number>();
   let messages = 0;
   for (const { action, node, from, counted = [], message, sends } of steps) {
     const passes = (sender: string): number => (serverOf(sender) === serverOf(node!) ? 0 : 1);
     for (const sender of action === "deliver" ? [from!, ...counted] : []) {
       const chain = sent.get(`${sender} ${message!.tag} ${node}`);
-      if (chain === undefined) continue; // It was sent before the run.
+      if (chain === undefined) continue; // Sent before this run began.
       messages += passes(sender);
       heard.set(node!, Math.max(heard.get(node!) ?? 0, chain));
     }

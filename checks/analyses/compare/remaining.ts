@@ -1,4 +1,4 @@
-/** Models that go on from a state in mid-run, and ask whether nodes can still decide. */
+/** Derives model variants that start in mid-run and check whether nodes can decide, and agree. */
 import {
   type Agreement,
   always,
@@ -14,10 +14,10 @@ import type { Counterexample } from "../../results/report.ts";
 type Decision = string | number;
 type Counts = (node: string, decision: Decision) => boolean;
 
-/** The name of the property that is met once there is a decision. */
+/** The name of the generated `sometimes` property that is met once a node has decided. */
 export const DECIDES = "decides";
 
-/** Asks whether a node decides something that counts, or `times` of that. */
+/** A model variant whose only property is that some node can make `times` matching decisions. */
 export const decidingModel = (
   model: Model,
   agreement: Agreement,
@@ -32,7 +32,7 @@ export const decidingModel = (
   },
 });
 
-/** Asks whether nodes decide the same, as far as both have decided. */
+/** A model variant whose only property is agreement: decision logs are prefixes of one another. */
 export const agreeingModel = (model: Model, agreement: Agreement): Model => ({
   ...model,
   properties: {
@@ -57,7 +57,7 @@ const observed = ({ decided }: Agreement, counts: Counts) =>
     ]),
   );
 
-/** Lists the decisions of each node that has some. */
+/** The decision log of each node that has decided at least once. */
 const decisionsIn = (
   seen: Readonly<Record<string, readonly (readonly Decision[])[]>>,
 ): readonly (readonly Decision[])[] =>
@@ -65,7 +65,7 @@ const decisionsIn = (
     .flat()
     .filter(({ length }) => length > 0);
 
-/** The states after so many steps of a run, with the messages that are on their way. */
+/** Builds initial states from the first `after` steps of a run, including messages in flight. */
 export const initialAfter = (
   instance: Instance,
   { initial, steps }: Counterexample,

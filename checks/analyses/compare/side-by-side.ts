@@ -1,4 +1,4 @@
-/** Asks several scenarios of one model about the same properties. */
+/** Checks the same properties in several scenarios of one model, for a side-by-side table. */
 import type { Model } from "../../../models/language/protocol.ts";
 import type { PropertyReport } from "../../results/report.ts";
 import type { Counterexample } from "../../results/trace.ts";
@@ -17,9 +17,9 @@ interface Asked {
 }
 
 interface JudgedSide extends Side {
-  /** In the order of the properties. */
+  /** The status of each property in this scenario, in the order of `properties`. */
   readonly statuses: readonly PropertyReport["status"][];
-  /** The property that `run` violates; both are null if all hold. */
+  /** The property that the counterexample `run` violates; both are null if all properties hold. */
   readonly violated: string | null;
   readonly run: Counterexample | null;
 }

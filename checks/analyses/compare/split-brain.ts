@@ -1,4 +1,4 @@
-/** Asks an election how many nodes can lead at once in a network that is cut in two. */
+/** Checks a leader election for split brain: how many nodes can lead in a partitioned network. */
 import { type Election, type Model, sometimes } from "../../../models/language/protocol.ts";
 import { predecessorsOf } from "../../semantics/explanation/causality.ts";
 import { heardIn } from "../../semantics/explanation/past.ts";
@@ -6,19 +6,19 @@ import type { Counterexample, Json } from "../../results/report.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { type Ask, sought } from "./ask.ts";
 
-/** The numbers of nodes on both sides of the cut. */
+/** The number of nodes on each side of a partition. */
 type Sides = readonly [number, number];
 
 export interface Divided {
   readonly sides: Sides;
-  /** The parameters of the model, and the limits of its timers, requests and joint steps. */
+  /** The model's parameters; `limits` caps how often its timers, requests and joint steps fire. */
   readonly parameters: Readonly<Record<string, Json>>;
   readonly limits: Readonly<Record<string, number>>;
-  /** The number of nodes that can lead at once; 2 stands for more, too. Null if unknown. */
+  /** The maximum number of simultaneous leaders, where 2 means two or more; null if unknown. */
   readonly leaders: 0 | 1 | 2 | null;
-  /** A shortest run in which so many lead; null if nobody does. */
+  /** A shortest run that reaches that number of leaders; null if no leader is elected. */
   readonly run: Counterexample | null;
-  /** The states of the last search: where fewer than two lead, all that there are. */
+  /** The state count of the last search, which is exhaustive if it found fewer than two leaders. */
   readonly states: number;
 }
 
@@ -29,7 +29,7 @@ export interface DividedElection {
   readonly divisions: readonly Divided[];
 }
 
-/** Majorities and halves, of odd and of even numbers of nodes. */
+/** The partitions to try: majority against minority for 3, 4 and 5 nodes, and an even split. */
 const SIDES: readonly Sides[] = [
   [2, 1],
   [2, 2],
@@ -37,7 +37,7 @@ const SIDES: readonly Sides[] = [
   [3, 2],
 ];
 
-/** @param ask the checker, or a cache of its answers. */
+/** @param runCheck the model checker, or a cache of its reports. */
 export const dividedElection = async (
   model: Model,
   election: Election,
@@ -74,8 +74,8 @@ const divided = async (
 };
 
 /**
- * Draws the cut into the run of a model that keeps it in its states. Joint steps of such a model
- * are given all nodes, and leave those beyond the cut alone: these are no partners.
+ * Annotates a trace with the partition, for a model that encodes connectivity in node state. Its
+ * joint (multi-node) steps are given all nodes, so unreachable ones are removed as partners.
  */
 const withCut = (run: Counterexample, far: ReadonlySet<string>): Counterexample => {
   const steps = run.steps.map((step) => ({
@@ -86,7 +86,7 @@ const withCut = (run: Counterexample, far: ReadonlySet<string>): Counterexample 
   return { ...cut, why: run.why && { ...run.why, heard: heardIn(cut, predecessorsOf(cut)) } };
 };
 
-/** The nodes on each side of the cut. */
+/** The nodes on each side of the partition. */
 const partsOf = ({ leads }: Election, [one, other]: Sides) => {
   const [role = ""] = Object.keys(leads);
   const nodes = Array.from({ length: one + other }, (_, at) => `${role}${at + 1}`);
@@ -95,7 +95,7 @@ const partsOf = ({ leads }: Election, [one, other]: Sides) => {
 
 const NAMES = { 1: "one-leads", 2: "two-lead" } as const;
 
-/** The election in a network that is cut before it begins, and that nobody mends. */
+/** A variant of the election model with a partition that exists from the start and never heals. */
 const partedModel = (model: Model, election: Election, [one, other]: Sides): Model => {
   const { leads, among, cutFrom } = election;
   const [role = ""] = Object.keys(leads);
@@ -114,7 +114,7 @@ const partedModel = (model: Model, election: Election, [one, other]: Sides): Mod
   };
 };
 
-/** For a model whose states say whom a node reaches: there the cut is in the states. */
+/** Encodes a partition in the initial states, for a model whose nodes store their connectivity. */
 const cutInStates = (
   { initial }: Model,
   role: string,

@@ -1,11 +1,13 @@
-/** Answers the checks of a suite: one after the other, unless a caller has another way. */
+/**
+ * Runs the checks of a suite: sequentially by default, or with a runner that the caller supplies.
+ */
 import type { Model } from "../../../models/language/protocol.ts";
 import { check } from "../check/check.ts";
 import { collectGarbage, host } from "../../base/host/host.ts";
 import { partOfMemory } from "../../engine/search/limits.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 
-/** One check of a suite. */
+/** One check in a suite: a model and the options to check it with. */
 export interface SuiteCheck {
   readonly model: Model;
   readonly options: Omit<CheckOptions, "signal">;
@@ -13,20 +15,20 @@ export interface SuiteCheck {
 
 export interface Answer {
   readonly report: CheckReport;
-  /** The most resident memory of the process during the check, in bytes. */
+  /** The peak resident memory of the process during the check, in bytes. */
   readonly memory: number;
 }
 
 /**
- * Answers checks, and yields the answers in the order of the checks. Once the signal is aborted it
- * begins no other check, and ends after those that have begun.
+ * Runs checks and yields their results in input order. Once the signal is aborted, it starts no new
+ * check and ends after those in progress.
  */
 export type Answering = (
   checks: readonly SuiteCheck[],
   signal: AbortSignal | undefined,
 ) => AsyncGenerator<Answer, void>;
 
-/** Sequentially, since each check may use all memory. */
+/** Runs checks sequentially, since each one may need all available memory. */
 export const oneByOne: Answering = async function* (checks, signal) {
   for (const one of checks) {
     yield await answerTo(one, signal);
@@ -34,10 +36,12 @@ export const oneByOne: Answering = async function* (checks, signal) {
   }
 };
 
-/** In bytes. What checks leave behind beyond it is collected: it would count as the next one's. */
+/**
+ * Garbage beyond this many bytes is collected before a check, so it does not count as its memory.
+ */
 const LEFTOVERS_MAX = 256 * 2 ** 20;
 
-/** The size of the process after the last collection, which no other collection could reduce. */
+/** The process size after the last garbage collection: the baseline that cannot be reclaimed. */
 let kept = 0;
 
 const collectLeftovers = (): void => {
@@ -46,7 +50,7 @@ const collectLeftovers = (): void => {
   kept = host.memory();
 };
 
-/** Answers one check in this process. */
+/** Runs one check in this process, and records its peak memory. */
 export const answerTo = async (
   { model, options }: SuiteCheck,
   signal: AbortSignal | undefined,
@@ -68,13 +72,13 @@ export const answerTo = async (
   };
 };
 
-/** False if the search for the minimal counterexample, which follows the first one, may be cut. */
+/** False if minimisation of the counterexample may have been interrupted. */
 const isMinimised = ({ counterexample, notLeast }: CheckReport): boolean =>
   counterexample === null || (counterexample.minimal && notLeast !== "limit");
 
 /**
- * Answers one of several checks that run at once, in processes of their own. Returns null if its
- * part of the memory was not enough, so that it has to be asked again by itself.
+ * Runs one of `jobs` parallel checks with an equal share of the memory. Returns null if the share
+ * is too small; the check must then be rerun alone.
  */
 export const answerBeside = async (
   { model, options }: SuiteCheck,
@@ -87,9 +91,9 @@ export const answerBeside = async (
   return answer.report.stopped === "memory" ? null : answer;
 };
 
-/** Returns the answer to a check that was ended from outside before anything was known. */
+/** Builds an "interrupted" result for a check whose process was killed before it reported. */
 export const unanswered = async ({ model, options }: SuiteCheck): Promise<Answer> => {
-  // No model has as few strategies, so nothing is searched.
+  // A negative strategy limit makes `check` return before it searches.
   const unsearched = { ...options, method: "search", maxStrategies: -1 } as const;
   const { report, memory } = await answerTo({ model, options: unsearched }, undefined);
   return { report: { ...report, stopped: "interrupt" }, memory };

@@ -1,6 +1,4 @@
-/**
- * Checks every scenario and bug of models, and compares each answer with the one that is pinned.
- */
+/** Checks every scenario and bug of a set of models against their expected (pinned) results. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { validateParts } from "../../model/parts.ts";
@@ -30,15 +28,15 @@ import { withSources, silentRules, withPlaces, markVacuous } from "./silence.ts"
 /** Options of `checkAll`. Limits apply to each check separately. */
 export interface CheckAllOptions extends AskedLimits, Pick<CheckOptions, "signal"> {
   /**
-   * Runs only a part of the checks, to share them among machines; `strategos merge` joins the
-   * results.
+   * Runs only one shard of the checks, to split them across machines; `strategos merge` combines
+   * the results.
    */
   readonly shard?: ShardChoice;
-  /** Whether to run the scenarios and bugs that are `nightly`, too. */
+  /** Whether to include the scenarios and bugs marked `nightly`. */
   readonly nightly?: boolean;
   /**
-   * Called after each check. The result may still become vacuous: rules that fire in no scenario
-   * are known only once all checks of the model have ended.
+   * Called after each check. The result may later become vacuous: rules that fire in no scenario
+   * are only known after all checks of the model.
    */
   readonly onResult?: (result: CheckResult) => void;
   readonly onProgress?: (progress: Progress, check: RunningCheck) => void;
@@ -46,16 +44,16 @@ export interface CheckAllOptions extends AskedLimits, Pick<CheckOptions, "signal
 }
 
 export interface RunningCheck extends Pick<CheckReport, "model" | "scenario" | "bug"> {
-  /** Position among the checks of the run, from 1. */
+  /** The 1-based position of this check in the run. */
   readonly place: number;
   /** Number of checks in the run. */
   readonly count: number;
 }
 
 /**
- * Checks each scenario and each bug, one after the other. All is as expected if every result is
- * `ok`, and the run was not `interrupted`.
- * @throws UsageError if an item is not a model, or if there is none.
+ * Checks each scenario and each bug sequentially. The run passes if every result is `ok` and the
+ * report is not `interrupted`.
+ * @throws UsageError if an item is not a model, or the list is empty.
  */
 export const checkAll = (
   models: Model | readonly Model[],
@@ -68,19 +66,21 @@ export const checkAll = (
 
 export interface Subject {
   readonly model: Model;
-  /** Path of its file, as results name it; null for a model of the catalogue. */
+  /** The model's file path as shown in results; null for a catalogue model. */
   readonly module: string | null;
 }
 
-/** Callbacks of `check --all`, for when all checks of a model have ended. */
+/** Callbacks that `check --all` invokes after the last check of each model. */
 export interface ModelListener {
-  /** Returns the results that count from then on: a changed figure may have been pinned anew. */
+  /**
+   * Returns the model's final results, which differ if `--update` has rewritten expected counts.
+   */
   readonly accepted?: (subject: Subject, results: readonly CheckResult[]) => readonly CheckResult[];
-  /** Called with the rules that no scenario fires; with none if not all scenarios were checked. */
+  /** Receives the rules that fired in no scenario; empty unless every scenario was checked. */
   readonly ended?: (subject: Subject, silent: readonly SilentRule[]) => void;
 }
 
-/** Runs `checkAll` for models that may come from files, with any way to answer the checks. */
+/** Like `checkAll`, but accepts models loaded from files and a custom check runner. */
 export const checkSubjects = async (
   subjects: readonly Subject[],
   options: CheckAllOptions,
@@ -104,7 +104,7 @@ export const checkSubjects = async (
       if (isInterrupted() && found.length === 0) break;
       const accepted = listener.accepted?.(subject, found) ?? found;
       const placed = withPlaces(accepted, withSources(subject.model, silentRules(accepted)));
-      // Checks of another shard, after an interrupt or of the night may fire the rules.
+      // A rule that never fired here may fire in another shard, or in a skipped or nightly check.
       const isWhole = shard === null && !isInterrupted() && subject.leftOut.length === 0;
       const silent = isWhole ? silentRules(placed) : [];
       listener.ended?.(subject, silent);
@@ -122,7 +122,7 @@ export const checkSubjects = async (
   };
 };
 
-/** Ends the message for models of which nothing would be checked. */
+/** The error text for models in which every check is nightly, so that none would run. */
 const ALL_NIGHTLY = "all scenarios and bugs are nightly; --nightly checks them";
 
 interface Asked extends Subject {
@@ -182,7 +182,7 @@ const checksOf = (subjects: readonly Asked[], options: CheckAllOptions): readonl
   });
 };
 
-/** Returns the results of one subject; after an interrupt, those that there are. */
+/** Collects the results of one model; after an interrupt, only those that completed. */
 const resultsOf = async (
   subject: Asked,
   answers: AsyncGenerator<Answer, void>,
@@ -217,9 +217,7 @@ const resultOf = (
   };
 };
 
-/**
- * Returns the verdict that the theory predicts; nothing unless `bounds` would have a cell for it.
- */
+/** The verdict that the model's `predicts` gives, for bug-free checks with nodes and traitors. */
 const predictionFor = (
   model: Model,
   { bug, parameters, verdict }: CheckReport,
@@ -230,7 +228,7 @@ const predictionFor = (
   try {
     return { predicted: predictedOf(model, parametersFromJson(model, parameters)) };
   } catch {
-    // The prediction is at fault, not the model that was checked. `bounds` reports it.
+    // A faulty `predicts` must not fail this check; `bounds` reports that error.
     return { predicted: null };
   }
 };

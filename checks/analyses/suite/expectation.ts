@@ -1,4 +1,6 @@
-/** Derives the expected answer of a check, and compares the actual one with it. */
+/**
+ * Derives the expected result of a check from the model, and compares the actual result with it.
+ */
 import type { Model } from "../../../models/language/protocol.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
 import type { ChangedFigure } from "../../results/check-all-report.ts";
@@ -6,26 +8,26 @@ import type { CheckOptions, CheckReport, Verdict } from "../../results/report.ts
 
 export interface Expectation {
   readonly verdict: Verdict;
-  /** The property to be violated; absent if any will do, or if none is expected. */
+  /** The property expected to be violated; absent if any violation passes, or none is expected. */
   readonly property?: string;
-  /** The witness that must not be met. */
+  /** The witness (`sometimes` property) that is expected to be unreachable. */
   readonly missed?: string;
-  /** Figures that have to match exactly; those that are not pinned are absent. */
+  /** Expected counts, which must match exactly; counts that the model does not pin are absent. */
   readonly figures: Readonly<Partial<Record<"states" | "generated" | "depth" | "length", number>>>;
-  /** Names the scenario or bug in the report; empty if nothing is pinned. */
+  /** The suffix of "as expected" that names the scenario or bug; empty if nothing is pinned. */
   readonly of: string;
 }
 
 export interface Question {
   readonly options: CheckOptions;
-  /** The verdict of `--expect`, which replaces the pinned answer. */
+  /** The verdict given with `--expect`, which overrides the model's expected result. */
   readonly verdict?: Verdict;
 }
 
 /**
- * Returns the expected answer of a check. Figures are pinned for one search: other parameters or
- * fewer properties give others, so they are then left out. `differencesOf` ignores them if a limit
- * ended the search.
+ * Returns the expected result of a check. Pinned counts are valid for one exact search, so they are
+ * dropped if parameters are overridden or properties filtered. `differencesOf` also ignores them if
+ * a limit stopped the search.
  */
 export const expectationOf = (
   model: Model,
@@ -47,8 +49,8 @@ export const expectationOf = (
 };
 
 /**
- * Returns the expected answer of a search that continues from the end of a trace. A property that
- * the trace violates stays violated; after any other trace, all has to hold.
+ * The expected result of a search that continues a trace: the trace's violation if it has one, and
+ * otherwise that all properties hold.
  */
 const afterTrace = ({ property }: NonNullable<CheckOptions["from"]>): Expectation =>
   property === undefined
@@ -71,14 +73,14 @@ const ofBug = (model: Model, name: string, scenario: string): Expectation => {
   const bug = model.bugs[name];
   const of = ` of the bug ${name}`;
   if (bug === undefined) return { verdict: "violated", figures: {}, of };
-  // A bug breaks a witness if it is never met. There is no trace then, so no length is pinned.
+  // A bug that breaks a `sometimes` makes it unreachable, so there is no trace length to compare.
   if (isWitnessIn(model, bug.breaks, scenario))
     return { verdict: "vacuous", missed: bug.breaks, figures: {}, of };
   const figures = bug.in === scenario ? { length: bug.length } : {};
   return { verdict: "violated", property: bug.breaks, figures, of };
 };
 
-/** Returns one line for each difference; none if the answer is the expected one. */
+/** Lists the differences between the expected and actual result, one line each. */
 export const differencesOf = (expected: Expectation, report: CheckReport): readonly string[] => {
   const told = (what: string, wanted: string | number, found: string | number): string =>
     `${what}: expected ${wanted}, actual ${found}`;
@@ -92,7 +94,7 @@ export const differencesOf = (expected: Expectation, report: CheckReport): reado
   return unmatchedFigures(expected, report).map(({ figure, from, to }) => told(figure, from, to));
 };
 
-/** Returns the pinned figures that an answer with the expected verdict does not match. */
+/** Lists the pinned counts that differ from the report's; empty if a limit stopped the search. */
 const unmatchedFigures = (
   expected: Expectation,
   report: CheckReport,
@@ -100,7 +102,7 @@ const unmatchedFigures = (
   if (report.stopped !== null) return [];
   const { states, generated, depth } = report;
   const actual = {
-    // Pinned figures count global states; a composition counts outcome vectors.
+    // Pinned counts refer to global states, which compositional checking does not enumerate.
     ...(report.method !== "composition" && { states, generated, depth }),
     length: report.counterexample?.length ?? 0,
   };
@@ -111,8 +113,8 @@ const unmatchedFigures = (
 };
 
 /**
- * Returns the figures of a result that its model pins differently; none if the verdict or the
- * property itself differs.
+ * Lists the pinned counts that `--update` should rewrite; empty if the verdict or the violated
+ * property differs too.
  */
 export const changedFigures = (model: Model, result: CheckReport): readonly ChangedFigure[] => {
   const { scenario, bug } = result;
@@ -126,7 +128,7 @@ export const changedFigures = (model: Model, result: CheckReport): readonly Chan
   return unmatchedFigures(expected, result).map((figure) => ({ ...entry, ...figure }));
 };
 
-/** Whether verdict and property are the expected ones. */
+/** Whether the verdict and the violated property are as expected, ignoring counts. */
 const isExpectedAnswer = (expected: Expectation, report: CheckReport): boolean =>
   report.verdict === expected.verdict &&
   (expected.property === undefined || report.property === expected.property) &&
@@ -136,4 +138,4 @@ const isMissed = (report: CheckReport, witness: string): boolean =>
   statusIn(report, witness) === "not-met";
 
 const statusIn = ({ properties }: CheckReport, property: string): string =>
-  properties.find(({ name }) => name === property)?.status ?? "not judged";
+  properties.find(({ name }) => name === property)?.status ?? "not checked";

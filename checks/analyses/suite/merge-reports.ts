@@ -1,4 +1,4 @@
-/** Merges documents of `check --all`, and rejects those that do not belong together. */
+/** Merges JSON reports of `check --all`, and rejects reports that are inconsistent. */
 import { UsageError } from "../../base/errors.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import type {
@@ -17,17 +17,17 @@ export interface Part {
 }
 
 interface MergedReports {
-  /** Results by model, in the order of the whole run. */
+  /** Results grouped by model, in the order that an unsharded run would have. */
   readonly models: ReadonlyMap<string, readonly CheckResult[]>;
   readonly isSharded: boolean;
   readonly interrupted: boolean;
-  /** Checks that were left out of the run, or of all runs. */
+  /** Nightly checks that the merged runs skipped. */
   readonly nightly: readonly NightlyCheck[];
 }
 
 /**
- * Merges the shards of one run, or the documents of several runs.
- * @throws UsageError that names the file at fault.
+ * Merges the shards of one run, or the reports of several unsharded runs.
+ * @throws UsageError naming the offending file.
  */
 export const mergeReports = (parts: readonly Part[]): MergedReports => {
   assertNamedOnce(parts);
@@ -38,7 +38,7 @@ export const mergeReports = (parts: readonly Part[]): MergedReports => {
   const whole = parts.find(({ document }) => document.shard === undefined);
   const [first] = shards;
   if (first !== undefined && whole !== undefined)
-    throw new UsageError(`${whole.file}: no shard, and ${first.file} is one`);
+    throw new UsageError(`${whole.file}: not a shard, but ${first.file} is one`);
   const lists = first === undefined ? parts : allShards(shards, first);
   for (const part of parts) assertNotEmpty(part);
   assertDisjoint(lists);
@@ -50,7 +50,7 @@ export const mergeReports = (parts: readonly Part[]): MergedReports => {
     ),
     isSharded: first !== undefined,
     interrupted: parts.some(({ document }) => document.interrupted === true),
-    // Each shard lists what was left out of all.
+    // Every shard lists the skipped nightly checks of the whole run, so one list suffices.
     nightly: (first === undefined ? parts : [first]).flatMap(
       ({ document }) => document.nightly ?? [],
     ),
@@ -63,19 +63,17 @@ const assertNamedOnce = (parts: readonly Part[]): void => {
   if (twice !== undefined) throw new UsageError(`merge: ${twice} is given twice`);
 };
 
-/** Rejects a run without checks, which has tested nothing. A single shard may be empty. */
+/** Rejects a run with no checks, since it tested nothing. An individual shard may be empty. */
 const assertNotEmpty = ({ file, document: { shard, results } }: Part): void => {
   if (results.length === 0 && (shard?.checks ?? 0) === 0)
-    throw new UsageError(`${file}: no checks in it`);
+    throw new UsageError(`${file}: contains no checks`);
 };
 
 interface ShardPart extends Part {
   readonly shard: Shard;
 }
 
-/**
- * Returns all shards of one run in order. Throws if one is missing, repeated, or of another run.
- */
+/** Sorts the shards of one run by index. Throws if a shard is missing, duplicated or foreign. */
 const allShards = (parts: readonly ShardPart[], first: ShardPart): readonly Part[] => {
   const { count, checks } = first.shard;
   const found = new Map<number, ShardPart>();
@@ -85,7 +83,7 @@ const allShards = (parts: readonly ShardPart[], first: ShardPart): readonly Part
     const { index } = part.shard;
     const other = found.get(index);
     if (other !== undefined)
-      throw new UsageError(`${part.file}: shard ${index}/${count} is in ${other.file}, too`);
+      throw new UsageError(`${part.file}: shard ${index}/${count} is also in ${other.file}`);
     found.set(index, part);
   }
   if (found.size === count) return [...found.values()].toSorted(byIndex);
@@ -93,7 +91,7 @@ const allShards = (parts: readonly ShardPart[], first: ShardPart): readonly Part
   const others = count - found.size - 1;
   const more = others === 0 ? "" : `, with ${counted(others, "other")}`;
   throw new UsageError(
-    `merge: shard ${missing}/${count} is missing${more}: no file has its part of ` +
+    `merge: shard ${missing}/${count} is missing${more}: no file has its share of ` +
       counted(checks, "check"),
   );
 };
@@ -102,27 +100,27 @@ const byIndex = (a: ShardPart, b: ShardPart): number => a.shard.index - b.shard.
 
 const assertOfOneRun = ({ file, shard, document }: ShardPart, first: ShardPart): void => {
   const { index, count, checks } = shard;
-  if (index < 1 || index > count) throw new UsageError(`${file}: no shard is ${index}/${count}`);
+  if (index < 1 || index > count) throw new UsageError(`${file}: invalid shard ${index}/${count}`);
   const [run, other] = [runText(shard), runText(first.shard)];
   if (run !== other)
-    throw new UsageError(`${file}: one of ${run}, and ${first.file} is one of ${other}`);
+    throw new UsageError(`${file}: one of ${run}, but ${first.file} is one of ${other}`);
   const [size, has] = [sizeOfShard(checks, shard), document.results.length];
   if (has !== size && (has > size || document.interrupted !== true))
     throw new UsageError(
-      `${file}: ${counted(has, "check")}, and shard ${index}/${count} of ${checks} has ${size}`,
+      `${file}: ${counted(has, "check")}, but shard ${index}/${count} of ${checks} has ${size}`,
     );
 };
 
 /**
- * Checks that the results are those that belong to the shard, if its document lists the checks of
- * the run.
+ * Verifies that a shard holds exactly the checks assigned to it, if its report lists the run's
+ * checks.
  */
 const assertInPlace = ({ file, shard, document }: ShardPart, first: ShardPart): void => {
   const { index, count, labels } = shard;
   if (labels === undefined) return;
   const others = first.shard.labels ?? labels;
   if (labels.length !== others.length || labels.some((label, place) => label !== others[place]))
-    throw new UsageError(`${file}: a shard of other checks than ${first.file}`);
+    throw new UsageError(`${file}: a shard of a different set of checks than ${first.file}`);
   for (const [at, result] of document.results.entries()) {
     const [actual, expected] = [nameOf(result), labels[at * count + index - 1] ?? "none"];
     if (actual === expected) continue;
@@ -134,7 +132,7 @@ const assertInPlace = ({ file, shard, document }: ShardPart, first: ShardPart): 
 const runText = ({ count, checks, models }: Shard): string =>
   `${counted(count, "shard")} of ${counted(checks, "check")} of ${models.join(", ")}`;
 
-/** Rejects checks that occur twice, and models that differ between files. */
+/** Rejects duplicate checks, and models whose digest differs between files. */
 const assertDisjoint = (parts: readonly Part[]): void => {
   const checked = new Map<string, string>();
   const texts = new Map<string, { readonly digest: string; readonly file: string }>();
@@ -144,14 +142,14 @@ const assertDisjoint = (parts: readonly Part[]): void => {
       const check = JSON.stringify([model, result.bug === null, result.bug ?? result.scenario]);
       const before = checked.get(check);
       if (before !== undefined)
-        throw new UsageError(`${file}: ${nameOf(result)} is in ${twice(before, file)}`);
+        throw new UsageError(`${file}: ${nameOf(result)} ${twice(before, file)}`);
       const text = texts.get(model) ?? { digest, file };
       if (text.digest !== digest)
-        throw new UsageError(`${file}: ${model} is another text of it than in ${text.file}`);
+        throw new UsageError(`${file}: ${model} has different source code than in ${text.file}`);
       checked.set(check, file);
       texts.set(model, text);
     }
 };
 
 const twice = (before: string, file: string): string =>
-  before === file ? "it twice" : `${before}, too`;
+  before === file ? "appears twice" : `is also in ${before}`;

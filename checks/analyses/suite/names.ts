@@ -1,7 +1,7 @@
-/** Names of checks in lists, documents and messages. */
+/** Display names of checks, for lists, reports and error messages. */
 import type { CheckReport } from "../../results/report.ts";
 
-/** Names a check among those of all models: `two-phase-commit nobody-crashes`. */
+/** The full name of a check, including its model: `two-phase-commit nobody-crashes`. */
 export const nameOf = (check: Pick<CheckReport, "model" | "scenario" | "bug">): string =>
   `${check.model} ${labelOf(check)}`;
 

@@ -18,8 +18,8 @@ const predictionOf = (model: Model, parameters: object): Prediction | null => {
 };
 
 /**
- * Returns the verdict that the theory predicts, or null.
- * @throws UsageError if the model predicts anything else.
+ * Returns the verdict that the model's `predicts` function gives, or null if it gives none.
+ * @throws UsageError if `predicts` returns an invalid value.
  */
 export const predictedOf = (model: Model, parameters: object): Cell["expected"] => {
   const predicted = predictionOf(model, parameters);

@@ -11,13 +11,13 @@ interface Question {
   readonly isNightly: boolean;
 }
 
-/** @param withNightly whether scenarios and bugs that are `nightly` are checked, too. */
+/** @param withNightly whether to include scenarios and bugs marked `nightly`. */
 export const questionsOf = (model: Model, withNightly: boolean): readonly CheckOptions[] =>
   all(model)
     .filter((question) => hasAnswer(model, question) && (withNightly || !question.isNightly))
     .map(({ options }) => options);
 
-/** Returns the checks that `questionsOf` leaves out by day. */
+/** Lists a model's `nightly` checks, which `check --all` skips by default. */
 export const nightlyOf = (model: Model): readonly NightlyCheck[] =>
   all(model)
     .filter((question) => hasAnswer(model, question) && question.isNightly)
@@ -28,7 +28,7 @@ export const nightlyOf = (model: Model): readonly NightlyCheck[] =>
     }));
 
 /**
- * A scenario or a bug that is not checked, since the property to be violated cannot be judged yet.
+ * A scenario or bug that is skipped, since the property it should violate cannot be checked yet.
  */
 interface LeftOut extends Pick<CheckReport, "model" | "scenario" | "bug"> {
   readonly breaks: string;

@@ -1,8 +1,8 @@
-/** Divides checks into shards, in the same way on every machine. */
+/** Splits checks into shards, deterministically on every machine. */
 import { UsageError } from "../../base/errors.ts";
 import { print, quote } from "../../model/schema/print.ts";
 
-/** Shard `index`, counted from 1, of `count` shards. */
+/** Selects shard number `index` (1-based) out of `count` shards. */
 export interface ShardChoice {
   readonly index: number;
   readonly count: number;
@@ -21,7 +21,7 @@ export const parseShard = (text: string): ShardChoice => {
   return { index, count };
 };
 
-/** @throws UsageError for anything else than one of the shards, since it would check nothing. */
+/** @throws UsageError for an invalid shard, which would otherwise silently check nothing. */
 export const assertShard = (shard: ShardChoice): void => {
   const { index, count } = Object(shard) as Partial<ShardChoice>;
   if ([index, count].every(Number.isInteger) && index! >= 1 && index! <= count!) return;
@@ -30,9 +30,9 @@ export const assertShard = (shard: ShardChoice): void => {
 };
 
 /**
- * Whether the check at `place`, counted from 0, is in a shard. Checks are dealt in turn:
- * neighbours, which tend to be of similar size, go to different shards, and sizes differ by at most
- * one.
+ * Whether the check at the 0-based position `place` belongs to a shard. Assignment is round-robin,
+ * so neighbouring checks, which tend to cost about the same, land in different shards, and shard
+ * sizes differ by at most one.
  */
 export const isInShard = (place: number, { index, count }: ShardChoice): boolean =>
   place % count === index - 1;
@@ -41,7 +41,7 @@ export const isInShard = (place: number, { index, count }: ShardChoice): boolean
 export const sizeOfShard = (checks: number, { index, count }: ShardChoice): number =>
   Math.ceil(Math.max(0, checks - index + 1) / count);
 
-/** Restores the order of the whole run from its shards; missing items are skipped. */
+/** Undoes round-robin sharding: restores the original order, skipping missing items. */
 export const interleaved = <T>(parts: readonly (readonly T[])[]): readonly T[] => {
   const longest = Math.max(0, ...parts.map(({ length }) => length));
   return Array.from({ length: longest }, (_, at) =>

@@ -1,6 +1,6 @@
 /**
- * Finds rules that fire in no scenario of their model, and with none of its bugs. Such a model is
- * vacuous: that its properties hold says nothing about the rule. No single check can see that.
+ * Finds dead rules, which fire in no scenario or bug of their model. They make the model vacuous,
+ * since its passing checks never exercise them. No single check can detect this.
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "../../base/host/locate.ts";
@@ -9,14 +9,15 @@ import type { CheckResult, SilentRule } from "../../results/check-all-report.ts"
 export const silentRulesText = (rules: string): string => `vacuous: no scenario fires ${rules}`;
 
 /**
- * Returns the rules that fire in no check; none if a search is incomplete, since a state that it
- * has not explored may fire them.
+ * Returns the rules that fire in no check. Empty if any search was incomplete, since they might
+ * fire in an unexplored state.
  */
 export const silentRules = (results: readonly CheckResult[]): readonly SilentRule[] => {
   const sound = results.filter(({ bug }) => bug === null);
   if (results.some(({ verdict }) => verdict === "budget-exceeded" || verdict === "invalid-model"))
     return [];
-  // Unexpected violations have to be fixed first: they ended the searches early.
+  // Unexpected violations stop searches early, so rule coverage is meaningless until they are
+  // fixed.
   if (sound.every(({ verdict, ok }) => verdict === "violated" && !ok)) return [];
   const rules = sound.flatMap((result) => result.rules);
   const fired = new Set(
@@ -27,7 +28,7 @@ export const silentRules = (results: readonly CheckResult[]): readonly SilentRul
   return [...known].flatMap(([rule, source]) => (fired.has(rule) ? [] : [{ rule, source }]));
 };
 
-/** Adds the source place of each rule. */
+/** Adds the source location (file and line) of each dead rule. */
 export const withSources = (
   { rules, joint }: Model,
   silent: readonly SilentRule[],
@@ -42,8 +43,8 @@ export const withSources = (
 };
 
 /**
- * Records the source places of silent rules in results, and removes those of others. `merge` relies
- * on them, since it has no model to ask.
+ * Stores the source locations of dead rules in the results, and strips those of other rules.
+ * `merge` needs them because it does not load the model.
  */
 export const withPlaces = (
   results: readonly CheckResult[],
@@ -61,7 +62,8 @@ export const withPlaces = (
 };
 
 /**
- * Marks the results that hold as vacuous. If none holds, marks all scenarios as not as expected.
+ * If a model has dead rules, marks its passing scenarios as vacuous; if none passes, fails all of
+ * its scenarios.
  */
 export const markVacuous = (
   results: readonly CheckResult[],

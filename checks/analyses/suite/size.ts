@@ -1,4 +1,4 @@
-/** Finds out which parameters a model's functions read, and which of them counts its nodes. */
+/** Determines which parameters a model's functions read, and which parameter is its node count. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { counted } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
@@ -7,13 +7,13 @@ import { parametersOf, rangesOf } from "../../model/parameters.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** The parameters of the first scenario, with defaults. */
+/** The parameters of the model's first scenario, with defaults filled in. */
 export const usualValues = (model: Model): Values => {
   const [scenario] = Object.values(model.scenarios);
   return parametersOf(model, scenario?.parameters ?? {}, {});
 };
 
-/** All parameters with defaults; null if the model does not allow them together. */
+/** Resolves parameters and fills in defaults; null if the model rejects the combination. */
 export const allowedOf = (model: Model, given: object, replaced: Values): Values | null => {
   try {
     return parametersOf(model, given, replaced);
@@ -23,7 +23,10 @@ export const allowedOf = (model: Model, given: object, replaced: Values): Values
   }
 };
 
-/** The parameters that a function of the model reads in the first scenario, in declared order. */
+/**
+ * Uses a proxy to record which parameters a model function reads in the first scenario. Returns
+ * them in declaration order.
+ */
 export const namesReadBy = (model: Model, rule: "predicts" | "population"): readonly string[] => {
   const read = new Set<string | symbol>();
   const noting = new Proxy(usualValues(model), {
@@ -36,16 +39,16 @@ export const namesReadBy = (model: Model, rule: "predicts" | "population"): read
   return rangesOf(model).flatMap(({ name }) => (read.has(name) ? [name] : []));
 };
 
-/** The number of nodes of all roles together. */
+/** The total number of nodes across all roles. */
 export const populationOf = (model: Model, parameters: Values): number => {
   const counts = callModel(() => model.population(parameters), { rule: "population" });
   return Object.keys(model.vocabulary.roles).reduce((sum, role) => sum + (counts?.[role] ?? 0), 0);
 };
 
 /**
- * The parameter that `--nodes` sets: that of this name, or else the one that is the number of all
- * nodes, such as `servers`.
- * @throws UsageError that names the parameters on which that number depends.
+ * The parameter that `--nodes` sets: `nodes` if the model has it, otherwise the parameter that
+ * equals the total node count, such as `servers`.
+ * @throws UsageError naming the parameters that determine the node count, if neither exists.
  */
 export const sizeParameterOf = (model: Model): string => {
   if (rangesOf(model).some(({ name }) => name === "nodes")) return "nodes";

@@ -1,4 +1,4 @@
-/** `strategos bounds MODEL`: verdicts by number of nodes and of traitors. */
+/** `strategos bounds MODEL`: prints a grid of verdicts by node count and traitor count. */
 import { match } from "ts-pattern";
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
@@ -34,7 +34,7 @@ import { writtenText } from "../output/trace-folder.ts";
 
 type Format = "text" | "json" | "markdown";
 
-/** Options as parsed by `commander`. */
+/** The flags of `bounds`, as parsed by `commander`. */
 export interface BoundsFlags extends AskedLimits, OutFlags {
   readonly nodes?: string;
   readonly traitors?: string;
@@ -52,7 +52,7 @@ export const runBounds = async (name: string, typed: BoundsFlags): Promise<ExitS
   const { model } = loaded;
   const flags = withOwnNames(model, typed);
   const options = optionsOf(model, flags);
-  // Invalid options are reported before a folder is created.
+  // Validate the options before creating the output folder.
   const { axes } = cellQuestionsOf(model, options);
   const destination = destinationOf("bounds", flags);
   const answering = answeringWith(flags.jobs, [loaded]);
@@ -90,8 +90,8 @@ const formatOf = ({ format, json }: BoundsFlags): Format => {
 };
 
 /**
- * Turns `--nodes` into a range of the parameter that counts the nodes, if that has another name.
- * @throws UsageError for a parameter that is given twice, in whatever way.
+ * Maps `--nodes` to a range of the model's node-count parameter, if that has another name.
+ * @throws UsageError if a parameter is given twice, under any name.
  */
 const withOwnNames = (model: Model, flags: BoundsFlags): BoundsFlags => {
   const { nodes, traitors, param = [], ...others } = flags;
@@ -110,7 +110,7 @@ const withOwnNames = (model: Model, flags: BoundsFlags): BoundsFlags => {
   };
 };
 
-/** `1..3` or `10,25,40`, as a parameter that the grid varies is given. */
+/** Whether a `--param` value is a range or list (`1..3`, `10,25,40`), and so a grid axis. */
 const isRange = ([, value]: Assignment): boolean => /^\d+(?:(?:\.\.|,)\d+)+$/.test(value);
 
 const optionsOf = (model: Model, flags: BoundsFlags): BoundsOptions => {
@@ -131,13 +131,13 @@ const optionsOf = (model: Model, flags: BoundsFlags): BoundsOptions => {
 
 interface Answer {
   readonly report: BoundsReport;
-  /** The counterexample of each cell, in the order of the report; null for cells without one. */
+  /** The counterexample of each grid cell, in report order; null for cells without one. */
   readonly failures: readonly (Failure | null)[];
-  /** All that traitors can do in each cell that holds and is small; null for the others. */
+  /** The enumerated traitor strategies of each small grid cell that holds; null for other cells. */
   readonly cases: readonly (ScenesReport | null)[];
 }
 
-/** Runs the checks. Null if the model is invalid, which is then reported on standard error. */
+/** Checks all grid cells. If the model is invalid, prints the error and returns null. */
 const answered = async (
   answering: Answering,
   model: Model,
@@ -193,7 +193,7 @@ const answered = async (
   }
 };
 
-/** @param words the command, and the model as it was typed. */
+/** @param words the subcommand, and the MODEL argument as the user typed it. */
 const commandsOf =
   (words: readonly string[], { bug, param = [] }: BoundsFlags, axes: BoundsReport["axes"]) =>
   (cell: Cell): string => {

@@ -1,6 +1,4 @@
-/**
- * `strategos check --all [MODEL]`: checks every scenario and bug against its pinned expectation.
- */
+/** `strategos check --all [MODEL]`: checks every scenario and bug against its expected result. */
 import { UsageError } from "../../base/errors.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import type { Again } from "../../reports/reporters/reporter.ts";
@@ -25,7 +23,7 @@ import { discardingOnError } from "../output/destination.ts";
 import { outputIn, type Output } from "../output/outputs.ts";
 import { updatesOf } from "../pins/updates.ts";
 
-/** Options as parsed by `commander`. Limits apply to each check separately. */
+/** The flags of `check --all`. Search limits apply to each check separately. */
 export interface AllFlags extends ReporterFlags, AskedLimits {
   readonly update?: true;
   readonly shard?: ShardChoice;
@@ -33,7 +31,7 @@ export interface AllFlags extends ReporterFlags, AskedLimits {
   readonly nightly?: true;
 }
 
-/** @param name a model; null for the whole catalogue. */
+/** @param name the model to check; null for the whole catalogue. */
 export const runAll = async (name: string | null, flags: AllFlags): Promise<ExitStatus> => {
   assertWhole(flags);
   const output = outputIn(flags, againOf(name));
@@ -81,16 +79,17 @@ const checked = async (
   }
 };
 /**
- * Rejects options that `--update` cannot be combined with: it needs the results of all checks, and
- * a reporter that can show the changes. @throws UsageError
+ * Rejects options that conflict with `--update`, which needs the results of all checks and a
+ * reporter that can show the changes.
+ * @throws UsageError
  */
 const assertWhole = (flags: AllFlags): void => {
   if (flags.update !== true) return;
   if (flags.shard !== undefined)
-    throw new UsageError("--update takes no --shard: figures are written where all are known");
+    throw new UsageError("--update cannot be combined with --shard: it needs all results");
   const reporter = reporterIn(flags) ?? "text";
   if (reporter !== "text" && reporter !== "json")
-    throw new UsageError(`--update is told by the reporters text and json, not by ${reporter}`);
+    throw new UsageError(`--update needs the reporter text or json, not ${reporter}`);
 };
 
 const againOf =

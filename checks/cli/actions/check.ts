@@ -1,5 +1,5 @@
 /**
- * `strategos check MODEL`: explores one scenario or bug, and compares the answer with the expected
+ * `strategos check MODEL`: checks one scenario or bug, and compares the result with the expected
  * one.
  */
 import type { Model } from "../../../models/language/protocol.ts";
@@ -38,7 +38,7 @@ import { limitsGiven } from "../input/limit-flags.ts";
 import { loadModel, type Loaded } from "../input/load-model.ts";
 import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
 
-/** Options as parsed by `commander`. */
+/** The flags of `check`, as parsed by `commander`. */
 export interface CheckFlags extends ParameterFlags, AskedLimits {
   readonly scenario?: string;
   readonly bug?: string;
@@ -49,7 +49,7 @@ export interface CheckFlags extends ParameterFlags, AskedLimits {
   readonly dump?: string;
   readonly coverage?: true;
   readonly counterexamples?: number;
-  /** `true` for the default number. */
+  /** The number of sample traces; `true` if `--samples` is given without a number. */
   readonly samples?: number | true;
   readonly method?: Method;
   readonly expect?: Verdict;
@@ -58,7 +58,7 @@ export interface CheckFlags extends ParameterFlags, AskedLimits {
   readonly json?: true;
 }
 
-/** The default number of samples. */
+/** The default number of sample traces. */
 const SAMPLES = 3;
 
 export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitStatus> => {
@@ -100,7 +100,7 @@ export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitSta
   return statusOf(report, differences);
 };
 
-/** Loads the model and runs the check. Nothing is written before it succeeds. */
+/** Loads the model and runs the check, without writing any file. */
 const searched = async (name: string, flags: CheckFlags) => {
   const loaded = await loadModel(name);
   const drawing = flags.dump === undefined ? null : drawingIn(flags.dump, !!flags.force);
@@ -156,7 +156,7 @@ const textOptionsOf = (answer: CheckResult): CheckTextOptions => {
   return {
     bounds: [
       ...boundsOf(model, report.scenario, report.fallbacks),
-      ...(flags.from === undefined ? [] : [`from where ${flags.from} ends`]),
+      ...(flags.from === undefined ? [] : [`starting from the end of ${flags.from}`]),
     ],
     inRounds: model.vocabulary.synchronous === true,
     hasOtherParameters: assignmentsOf(flags).length > 0,
@@ -179,8 +179,8 @@ const textOptionsOf = (answer: CheckResult): CheckTextOptions => {
 };
 
 /**
- * A hint that the model has more scenarios, since the first is the default and may be taken for the
- * whole model. None if the user chose one.
+ * A hint that the model has more scenarios than the default one, which users may mistake for the
+ * whole model. Omitted if the user chose a scenario.
  */
 const oneOfText = ({ name, flags, model, expected }: CheckResult): readonly string[] => {
   const { scenario, bug, from } = flags;
@@ -192,12 +192,13 @@ const oneOfText = ({ name, flags, model, expected }: CheckResult): readonly stri
   return [`one of ${length} scenarios; ${commandLine("check", ...all, name)} checks them all`];
 };
 
-/** Hints for a model that holds as it is, although it is known for a bug. */
+/** Hints on how to enable a model's famous bugs, shown when the model holds without them. */
 const famousText = ({ name, flags, report }: CheckResult): readonly string[] =>
   flags.bug === undefined && report.verdict === "holds-within-bounds" ? famousBugsOf(name) : [];
 
 /**
- * Options that reproduce the answer. Limits are omitted: the counterexample is found without them.
+ * The flags that reproduce this result. Search limits are omitted: a counterexample is found
+ * without them too.
  */
 const choicesOf = (flags: CheckFlags): readonly string[] =>
   choiceWords(flags, [

@@ -1,4 +1,4 @@
-/** `strategos compare`: what a decision takes in each protocol, and what faults take from it. */
+/** `strategos compare`: the message cost and fault tolerance of each agreement protocol. */
 import { UsageError } from "../../base/errors.ts";
 import { agreements, capAndBase, leftOut } from "../../../models/compare.ts";
 import { comparedText, comparisonText } from "../../reports/terminal/compare-text.ts";
@@ -15,7 +15,8 @@ export const runCompare = async (
 ): Promise<ExitStatus> => {
   if (name === capAndBase.model) return runSideBySide(json);
   const reason = leftOut.find(({ names }) => name !== undefined && names.includes(name));
-  if (reason !== undefined) throw new UsageError(`compare leaves ${name} out: ${reason.because}`);
+  if (reason !== undefined)
+    throw new UsageError(`compare does not cover ${name}: ${reason.because}`);
   const asked = chosen(agreements, name, "protocol");
   const protocols = await askEach(asked, comparedProtocol);
   const text = (): string =>

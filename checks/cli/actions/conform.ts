@@ -28,7 +28,7 @@ import { limitsGiven } from "../input/limit-flags.ts";
 import { loadModel } from "../input/load-model.ts";
 import { randomGiven } from "../input/random-flags.ts";
 
-/** Options as parsed by `commander`. */
+/** The flags of `conform`, as parsed by `commander`. */
 export interface ConformFlags extends ParameterFlags {
   readonly impl?: string;
   readonly scenario?: string;
@@ -78,7 +78,7 @@ const assertRandom = ({ runs, seed, steps, maxStates, maxMemory }: ConformFlags)
     throw new UsageError(`--${first} is for --runs only`);
   const limit = maxStates !== undefined ? "states" : maxMemory !== undefined ? "memory" : null;
   if (runs !== undefined && limit !== null)
-    throw new UsageError(`--max-${limit} is for all states, and --runs visits some; drop one`);
+    throw new UsageError(`--max-${limit} is for exhaustive search, not --runs; drop one`);
 };
 
 const statusOf = ({ verdict }: ConformResult): ExitStatus => {
@@ -87,7 +87,7 @@ const statusOf = ({ verdict }: ConformResult): ExitStatus => {
   return verdict === "budget-exceeded" ? 3 : 0;
 };
 
-/** Runs the scenarios one after the other, and prints each result at once. */
+/** Runs the scenarios sequentially, and prints each result as soon as it is ready. */
 const resultsOf = async (
   asked: Asked,
   scenarios: readonly string[],
@@ -114,18 +114,18 @@ const resultsOf = async (
 
 interface Scenarios {
   readonly compared: readonly string[];
-  /** Scenarios that are left out, since a search of them takes long. */
+  /** Scenarios that are skipped by default because they are slow to search. */
   readonly nightly: readonly string[];
 }
 
 /**
- * The scenarios to compare: by default all, but only the first if parameters are given, since they
- * replace the scenario's own. Random runs take as long in a `nightly` scenario as in any other.
+ * Selects the scenarios to compare: all by default, but only the first if parameters are
+ * overridden. Random runs include `nightly` scenarios, which take no longer to sample.
  */
 const scenariosOf = ({ model, flags }: Asked): Scenarios => {
   const names = Object.keys(model.scenarios);
   if (names.length === 0)
-    throw new UsageError(`${model.name} has no scenario: nothing says how many nodes there are`);
+    throw new UsageError(`${model.name} has no scenario, so its node count is unknown`);
   if (flags.scenario !== undefined) return { compared: [flags.scenario], nightly: [] };
   if (assignmentsOf(flags).length > 0) return { compared: names.slice(0, 1), nightly: [] };
   if (flags.nightly || flags.runs !== undefined) return { compared: names, nightly: [] };

@@ -1,4 +1,4 @@
-/** `strategos gallery`: lists famous bugs, or finds them again and tells them. */
+/** `strategos gallery`: lists famous bugs, or reproduces and explains them. */
 import { gallery } from "../../../models/gallery.ts";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/command-line.ts";
@@ -20,7 +20,7 @@ import { discardingOnError } from "../output/destination.ts";
 import { assertForced, destinationOf, type OutFlags, writePage } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
 
-/** Options as parsed by `commander`. */
+/** The flags of `gallery`, as parsed by `commander`. */
 export interface GalleryFlags extends OutFlags {
   readonly json?: true;
 }
@@ -32,12 +32,12 @@ export const runGallery = async (
   assertForced(flags);
   const bugs = name === undefined ? gallery : [famousBugNamed(name)];
   const destination = destinationOf("gallery", flags);
-  // The list alone needs no search.
+  // Merely listing the bugs needs no search.
   const isTold = name !== undefined || destination !== null;
   const found = isTold ? await discardingOnError(destination, () => findAll(bugs)) : [];
   if (found === null) {
     destination?.discard();
-    process.stderr.write("strategos: stopped before all was found\n");
+    process.stderr.write("strategos: stopped before all bugs were reproduced\n");
     return 3;
   }
   const document = { version: 1, bugs: isTold ? found.map(toldOf) : bugs };
@@ -56,7 +56,7 @@ const famousBugNamed = (name: string): FamousBug => {
   throw new UsageError(unknownName("bug", name, known, { of: "the gallery", list }));
 };
 
-/** Finds bugs in their models; null if Ctrl-C has stopped a search. */
+/** Reproduces each bug by checking its model; null if Ctrl-C stopped a search. */
 const findAll = async (bugs: readonly FamousBug[]): Promise<readonly FoundBug[] | null> => {
   const { signal, stopListening } = onInterrupt();
   const all: FoundBug[] = [];

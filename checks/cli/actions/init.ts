@@ -1,4 +1,4 @@
-/** `strategos init`: creates a first model and its test in the user's project. */
+/** `strategos init`: creates a starter model and its test in the user's project. */
 import { existsSync, mkdirSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, posix, sep } from "node:path";
 import { UsageError } from "../../base/errors.ts";
@@ -21,7 +21,7 @@ export interface InitFlags {
 export const runInit = (name: string, flags: InitFlags): ExitStatus => {
   if (!/^[a-z][a-z\d]*(?:-[a-z\d]+)*$/.test(name))
     throw new UsageError(`NAME: expected a word in kebab-case, actual ${quote(name)}`);
-  if (flags.ts && flags.js) throw new UsageError("--ts and --js exclude each other");
+  if (flags.ts && flags.js) throw new UsageError("--ts and --js are mutually exclusive");
   const project = projectHere();
   const language = flags.ts || (!flags.js && project.hasTypes) ? "ts" : "js";
   const templates = templatesFor(name, project.isModule ? language : `m${language}`);
@@ -44,7 +44,7 @@ export const runInit = (name: string, flags: InitFlags): ExitStatus => {
   return 0;
 };
 
-/** Writes all files, or none: removes those already written if one fails. */
+/** Writes all files or none: if one write fails, the earlier ones are undone. */
 const write = (
   templates: readonly Template[],
   project: Project,

@@ -1,4 +1,4 @@
-/** `strategos linearize FILE...`: judges histories of calls and answers. */
+/** `strategos linearize FILE...`: checks recorded client histories for linearizability. */
 import { commandLine } from "../../base/command-line.ts";
 import { counted } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
@@ -27,7 +27,7 @@ import { historyFolder } from "../output/history-files.ts";
 import { assertForced, type OutFlags } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
 
-/** Options as parsed by `commander`. */
+/** The flags of `linearize`, as parsed by `commander`. */
 export interface LinearizeFlags extends OutFlags {
   readonly object?: ObjectKind;
   readonly initial?: string;
@@ -65,11 +65,11 @@ export const runLinearize = async (
   return unreadable.length > 0 ? 2 : worstOf(statuses);
 };
 
-/** A history that was read, and what is asked about it. */
+/** A parsed history file, with the options for checking it. */
 interface History {
   readonly file: string;
   readonly operations: readonly Operation[];
-  /** Counts vague answers that are not judged. */
+  /** The number of ambiguous responses (failed CAS, read of nil) excluded from the check. */
   readonly skipped: number;
   readonly options: JudgeOptions & Pick<HistoryReport, "guarantee">;
 }
@@ -94,7 +94,7 @@ const historyIn = (file: string, flags: LinearizeFlags, initial: Json | undefine
   });
 };
 
-/** The options that change the answer, for a command line that repeats it. */
+/** The flags that affect the verdict, for a command line that reproduces it. */
 const choiceWords = (flags: LinearizeFlags): readonly string[] =>
   Object.entries({
     "--object": flags.object,
@@ -105,13 +105,13 @@ const choiceWords = (flags: LinearizeFlags): readonly string[] =>
     "--encoding": flags.encoding,
   }).flatMap(([option, value]) => (value === undefined ? [] : [option, value]));
 
-/** JSON, or else a text that need not be quoted. */
+/** Parses `--initial` as JSON, falling back to an unquoted string. */
 const valueOf = (typed: string): Json => {
   try {
     return JSON.parse(typed);
   } catch {
     if (!/^\s*["[{]/.test(typed)) return typed;
-    throw new UsageError(`--initial: expected JSON or a text without quotes, actual ${typed}`);
+    throw new UsageError(`--initial: expected JSON or an unquoted string, actual ${typed}`);
   }
 };
 
@@ -137,7 +137,7 @@ const judgeAll = async (histories: readonly History[]): Promise<readonly History
   return reports;
 };
 
-/** Shows on a terminal how long it takes. */
+/** Runs `work` while showing the elapsed time on the terminal. */
 const withProgress = async <T>(what: string, work: () => Promise<T>): Promise<T> => {
   const progress = progressLine(what);
   const since = performance.now();

@@ -1,4 +1,4 @@
-/** `strategos merge FILE...`: joins the results of several runs, and reports them as one. */
+/** `strategos merge FILE...`: combines the results of several runs or shards into one report. */
 import { UsageError } from "../../base/errors.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
 import { AllDocument } from "../../reports/documents/all-document.ts";
@@ -12,17 +12,17 @@ import type { ReporterFlags } from "../input/reporter-flags.ts";
 import { silentRules, withPlaces, markVacuous } from "../../analyses/suite/silence.ts";
 
 export const runMerge = (files: readonly string[], flags: ReporterFlags): ExitStatus => {
-  // Inputs are read first, so that invalid ones leave no folder for the output file behind.
+  // Read the inputs first, so that an invalid one leaves no output folder behind.
   const { models, isSharded, interrupted, nightly } = mergeReports(files.map(readPart));
   const output = outputIn(flags, again);
   const results: CheckResult[] = [];
   for (const [model, own] of models) {
     for (const result of own) output.say(output.answer(result, null));
     const isWhole = !interrupted && nightly.every((check) => check.model !== model);
-    // An unsharded run has judged silent rules itself, and one that lacks checks cannot.
+    // An unsharded run has already reported dead rules, and an incomplete run cannot detect them.
     const silent = isSharded && isWhole ? silentRules(own) : [];
     output.say(output.silentRules(model, silent));
-    // Only rules that are silent in all shards need their source lines.
+    // Keep source locations only for rules that fired in no shard.
     results.push(...markVacuous(isSharded ? withPlaces(own, silent) : own, silent));
   }
   const report = {
@@ -47,10 +47,11 @@ const readPart = (file: string): Part => {
   const { value } = read;
   const found: object = typeof value === "object" && value !== null ? value : {};
   if (!("version" in found && "results" in found))
-    throw new UsageError(`${file}: not what check --all --json prints`);
+    throw new UsageError(`${file}: not a report of check --all --json`);
   if (found.version !== 1)
     throw new UsageError(
-      `${file}: a document of version ${JSON.stringify(found.version)}; this one reads version 1`,
+      `${file}: a document of version ${JSON.stringify(found.version)}; ` +
+        "only version 1 is supported",
     );
   return { file, document: decodedAs(AllDocument, read) };
 };

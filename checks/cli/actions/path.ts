@@ -1,4 +1,4 @@
-/** `strategos replay MODEL --path P`: follows a path given as the indices of its actions. */
+/** `strategos replay MODEL --path P`: replays a path given as a list of action indices. */
 import { UsageError } from "../../base/errors.ts";
 import { boundsOf } from "../../reports/text/bounds-text.ts";
 import { pathText } from "../../reports/terminal/path-text.ts";
@@ -18,7 +18,7 @@ import {
   writeTrace,
 } from "../output/trace-files.ts";
 
-/** Options as parsed by `commander`. */
+/** The flags of `replay --path`, as parsed by `commander`. */
 export interface PathFlags extends ParameterFlags, OutFlags {
   readonly scenario?: string;
   readonly bug?: string;
@@ -50,7 +50,7 @@ export const runPath = async (
   return followed.outcome === "holds" ? 1 : 0;
 };
 
-/** Writes the files of `--out`, and returns the message about them. */
+/** Writes the `--out` files, and returns the message that lists them. */
 const writtenOf = (
   followed: Followed,
   loaded: Loaded,
@@ -71,11 +71,11 @@ const writtenOf = (
   const end = outcome === "meets" ? `meets ${property}` : "violates nothing";
   const title = outcome === "meets" ? "witness" : "trace";
   const words = { title, end, commands: [found] };
-  const asked = { asked: followed, model, trace, end, words };
-  return writeTrace(witnessFolder(out, !!force), asked, published).text;
+  const content = { subject: followed, model, trace, end, words };
+  return writeTrace(witnessFolder(out, !!force), content, published).text;
 };
 
-/** Runs `act`, and makes errors about `path` name the option `--path`. */
+/** Runs `act`, and rewrites errors about the argument `path` to name the flag `--path`. */
 const namingOption = <T>(act: () => T): T => {
   try {
     return act();

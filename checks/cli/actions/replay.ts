@@ -45,8 +45,8 @@ interface Read {
 }
 
 /**
- * Writes the files of `--out` for the trace as the current model runs it, and returns the message
- * about them.
+ * Writes the `--out` files for the trace as replayed on the current model, and returns the message
+ * that lists them.
  */
 const writtenAgain = (
   { file, trace, loaded, sameModel }: Read,
@@ -54,11 +54,11 @@ const writtenAgain = (
   { out, force }: OutFlags,
 ): string => {
   if (out === undefined) return "";
-  if (outcome !== "violates") return "\nno violation any more, so --out had nothing to write\n";
+  if (outcome !== "violates") return "\nno longer a violation, so --out had nothing to write\n";
   const destination = checkFolder(out, !!force);
   const { path, minimal } = trace.counterexample;
   const shown = replayTrace(loaded.model, trace).show();
-  // In a changed model the recorded indices may stand for other actions.
+  // If the model has changed, the recorded action indices may denote different actions.
   const counterexample = { ...shown, ...(sameModel ? { path, minimal } : { path: null }) };
   const { schema, document } = trace.published;
   const digest = modelDigest(loaded.model);
@@ -80,20 +80,20 @@ const modelFor = async (file: string, trace: TraceFile, name?: string): Promise<
 };
 
 /**
- * Resolves the model's path from the folder of the trace, or from the current one if the trace was
- * redirected to another folder. @throws UsageError
+ * Resolves the model's path relative to the trace file or, for a trace that was redirected
+ * elsewhere, to the current folder.
+ * @throws UsageError
  */
 const moduleOf = (file: string, module: string): string => {
   const found = [resolve(dirname(file), module), resolve(module)].find((path) => existsSync(path));
   if (found !== undefined) return found;
-  throw new UsageError(
-    `${file}: its model, ${module}, is not to be found from there; name it with --model`,
-  );
+  throw new UsageError(`${file}: cannot find its model ${module}; name it with --model`);
 };
 
 /**
- * Replays the trace. A changed model may no longer allow it, which is an answer; if the same model
- * does not, the file is wrong. @throws UsageError
+ * Replays the trace. An impossible step is a valid outcome if the model has changed, but means a
+ * corrupt file if it has not.
+ * @throws UsageError
  */
 const run = (model: Model, trace: TraceFile, file: string, sameModel: boolean): Replay => {
   const result = attempted(model, trace, file, sameModel);
@@ -106,7 +106,9 @@ const attempted = (model: Model, trace: TraceFile, file: string, sameModel: bool
     return replay(model, trace);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    const changed = sameModel ? "" : `; the trace was written for another text of ${model.name}`;
+    const changed = sameModel
+      ? ""
+      : `; the trace was recorded for another version of ${model.name}`;
     throw new UsageError(`${file}: ${error.message}${changed}`);
   }
 };
@@ -123,7 +125,7 @@ const replayText = (
   const answer = still
     ? paint("bad", `still violates ${harmless(property)}`)
     : paint("good", `no longer violates ${harmless(property)}`);
-  const changed = wrapped("", "The trace was written for another text of this model.");
+  const changed = wrapped("", "The trace was recorded for another version of this model.");
   const lines = [what, ...(sameModel ? [] : [changed])];
   const inRounds = counterexample.steps.some(({ action }) => action === "turn");
   const unit = inRounds ? "message" : "action";

@@ -1,4 +1,7 @@
-/** `strategos scenes MODEL`: shows why no decision rule works, or that some rule does. */
+/**
+ * `strategos scenes MODEL`: builds an indistinguishability argument that no decision rule works, or
+ * shows that one does.
+ */
 import type { Model } from "../../../models/language/protocol.ts";
 import { progressLine } from "../../reports/terminal/progress.ts";
 import { pageOfScenes } from "../../reports/page/scenes-page.ts";
@@ -22,7 +25,7 @@ import { discardingOnError } from "../output/destination.ts";
 import { assertForced, destinationOf, writePage, type OutFlags } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
 
-/** Options as parsed by `commander`. */
+/** The flags of `scenes`, as parsed by `commander`. */
 export interface ScenesFlags extends ParameterFlags, AskedLimits, OutFlags {
   readonly json?: true;
 }
@@ -30,7 +33,7 @@ export interface ScenesFlags extends ParameterFlags, AskedLimits, OutFlags {
 export const runScenes = async (name: string, flags: ScenesFlags): Promise<ExitStatus> => {
   assertForced(flags);
   const { model } = await loadModel(name);
-  // Checked first, since models without scenes may not have the parameters, either.
+  // Check for `scenes` first: a model without it would otherwise fail on an unknown parameter.
   assertScenes(model);
   const parameters = chosenParameters(model, assignmentsOf(flags));
   const destination = destinationOf("scenes", flags);
@@ -59,7 +62,9 @@ const explored = async (model: Model, options: ScenesOptions): Promise<ScenesRep
   }
 };
 
-/** Both outcomes exit with 0, since no outcome is pinned as expected. */
+/**
+ * `scenes` exits with 0 whether or not a decision rule exists, since neither is pinned as expected.
+ */
 const statusOf = ({ outcome }: ScenesReport): ExitStatus => {
   if (outcome === "budget-exceeded") return 3;
   return outcome === "vacuous" ? 1 : 0;

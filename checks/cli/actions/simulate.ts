@@ -25,7 +25,7 @@ import { randomGiven } from "../input/random-flags.ts";
 import { assertForced, type OutFlags } from "../output/page-files.ts";
 import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
 
-/** Options as parsed by `commander`. */
+/** The flags of `simulate`, as parsed by `commander`. */
 export interface SimulateFlags extends ParameterFlags, OutFlags {
   readonly scenario?: string;
   readonly bug?: string;
@@ -76,7 +76,7 @@ export const runSimulate = async (name: string, flags: SimulateFlags): Promise<E
   return statusOf(report, expected);
 };
 
-/** Loads the model and runs the schedules. Nothing is written before it succeeds. */
+/** Loads the model and runs the random schedules, without writing any file. */
 const searched = async (name: string, flags: SimulateFlags) => {
   const random = randomGiven(flags);
   const loaded = await loadModel(name);

@@ -1,4 +1,4 @@
-/** `strategos split-brain`: who leads in each election if the network is cut in two. */
+/** `strategos split-brain`: how many leaders each election protocol allows under a partition. */
 import { elections } from "../../../models/split-brain.ts";
 import { dividedElectionText, splitBrainText } from "../../reports/terminal/split-brain-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";

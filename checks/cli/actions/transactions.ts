@@ -1,4 +1,4 @@
-/** `strategos transactions FILE...`: which isolation levels histories exclude. */
+/** `strategos transactions FILE...`: reports which isolation levels a recorded history violates. */
 import { transactionsText } from "../../reports/terminal/transactions-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import { type Level, LEVELS } from "../../histories/transactions/levels.ts";

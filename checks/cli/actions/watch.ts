@@ -16,8 +16,8 @@ import { isPath } from "../input/load-model.ts";
 import { ABSENT, sourcesOf, stampOf } from "../input/module-files.ts";
 
 /**
- * Polling interval. Polling is used since editors replace files on saving, and not all file systems
- * send change events.
+ * The interval for polling files. Polling is used because editors replace files on save, and not
+ * all file systems emit change events.
  */
 const PERIOD_MS = 150;
 
@@ -33,7 +33,7 @@ export const runWatch = async (
   words: readonly string[],
 ): Promise<number> => {
   if (name === undefined || !isPath(name))
-    throw new UsageError("--watch: name the file of a model, which can be saved");
+    throw new UsageError("--watch needs the path of a model file");
   if (!existsSync(name)) throw new UsageError(`${name}: no such file`);
   const { signal } = onInterrupt();
   for (;;) {
@@ -76,10 +76,7 @@ const startCheck = (words: readonly string[], signal: AbortSignal): RunningCheck
   return { ended, stop: () => void child.kill() };
 };
 
-/**
- * Waits until files have changed and are no longer being written. Returns them, or null after
- * Ctrl-C.
- */
+/** Waits until some files have changed and stopped changing. Returns them, or null after Ctrl-C. */
 const savedOf = async (
   sources: ReadonlyMap<string, string>,
   signal: AbortSignal,
@@ -98,10 +95,10 @@ const savedOf = async (
 const filesText = (sources: ReadonlyMap<string, string>): string => {
   const there = [...sources].flatMap(([file, stamp]) => (stamp === ABSENT ? [] : [file]));
   const files = there.length === 0 ? [...sources.keys()].slice(0, 1) : there;
-  return `${files.map(shownPath).join(", ")}; Ctrl-C ends`;
+  return `${files.map(shownPath).join(", ")}; press Ctrl-C to stop`;
 };
 
-/** Writes to standard error, since standard output may be redirected. */
+/** Prints a status line to standard error, since standard output may be redirected. */
 const tell = (text: string): void => {
   progressLine("").clear();
   process.stderr.write(`\n${harmless(text)}\n`);

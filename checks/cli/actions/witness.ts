@@ -1,4 +1,4 @@
-/** `strategos witness MODEL PROPERTY`: finds a shortest path on which a `sometimes` is met. */
+/** `strategos witness MODEL PROPERTY`: finds a shortest trace that satisfies a `sometimes`. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { refuseOthers } from "../../model/properties/witnesses.ts";
 import {
@@ -24,7 +24,7 @@ import { limitsGiven } from "../input/limit-flags.ts";
 import { assertForced, type OutFlags } from "../output/page-files.ts";
 import { witnessFolder, writeWitness } from "../output/trace-files.ts";
 
-/** Options as parsed by `commander`. */
+/** The flags of `witness`, as parsed by `commander`. */
 export interface WitnessFlags extends ParameterFlags, AskedLimits, OutFlags {
   readonly scenario?: string;
   readonly bug?: string;

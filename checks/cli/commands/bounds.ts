@@ -10,39 +10,40 @@ const examples = `strategos bounds oral-messages --nodes 3..5
   $ strategos bounds paxos --param prepare=1..3 --param accept=1..3`;
 
 const note = `
-A model that has a usual number of nodes, such as ten-generals, is checked with that number and all
-values of its other parameters, unless --nodes is given.
-Below the verdicts stand the figures that the model has, such as probabilities.
-Limits apply to each cell by itself, and --max-memory to each of the processes that check them.
-The exit status is 0 where all is as the theory predicts, or nothing is predicted; 1 where a cell
-differs or is vacuous; 3 where only a budget ran out.
+A model with a default node count, such as ten-generals, is checked at that count over all values of
+its other parameters, unless --nodes is given.
+Metrics that the model defines in "figures", such as probabilities, are printed below the verdicts.
+Limits apply to each grid cell separately, and --max-memory to each worker process.
+
+Exit status: 0 if every verdict matches the model's prediction, or it predicts nothing; 1 if a cell
+differs or is vacuous; otherwise 3 if a limit stopped a search.
 `;
 
 export const addBounds = (program: Command, done: (status: number) => void): void => {
   const command = program
     .command("bounds")
     .description(
-      "checks a model for numbers of nodes and of traitors, or for ranges of other " +
-        "parameters; prints a grid of verdicts",
+      "check a model over ranges of node counts, traitor counts or other " +
+        "parameters; print a grid of verdicts",
     )
     .argument("<MODEL>", modelHelp)
     .option(
       "--nodes <A..B>",
-      "a range, or one number (default: the five least that the model allows)",
+      "node counts: a range or one number (default: the five smallest allowed)",
       once("--nodes", asTyped),
     )
     .option(
       "--traitors <C..D>",
-      "a range, or one number (default: the three least, as 0..2)",
+      "traitor counts: a range or one number (default: the three smallest, such as 0..2)",
       once("--traitors", asTyped),
     )
     .option(
       "--param <NAME=VALUE>",
-      "of another parameter; may be repeated. A range, as in prepare=1..3, or a list, as in " +
-        "share=10,25, makes it an axis of the grid, in place of traitors; one axis gives one row",
+      "set another parameter; may be repeated. A range (prepare=1..3) or a list " +
+        "(share=10,25) makes it a grid axis instead of traitors; a single axis gives one row",
       assigned,
     )
-    .option("--bug <B>", "of the model with this bug", once("--bug", asTyped));
+    .option("--bug <B>", "enable this bug in the model", once("--bug", asTyped));
   addPage(addLimits(command).option(...jobs("")), "bounds")
     .option(
       "--format <FORMAT>",

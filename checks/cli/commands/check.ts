@@ -32,28 +32,28 @@ const methods: readonly Method[] = ["search", "composition"];
 export const addCheck = (program: Command, done: (status: number) => void): void => {
   const command = program
     .command("check")
-    .description("explores a model; prints the verdict, counts and a shortest counterexample")
+    .description("explore all states; print the verdict and a shortest counterexample")
     .argument("[MODEL]", modelHelp);
   addChoices(command);
   command
-    .option("--from <FILE>", "go on from the end of a trace", once("--from", asTyped))
-    .option("--continue", "go on after the first violation, so that every property has its status")
+    .option("--from <FILE>", "start from the last state of a saved trace", once("--from", asTyped))
+    .option("--continue", "continue after the first violation, to check every property")
     .option(
       "--verify-reductions",
-      "verify symmetric and countsVotes completely, however long it takes",
+      "verify the reductions symmetric and countsVotes exhaustively, however long it takes",
     );
   addLimits(command);
   addOutputs(command);
   addReporter(command, "with --all: ")
     .option(
       "--shard <I/N>",
-      "with --all: the I-th of N parts of the checks, which merge joins",
+      "with --all: run only shard I of N; combine the results with merge",
       once("--shard", parseShard),
     )
     .option(...jobs("with --all: "))
     .option(
       "--watch",
-      "check again whenever the file of MODEL, or one that it imports by path, is saved",
+      "check again whenever the MODEL file, or a file that it imports by path, changes",
     )
     .addHelpText(
       "after",
@@ -67,16 +67,19 @@ export const addCheck = (program: Command, done: (status: number) => void): void
 const addChoices = (command: Command): Command =>
   addParameters(
     command
-      .option("--all", "every scenario and bug of MODEL, or of the catalogue, as it is pinned")
-      .option("--nightly", "with --all: what a model calls nightly, too, since it takes long")
-      .option("--update", "with --all: write figures that have changed into the model's source")
+      .option(
+        "--all",
+        "check every scenario and bug of MODEL (default: all models) against its expected result",
+      )
+      .option("--nightly", "with --all: include the slow checks marked nightly")
+      .option("--update", "with --all: rewrite changed expected counts in the model's source")
       .option(...scenarioOption)
       .option(
         "--bug <B>",
-        "explore the model with this bug, which has to break its property",
+        "enable this bug, and expect it to violate its property",
         once("--bug", asTyped),
       )
-      .option("--property <P>", "judge this property only; may be repeated", collected),
+      .option("--property <P>", "check only this property; may be repeated", collected),
   ).option(
     "--method <METHOD>",
     `${methods.join(" or ")} of sub-instances; the default depends on the model and its size`,
@@ -87,24 +90,24 @@ const addOutputs = (command: Command): Command =>
   command
     .option(
       "--expect <VERDICT>",
-      `exit with 0 on this verdict (${verdicts.join(", ")})`,
+      `exit with 0 if the verdict is this one (${verdicts.join(", ")})`,
       once("--expect", oneOf("--expect", verdicts)),
     )
     .option(...traceOption)
-    .option("--dump <FILE.dot>", "draw a small state space for Graphviz", once("--dump", asTyped))
+    .option("--dump <FILE.dot>", "write a small state graph for Graphviz", once("--dump", asTyped))
     .option("--force", "let --out, --dump and --output-file replace files")
     .option(
       "--counterexamples <K>",
-      "look for K of different causal shape (default: 1)",
+      "find up to K causally distinct counterexamples (default: 1)",
       wholeOnce("--counterexamples", 1),
     )
     .option(
       "--samples [N]",
-      "show N sample traces of what holds (3, if no number is given)",
+      "show N sample traces if all properties hold (default: 3)",
       wholeOnce("--samples", 1),
     )
-    .option("--coverage", "print all that was covered, rule by rule and field by field")
-    .option("--json", "one JSON document on standard output");
+    .option("--coverage", "print full coverage, by rule and by state field")
+    .option("--json", "print the result as JSON");
 
 type CheckOrAllFlags = CheckFlags & AllFlags & { readonly all?: true; readonly watch?: true };
 
@@ -114,14 +117,16 @@ const LIMITS = ["maxStates", "maxDepth", "maxMemory", "timeout"] as const;
 const TAKEN_BY_ALL: ReadonlySet<string> = new Set([...OF_ALL, ...LIMITS, "all", "force", "json"]);
 
 /**
- * Runs `--watch`. @throws UsageError for options that write files which the second run could not
- * replace, or that make watching pointless.
+ * Runs `check --watch`.
+ * @throws UsageError for options that defeat watching, or write files that the next run could not
+ * overwrite.
  */
 const watched = async (model: string | undefined, flags: CheckOrAllFlags): Promise<number> => {
-  if (flags.update) throw new UsageError("--watch takes no --update: it would hide what changes");
+  if (flags.update)
+    throw new UsageError("--watch cannot be combined with --update, which would hide changes");
   const file = (["dump", "outputFile"] as const).find((name) => flags[name] !== undefined);
   if (file !== undefined && !flags.force)
-    throw new UsageError(`--watch writes ${optionName(file)} again and again; give it --force`);
+    throw new UsageError(`--watch overwrites ${optionName(file)} on every run; add --force`);
   const again = process.argv.slice(2).filter((word) => word !== "--watch");
   return (await import("../actions/watch.ts")).runWatch(model, again);
 };
@@ -137,7 +142,8 @@ const runCheckOrAll = async (
     return (await import("../actions/check.ts")).runCheck(model, flags);
   }
   const other = Object.keys(flags).find((name) => !TAKEN_BY_ALL.has(name));
-  if (other !== undefined) throw new UsageError(`--all takes no ${optionName(other)}`);
+  if (other !== undefined)
+    throw new UsageError(`--all cannot be combined with ${optionName(other)}`);
   return (await import("../actions/check-all.ts")).runAll(model ?? null, flags);
 };
 

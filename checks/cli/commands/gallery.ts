@@ -6,10 +6,10 @@ import { addPage, exampleText } from "../input/options.ts";
 export const addGallery = (program: Command, done: (status: number) => void): void => {
   const command = program
     .command("gallery")
-    .description("lists famous bugs, or tells one: its report, its counterexample, and the cure")
-    .argument("[NAME]", "of a bug");
+    .description("list famous bugs, or show one with its counterexample and its fix")
+    .argument("[NAME]", "the bug to show");
   addPage(command, "gallery")
-    .option("--json", "one JSON document on standard output")
+    .option("--json", "print the result as JSON")
     .addHelpText("after", exampleText("strategos gallery figure-8"))
     .action(async (name: string | undefined, flags: GalleryFlags) => {
       const { runGallery } = await import("../actions/gallery.ts");

@@ -5,9 +5,9 @@ import { exampleText, modelHelp } from "../input/options.ts";
 export const addList = (program: Command, done: (status: number) => void): void => {
   program
     .command("list")
-    .description("shows the catalogue, or all that there is to know of one model")
+    .description("list the bundled models, or describe one model")
     .argument("[MODEL]", modelHelp)
-    .option("--json", "one JSON document on standard output")
+    .option("--json", "print the result as JSON")
     .addHelpText("after", exampleText("strategos list two-phase-commit"))
     .action(async (model: string | undefined, flags: { json?: true }) => {
       const { runList } = await import("../actions/list.ts");

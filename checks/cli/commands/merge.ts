@@ -4,15 +4,15 @@ import { exampleText } from "../input/options.ts";
 import { addReporter, type ReporterFlags } from "../input/reporter-flags.ts";
 
 const note = `
-The files are all shards of one run, in any order, or runs without --shard. The exit status is the
-one that check --all would have had.
+The files must be either all shards of one run, in any order, or runs without --shard. The exit
+status is the same as for an unsharded check --all.
 `;
 
 export const addMerge = (program: Command, done: (status: number) => void): void => {
   const command = program
     .command("merge")
-    .description("joins the JSON documents of check --all, and tells the results of all")
-    .argument("<FILE...>", "what check --all --json prints, or --output-file has written");
+    .description("combine JSON reports of check --all, such as the shards of a CI run")
+    .argument("<FILE...>", "reports from check --all with --json or --output-file");
   addReporter(command)
     .option("--force", "let --output-file replace a file")
     .option("--json", "short for --reporter json")

@@ -11,13 +11,13 @@ interface ReplayWords extends PathFlags {
 }
 
 const note = `
-Instead of a file, --path takes the numbers that a report prints: of the initial state, then of each
-action among those that are enabled, in their fixed order. Scenario, bug and parameters are then
-those of the model that is named, and not those of a file.
+Instead of a file, --path takes the indices that a report prints: first the initial state, then each
+action's position among the enabled actions. Scenario, bug and parameters then come from the model
+and the options, not from a file.
 
-The exit status is 0 where the trace violates as it was recorded, 1 where it does not, or cannot
-happen any more since the model has changed, and 2 where it is no trace of the model. With --path it
-is 0 where the way ends in a violation or in a witness, and 1 where it does not.
+Exit status: 0 if the trace still violates its property; 1 if it does not, or the model has changed
+and no longer allows it; 2 if it is not a trace of the model. With --path: 0 if the path ends in a
+violation or a witness, otherwise 1.
 
 Example:
   $ strategos replay trace/trace.json
@@ -27,34 +27,42 @@ Example:
 export const addReplay = (program: Command, done: (status: number) => void): void => {
   const command = program
     .command("replay")
-    .description("runs a counterexample again, and says whether it still violates")
+    .description("replay a counterexample, and report whether the violation still occurs")
     .argument(
       "<FILE>",
-      "trace.json of --out, or what check or simulate --json said; with --path, a model",
+      "a trace.json from --out, or the --json output of check or simulate; with --path, a model",
     )
-    .option("--model <MODEL>", "instead of the one that the file names", once("--model", asTyped))
-    .option("--path <P>", "instead of a file: a way in numbers, as 4.0.2", once("--path", asTyped))
+    .option(
+      "--model <MODEL>",
+      "replay on this model instead of the recorded one",
+      once("--model", asTyped),
+    )
+    .option(
+      "--path <P>",
+      "replay these action indices, such as 4.0.2, instead of a file",
+      once("--path", asTyped),
+    )
     .option(...scenarioOption)
-    .option("--bug <B>", "of the model with this bug", once("--bug", asTyped))
-    .option("--property <P>", "judge this property only; may be repeated", collected);
+    .option("--bug <B>", "enable this bug in the model", once("--bug", asTyped))
+    .option("--property <P>", "check only this property; may be repeated", collected);
   addTrace(addParameters(command))
-    .option("--json", "one JSON document on standard output")
+    .option("--json", "print the result as JSON")
     .addHelpText("after", note)
     .action(async (file: string, { model, path, ...flags }: ReplayWords) => {
       if (path === undefined) {
-        refuse(Object.keys(flags), "--path only: a file says it itself");
+        refuse(Object.keys(flags), "--path only: a trace file already specifies it");
         const { runReplay } = await import("../actions/replay.ts");
         done(await runReplay(file, { ...(model !== undefined && { model }), ...flags }));
         return;
       }
       if (model !== undefined)
-        throw new UsageError("--model is for files; with --path, name it first");
+        throw new UsageError("--model is for trace files; with --path, pass the model as argument");
       const { runPath } = await import("../actions/path.ts");
       done(await runPath(file, path, flags));
     });
 };
 
-/** Options that are valid with a trace file, too; the others need `--path`. */
+/** The options that are valid with a trace file; all others require `--path`. */
 const OF_FILES: ReadonlySet<string> = new Set(["json", "out", "force"]);
 
 const refuse = (given: readonly string[], why: string): void => {

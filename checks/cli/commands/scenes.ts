@@ -7,20 +7,21 @@ const examples = `strategos scenes oral-messages --nodes 3 --traitors 1
   $ strategos scenes oral-messages --nodes 4 --traitors 1`;
 
 const note = `
-It looks for runs that nodes cannot tell apart, and that no decision rule can decide. Where the rule
-of the model works, it shows all that traitors can do, case by case, if the model has scenes.vote.
+Searches for an indistinguishability argument: a chain of runs that nodes cannot tell apart, which
+shows that no decision rule works. If the model's rule works and the model has scenes.vote, lists
+the traitors' strategies case by case instead.
 
-Both are answers alike: the exit status is 0. It is 1 where fewer than two nodes are loyal, and 3
-where there is too much to explore.
+Exit status: 0 for either outcome, 1 if fewer than two nodes are loyal, 3 if the state space is too
+large to explore.
 `;
 
 export const addScenes = (program: Command, done: (status: number) => void): void => {
   const command = program
     .command("scenes")
-    .description("shows why no decision rule works, or why that of the model does")
+    .description("show why no decision rule tolerates the traitors, or why the model's does")
     .argument("<MODEL>", modelHelp);
   addPage(addLimits(addParameters(command)), "scenes")
-    .option("--json", "one JSON document on standard output")
+    .option("--json", "print the result as JSON")
     .addHelpText("after", exampleText(examples, note))
     .action(async (model: string, flags: ScenesFlags) => {
       const { runScenes } = await import("../actions/scenes.ts");

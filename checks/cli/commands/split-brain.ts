@@ -3,17 +3,17 @@ import type { Command } from "commander";
 import { exampleText } from "../input/options.ts";
 
 const note = `
-The network is cut in two before the election begins, and nobody mends it. "two" means that each
-part has a leader of its own: the split brain. With a name, a shortest run is shown for each cut.
-Where elections may follow each other without end, two of them are tried.
+The network is partitioned in two before the election starts, and never heals. "two" means that each
+side elects its own leader: a split brain. With MODEL, a shortest run is shown for each partition.
+Protocols that can repeat elections indefinitely are limited to two elections.
 `;
 
 export const addSplitBrain = (program: Command, done: (status: number) => void): void => {
   program
     .command("split-brain")
-    .description("asks every election of the catalogue who leads if the network is cut in two")
-    .argument("[MODEL]", "one of these elections")
-    .option("--json", "one JSON document on standard output")
+    .description("check which leader elections allow two leaders in a network partition")
+    .argument("[MODEL]", "show details for this election protocol only")
+    .option("--json", "print the result as JSON")
     .addHelpText("after", exampleText("strategos split-brain raft", note))
     .action(async (model: string | undefined, flags: { json?: true }) => {
       const { runSplitBrain } = await import("../actions/split-brain.ts");

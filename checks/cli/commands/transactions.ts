@@ -5,24 +5,25 @@ import { exampleText } from "../input/options.ts";
 import { asTyped, once } from "../input/values.ts";
 
 const note = `
-A history is read as Jepsen writes it, in EDN or JSON. Its transactions append to lists and read
+Reads Jepsen's list-append histories, in EDN or JSON. Each transaction appends to lists and reads
 them: {:type :ok, :f :txn, :process 0, :value [[:append "x" 1] [:r "y" [1 2]]]}.
-The exit status is 0 where the level is possible, 1 where a history excludes it, and 2 where a file
-is no such history.
+
+Exit status: 0 if no history violates the isolation level, 1 if one does, 2 if a file is not a valid
+history.
 `;
 
 export const addTransactions = (program: Command, done: (status: number) => void): void => {
   program
     .command("transactions")
-    .description("tells which isolation levels the history of a database excludes, and why")
+    .description("report which isolation levels a database history violates, and why")
     .argument("<FILE...>", "histories of transactions")
     .option(
       "--level <L>",
-      "the level that has to hold: read-uncommitted, read-committed, snapshot-isolation, " +
+      "the required isolation level: read-uncommitted, read-committed, snapshot-isolation, " +
         "serializable (default) or strict-serializable",
       once("--level", asTyped),
     )
-    .option("--json", "one JSON document on standard output")
+    .option("--json", "print the result as JSON")
     .addHelpText("after", exampleText("strategos transactions history.edn", note))
     .action(async (files: readonly string[], flags: TransactionsFlags) => {
       const { runTransactions } = await import("../actions/transactions.ts");

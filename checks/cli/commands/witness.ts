@@ -11,26 +11,26 @@ import {
 import { asTyped, once } from "../input/values.ts";
 
 const note = `
-The exit status is 0 where there is a way, 1 where there is none within the bounds, and 3 where a
-budget ran out first.
+Exit status: 0 if a trace is found, 1 if none exists within the bounds, 3 if a limit stopped the
+search.
 `;
 
 export const addWitness = (program: Command, done: (status: number) => void): void => {
   const command = program
     .command("witness")
-    .description("finds a shortest way to what a model says is possible")
+    .description('find a shortest trace that satisfies a "sometimes" property')
     .argument("<MODEL>", modelHelp)
-    .argument("<PROPERTY>", "a sometimes of the model")
+    .argument("<PROPERTY>", 'a "sometimes" property of the model')
     .option(...scenarioOption)
-    .option("--bug <B>", "of the model with this bug", once("--bug", asTyped));
+    .option("--bug <B>", "enable this bug in the model", once("--bug", asTyped));
   addLimits(addParameters(command))
     .option(
       "--out <DIR>",
-      "write it to DIR: trace.html and .json, .itf.json, .mmd, .shiviz.log",
+      "write the trace to DIR: trace.html and .json, .itf.json, .mmd, .shiviz.log",
       once("--out", asTyped),
     )
     .option("--force", "let --out replace files")
-    .option("--json", "one JSON document on standard output")
+    .option("--json", "print the result as JSON")
     .addHelpText("after", exampleText("strategos witness two-phase-commit commits", note))
     .action(async (model: string, property: string, flags: WitnessFlags) => {
       const { runWitness } = await import("../actions/witness.ts");

@@ -1,4 +1,4 @@
-/** Parses `--param NAME=VALUE` and its short forms with the model's schema of parameters. */
+/** Parses `--param NAME=VALUE`, `--nodes` and `--traitors` with the model's parameter schema. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError, WrongParameter } from "../../base/errors.ts";
 import type { Assignment } from "../../reports/text/command-lines.ts";
@@ -7,8 +7,8 @@ import { sizeParameterOf } from "../../analyses/suite/size.ts";
 import { rangeHint } from "./values.ts";
 
 /**
- * The assignments by the model's own names: `nodes` stands for the parameter that counts them.
- * @throws UsageError for a parameter that is given twice.
+ * Maps `nodes` in parameter assignments to the model's own node-count parameter.
+ * @throws UsageError if a parameter is given twice.
  */
 export const inOwnNames = (model: Model, typed: readonly Assignment[]): readonly Assignment[] => {
   const names = typed.map(([name]) => (name === "nodes" ? sizeParameterOf(model) : name));
@@ -17,7 +17,7 @@ export const inOwnNames = (model: Model, typed: readonly Assignment[]): readonly
   return typed.map(([, text], at) => [names[at]!, text]);
 };
 
-/** @throws UsageError */
+/** Parses parameter assignments into values. @throws UsageError for an invalid name or value. */
 export const chosenParameters = (
   model: Model,
   assignments: readonly Assignment[],

@@ -1,7 +1,6 @@
 /**
- * The catalogue of models that the package ships. Loading all their schemas is slow, so the build
- * stores the output of `list --json`: with it, listing names loads no model, and loading one model
- * loads no other.
+ * Loads the catalogue of bundled models. Loading all their schemas is slow, so the build caches the
+ * output of `list --json`: listing then loads no model, and loading one model loads no other.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";

@@ -1,7 +1,4 @@
-/**
- * Loads the adapter of the implementation to compare: one that the package ships, or a user's
- * module.
- */
+/** Loads the adapter that connects an implementation to `conform`: bundled, or a user's module. */
 import { relative, resolve } from "node:path";
 import type { Adapter } from "../../../impl/adapter.ts";
 import { UsageError } from "../../base/errors.ts";
@@ -9,13 +6,13 @@ import { defaultExportAt } from "./load-model.ts";
 
 export interface LoadedAdapter {
   readonly adapter: Adapter;
-  /** Path relative to the current folder; null for an adapter of the package. */
+  /** The adapter's path relative to the current folder; null for a bundled adapter. */
   readonly impl: string | null;
 }
 
 /**
- * Loads the adapter at `path`, or the package's own for the model. @throws UsageError if there is
- * none, or the module exports something else.
+ * Loads the adapter at `path`, or else the bundled adapter for the model.
+ * @throws UsageError if there is none, or the module does not export an adapter.
  */
 export const loadAdapter = async (
   model: string,
@@ -23,13 +20,13 @@ export const loadAdapter = async (
 ): Promise<LoadedAdapter> => {
   if (path !== undefined)
     return { adapter: await adapterAt(path), impl: relative("", resolve(path)) };
-  // Imported late, since it loads all implementations.
+  // Imported lazily, since it loads every bundled implementation.
   const { implementations } = await import("../../../impl/index.ts");
   const adapter = Object.hasOwn(implementations, model) ? implementations[model] : undefined;
   if (adapter !== undefined) return { adapter, impl: null };
   const known = Object.keys(implementations).join(", ");
   throw new UsageError(
-    `${model} has no implementation here (there is one of ${known}); ` +
+    `${model} has no bundled implementation (available: ${known}); ` +
       "name a module that exports an adapter: --impl PATH",
   );
 };
@@ -43,7 +40,7 @@ const adapterAt = async (path: string): Promise<Adapter> => {
   ]);
   if (typeof exported !== "object" || exported === null || isModel(exported))
     throw new UsageError(
-      `${path} exports no adapter: its default export has to be { roles: { ROLE: start, ... } }`,
+      `${path} exports no adapter: its default export must be { roles: { ROLE: start, ... } }`,
     );
   validateAdapter(exported, path);
   return exported as Adapter;

@@ -1,7 +1,4 @@
-/**
- * `--from FILE`: reads the trace to continue, and the scenario, bug and parameters that it belongs
- * to.
- */
+/** `--from FILE`: reads the trace to continue, along with its scenario, bug and parameters. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { CheckOptions } from "../../results/report.ts";
@@ -15,8 +12,8 @@ interface Flags extends ParameterFlags {
 }
 
 /**
- * Reads the options that the trace determines. @throws UsageError if it is not a trace of the
- * model, or the user sets one of these options, too.
+ * Reads the check options that a saved trace determines.
+ * @throws UsageError if the trace belongs to another model, or the user also sets these options.
  */
 export const readFrom = (
   model: Model,
@@ -26,14 +23,16 @@ export const readFrom = (
 ): Pick<CheckOptions, "scenario" | "bug" | "parameters" | "from"> => {
   const recorded = readTraceToContinue(file);
   if (recorded.model !== model.name)
-    throw new UsageError(`${file}: a trace of ${recorded.model}, and not of ${name}`);
+    throw new UsageError(`${file}: a trace of ${recorded.model}, not of ${name}`);
   const chosen = [
     ...(flags.scenario === undefined ? [] : ["--scenario"]),
     ...(flags.bug === undefined ? [] : ["--bug"]),
     ...(assignmentsOf(flags).length === 0 ? [] : ["--param"]),
   ];
   if (chosen.length > 0)
-    throw new UsageError(`--from takes no ${chosen.join(" and no ")}: the trace says them`);
+    throw new UsageError(
+      `--from cannot be combined with ${chosen.join(" or ")}: the trace sets it`,
+    );
   const { scenario, bug, counterexample, violated } = recorded;
   const from = { counterexample, ...(violated !== null && { property: violated }) };
   const parameters = parametersFromJson(model, recorded.parameters);

@@ -1,22 +1,22 @@
-/** Reads histories that Jepsen has recorded, in EDN or JSON, with errors of one line. */
+/** Reads Jepsen histories in EDN or JSON, with one-line error messages. */
 import { UsageError } from "../../base/errors.ts";
 import { entriesOfJson } from "../../histories/formats/json.ts";
 import { readEdn } from "../../histories/formats/edn-parser.ts";
 import { complain } from "../complain.ts";
 import { readAnyText } from "./text-file.ts";
 
-/** The operations of a history. @throws UsageError that names the file, and the line if possible */
+/** Parses a history's operations. @throws UsageError naming the file and, if possible, the line */
 export const readOperations = (file: string): readonly unknown[] => {
   const text = readAnyText(file);
   if (isJson(text))
     return about(file, () => Array.from(entriesOfJson(text), ({ fields }) => fields));
   const values = about(file, () => readEdn(text));
-  // A history is one list, or its operations stand one after the other.
+  // An EDN history is either one list of operations or a sequence of top-level operations.
   const [first] = values;
   return values.length === 1 && Array.isArray(first) ? first : values;
 };
 
-/** Reads each file. A wrong one is named on standard error, and the others are still read. */
+/** Reads each file. An invalid file is reported on standard error and skipped. */
 export const readEach = <T>(files: readonly string[], read: (file: string) => T): readonly T[] =>
   files.flatMap((file) => {
     try {
@@ -28,7 +28,7 @@ export const readEach = <T>(files: readonly string[], read: (file: string) => T)
     }
   });
 
-/** Runs `read`, and makes its errors name the file. Some begin with `3: ` or `line 3: `. */
+/** Runs `read` and prefixes its errors with the file name, or `FILE:LINE` if they have a line. */
 export const about = <T>(file: string, read: () => T): T => {
   try {
     return read();
@@ -39,5 +39,5 @@ export const about = <T>(file: string, read: () => T): T => {
   }
 };
 
-/** The first field of an operation has a keyword for a name in EDN, and a string in JSON. */
+/** Distinguishes JSON from EDN by the first map key: a string in JSON, a keyword in EDN. */
 const isJson = (text: string): boolean => /^\s*(?:\[\s*)?\{\s*"/.test(text);

@@ -1,4 +1,4 @@
-/** Reads JSON documents from files, with errors of one line. */
+/** Reads JSON documents from files, with one-line error messages. */
 import { Either, ParseResult, Schema as S } from "@effect/schema";
 import { UsageError } from "../../base/errors.ts";
 import { lineOfValue, placeOfFault } from "./json-places.ts";

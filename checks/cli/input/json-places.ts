@@ -31,7 +31,7 @@ export const lineOfValue = (text: string, path: Path): number => {
   try {
     reader.whole();
   } catch {
-    // Nested too deeply for the stack: the last value found is near enough.
+    // Stack overflow on deeply nested JSON: report the position of the last value found.
   }
   return lineAt(text, reader.found);
 };
@@ -39,7 +39,7 @@ export const lineOfValue = (text: string, path: Path): number => {
 const lineAt = (text: string, at: number): number => text.slice(0, at).split("\n").length;
 
 class Reader {
-  /** Offset of the deepest value found on the path. */
+  /** The text offset of the deepest value found so far along the JSON path. */
   found = 0;
   readonly #text: string;
   readonly #path: readonly string[] | null;
@@ -61,7 +61,7 @@ class Reader {
     return `${lineAt(this.#text, this.#at)}:${this.#at - before.lastIndexOf("\n")}`;
   }
 
-  /** @param depth number of path elements that lead here; -1 off the path. */
+  /** @param depth the number of JSON path segments matched so far; -1 if off the path. */
   #value(depth: number): void {
     this.#take(space);
     if (depth >= 0) this.found = this.#at;

@@ -1,7 +1,7 @@
-/** The limits among the options of a command line. */
+/** Extracts the search limits (states, depth, memory, time) from command-line flags. */
 import type { AskedLimits } from "../../results/report.ts";
 
-/** Only the limits that were set, and no other options. */
+/** Picks the search limits from the flags, omitting those that were not set. */
 export const limitsGiven = ({
   maxStates,
   maxDepth,

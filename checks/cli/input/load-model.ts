@@ -1,22 +1,21 @@
 /**
- * Loads the argument MODEL: a name of the catalogue, or the path of a module whose default export
- * is a model.
+ * Loads the MODEL argument: the name of a catalogue model, or the path of a module whose default
+ * export is a model.
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { relative, resolve } from "node:path";
+import { join, relative, resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { unknownName } from "../../base/names.ts";
-import { shownPath } from "../../base/host/places.ts";
+import { moduleFile, packageRoot, shownPath } from "../../base/host/places.ts";
 import { placeOfThrow } from "../../base/host/stack.ts";
-import { namingModules } from "./own-modules.ts";
-import { catalogueNames, modelNamed } from "./catalogue.ts";
+import { catalogueNames, modelNamed, writtenEntries } from "./catalogue.ts";
 import { encodingOf } from "./text-file.ts";
 
 export interface Loaded {
   readonly model: Model;
-  /** Path relative to the current folder; null for a model of the catalogue. */
+  /** The model's path relative to the current folder; null for a catalogue model. */
   readonly module: string | null;
 }
 
@@ -30,12 +29,12 @@ export const loadModel = async (name: string): Promise<Loaded> => {
     const unknown = unknownName("model", name, await catalogueNames(), { list });
     const file = fileOf(name);
     const hint = file === null ? "" : `: did you mean ${file}?`;
-    throw new UsageError(`${unknown}; a path has a "/", or ends as .ts or .js does${hint}`);
+    throw new UsageError(`${unknown}; a path must contain "/" or end in .ts or .js${hint}`);
   }
   return { model, module: null };
 };
 
-/** The existing file that a path without its extension may stand for; null if there is none. */
+/** Adds `.ts` or `.js` to a path if such a file exists; otherwise returns null. */
 export const fileOf = (name: string): string | null =>
   [".ts", ".js"].map((end) => name + end).find((path) => existsSync(path)) ?? null;
 
@@ -50,23 +49,23 @@ const modelAt = async (path: string): Promise<Model> => {
   ]);
   if (!isModel(exported))
     throw new UsageError(
-      `${path} exports no model: its default export has to be what model({ ... }) gives back`,
+      `${path} exports no model: its default export must be the result of model({ ... })`,
     );
   validateParts(exported);
   return exported;
 };
 
 /**
- * Imports a user's module, and returns its default export. @throws UsageError that names file, line
- * and column if it cannot be loaded
+ * Imports a user's module, and returns its default export.
+ * @throws UsageError with file, line and column if it cannot be loaded.
  */
 export const defaultExportAt = async (path: string): Promise<unknown> => {
   const file = resolve(path);
   if (!existsSync(file)) throw new UsageError(`${path}: no such file`);
   if (!statSync(file).isFile()) throw new UsageError(`${path}: not a file`);
   if (!isModule(path))
-    throw new UsageError(`${path} is no module: its path has to end as .ts or .js does`);
-  // Standard output is for the report, so whatever modules print goes to standard error.
+    throw new UsageError(`${path} is not a module: its path must end in .ts or .js`);
+  // Standard output is reserved for the report, so redirect modules' logging to standard error.
   console.log = console.info = console.debug = console.error;
   const { importDefault } = await import("./module-loader.ts");
   try {
@@ -81,11 +80,11 @@ export const defaultExportAt = async (path: string): Promise<unknown> => {
  * code and not of the loader.
  */
 const loadFailure = async (error: unknown, path: string): Promise<string> => {
-  if (!(error instanceof Error)) return `${path}: throws ${String(error)} while it is loaded`;
-  // The loader appends the position of a syntax error below its message.
+  if (!(error instanceof Error)) return `${path}: throws ${String(error)} while loading`;
+  // The module loader puts the position of a syntax error on the line after its message.
   const unread = /^ParseError: ([^]*?)\s*\n\s*(.+:\d+:\d+)/.exec(error.message);
   if (unread !== null) return unreadText(unread[2]!, unread[1]!.trim());
-  // Imported late: it loads the model language, which is slower than all else `list` needs.
+  // Imported lazily: it loads the model language, which would dominate the run time of `list`.
   const { messageOf } = await import("../../model/missing-exports.ts");
   const [line = ""] = messageOf(error).split("\n");
   const message = namingModules(line);
@@ -105,5 +104,22 @@ const unreadText = (place: string, message: string): string => {
   const encoding = existsSync(file) ? encodingOf(readFileSync(file)) : "utf-8";
   return encoding === "utf-8"
     ? `${shownPath(file)}${rest}: ${message}`
-    : `${shownPath(file)}: text in ${encoding.toUpperCase()}; save it as UTF-8`;
+    : `${shownPath(file)}: encoded in ${encoding.toUpperCase()}; save it as UTF-8`;
+};
+
+/**
+ * Improves a loader error about an unknown `strategos/...` module by suggesting those that exist.
+ * @param message the loader's message, in which the package name appears as its entry file.
+ */
+const namingModules = (message: string): string => {
+  const named = message.replace(moduleFile("checks/index"), "strategos");
+  const [, asked] = /^Cannot find module '(strategos\/[^']*)'/.exec(named) ?? [];
+  return asked === undefined ? message : unknownName("module", asked, modulesHere());
+};
+
+const modulesHere = (): readonly string[] => {
+  const { name, exports } = JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8"));
+  const models = (writtenEntries() ?? []).map((model) => `${name}/models/${model.name}`);
+  const others = Object.keys(exports).filter((path) => !/json|schemas|\*/.test(path));
+  return [...others.map((path) => path.replace(".", name)), ...models];
 };

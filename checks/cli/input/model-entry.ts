@@ -10,9 +10,9 @@ import { rangesOf } from "../../model/parameters.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 
 /**
- * Describes a model.
- * @param source the text of its file, whose comments tell what parameters mean.
- * @throws UsageError for a scenario with invalid bounds
+ * Builds a model's entry for `list`.
+ * @param source the model's source text, whose comments describe its parameters.
+ * @throws UsageError for a scenario with invalid bounds.
  */
 export const entryOf = (model: Model, source: string): ModelEntry => {
   for (const [name, scenario] of Object.entries(model.scenarios)) {

@@ -1,6 +1,6 @@
 /**
- * Finds the files that a module depends on, by the relative paths in its text. So it also works for
- * modules that do not load, and includes files that do not exist yet.
+ * Finds a module's dependencies by scanning its source for relative paths. This also works for
+ * modules that fail to load, and includes files that do not exist yet.
  */
 import { statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";

@@ -31,8 +31,8 @@ const createdAfter = (error: unknown, options: JitiOptions): Jiti => {
 };
 
 /**
- * Loader options for another attempt after an error; null if nothing else can be tried. The first
- * attempt omits what nearly no module needs, since it is slow.
+ * Chooses loader options for a retry after an import error; null if nothing is left to try. The
+ * first attempt omits slow features that few modules need.
  */
 const retryOptions = (options: JitiOptions, error: unknown, file: string): JitiOptions | null => {
   const code = error instanceof Error && "code" in error ? String(error.code) : "";

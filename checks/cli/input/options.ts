@@ -7,14 +7,14 @@ export const wholeOnce = (option: string, least: number) => once(option, whole(o
 
 export const maxMemory = [
   "--max-memory <MiB>",
-  "stop at this size of the process; otherwise at three quarters of what is free",
+  "stop when the process uses this much memory (default: three quarters of free memory)",
   wholeOnce("--max-memory", 1),
 ] as const;
 
 export const jobs = (before: string) =>
   [
     "--jobs <N>",
-    `${before}run N checks at once (default: the number of cores)`,
+    `${before}run N checks in parallel (default: the number of cores)`,
     wholeOnce("--jobs", 1),
   ] as const;
 
@@ -26,12 +26,12 @@ export const assigned = (text: string, before: CheckFlags["param"]): CheckFlags[
 /** Adds the options that choose parameters, for commands that check one instance of a model. */
 export const addParameters = (command: Command): Command =>
   command
-    .option("--param <NAME=VALUE>", "instead of the scenario's; may be repeated", assigned)
     .option(
-      "--nodes <N>",
-      "sets the parameter that counts the nodes",
-      once("--nodes", size("--nodes")),
+      "--param <NAME=VALUE>",
+      "override a parameter of the scenario; may be repeated",
+      assigned,
     )
+    .option("--nodes <N>", "set the model's node-count parameter", once("--nodes", size("--nodes")))
     .option(
       "--traitors <T>",
       "short for --param traitors=T",
@@ -40,29 +40,34 @@ export const addParameters = (command: Command): Command =>
 
 export const scenarioOption = [
   "--scenario <S>",
-  "instead of the model's first, or of the bug's own",
+  "the scenario to use (default: the bug's, or else the model's first)",
   once("--scenario", asTyped),
 ] as const;
 
-/** Adds the limits, for commands that explore states. */
+/** Adds the search-limit options, for commands that explore states. */
 export const addLimits = (command: Command): Command =>
   command
     .option("--max-states <K>", "stop after K distinct states", wholeOnce("--max-states", 1))
-    .option("--max-depth <D>", "stop after D levels", wholeOnce("--max-depth", 1))
+    .option(
+      "--max-depth <D>",
+      "stop after D levels of breadth-first search",
+      wholeOnce("--max-depth", 1),
+    )
     .option(...maxMemory)
     .option("--timeout <SECONDS>", "stop after this time", once("--timeout", seconds("--timeout")));
 
 export const exampleText = (example: string, more = ""): string =>
   `\nExample:\n  $ ${example}\n${more}`;
 
-export const modelHelp = "a name of the catalogue, or the path of a module that exports a model";
+export const modelHelp =
+  "the name of a catalogue model, or the path of a module that exports a model";
 
 /** Adds `--out` and `--force`, for commands that write `NAME.json` and `NAME.html`. */
 export const addPage = (command: Command, name: string): Command =>
   command
     .option(
       "--out <DIR>",
-      `write the answer to DIR: ${name}.json, and ${name}.html for a browser`,
+      `write the result to DIR: ${name}.json, and ${name}.html for a browser`,
       once("--out", asTyped),
     )
     .option("--force", "let --out replace files");
@@ -73,6 +78,6 @@ export const addTrace = (command: Command): Command =>
 
 export const traceOption = [
   "--out <DIR>",
-  "write it to DIR: trace.html and .json, .itf.json, .mmd, .shiviz.log, .test.ts",
+  "write the trace to DIR: trace.html and .json, .itf.json, .mmd, .shiviz.log, .test.ts",
   once("--out", asTyped),
 ] as const;

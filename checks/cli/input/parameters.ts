@@ -1,4 +1,4 @@
-/** Parameters set by `--param` and its short forms; undefined if there are none. */
+/** Parses the parameters given by `--param`, `--nodes` and `--traitors`; undefined if none is. */
 import type { Model } from "../../../models/language/protocol.ts";
 import type { CheckOptions } from "../../results/report.ts";
 import { assignmentsOf, type ParameterFlags } from "../../reports/text/command-lines.ts";

@@ -13,7 +13,7 @@ interface Provided {
   readonly virtualModules: Record<string, unknown>;
 }
 
-/** Options of the loader `jiti` that resolve these packages. */
+/** Options that make the module loader `jiti` resolve `strategos` and its bundled libraries. */
 export const provided = (): Provided => ({
   alias: {
     ...modelFiles(),
@@ -46,8 +46,8 @@ const schemaModules = (library: Readonly<Record<string, unknown>>): Record<strin
 };
 
 /**
- * The schema library, loaded lazily: all of it takes half a second, and most models need only the
- * part that is loaded already. The rest is loaded when a module first accesses it.
+ * A lazy proxy for the schema library. Loading all of it takes half a second and most models need
+ * only the part that is already loaded, so the rest is loaded on first access.
  */
 const schemaLibrary = (): Readonly<Record<string, unknown>> => {
   const known: Record<PropertyKey, unknown> = { ...used };
@@ -67,5 +67,5 @@ const schemaLibrary = (): Readonly<Record<string, unknown>> => {
   });
 };
 
-/** Names that module loaders look up on every module. */
+/** Properties that loaders probe on every module; reading them must not load the whole library. */
 const NO_EXPORTS: ReadonlySet<PropertyKey> = new Set(["then", "default", "__esModule"]);

@@ -1,11 +1,11 @@
-/** Options that choose a reporter, for commands with many results. */
+/** The flags that choose a reporter for `check --all` and `merge`. */
 import type { Command } from "commander";
 import { UsageError } from "../../base/errors.ts";
 import { asTyped, once, oneOf } from "./values.ts";
 
 /**
- * Line reporters write to standard output as results arrive. Document reporters can write to a file
- * instead.
+ * Line reporters stream to standard output as results arrive. Document reporters produce one
+ * complete document, which can go to a file.
  */
 const LINES = ["text", "dot", "github"] as const;
 const DOCUMENTS = ["junit", "junit-strict", "markdown", "json"] as const;
@@ -14,7 +14,7 @@ export type ReporterName = (typeof LINES)[number] | DocumentReporter;
 
 const REPORTERS: readonly ReporterName[] = [...LINES, ...DOCUMENTS];
 
-/** Options as parsed by `commander`. */
+/** The reporter flags, as parsed by `commander`. */
 export interface ReporterFlags {
   readonly reporter?: ReporterName;
   readonly outputFile?: string;
@@ -30,12 +30,12 @@ export const addReporter = (command: Command, before = ""): Command =>
   command
     .option(
       "--reporter <R>",
-      `${before}${REPORTERS.join(", ")} (default: text)`,
+      `${before}the output format: ${REPORTERS.join(", ")} (default: text)`,
       once("--reporter", oneOf("--reporter", REPORTERS)),
     )
     .option(
       "--output-file <FILE>",
-      `${before}write a document there, and lines to standard output (default: json)`,
+      `${before}write the report (JSON by default) to FILE, and progress to standard output`,
       once("--output-file", asTyped),
     );
 

@@ -1,4 +1,4 @@
-/** Reads users' text files, with errors of one line. */
+/** Reads and decodes users' text files, with one-line error messages. */
 import { isUtf8 } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { UsageError } from "../../base/errors.ts";
@@ -8,10 +8,11 @@ import { complain } from "../complain.ts";
 export const readText = (file: string): string => decoded(bytesOf(file), file);
 
 /**
- * Reads a file whose texts are only compared with each other. An unknown code page is taken for
- * Latin-1, with a warning: letters may look wrong, but those that differ stay different.
- * @param encoding of the file, if the user has named it.
- * @throws UsageError that names the file
+ * Reads a file leniently, for strings that are only compared with each other. An unknown encoding
+ * is read as Latin-1, with a warning: characters may look wrong, but distinct strings stay
+ * distinct.
+ * @param encoding the file's encoding, if the user gave one.
+ * @throws UsageError naming the file.
  */
 export const readAnyText = (file: string, encoding?: string): string => {
   const bytes = bytesOf(file);
@@ -40,13 +41,13 @@ const decoded = (bytes: Uint8Array, file: string, encoding: string = encodingOf(
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    throw new UsageError(`${file}: not text in ${encoding.toUpperCase()}`);
+    throw new UsageError(`${file}: not valid ${encoding.toUpperCase()}`);
   }
 };
 
 /**
- * Detects UTF-16, which PowerShell writes with `>`. Without a byte-order mark it is recognised by a
- * zero byte in the first character, since JSON and sources begin with ASCII.
+ * Detects UTF-16, which PowerShell writes with `>`. Without a byte-order mark, it is recognised by
+ * a zero byte in the first character, since JSON and source files begin with ASCII.
  */
 export const encodingOf = ([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" => {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
@@ -61,7 +62,7 @@ const bytesOf = (file: string): Buffer => {
     const code = error instanceof Error && "code" in error ? error.code : null;
     if (code === "ENOENT") throw new UsageError(`${file}: no such file`);
     if (code === "EISDIR") throw new UsageError(`${file}: a folder, not a file`);
-    if (code === "EACCES") throw new UsageError(`${file}: may not be read`);
+    if (code === "EACCES") throw new UsageError(`${file}: permission denied`);
     throw new UsageError(`${file}: ${error instanceof Error ? error.message : String(error)}`);
   }
 };

@@ -1,4 +1,4 @@
-/** Reads traces from files, with errors of one line. */
+/** Reads saved traces from files, with one-line error messages. */
 import { UsageError } from "../../base/errors.ts";
 import type { Violation } from "../../semantics/traces/recorded.ts";
 import type { Counterexample } from "../../results/report.ts";
@@ -22,13 +22,16 @@ export const readTrace = (file: string): TraceFile => {
   const { found, end, published } = violationIn(read);
   const { counterexample, property } = found;
   if (counterexample === null || property === null)
-    throw new UsageError(`${file}: no counterexample in it (${end})`);
+    throw new UsageError(`${file}: contains no counterexample (${end})`);
   const { module, ...rest } = found;
   const isFile = module !== undefined && { module };
   return { ...rest, ...isFile, counterexample, property, published };
 };
 
-/** Finds the violation in a document. Its kind is recognised by a field that no other kind has. */
+/**
+ * Extracts the violation from the JSON of `check`, `simulate` or `replay --path`, each of which is
+ * recognised by its fields.
+ */
 const violationIn = (read: JsonFile) => {
   const value = read.value as object;
   if ("trace" in value) {
@@ -47,7 +50,7 @@ const violationIn = (read: JsonFile) => {
 
 const PATH = "replay-path";
 
-/** A trace that `check --from` can continue: of a counterexample or a witness. */
+/** A counterexample or witness trace that `check --from` can continue. */
 export interface TraceToContinue extends Pick<
   TraceFile,
   "model" | "scenario" | "bug" | "parameters" | "counterexample"
@@ -64,23 +67,23 @@ export const readTraceToContinue = (file: string): TraceToContinue => {
     return { ...trace, violated: trace.property };
   }
   const { witness, ...rest } = decodedAs(WitnessDocument, read);
-  if (witness === null) throw new UsageError(`${file}: no witness in it`);
+  if (witness === null) throw new UsageError(`${file}: contains no witness`);
   return { ...rest, counterexample: witness, violated: null };
 };
 
 /**
- * Rejects other documents with a clear message, instead of a list of missing fields. @throws
- * UsageError
+ * Rejects JSON that is not a counterexample with a clear message, instead of schema errors.
+ * @throws UsageError
  */
 const refuseOthers = (file: string, value: unknown): void => {
   const found: object = typeof value === "object" && value !== null ? value : {};
   if ("witness" in found)
-    throw new UsageError(`${file}: a witness, and no counterexample; check --from goes on from it`);
+    throw new UsageError(`${file}: a witness, not a counterexample; continue it with check --from`);
   const hasTrace = "counterexample" in found || "trace" in found;
   if (!("version" in found && "model" in found && hasTrace))
-    throw new UsageError(`${file}: not a trace (a file of --out, or the output of check --json)`);
+    throw new UsageError(`${file}: not a trace (expected a file from --out or check --json)`);
   if (found.version !== 1)
     throw new UsageError(
-      `${file}: a trace of version ${JSON.stringify(found.version)}; this one reads version 1`,
+      `${file}: a trace of version ${JSON.stringify(found.version)}; only version 1 is supported`,
     );
 };

@@ -5,7 +5,7 @@ import { quote } from "../../model/schema/print.ts";
 const wrong = (option: string, expected: string, actual: string): UsageError =>
   new UsageError(`${option}: expected ${expected}, actual ${quote(actual)}`);
 
-/** Ends an error about a value that was probably meant as a range; empty for other values. */
+/** A hint on range syntax, for an error about a value that looks like a range; otherwise empty. */
 export const rangeHint = (text: string): string => {
   const [first, last = Number(first) + 2] = text.match(/\d+/g) ?? [];
   const isRangeLike = /^[[(]?\d+\s*(?:-|–|:|,|to|\.{2,})[\d\s.,=<\])]*$|^\.\.+\d+$/.test(text);
@@ -15,7 +15,7 @@ export const rangeHint = (text: string): string => {
   return `; a range is written ${range}, a list ${list}, and only bounds takes them`;
 };
 
-/** Parses the number of nodes or of traitors, of which `bounds` takes a range. */
+/** Parses a single node or traitor count, with a hint if it looks like a range for `bounds`. */
 export const size =
   (option: string) =>
   (text: string): number => {

@@ -1,4 +1,4 @@
-/** Messages between the processes of a run: data only, since functions do not pass. */
+/** IPC messages between the main process and its workers. They must be serialisable. */
 import type { CheckOptions, Pile, Progress } from "../../results/report.ts";
 import type { Answer } from "../../analyses/suite/answering.ts";
 
@@ -7,21 +7,21 @@ export interface Question {
   /** The name or the path by which the model can be loaded. */
   readonly model: string;
   readonly options: Omit<CheckOptions, "signal" | "onProgress" | "onPile">;
-  /** The number of checks that run at once. */
+  /** The number of checks that run in parallel and share the memory. */
   readonly jobs: number;
 }
 
-/** Sent to a worker: a check, or that the user has interrupted it. */
+/** A message to a worker: a check to run, or an interrupt from the user. */
 export type ToWorker = Question | { readonly kind: "interrupt" };
 
-/** Sent by a worker when it waits for the next check. */
+/** A message from a worker that has become idle: it has started, or finished a check. */
 export type Reply =
   | { readonly kind: "ready" }
   | {
       readonly kind: "answer";
-      /** Null if the check needs more than its part of the memory. */
+      /** Null if the check exceeded this worker's share of the memory. */
       readonly answer: Answer | null;
-      /** Files by the paths that the answer names. */
+      /** Maps the display paths in the report to the source files that they stand for. */
       readonly files: readonly (readonly [path: string, file: string])[];
     };
 

@@ -1,6 +1,6 @@
 /**
- * Answers checks on several cores: in this process, and in worker processes that join a run which
- * lasts. The answers and their order are those of one process.
+ * A process pool for checks. The main process runs checks itself, and forks workers if the run
+ * lasts. Results and their order are the same as in a sequential run.
  */
 import { availableParallelism } from "node:os";
 import { realpathSync } from "node:fs";
@@ -26,12 +26,14 @@ import type { Loaded } from "../input/load-model.ts";
 import type { Reply } from "./messages.ts";
 import { startWorker, type Worker } from "./start-worker.ts";
 
-/** A run that ends sooner has no use for workers, which take a good part of a second to start. */
+/**
+ * The delay before forking workers. They take most of a second to start, so short runs skip them.
+ */
 const ALONE_MS = 1_000;
 
 /**
- * Returns the way to answer checks of these models.
- * @param asked the number of checks that run at once; by default, that of cores.
+ * Returns a check runner for these models: a process pool, or sequential if there is one job.
+ * @param requested the number of parallel checks; by default, the number of cores.
  */
 export const answeringWith = (
   asked: number | undefined,
@@ -47,7 +49,9 @@ export const answeringWith = (
   };
 };
 
-/** Whether this process runs the command line, and not a test of it that could not be forked. */
+/**
+ * Whether this process is the real CLI, rather than an in-process test, which cannot fork workers.
+ */
 const isProgram = (): boolean => {
   try {
     return realpathSync(process.argv[1] ?? "") === realpathSync(moduleFile("checks/cli/main"));
@@ -57,14 +61,16 @@ const isProgram = (): boolean => {
 };
 
 interface Conditions {
-  /** At least 2. */
+  /** The number of parallel checks; at least 2. */
   readonly jobs: number;
   /** The name or path by which a worker loads each model. */
   readonly names: ReadonlyMap<Model, string>;
   readonly signal: AbortSignal | undefined;
 }
 
-/** The answer to one check; null if an interrupt came before the check had begun. */
+/**
+ * A deferred result of one check; resolves to null if an interrupt came before the check started.
+ */
 class Slot {
   resolve!: (answer: Answer | null) => void;
   reject!: (error: unknown) => void;
@@ -74,7 +80,7 @@ class Slot {
   });
 
   constructor() {
-    // It may fail before its turn comes.
+    // The promise may reject before it is awaited; avoid an unhandled rejection.
     this.answer.catch(() => undefined);
   }
 }
@@ -83,19 +89,19 @@ class Pool {
   readonly #checks: readonly SuiteCheck[];
   readonly #conditions: Conditions;
   readonly #slots: readonly Slot[];
-  /** Aborted once nobody waits for answers any more. */
+  /** Aborted once the consumer has stopped reading results. */
   readonly #over = new AbortController();
   readonly #signal: AbortSignal;
   readonly #workers = new Set<Worker>();
-  /** One promise for each worker that is asked. */
+  /** One promise per running worker, resolved when that worker has no more checks to run. */
   readonly #working: Promise<void>[] = [];
-  /** The first check that has not begun. */
+  /** The index of the next check to start. */
   #next = 0;
-  /** The check whose answer comes next in the order. */
+  /** The index of the check whose result is to be yielded next. */
   #awaited = 0;
-  /** Checks that a worker could not answer. */
+  /** Checks that a worker failed to complete, to be rerun in the main process. */
   readonly #returned: number[] = [];
-  /** Checks that need more than their part of the memory. */
+  /** Checks that exceeded their share of the memory, to be rerun alone at the end. */
   readonly #large: number[] = [];
 
   constructor(checks: readonly SuiteCheck[], conditions: Conditions) {
@@ -132,7 +138,7 @@ class Pool {
       await this.#answerHere(at, () =>
         answerBeside(this.#watched(at), this.#conditions.jobs, this.#signal),
       );
-      // Small checks do not pause, and workers wait for the next one.
+      // Small checks never yield to the event loop; yield here so that idle workers get work.
       await host.pause();
     }
     await Promise.all(this.#working);
@@ -143,7 +149,7 @@ class Pool {
     for (const { resolve } of this.#slots) resolve(null);
   }
 
-  /** The next check for this process; null if none is left. */
+  /** The index of the next check for the main process; null if none is left. */
   #take(): number | null {
     return this.#returned.shift() ?? this.#begin();
   }
@@ -160,12 +166,14 @@ class Pool {
       else resolve(answer);
     } catch (error) {
       reject(error);
-      // The error ends the run when its turn comes.
+      // Start no more checks: this error ends the run once the earlier results are yielded.
       this.#next = this.#checks.length;
     }
   }
 
-  /** A check that reports its progress only while its answer is awaited. */
+  /**
+   * Wraps a check so that it shows progress only while its result is the next one to be yielded.
+   */
   #watched(at: number) {
     const { model, options } = this.#checks[at]!;
     const onProgress = (progress: Progress): void => {
@@ -206,12 +214,12 @@ class Pool {
   #receive(at: number, { answer, files }: Extract<Reply, { kind: "answer" }>): void {
     for (const [path, file] of files) shownFiles.set(path, file);
     if (answer === null) this.#large.push(at);
-    // The file of the model may have been saved since this process has read it.
+    // If the model's file changed before the worker loaded it, rerun the check in this process.
     else if (answer.report.digest !== modelDigest(this.#checks[at]!.model)) this.#returned.push(at);
     else this.#slots[at]!.resolve(answer);
   }
 
-  /** Settles a check whose worker has ended. Only what was killed is not asked again. */
+  /** Handles a check whose worker died. It is retried here, unless a signal killed the worker. */
   async #miss(at: number, signal: string | null): Promise<void> {
     if (this.#over.signal.aborted) return;
     if (signal === null) return void this.#returned.push(at);
@@ -227,7 +235,7 @@ const killedText = ({ options }: SuiteCheck, { report }: Answer, signal: string)
   const values = Object.entries(options.parameters ?? {});
   const name = [nameOf(report), ...values.map(([name, value]) => `${name} ${print(value)}`)];
   return (
-    `${name.join(", ")}: no answer, since ${signal} ended the process that checked it; ` +
+    `${name.join(", ")}: no result: its worker process was killed by ${signal}; ` +
     "--jobs 1 needs less memory"
   );
 };

@@ -1,43 +1,44 @@
-/** Starts the processes that help to answer checks, and talks with them. */
+/** Forks a worker process that runs checks, and communicates with it over IPC. */
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import type { CheckOptions } from "../../results/report.ts";
 import { cacheFolder, moduleFile } from "../../base/host/places.ts";
 import type { FromWorker, Question, Reply, ToWorker } from "./messages.ts";
 
-/** The end of the process before it has replied; `signal` is null unless it was killed. */
+/** The worker exited before replying; `signal` is null unless it was killed. */
 interface Ended {
   readonly kind: "ended";
   readonly signal: NodeJS.Signals | null;
 }
 
 export interface Worker {
-  /** Resolves once the worker waits for a check. */
+  /** Resolves once the worker is ready for a check, or has exited. */
   readonly started: Promise<Reply | Ended>;
   readonly ask: (
     question: Question,
     listener: Pick<CheckOptions, "onProgress" | "onPile">,
   ) => Promise<Reply | Ended>;
-  /** Makes it reply with what it has found so far. */
+  /** Makes the worker stop its check and reply with the partial result. */
   readonly interrupt: () => void;
   readonly end: () => void;
 }
 
-/** @param model a name or path; the worker loads it before it is asked. */
+/** @param model the name or path of a model, which the worker preloads. */
 export const startWorker = (model: string): Worker => {
   const child = fork(moduleFile("checks/cli/jobs/worker"), [model], {
     execArgv: process.execArgv.filter((word) => !word.startsWith("--inspect")),
     env: { NODE_COMPILE_CACHE: cacheFolder, ...process.env },
-    // Keeps sets, maps and Infinity, which JSON has not.
+    // Structured cloning preserves sets, maps and Infinity, unlike JSON.
     serialization: "advanced",
-    // Standard output is for the report. The last one closes when this process ends.
+    // The worker's stdout goes to stderr, to keep the report clean. The extra pipe closes when this
+    // process exits, which lets the worker notice.
     stdio: ["ignore", 2, 2, "ipc", "pipe"],
   });
   const ended = once(child, "exit").then(
     ([, signal]): Ended => ({ kind: "ended", signal }),
     (): Ended => ({ kind: "ended", signal: null }),
   );
-  // What fails later, as a message to a process that has just ended, is told by `ended`.
+  // Ignore errors such as sending to a worker that just exited; `ended` reports the exit.
   child.on("error", () => {});
   let listener: Pick<CheckOptions, "onProgress" | "onPile"> = {};
   let take: (reply: Reply) => void = () => {};

@@ -1,4 +1,4 @@
-/** Entry point of a worker: a process that answers the checks that its parent sends. */
+/** Entry point of a worker process, which runs the checks that its parent sends. */
 import { Worker } from "node:worker_threads";
 import type { Model } from "../../../models/language/protocol.ts";
 import type { Pile, Progress } from "../../results/report.ts";
@@ -8,22 +8,24 @@ import { loadModel } from "../input/load-model.ts";
 import type { FromWorker, Question, ToWorker } from "./messages.ts";
 
 /**
- * Kills this process once the parent has ended, which closes the pipe. A thread of its own notices
- * that even while a rule loops for ever.
+ * Kills this worker when the parent exits and so closes the pipe. It runs in a separate thread, to
+ * work even if a rule loops forever.
  */
 const UNTIL_PARENT_ENDS = `new (require("node:net").Socket)({ fd: 4 })
   .on("close", () => process.kill(process.pid, "SIGKILL"))
   .resume();`;
 new Worker(UNTIL_PARENT_ENDS, { eval: true, execArgv: [] }).unref();
 
-// A terminal sends Ctrl-C to all processes. The parent tells what it means.
+// Ignore SIGINT: the terminal sends Ctrl-C to all processes, and the parent forwards it over IPC.
 process.on("SIGINT", () => {});
-// The parent asks again what this process could not answer, and reports the error.
+// Exit silently: the parent reruns the failed check and reports the error itself.
 process.on("uncaughtException", () => process.exit(1));
 
 const tell = (message: FromWorker): void => void process.send?.(message);
 
-/** Loads a model without what it prints while it is loaded, as the parent has printed that. */
+/**
+ * Loads a model and suppresses what it logs while loading, which the parent has already printed.
+ */
 const loadedQuietly = async (name: string): Promise<Model> => {
   const { error } = console;
   console.error = () => {};
@@ -41,7 +43,7 @@ const modelNamed = (name: string): Promise<Model> => {
 
 const interrupt = new AbortController();
 
-const answer = async ({ model, options, jobs }: Question): Promise<void> => {
+const handleRequest = async ({ model, options, jobs }: Question): Promise<void> => {
   const watched = {
     ...options,
     onProgress: (progress: Progress) => tell({ kind: "progress", progress }),
@@ -54,7 +56,7 @@ const answer = async ({ model, options, jobs }: Question): Promise<void> => {
 
 process.on("message", (message: ToWorker) => {
   if (message.kind === "interrupt") interrupt.abort();
-  else void answer(message);
+  else void handleRequest(message);
 });
 
 const [, , first = ""] = process.argv;

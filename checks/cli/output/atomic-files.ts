@@ -1,4 +1,4 @@
-/** Atomic writes: a text is written completely or, as on a full disk, not at all. */
+/** Atomic file writes: a file is written completely or not at all, even on a full disk. */
 import {
   accessSync,
   chmodSync,
@@ -45,9 +45,9 @@ export const replaceFile = (file: string, text: string): void => {
 };
 
 /**
- * Writes several files, or none. All texts are written to temporary files first, and then renamed.
- * Without `replaces`, a file that another process has created meanwhile is not overwritten. @throws
- * Error
+ * Writes several files, or none: each text goes to a temporary file, and all are then renamed.
+ * Unless `replaces` is set, a file that another process created meanwhile is not overwritten.
+ * @throws Error
  */
 export const writeTogether = (
   files: readonly string[],

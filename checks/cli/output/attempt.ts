@@ -1,7 +1,7 @@
-/** Runs a file operation, and reports its error under the option that asked for it. */
+/** Turns errors of file operations into usage errors that name the responsible flag. */
 import { UsageError } from "../../base/errors.ts";
 
-/** Runs `act`. @throws UsageError that names the option if it fails */
+/** Runs a file operation. @throws UsageError prefixed with `option` if it fails */
 export const attempt = (option: string, act: () => void): void => {
   try {
     act();

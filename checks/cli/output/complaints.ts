@@ -1,4 +1,4 @@
-/** Messages on standard error about checks without a valid or expected answer. */
+/** Formats the standard-error message for an invalid model or an unexpected result. */
 import type { CheckReport } from "../../results/report.ts";
 import { harmless } from "../../reports/text/terminal.ts";
 
@@ -8,7 +8,7 @@ import { harmless } from "../../reports/text/terminal.ts";
  */
 export const isOneTerminal = (): boolean => process.stdout.isTTY && process.stderr.isTTY;
 
-/** @param what was checked; by default the bug or the scenario. */
+/** @param what names the check in the message; by default the model and its bug or scenario. */
 export const complaint = (
   { model, scenario, bug }: Pick<CheckReport, "model" | "scenario" | "bug">,
   difference: string,

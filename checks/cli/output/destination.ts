@@ -1,6 +1,6 @@
 /**
- * Prepares the folder for `--out` and similar options before a search starts, since the search may
- * take hours and its answer must not be lost.
+ * Creates and validates the output folder (`--out` and similar) before a search starts, so that
+ * hours of searching are not lost to an unwritable path.
  */
 import { accessSync, constants, existsSync, mkdirSync, rmdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -10,13 +10,11 @@ import { writeTogether } from "./atomic-files.ts";
 
 export interface Destination {
   readonly folder: string;
-  /** The path of each file, in the order in which they were named. */
+  /** The path of each output file, in the order of the given names. */
   readonly files: readonly string[];
-  /**
-   * Writes one text to each file: all of them, or none. If it fails, created folders are removed.
-   */
+  /** Writes one text per file, all or none. On failure, removes the folders that were created. */
   readonly write: (texts: readonly string[]) => void;
-  /** Removes created folders. Call it when there is nothing to write. */
+  /** Removes the output folders that were created. Call it when there is nothing to write. */
   readonly discard: () => void;
 }
 
@@ -74,8 +72,8 @@ const refuseOccupied = (file: string, force: boolean, option: string): void => {
 };
 
 /**
- * Creates a folder and its ancestors one by one: Node's `recursive` never returns where nothing can
- * be created, as in /proc.
+ * Creates a folder and its ancestors one by one, since Node's recursive `mkdir` hangs where nothing
+ * can be created, as in /proc.
  */
 const create = (folder: string, created: string[]): void => {
   if (existsSync(folder)) {

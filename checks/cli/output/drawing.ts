@@ -11,7 +11,7 @@ import { createFile, replaceFile } from "./atomic-files.ts";
 
 interface Drawing {
   readonly options: Pick<CheckOptions, "onGraph">;
-  /** @throws UsageError if there is nothing to draw, or too much. */
+  /** @throws UsageError if there is no state graph, or it is too large to draw. */
   readonly write: (report: CheckReport) => void;
 }
 
@@ -29,8 +29,8 @@ export const drawingIn = (file: string, force: boolean): Drawing => {
     write: (report) => {
       if (drawn === null)
         throw new UsageError(
-          `--dump: ${grouped(report.states)} states are not drawn; at most ` +
-            `${grouped(MAX_DRAWN)} of a search are`,
+          `--dump: ${grouped(report.states)} states cannot be drawn; it needs a search of at most ` +
+            `${grouped(MAX_DRAWN)} states`,
         );
       const title = [report.model, report.scenario, ...(report.bug === null ? [] : [report.bug])];
       const write = existsSync(file) && force ? replaceFile : createFile;

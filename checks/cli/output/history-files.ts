@@ -1,4 +1,4 @@
-/** Writes the files of `linearize --out`: the document, its page, and a test of each conflict. */
+/** Writes the files of `linearize --out`: JSON, an HTML page, and a test for each violation. */
 import { rmSync } from "node:fs";
 import { pageOfHistories } from "../../reports/page/histories-page.ts";
 import { historiesTestText } from "../../reports/histories/test-file.ts";
@@ -7,7 +7,7 @@ import { destinationIn, type Destination } from "./destination.ts";
 import { destinationOf, writePage, type OutFlags } from "./page-files.ts";
 
 interface HistoryFolder extends Pick<Destination, "discard"> {
-  /** Returns the files that it has written. There is no test where there is no conflict. */
+  /** Returns the paths written. The test file is written only if a history has a violation. */
   readonly write: (
     document: object,
     reports: readonly HistoryReport[],
@@ -15,7 +15,7 @@ interface HistoryFolder extends Pick<Destination, "discard"> {
   ) => readonly string[];
 }
 
-/** Prepares the folder; null without `--out`. */
+/** Prepares the output folder of `linearize`; null without `--out`. */
 export const historyFolder = (flags: OutFlags): HistoryFolder | null => {
   const answer = destinationOf("linearize", flags);
   if (answer === null) return null;
@@ -26,7 +26,7 @@ export const historyFolder = (flags: OutFlags): HistoryFolder | null => {
       writePage(answer, document, pageOfHistories(reports, command));
       const conflicting = reports.filter(({ conflict }) => conflict !== null);
       if (conflicting.length === 0) {
-        // With --force there may be one that speaks of other histories.
+        // With --force, delete any stale test file from an earlier run.
         for (const file of test.files) rmSync(file, { force: true });
         return answer.files;
       }

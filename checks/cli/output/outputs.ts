@@ -1,4 +1,6 @@
-/** Sends results to their reporters: lines to standard output, a document there or to a file. */
+/**
+ * Routes results to reporters: streamed lines to standard output, a document there or to a file.
+ */
 import { basename, dirname } from "node:path";
 import { match } from "ts-pattern";
 import { UsageError } from "../../base/errors.ts";
@@ -21,25 +23,25 @@ import {
 import { folderInRepository, folderInWorkspace } from "./repository.ts";
 
 export interface Output extends Pick<Reporter, "answer" | "silentRules"> {
-  /** Whether standard output receives lines, and not a document. */
+  /** Whether standard output receives line-by-line results rather than one document. */
   readonly hasLines: boolean;
-  /** Removes created folders. Call it when there is nothing to write. */
+  /** Removes the output folders that were created. Call it when there is nothing to write. */
   readonly discard: () => void;
-  /** Prints the end of the report, and writes the file. */
+  /** Prints the summary of the run, and writes the output file if there is one. */
   readonly end: (run: CheckAllReport) => void;
   readonly say: (text: string) => void;
 }
 
 /**
- * Chooses the reporters, and prepares the file before the first check. @throws UsageError if it
- * cannot be written
+ * Chooses the reporters, and prepares the output file before the first check.
+ * @throws UsageError if the file cannot be written.
  */
 export const outputIn = (flags: ReporterFlags, again: Again): Output => {
   const { outputFile, force } = flags;
   const asked = reporterIn(flags);
   const destination = outputFile === undefined ? null : fileAt(outputFile, force === true);
   if (force === true && destination === null)
-    throw new UsageError("--force is for --output-file only, where many results are told");
+    throw new UsageError("--force needs --output-file with check --all or merge");
   // JSON goes to standard output even if there is a file, since scripts read it there.
   const isElsewhere = isDocument(asked) && asked !== "json" && destination !== null;
   const hasLines = !isDocument(asked) || isElsewhere;

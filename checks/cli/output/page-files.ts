@@ -5,7 +5,7 @@ import { htmlOf } from "../../reports/page/html.ts";
 import { destinationIn, type Destination } from "./destination.ts";
 import { published } from "./published.ts";
 
-/** Options as parsed by `commander`. */
+/** The flags `--out` and `--force`, as parsed by `commander`. */
 export interface OutFlags {
   readonly out?: string;
   readonly force?: true;
@@ -17,8 +17,8 @@ export const assertForced = ({ out, force }: OutFlags): void => {
 };
 
 /**
- * The destination of `--out`; null without the option.
- * @param name of the files, such as `bounds`.
+ * Prepares the `--out` folder; null without that flag.
+ * @param name the base name of the JSON and HTML files, such as `bounds`.
  */
 export const destinationOf = (name: string, { out, force }: OutFlags): Destination | null =>
   out === undefined ? null : destinationIn(out, [`${name}.json`, `${name}.html`], !!force);

@@ -4,14 +4,13 @@ import { dirname, join, relative, resolve, sep } from "node:path";
 import { packageRoot } from "../../base/host/places.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 
-/** @param folder of the file; a relative path to the schema starts there. */
+/** @param folder the output file's folder, against which the `$schema` path is relative. */
 export const published = (schema: string, document: object, folder: string): string =>
   jsonText({ $schema: schemaFrom(folder, `${schema}.schema.json`), ...document }, 2);
 
 /**
- * The reference to a schema. Editors resolve relative paths if they begin with a dot, but not
- * package names. If the package is not installed around the file, the package name is used all the
- * same.
+ * The value of `$schema`: a relative path that starts with a dot, since editors do not resolve
+ * package names. Falls back to the package name if no installation is found above the file.
  */
 const schemaFrom = (folder: string, name: string): string => {
   const home = packageAround(resolve(folder));
@@ -22,9 +21,7 @@ const schemaFrom = (folder: string, name: string): string => {
   return path.startsWith(".") ? path : `./${path}`;
 };
 
-/**
- * The nearest installation of this package, or the clone that contains the folder; null if neither.
- */
+/** Finds the nearest installation or clone of Strategos at or above a folder; null if none. */
 const packageAround = (folder: string): string | null => {
   const installed = join(folder, "node_modules/strategos");
   if (existsSync(installed)) return installed;

@@ -1,4 +1,4 @@
-/** The current folder relative to the root from which a build server resolves file names. */
+/** Locates the current folder relative to the root against which CI resolves file names. */
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 
@@ -10,16 +10,16 @@ const folderFrom = (root: string): string => {
 };
 
 /**
- * Path from the workspace of GitHub Actions, from which its annotations are resolved, wherever the
- * repository was checked out.
+ * The current folder relative to `GITHUB_WORKSPACE`, against which GitHub Actions resolves
+ * annotations, wherever the repository was checked out.
  */
 export const folderInWorkspace = (): string => folderFrom(process.env["GITHUB_WORKSPACE"] ?? "");
 
 export const folderInRepository = (): string => folderFrom(repositoryAround(resolve("")));
 
 /**
- * The root of the repository around a folder; empty if there is none. `.git` can be a file, as in
- * submodules and linked worktrees.
+ * The root of the Git repository that contains a folder; empty if there is none. `.git` can be a
+ * file, as in submodules and linked worktrees.
  */
 const repositoryAround = (folder: string): string => {
   if (existsSync(join(folder, ".git"))) return folder;

@@ -18,14 +18,14 @@ import type { Loaded } from "../input/load-model.ts";
 import { published } from "./published.ts";
 import { traceFolder, type SavedTrace, type TraceFolder } from "./trace-folder.ts";
 
-/** A file of a trace: its name, and how its text is made. */
+/** One output file of a trace: its name, and the function that renders it. */
 interface TraceFile<T> {
   readonly name: string;
   readonly textOf: (written: T) => string;
 }
 
 export interface Published {
-  /** The report as a document, and the name of its schema. */
+  /** The report as a JSON document; `schema` names its JSON Schema. */
   readonly document: object;
   readonly schema: string;
 }
@@ -34,9 +34,9 @@ interface Written extends Published {
   readonly instance: Instance;
   readonly trace: Counterexample;
   readonly title: string;
-  /** The end of the trace in words, such as "violates agreement". */
+  /** The outcome of the trace in words, such as "violates agreement". */
   readonly end: string;
-  /** The folder that holds all files. */
+  /** The output folder. */
   readonly folder: string;
   readonly page: TracePage;
 }
@@ -60,14 +60,14 @@ const TRACE_FILES: readonly TraceFile<Written>[] = [
 const PAGE: TraceFile<Written> = { name: "trace.html", textOf: ({ page }) => htmlOf(page) };
 
 const WITNESS_FILES: readonly TraceFile<Written>[] = [...TRACE_FILES, PAGE];
-/** Files of a violation: those of a witness, and a test that pins it. */
+/** The files written for a violation: the trace in every format, plus a regression test. */
 const VIOLATION_FILES: readonly TraceFile<Written & { readonly pinned: Pinned }>[] = [
   ...TRACE_FILES,
   { name: "trace.test.ts", textOf: ({ pinned }) => testFileText(pinned) },
   PAGE,
 ];
 
-/** Prepares the folder of a witness, or of a trace without a violation. */
+/** Prepares the output folder for a trace without a violation, such as a witness. */
 export const witnessFolder = (folder: string, force: boolean): TraceFolder =>
   traceFolder(folder, namesOf(WITNESS_FILES), "trace.mmd", force);
 export const checkFolder = (folder: string, force: boolean): TraceFolder =>
@@ -143,13 +143,13 @@ export const writeWitness = (
     commands: [found, ...again(witness)],
   };
   const end = `${property} is met`;
-  const asked = { asked: report, model, trace: witness, end, words };
-  return writeTrace(destination, asked, { document: report, schema: "witness" });
+  const content = { subject: report, model, trace: witness, end, words };
+  return writeTrace(destination, content, { document: report, schema: "witness" });
 };
 
-/** A trace without a violation, and how its files describe it. */
+/** A trace without a violation, and the labels that its output files use. */
 interface TraceContent {
-  readonly asked: Asked;
+  readonly subject: Asked;
   readonly model: Model;
   readonly trace: Counterexample;
   readonly end: string;
@@ -159,18 +159,18 @@ interface TraceContent {
 
 export const writeTrace = (
   destination: TraceFolder,
-  { asked, model, trace, end, words }: TraceContent,
+  { subject, model, trace, end, words }: TraceContent,
   { document, schema }: Published,
 ): SavedTrace => {
   const { folder } = destination;
-  const instance = instanceIn(model, asked, trace);
-  const page = pageOfTrace(asked, trace, instance, words);
+  const instance = instanceIn(model, subject, trace);
+  const page = pageOfTrace(subject, trace, instance, words);
   const title = titleOf(instance);
   const written = { instance, trace, title, end, document, schema, folder, page };
   return destination.save(WITNESS_FILES.map(({ textOf }) => textOf(written)));
 };
 
-/** The instance of the model in which the trace was found. */
+/** Rebuilds the model instance (scenario, bug, parameters, reductions) that produced a trace. */
 const instanceIn = (
   model: Model,
   { scenario, bug, parameters }: Pick<CheckReport, "scenario" | "bug" | "parameters">,

@@ -1,6 +1,6 @@
 /**
- * Keeps several traces in one folder: each new one gets numbered file names, and one that is there
- * already is not written again.
+ * Stores several traces in one folder: each new trace gets numbered file names, and duplicates are
+ * not written again.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -11,22 +11,23 @@ import { textAt } from "../input/text-at.ts";
 export interface SavedTrace {
   /** The trace's first file, new or existing; null if there was nothing to save. */
   readonly file: string | null;
-  /** A message with one path per line, so that it is easy to copy. */
+  /** The message for the user, with one path per line for easy copying. */
   readonly text: string;
 }
 
 export interface TraceFolder extends Pick<Destination, "folder" | "discard"> {
   /**
-   * Saves a text for each file name. If there is no trace, pass the name of what is missing, such
-   * as "witness".
+   * Saves one text per file name. If there is no trace, pass a noun such as "witness" instead, for
+   * the message that nothing was written.
    */
   readonly save: (texts: readonly string[] | string) => SavedTrace;
 }
 
 /**
- * @param names file names of the first trace.
- * @param identifying the file whose text is the same for equal traces, whenever they are found.
- * @param force replaces the first trace.
+ * Prepares a folder for traces.
+ * @param names the file names of the first trace; later traces get a number.
+ * @param identifying the file that is compared to detect a duplicate trace.
+ * @param force overwrite the first trace instead of adding one.
  */
 export const traceFolder = (
   folder: string,
@@ -50,7 +51,7 @@ export const traceFolder = (
     const at = names.indexOf(identifying);
     const [known] = earlier.find((those) => textAt(those[at]!) === texts[at]) ?? [];
     if (known !== undefined)
-      return { file: known, text: `\n${known} tells the same, so nothing was written\n` };
+      return { file: known, text: `\n${known} has the same trace, so nothing was written\n` };
     write(texts);
     return { file: files[0]!, text: writtenText({ files }) };
   };

@@ -1,17 +1,17 @@
-/** Finds the figures that a model pins in its source text, so that they can be replaced. */
+/**
+ * Locates the expected (pinned) counts in a model's source, so that `--update` can rewrite them.
+ */
 import type { ChangedFigure } from "../../results/check-all-report.ts";
 import { tokensOf, type Token } from "./tokens.ts";
 
 export interface TextRange {
   readonly start: number;
   readonly end: number;
-  /** 1-based. */
+  /** The 1-based line number. */
   readonly line: number;
 }
 
-/**
- * The range of the number literal that pins a figure; null if there is none, or it is ambiguous.
- */
+/** The source range of a pinned count's number literal; null if it is missing or ambiguous. */
 export const placeOf = (source: string, pin: ChangedFigure): TextRange | null => {
   const tokens = tokensOf(source);
   const roots = tokens.flatMap((_, at) => rootAt(tokens, at, pin));
@@ -27,7 +27,7 @@ export const placeOf = (source: string, pin: ChangedFigure): TextRange | null =>
   return { start, end, line: source.slice(0, start).split("\n").length };
 };
 
-/** Formats a number as the old literal is written: with `_` between thousands or without. */
+/** Formats a number in the style of the literal it replaces: with or without `_` separators. */
 export const writtenAs = (old: string, value: number): string => {
   const outgrows = value >= 10_000 && valueOf(old) < 10_000;
   if (!old.includes("_") && !outgrows) return String(value);
@@ -37,8 +37,8 @@ export const writtenAs = (old: string, value: number): string => {
 const valueOf = (literal: string): number => Number(literal.replaceAll("_", ""));
 
 /**
- * Finds candidates for the object that holds the pin, as the token index of its value. An object
- * that cannot be read completely is a candidate, too, since it may hold the pin.
+ * Returns the token index of a `scenarios` or `bugs` value that may hold the pinned count. Values
+ * that cannot be analysed fully, such as objects with spreads, are candidates too.
  */
 const rootAt = (
   tokens: readonly Token[],
@@ -84,7 +84,7 @@ const memberOf = (tokens: readonly Token[], open: number, key: string): number |
 /** Whether a member is a spread or has a computed key, and so may define any property. */
 const isUnnamed = (tokens: readonly Token[], at: number): boolean => isMarkOf(tokens[at], ".[");
 
-/** The token index of each member of an object literal; empty if `open` is not its brace. */
+/** The token index of each member of an object literal; empty if token `open` is not a `{`. */
 const membersOf = (tokens: readonly Token[], open: number): readonly number[] => {
   if (!isMark(tokens[open], "{")) return [];
   const found: number[] = [];

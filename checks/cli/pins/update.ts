@@ -1,4 +1,4 @@
-/** `check --all --update`: writes changed figures into the models' source files. */
+/** `check --all --update`: rewrites changed expected counts in the models' source files. */
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import { UsageError } from "../../base/errors.ts";
@@ -17,13 +17,13 @@ export interface Source {
 
 export interface Update extends ChangedFigure {
   readonly file: string;
-  /** Null if the figure was not found as a number literal: then it has to be changed by hand. */
+  /** Null if no unambiguous number literal was found; the count must then be edited by hand. */
   readonly line: number | null;
 }
 
 /**
- * Reads the source file of a model. @throws UsageError if it is missing, or part of an installed
- * package.
+ * Reads the source file of a model.
+ * @throws UsageError if it is missing, or part of an installed package.
  */
 export const sourceOf = (
   { model, module }: Loaded,
@@ -31,7 +31,7 @@ export const sourceOf = (
   installation: string = packageRoot,
 ): Source => {
   if (module === null && installation.split(sep).includes("node_modules"))
-    throw new UsageError("--update: the catalogue is installed, and not to be changed");
+    throw new UsageError("--update: cannot change the catalogue of an installed package");
   const file =
     module === null ? fileNamed(`${model.name}.ts`, join(installation, "models")) : resolve(module);
   if (!existsSync(file)) throw new UsageError(`--update: ${shownPath(file)}: no such file`);
@@ -39,8 +39,8 @@ export const sourceOf = (
 };
 
 /**
- * Replaces all figures that are found, in one atomic write. The result lists the others, too, with
- * `line: null`.
+ * Rewrites every pinned count that can be located, in one atomic write. Counts that cannot be
+ * located are returned with `line: null`.
  */
 export const update = (
   { file, text }: Source,
@@ -67,6 +67,6 @@ const startOf = ({ place }: { readonly place: ReturnType<typeof placeOf> }): num
 /** Replaces the file, unless it was edited while the checks ran. @throws Error if it was */
 const replaceUnchanged = (file: string, before: string, after: string): void => {
   if (readFileSync(file, "utf8") !== before)
-    throw new Error(`${shownPath(file)} was changed meanwhile, and is left as it is`);
+    throw new Error(`${shownPath(file)} changed during the run, so it was not updated`);
   replaceFile(file, after);
 };

@@ -1,4 +1,4 @@
-/** Collects the figures that `check --all --update` writes into the models' sources. */
+/** Tracks the expected counts that `check --all --update` rewrites in the models' sources. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { grouped } from "../../base/counted.ts";
 import type { UpdateStatus } from "../../reports/reporters/reporter.ts";
@@ -11,8 +11,8 @@ import { sourceOf, update, type Update } from "./update.ts";
 export interface Updates {
   readonly statusOf: (result: CheckResult) => UpdateStatus;
   /**
-   * Writes the changed figures of a model. Returns its results, now as expected if all their
-   * figures were written.
+   * Writes a model's changed counts to its source. Returns its results, each marked `ok` if all of
+   * its changed counts were written.
    */
   readonly write: (model: Model, results: readonly CheckResult[]) => readonly CheckResult[];
   readonly textOf: (model: Model) => string;
@@ -20,8 +20,8 @@ export interface Updates {
 }
 
 /**
- * Reads all sources up front. @throws UsageError if one is missing, or part of an installed
- * package.
+ * Reads the source files of all models before any check runs.
+ * @throws UsageError if one is missing, or part of an installed package.
  */
 export const updatesOf = (subjects: readonly Loaded[]): Updates => {
   const models = new Map(subjects.map(({ model }) => [model.name, model]));
@@ -46,8 +46,8 @@ export const updatesOf = (subjects: readonly Loaded[]): Updates => {
 };
 
 /**
- * Marks a result as expected once all its changed figures are written. The model need not be loaded
- * again, since each figure has replaced the one number that was pinned.
+ * Marks a result as passing once all its changed counts are written. The model need not be
+ * reloaded, since each update replaced exactly the pinned literal.
  */
 const accepted = (result: CheckResult, updates: readonly Update[]): CheckResult => {
   const isOfResult = ({ of, name }: Update): boolean =>
@@ -64,6 +64,6 @@ const updateText = ({ file, line, of, name, figure, from, to }: Update): string 
   const change = `${where}: ${figure} ${grouped(from)} -> ${grouped(to)}`;
   if (line !== null) return `${change}\n`;
   const whose = `${of === "bugs" ? "the bug" : "scenario"} ${harmless(name)}`;
-  const why = "no number there, or more than one that it may be; change it by hand";
+  const why = "no unambiguous number literal found; change it by hand";
   return `${wrapped("", `${change} of ${whose}: ${why}`)}\n`;
 };

@@ -6,7 +6,9 @@ import { UsageError } from "../../base/errors.ts";
 import { readText } from "../input/text-file.ts";
 
 export interface Project {
-  /** Path of package.json from the current folder, and path of the current folder from there. */
+  /**
+   * The path of package.json from the current folder; `folder` is the path in the other direction.
+   */
   readonly manifest: string;
   readonly folder: string;
   /** Text of package.json, and its indentation. */

@@ -1,6 +1,4 @@
-/**
- * Files that `init` creates, from the folder `templates`, whose files are type-checked and tested.
- */
+/** The files that `init` creates. They come from `templates/`, which is type-checked and tested. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../base/host/places.ts";

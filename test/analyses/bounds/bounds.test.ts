@@ -1,4 +1,4 @@
-/** The library function `bounds`. */
+/** Tests the library function `bounds`, which checks a model over a grid of parameters. */
 import { describe, expect, it } from "vitest";
 import { bounds, InvalidModel, UsageError, type BoundsOptions } from "../../../checks/index.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
@@ -16,7 +16,7 @@ const verdicts = async (options: BoundsOptions): Promise<readonly unknown[]> =>
   ]);
 
 describe("bounds", () => {
-  it("returns verdicts by nodes, then by traitors", async () => {
+  it("returns verdicts ordered by node count, then by traitor count", async () => {
     expect(await verdicts(small)).toEqual([
       [3, 0, "holds-within-bounds", null],
       [3, 1, "violated", 1],
@@ -35,7 +35,7 @@ describe("bounds", () => {
     });
   });
 
-  it("applies limits to each cell separately", async () => {
+  it("applies search limits to each grid cell separately", async () => {
     const { cells } = await bounds(oralMessages, { ...small, maxStates: 5 });
     expect(cells.map(({ verdict, states }) => [verdict, states])).toEqual([
       ["budget-exceeded", 5],
@@ -54,7 +54,7 @@ describe("bounds", () => {
       onReport: ({ counterexample }, cell) => told.push([cell, counterexample?.length ?? null]),
       onProgress: (_, cell) => running.add(JSON.stringify(cell)),
     });
-    // With two traitors among three there is nothing to ask.
+    // The grid cell with two traitors among three nodes is not checked.
     expect(told).toEqual([
       [{ nodes: 3, traitors: 0 }, null],
       [{ nodes: 3, traitors: 1 }, 2],
@@ -62,7 +62,7 @@ describe("bounds", () => {
     expect([...running]).toEqual(['{"nodes":3,"traitors":0}', '{"nodes":3,"traitors":1}']);
   });
 
-  it("leaves the remaining cells unknown once its signal is aborted", async () => {
+  it("reports the remaining grid cells as budget-exceeded after an abort", async () => {
     const controller = new AbortController();
     const { signal } = controller;
     const options = { ...small, signal, onReport: () => controller.abort() };
@@ -76,7 +76,7 @@ describe("bounds", () => {
 });
 
 describe("bounds with other axes", () => {
-  it("returns a cell for each combination, empty where values do not go together", async () => {
+  it("returns a cell per combination, and n/a for combinations that the model rejects", async () => {
     const { axes, cells } = await bounds(paxos, {
       nodes: "3..4",
       axes: { prepare: "4", accept: "1..2" },
@@ -96,7 +96,7 @@ describe("bounds with other axes", () => {
     ]);
   });
 
-  it("finds that quorums have to meet", async () => {
+  it("finds that Paxos is safe only if prepare and accept quorums intersect", async () => {
     const size = { nodes: 3, axes: { prepare: "1..3", accept: "1..3" } };
     const { cells } = await bounds(paxos, { ...size, parameters: { proposers: 2 } });
     const safe = cells.filter(({ verdict }) => verdict === "holds-within-bounds");
@@ -135,7 +135,7 @@ describe("bounds rejects", () => {
     await expect(bounds(oralMessages, options)).rejects.toThrow(message);
   });
 
-  it("a model without nodes and traitors", async () => {
+  it("a model without the parameters nodes and traitors", async () => {
     await expect(bounds(twoPhaseCommit)).rejects.toThrow("two-phase-commit has neither");
   });
 

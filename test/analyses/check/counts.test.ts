@@ -1,15 +1,17 @@
-/** Graphs that can be counted on fingers: distinct states, generated, and levels. */
+/**
+ * Tests distinct states, generated states and BFS depth on graphs small enough to count by hand.
+ */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import { figures, graph, mail, places, type Edges, type Place } from "../../support/toys.ts";
 
-describe("states, generated and depth", () => {
-  it("of a single place are 1, 1, 1", async () => {
+describe("the state count, generated count and BFS depth", () => {
+  it("of a single vertex are 1, 1, 1", async () => {
     expect(await figures(graph({}))).toEqual([1, 1, 1]);
   });
 
-  it("of a chain count every edge once", async () => {
+  it("of a path graph count every edge once", async () => {
     expect(await figures(graph({ a: ["b"], b: ["c"], c: ["d"] }))).toEqual([4, 4, 4]);
   });
 
@@ -17,25 +19,25 @@ describe("states, generated and depth", () => {
     expect(await figures(graph({ a: ["b", "c"], b: ["d"], c: ["d"] }))).toEqual([4, 5, 3]);
   });
 
-  it("of a self-loop count the action that changes nothing", async () => {
+  it("of a self-loop include the stuttering step", async () => {
     expect(await figures(graph({ a: ["a"] }))).toEqual([1, 2, 1]);
   });
 
-  it("of a cycle count the transition back, which adds no level", async () => {
+  it("of a cycle include the back edge, which adds no BFS level", async () => {
     expect(await figures(graph({ a: ["b"], b: ["c"], c: ["a"] }))).toEqual([3, 4, 3]);
   });
 
-  it("of a dead end count the transition to it", async () => {
+  it("of a graph with a sink include the transition into it", async () => {
     expect(await figures(graph({ a: ["b", "c"], c: ["a"] }))).toEqual([3, 4, 2]);
   });
 
-  it("of two nodes are those of the product", async () => {
+  it("of two independent nodes are those of the product graph", async () => {
     const [both, loops] = [{ a: ["b"] }, { a: ["a"] }] as const;
     expect(await figures(graph(both, { walkers: 2 }))).toEqual([4, 5, 3]);
     expect(await figures(graph(loops, { walkers: 2 }))).toEqual([1, 3, 1]);
   });
 
-  it("do not count unreachable places", async () => {
+  it("exclude unreachable vertices", async () => {
     expect(await figures(graph({ c: ["d"] }))).toEqual([1, 1, 1]);
   });
 });
@@ -46,18 +48,18 @@ describe("initial states", () => {
     expect(report).toMatchObject({ initial: 9, states: 9, generated: 9, depth: 1 });
   });
 
-  it("count once if two of them are equal", async () => {
+  it("are deduplicated", async () => {
     const report = await check(graph({ a: ["b"] }, { from: ["a", "b", "a"] }));
     expect(report).toMatchObject({ initial: 2, states: 2, generated: 3, depth: 1 });
   });
 
-  it("hold the messages that were sent initially", async () => {
+  it("include the messages that nodes send on initialisation", async () => {
     const report = await check(mail([[1]]));
     expect(report).toMatchObject({ initial: 1, states: 2, generated: 2, depth: 2 });
   });
 });
 
-/** Breadth-first search over a drawing, in the fewest words. */
+/** A naive breadth-first search, as the oracle for the state counts. */
 const counted = (edges: Edges): readonly [number, number, number] => {
   const levels = new Map<Place, number>([["a", 1]]);
   for (const [place, level] of levels)
@@ -71,8 +73,8 @@ const drawings = fc.record(
   { noNullPrototype: true },
 ) as fc.Arbitrary<Edges>;
 
-describe("any graph of eight places", () => {
-  it("has the counts of a naive search", async () => {
+describe("a random graph of eight vertices", () => {
+  it("has the same counts as a naive BFS", async () => {
     await fc.assert(
       fc.asyncProperty(drawings, async (edges) => {
         expect(await figures(graph(edges))).toEqual(counted(edges));

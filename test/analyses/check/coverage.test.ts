@@ -1,4 +1,4 @@
-/** Coverage and vacuity in the report of a search. */
+/** Tests the coverage and vacuity parts of a check report. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import {
@@ -14,21 +14,30 @@ import twoPhase from "../../reference/two-phase.ts";
 import { avoids, counted, counter, graph, mail, seen } from "../../support/toys.ts";
 
 describe("coverage", () => {
-  it.each(catalogue)("sums up to the generated transitions of $name", async (model) => {
-    for (const scenario of Object.keys(model.scenarios).slice(0, sized(2, Infinity))) {
-      if (!isAskedNow(model, { scenario })) continue;
-      const report = await explored(model, { scenario });
-      const { coverage, generated, initial, cut, states } =
-        report.method === "search" ? report : await explored(model, { scenario, method: "search" });
-      const actions = coverage!.actions.reduce((sum, { times }) => sum + times, 0);
-      expect([model.name, scenario, actions]).toEqual([model.name, scenario, generated - initial]);
-      const levels = coverage!.levels.reduce((sum, level) => sum + level, 0);
-      expect(levels).toBe(states);
-      expect(model.scenarios[scenario]!.within === undefined ? cut : 0).toBe(0);
-    }
-  });
+  it.each(catalogue)(
+    "has action counts that add up to the generated transitions of $name",
+    async (model) => {
+      for (const scenario of Object.keys(model.scenarios).slice(0, sized(2, Infinity))) {
+        if (!isAskedNow(model, { scenario })) continue;
+        const report = await explored(model, { scenario });
+        const { coverage, generated, initial, cut, states } =
+          report.method === "search"
+            ? report
+            : await explored(model, { scenario, method: "search" });
+        const actions = coverage!.actions.reduce((sum, { times }) => sum + times, 0);
+        expect([model.name, scenario, actions]).toEqual([
+          model.name,
+          scenario,
+          generated - initial,
+        ]);
+        const levels = coverage!.levels.reduce((sum, level) => sum + level, 0);
+        expect(levels).toBe(states);
+        expect(model.scenarios[scenario]!.within === undefined ? cut : 0).toBe(0);
+      }
+    },
+  );
 
-  it("sums up to the generated transitions if a limit ends the search", async () => {
+  it("has action counts that add up to the generated transitions if a limit stops the search", async () => {
     for (const maxStates of [7, 100, 1_000, 1_500]) {
       const { coverage, generated } = await check(twoPhase, { scenario: "rms-5", maxStates });
       const actions = coverage!.actions.reduce((sum, { times }) => sum + times, 0);
@@ -36,9 +45,9 @@ describe("coverage", () => {
     }
   });
 
-  it("counts rules that change nothing, with the depth at which they first fired", async () => {
+  it("counts stuttering steps, and records the depth at which each rule first fired", async () => {
     const { rules, coverage } = await check(graph({ a: ["a", "b"], b: ["c"] }));
-    // Of eight places to go to, six are declined at a, seven at b, and all at c.
+    // Of the eight targets of `Go`, six are disabled at vertex a, seven at b, and all eight at c.
     expect(rules).toEqual([{ rule: "walker.Go", fired: true, times: 3, depth: 1, declined: 21 }]);
     expect(coverage).toEqual({
       actions: [{ role: "walker", action: "request", times: 3 }],
@@ -61,7 +70,7 @@ describe("coverage", () => {
 describe("vacuity", () => {
   const idle = sometimes(seen, ({ walker }) => walker.includes("h"));
 
-  it("is reported for a missed witness, and for an unused budget or limit", async () => {
+  it("is reported for an unreachable witness, and for an unused fault budget or limit", async () => {
     const faults = { drop: 1, crash: { counter: 1 } };
     const never = sometimes(counted, ({ counter: [one] }) => one === 9);
     const limits = { Tick: 2, Add: 0 };
@@ -77,18 +86,18 @@ describe("vacuity", () => {
     expect(report.vacuity).toEqual(["never is never met", "the limit of Tick is never used"]);
   });
 
-  it("is reported if no action is possible", async () => {
+  it("is reported if no action is ever enabled", async () => {
     const [edges, none] = [{ a: ["b"] } as const, within(false)];
     const steps = { steps: alwaysStep(seen, () => false) };
     const reasonsOf = async (model: Model) => (await check(model)).vacuity;
     expect(await reasonsOf(graph({}, { properties: steps }))).toEqual([
-      "steps is never asked: nothing ever happens",
+      "steps is never checked: no action is ever enabled",
     ]);
     expect(await reasonsOf(graph(edges, { properties: { c: avoids("c") }, within: none }))).toEqual(
-      ["all initial states are outside the bounds: nothing follows"],
+      ["all initial states are outside the bounds: none is expanded"],
     );
     const shut = graph(edges, { properties: { b: avoids("b") }, limits: { Go: 0 } });
-    expect(await reasonsOf(shut)).toEqual(["the limit of Go is 0, and nothing ever happens"]);
+    expect(await reasonsOf(shut)).toEqual(["the limit of Go is 0, and no action is ever enabled"]);
     expect(await reasonsOf(graph({}, { properties: { b: avoids("b") } }))).toEqual([]);
   });
 
@@ -96,24 +105,24 @@ describe("vacuity", () => {
     const settles = atQuiescence(seen, () => false);
     const circling = await check(graph({ a: ["b"], b: ["a"] }, { properties: { settles } }));
     expect(circling.verdict).toBe("vacuous");
-    expect(circling.vacuity).toEqual(["settles is never asked: nothing ever comes to rest"]);
+    expect(circling.vacuity).toEqual(["settles is never checked: no reachable state is quiescent"]);
     expect((await check(graph({ a: ["b"] }, { properties: { settles } }))).verdict).toBe(
       "violated",
     );
   });
 
-  it("names the role of a budget that has one", async () => {
+  it("names the message type of an unused per-message fault budget", async () => {
     const empty = mail([[]], { faults: { drop: { Note: 1 } } });
     const report = await check(empty);
     expect(report.vacuity).toEqual(["the budget of drop for Note is never used"]);
   });
 
-  it("is not reported for what the scenario lists as unused", async () => {
+  it("is not reported for faults that the scenario declares as unused", async () => {
     const model = mail([[]], { faults: { drop: 1 }, unused: ["drop"] } as object);
     expect(await check(model)).toMatchObject({ verdict: "holds-within-bounds", vacuity: [] });
   });
 
-  it("is not judged if a limit ended the search", async () => {
+  it("is not reported if a limit stopped the search", async () => {
     const report = await check(graph({ a: ["b"] }, { properties: { idle } }), { maxStates: 1 });
     expect(report).toMatchObject({ verdict: "budget-exceeded", vacuity: [] });
   });

@@ -1,4 +1,4 @@
-/** The kinds of properties, and the verdicts that follow from them. */
+/** Tests invariants, witnesses, quiescence and state constraints, and the resulting verdicts. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import {
@@ -26,13 +26,13 @@ const endsAt = (...ends: readonly Place[]) =>
 const chain = { a: ["b"], b: ["c"], c: ["d"] } as const;
 
 describe("a verdict", () => {
-  it("is violated if an invariant breaks, with a shortest trace", async () => {
+  it("is violated, with a shortest trace, if an invariant fails", async () => {
     const report = await check(graph(chain, { properties: { dry: avoids("c") } }));
     expect(report).toMatchObject({ verdict: "violated", property: "dry" });
     expect(stepsOf(report)).toEqual(["walker request Go b", "walker request Go c"]);
   });
 
-  it("is violated with an empty trace if the initial state breaks an invariant", async () => {
+  it("is violated with an empty trace if an invariant fails in the initial state", async () => {
     const report = await check(graph(chain, { properties: { dry: avoids("a") } }));
     expect(report).toMatchObject({ verdict: "violated", states: 1, generated: 1, depth: 1 });
     expect(report.counterexample).toMatchObject({
@@ -42,21 +42,21 @@ describe("a verdict", () => {
     });
   });
 
-  it("is vacuous if a witness is not met", async () => {
+  it("is vacuous if a witness is unreachable", async () => {
     const properties = { dry: avoids("h"), there: reaches("h") };
     const report = await check(graph(chain, { properties }));
     expect(report).toMatchObject({ verdict: "vacuous", property: null, counterexample: null });
     expect(statusOf(report)).toEqual({ dry: "holds", there: "not-met" });
   });
 
-  it("is not affected by a witness that the scenario lists as out of reach", async () => {
+  it("ignores an unreachable witness that the scenario lists in outOfReach", async () => {
     const properties = { there: reaches("h") };
     const report = await check(graph(chain, { properties, outOfReach: ["there"] }));
     expect(report.verdict).toBe("holds-within-bounds");
     expect(statusOf(report)).toEqual({ there: "out-of-reach" });
   });
 
-  it("is violated if a witness is met that the scenario lists as out of reach", async () => {
+  it("is violated if a witness listed in outOfReach is reachable", async () => {
     const properties = { there: reaches("c") };
     const report = await check(graph(chain, { properties, outOfReach: ["there"] }));
     expect(report).toMatchObject({ verdict: "violated", property: "there" });
@@ -64,14 +64,14 @@ describe("a verdict", () => {
     expect(report.counterexample?.length).toBe(2);
   });
 
-  it("depends on the chosen properties only", async () => {
+  it("depends only on the selected properties", async () => {
     const properties = { there: reaches("h"), here: reaches("a") };
     const report = await check(graph(chain, { properties }), { properties: ["here"] });
     expect(report.verdict).toBe("holds-within-bounds");
     expect(statusOf(report)).toEqual({ here: "met at 1" });
   });
 
-  it("comes with the level on which each property was settled", async () => {
+  it("comes with the BFS level at which each property was met or violated", async () => {
     const properties = { there: reaches("d"), dry: avoids("e") };
     expect(statusOf(await check(graph(chain, { properties })))).toEqual({
       there: "met at 4",
@@ -89,7 +89,7 @@ describe("quiescence", () => {
     expect(both.verdict).toBe("holds-within-bounds");
   });
 
-  it("is not reached while any one node can still move", async () => {
+  it("is not reached while any node has an enabled action", async () => {
     const ends = atQuiescence(seen, ({ walker }) => walker.every((place) => place === "b"));
     for (const walkers of [2, 3, 4]) {
       const report = await check(graph({ a: ["b"] }, { walkers, properties: { ends } }));
@@ -97,7 +97,7 @@ describe("quiescence", () => {
     }
   });
 
-  it("is reached if no enabled action changes anything", async () => {
+  it("is reached if only stuttering steps are enabled", async () => {
     const report = await check(
       graph({ a: ["a", "b"], b: ["b"] }, { properties: { ends: endsAt() } }),
     );
@@ -110,49 +110,49 @@ describe("quiescence", () => {
     expect(report.verdict).toBe("vacuous");
   });
 
-  it("is not delayed by a crash that is still possible", async () => {
+  it("is reached even if a crash is still enabled", async () => {
     const report = await check(graph({}, { faults: { crash: 1 }, properties: { ends: endsAt() } }));
     expect(report).toMatchObject({ verdict: "violated", counterexample: { length: 0 } });
   });
 
-  it("is judged before a crash that would hide the violation", async () => {
+  it("is checked before a crash that would hide the violation", async () => {
     const ends = atQuiescence(standing, ({ walker }) => !walker.includes("a"));
     const report = await check(graph({}, { faults: { crash: 1 }, properties: { ends } }));
     expect(report).toMatchObject({ verdict: "violated", property: "ends" });
   });
 
-  it("comes earlier if a node has crashed", async () => {
+  it("is reached earlier if a node has crashed", async () => {
     const properties = { ends: endsAt("d") };
     const report = await check(graph(chain, { faults: { crash: 1 }, properties }));
     expect(stepsOf(report)).toEqual(["walker crash"]);
   });
 
-  it("waits until a limited action is used up", async () => {
+  it("is not reached until a limited action has exhausted its limit", async () => {
     const properties = { ends: endsAt() };
     const report = await check(graph({ a: ["a"] }, { limits: { Go: 2 }, properties }));
     expect(stepsOf(report)).toEqual(["walker request Go a", "walker request Go a"]);
   });
 });
 
-describe("within", () => {
+describe("the state constraint within", () => {
   const below = (bound: number) => within(counted, ({ counter: [count] }) => count! < bound);
   const never = (count: number) =>
     always(counted, ({ counter: counts }) => !counts.includes(count));
   const once = (count: number) =>
     sometimes(counted, ({ counter: counts }) => counts.includes(count));
 
-  it("excludes states: they are generated and counted apart, but not expanded", async () => {
+  it("excludes states: they are generated and counted separately, but not expanded", async () => {
     const report = await check(counter({ add: 9, within: below(3) }));
     expect(report).toMatchObject({ states: 3, cut: 1, generated: 4, depth: 3 });
   });
 
-  it("still lets always judge an excluded state", async () => {
+  it("still checks invariants on an excluded state", async () => {
     const properties = { low: never(3), high: never(4) };
     const report = await check(counter({ add: 9, within: below(3), properties }));
     expect(statusOf(report)).toEqual({ low: "violated at 4", high: "holds" });
   });
 
-  it("does not let an excluded state meet a witness", async () => {
+  it("does not let an excluded state satisfy a witness", async () => {
     const properties = { there: once(3) };
     const missed = await check(counter({ add: 9, within: below(3), properties }));
     expect(missed.verdict).toBe("vacuous");
@@ -168,7 +168,7 @@ describe("within", () => {
     expect(report.verdict).toBe("vacuous");
   });
 
-  it("can exclude initial states, too", async () => {
+  it("also applies to initial states", async () => {
     const inside = within(seen, ({ walker }) => !walker.includes("c"));
     const report = await check(graph({ a: ["b"], c: ["d"] }, { from: ["c", "a"], within: inside }));
     expect(report).toMatchObject({ initial: 2, states: 2, cut: 1, generated: 3, depth: 2 });
@@ -176,7 +176,7 @@ describe("within", () => {
 });
 
 describe("an observation", () => {
-  it("distinguishes structures by their contents", async () => {
+  it("compares nested values structurally", async () => {
     const nested = { walker: ({ at }: { at: Place }): Observed => ({ at: [at, { deep: at }] }) };
     const properties = {
       dry: always(nested as typeof seen, ({ walker }) => !JSON.stringify(walker).includes("c")),
@@ -185,7 +185,7 @@ describe("an observation", () => {
     expect(report.counterexample?.length).toBe(2);
   });
 
-  it("of no role at all is still judged", async () => {
+  it("that reads no role is still evaluated", async () => {
     const nothing = {} as typeof seen;
     const report = await check(graph(chain, { properties: { no: always(nothing, () => false) } }));
     expect(report).toMatchObject({ verdict: "violated", counterexample: { length: 0 } });
@@ -197,7 +197,7 @@ describe("an observation", () => {
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states: 1, generated: 1 });
   });
 
-  it("can be shared by more properties than fit one word of results", async () => {
+  it("can be shared by more than 32 properties", async () => {
     const words = Array.from({ length: 40 }, (_, at) => `p${at}`);
     const properties = Object.fromEntries(
       words.map((word, at) => [word, at === 37 ? avoids("c") : avoids("h")]),

@@ -1,4 +1,4 @@
-/** The engine finds what other checkers have published, to the last state. */
+/** The engine reproduces exactly the state counts published for TLC and Stateright. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import { sized } from "../../support/night.ts";
@@ -13,7 +13,7 @@ describe("TwoPhase.tla has the counts that TLC reports", () => {
     [3, 288, 1_146, 11],
     [5, 8_832, 58_146, 17],
     ...sized([], [[7, 296_448, 2_744_706, 23] as const]),
-  ] as const)("with %i managers", async (rms, states, generated, depth) => {
+  ] as const)("with %i resource managers", async (rms, states, generated, depth) => {
     const report = await check(twoPhase, { scenario: `rms-${rms}` });
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states, generated, depth });
   });
@@ -40,7 +40,7 @@ describe("Paxos.tla has the counts that TLC reports", () => {
   );
 });
 
-describe("FastPaxos.tla is read as it is written", () => {
+describe("the port of FastPaxos.tla", () => {
   const [ballots, figures] = sized([2, {}], [4, { states: 25_617, depth: 22 }]);
 
   it(`holds with ${ballots} ballots, and has the counts that TLC reports for 4`, async () => {
@@ -49,22 +49,22 @@ describe("FastPaxos.tla is read as it is written", () => {
   });
 });
 
-describe("try, confirm, cancel has the counts of a search written for it alone", () => {
+describe("try-confirm-cancel has the state counts of an independent, special-purpose search", () => {
   it.each([
     [0, 16],
     [1, 85],
     [2, 307],
-  ])("with %i copies of calls", async (copies, states) => {
+  ])("with %i duplicated calls", async (copies, states) => {
     const report = await check(tryConfirmCancel, { parameters: { copies } });
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states });
   });
 });
 
-describe("a crash of any one node", () => {
-  // With seven managers, 2,668,032, as a prototype found.
+describe("a budget of one crash", () => {
+  // With seven resource managers this gives 2,668,032 states, which matches a prototype checker.
   const [managers, states] = sized([3, 288], [7, 296_448]);
 
-  it(`adds all states of TwoPhase with ${managers} managers for each node`, async () => {
+  it(`adds one copy of the state space of TwoPhase (${managers} managers) per node`, async () => {
     const { [`rms-${managers}`]: scenario } = twoPhase.scenarios;
     const scenarios = { crashing: { ...scenario!, faults: { crash: 1 } } };
     const report = await check({ ...twoPhase, scenarios, bugs: {} });

@@ -1,4 +1,4 @@
-/** Claims about transitions and about deadlocks, and what follows a first violation. */
+/** Tests step properties, deadlock detection, and continuing the search after a violation. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import {
@@ -15,7 +15,7 @@ const goes = (from: string, to: string) =>
 const rests = noDeadlock(seen, () => false);
 
 describe("alwaysStep", () => {
-  it("sees the states before and after every transition", async () => {
+  it("receives the states before and after every transition", async () => {
     const report = await check(
       graph(
         { a: ["b"], b: ["c", "d"] },
@@ -27,8 +27,8 @@ describe("alwaysStep", () => {
     expect(statusOf(report)).toEqual({ bd: "violated at 3", bc: "unknown" });
   });
 
-  it("sees transitions to states that are already known", async () => {
-    // Both b and c lead to d, one after the other in one batch; and d leads back to a.
+  it("is checked on transitions to states that were already visited", async () => {
+    // Vertices b and c both reach d within one batch of successors, and d has a back edge to a.
     const edges = { a: ["b", "c"], b: ["d"], c: ["d"], d: ["a"] } as const;
     const violated = async (from: string, to: string) => {
       const report = await check(graph(edges, { properties: { never: goes(from, to) } }));
@@ -51,7 +51,7 @@ describe("alwaysStep", () => {
     expect(await check(crashing)).toMatchObject({ verdict: "holds-within-bounds", generated: 2 });
   });
 
-  it("has the depth of the state after; depth decides before declaration", async () => {
+  it("reports the successor's depth, and the shallowest violation wins over declaration order", async () => {
     const properties = { late: avoids("c"), step: goes("b", "c"), early: goes("a", "b") };
     const report = await check(graph({ a: ["b"], b: ["c"] }, { properties }), { goOn: true });
     expect(report.property).toBe("early");
@@ -62,13 +62,13 @@ describe("alwaysStep", () => {
     });
   });
 
-  it("is judged on the way into states outside the bounds, not on the way out", async () => {
+  it("is checked on transitions into out-of-bounds states, but not out of them", async () => {
     const bound = within(seen, ({ walker }) => walker[0] !== "b");
     const edges = { a: ["b"], b: ["c"] } as const;
     const of = (from: string, to: string) =>
       check(graph(edges, { properties: { never: goes(from, to) }, within: bound }));
     expect(await of("a", "b")).toMatchObject({ verdict: "violated" });
-    const vacuity = ["whatever can happen leads out of the bounds"];
+    const vacuity = ["every action leads outside the bounds"];
     expect(await of("b", "c")).toMatchObject({ verdict: "vacuous", vacuity, cut: 1 });
   });
 });
@@ -79,7 +79,7 @@ describe("noDeadlock", () => {
     expect(stepsOf(report)).toEqual(["walker request Go b", "walker request Go c"]);
   });
 
-  it("finds one where there are no nodes", async () => {
+  it("reports a deadlock in a model with no nodes", async () => {
     const report = await check(graph({}, { walkers: 0, properties: { rests } }));
     expect(stepsOf(report)).toEqual([]);
   });
@@ -89,7 +89,7 @@ describe("noDeadlock", () => {
     expect(report.verdict).toBe("holds-within-bounds");
   });
 
-  it("accepts declared ends of a run, and does not count faults as progress", async () => {
+  it("accepts declared terminal states, and does not count faults as progress", async () => {
     const ends = noDeadlock(seen, ({ walker }) => walker[0] === "b");
     const fine = graph({ a: ["b"] }, { properties: { ends } });
     expect((await check(fine)).verdict).toBe("holds-within-bounds");
@@ -98,10 +98,10 @@ describe("noDeadlock", () => {
   });
 });
 
-describe("a search that goes on", () => {
+describe("a search that continues after a violation", () => {
   const edges = { a: ["b", "c"], b: ["d"] } as const;
 
-  it("gives every property its status, and names the first", async () => {
+  it("reports the status of every property, and names the first violation", async () => {
     const properties = {
       d: avoids("d"),
       b: avoids("b"),

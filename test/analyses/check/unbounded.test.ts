@@ -1,4 +1,4 @@
-/** A search that does not end since messages pile up says which, and who sends them. */
+/** Tests that a search with an unbounded channel names the message and the rule that sends it. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { become, vocabulary, type Scenario } from "../../../models/language/protocol.ts";
@@ -16,7 +16,7 @@ const { model, rules, to } = vocabulary({
   },
 });
 
-/** Two nodes tell each other that they are there, again and again. */
+/** A model in which two nodes send each other heartbeats forever. */
 const beats = (scenario: Pick<Scenario, "network" | "caps"> = {}) =>
   model({
     name: "beats",
@@ -33,8 +33,8 @@ const beats = (scenario: Pick<Scenario, "network" | "caps"> = {}) =>
     scenarios: { only: { parameters: {}, ...scenario } },
   });
 
-describe("messages that pile up", () => {
-  it("are reported by a search that was stopped, with the unlimited timer", async () => {
+describe("unbounded channels", () => {
+  it("are reported when a limit stops the search, with the timer that feeds them", async () => {
     const { coverage } = await check(beats(), { maxDepth: 12 });
     expect(coverage?.pile).toEqual({
       tag: "Beat",
@@ -58,7 +58,7 @@ describe("messages that pile up", () => {
     expect([stopped, piles.length, piles[0]!.tag]).toEqual(["interrupt", 1, "Beat"]);
   });
 
-  it("are not reported if the scenario bounds them", async () => {
+  it("are not reported if the scenario bounds the channel", async () => {
     for (const bound of [{ network: "latest" }, { caps: { inFlight: 3 } }] as const)
       expect(await check(beats(bound))).toMatchObject({ stopped: null, coverage: { pile: null } });
   });

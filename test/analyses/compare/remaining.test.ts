@@ -1,4 +1,4 @@
-/** Runs that go on from their middle, where nodes have signatures of others. */
+/** Tests restarting a model from a mid-run state in which nodes hold other nodes' signatures. */
 import { expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
@@ -8,7 +8,7 @@ import { election, observe } from "../../semantics/adversary/signed-toys.ts";
 
 const votes = observe({ voter: ({ votes }) => votes.size });
 
-it("allows signatures of others in the states of a run, and not in those of a model", async () => {
+it("allows other nodes' signatures in initial states from a run, but not in a model's own", async () => {
   const model = election({
     nodes: 2,
     traitors: 0,

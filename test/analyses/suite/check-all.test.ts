@@ -1,4 +1,4 @@
-/** The library function `checkAll`. */
+/** Tests the library function `checkAll`, which checks every scenario and bug of a model. */
 import { describe, expect, it } from "vitest";
 import {
   checkAll,
@@ -18,7 +18,7 @@ const count = counter({ add: 3, tick: 3 });
 const named = ({ results }: Pick<CheckAllReport, "results">): readonly string[] =>
   results.map(({ model, scenario, bug }) => `${model} ${bug ?? scenario}`);
 
-/** Removes times and memory, which differ from run to run. */
+/** Zeroes the time and memory measurements, which vary between runs. */
 const timeless = (results: readonly object[]): readonly object[] =>
   results.map((result) => ({ ...result, seconds: 0, memory: 0 }));
 
@@ -39,7 +39,7 @@ describe("checkAll", () => {
     expect(named({ results: told })).toEqual(named(report));
   });
 
-  it("names the figure that differs from the pinned one", async () => {
+  it("names the count that differs from the expected one", async () => {
     const expected = { verdict: "holds-within-bounds", states: 9 } as const;
     const scenarios = { only: { parameters: {}, expect: expected } };
     const { results } = await checkAll({ ...walk, scenarios });
@@ -48,11 +48,11 @@ describe("checkAll", () => {
 
   it("reports the memory of the process for each check", async () => {
     const { results } = await checkAll([walk, count]);
-    // Node alone takes some 30 MiB.
+    // A bare Node process already uses about 30 MiB.
     expect(results.map(({ memory = 0 }) => memory > 20 * 2 ** 20)).toEqual([true, true]);
   });
 
-  it("applies limits to each check separately", async () => {
+  it("applies search limits to each check separately", async () => {
     const { results } = await checkAll([walk, count], { maxStates: 1 });
     expect(results).toMatchObject([
       { verdict: "budget-exceeded", states: 1, stopped: "states", ok: false },
@@ -60,7 +60,7 @@ describe("checkAll", () => {
     ]);
   });
 
-  it("reports progress with the position of the check and the number of all", async () => {
+  it("reports progress with the position of the check and the total", async () => {
     const told = new Set<string>();
     await checkAll([walk, count], {
       onProgress: (_, { model, place, count: all }) => told.add(`${model} ${place}/${all}`),
@@ -68,7 +68,7 @@ describe("checkAll", () => {
     expect([...told]).toEqual(["graph 1/2", "counter 2/2"]);
   });
 
-  it("ends after the running check once its signal is aborted", async () => {
+  it("stops after the current check when its signal is aborted", async () => {
     const controller = new AbortController();
     const options: CheckAllOptions = {
       signal: controller.signal,
@@ -86,14 +86,14 @@ describe("checkAll", () => {
 
 describe("shards of checkAll", () => {
   it.each([{ index: 0, count: 2 }, { index: 3, count: 2 }, "1/2"])(
-    "refuse %j, which would check nothing",
+    "reject %j, which would check nothing",
     async (shard) => {
       const options = { shard } as unknown as Parameters<typeof checkAll>[1];
       await expect(checkAll(walk, options)).rejects.toThrow("shard: expected { index, count }");
     },
   );
 
-  it("give the results of the whole run once merged", async () => {
+  it("merge into the results of the unsharded run", async () => {
     const [whole, ...shards] = await Promise.all([
       checkAll([twoPhaseCommit, walk]),
       ...[1, 2].map((index) => checkAll([twoPhaseCommit, walk], { shard: { index, count: 2 } })),
