@@ -43,7 +43,7 @@ const foundText = (model: Model, report: CheckReport): string => {
   const names = uncovered(report).map(({ name, status }) => `${name} (${status})`);
   return names.length === 0
     ? `it holds within these bounds${assumingText(report)}`
-    : `the verdict does not cover ${names.join(", ")}; choose properties with the option "properties"`;
+    : `the verdict does not cover ${names.join(", ")}; select with the option "properties"`;
 };
 
 /** @param property the property that must be violated; undefined accepts any. */

@@ -40,7 +40,7 @@ describe("compare", () => {
     expect(seen.map(({ value }) => value)).toEqual([["commit"], ["abort"]]);
   });
 
-  it("reports how many Byzantine servers are tolerated, and how one more breaks agreement", async () => {
+  it("reports how many traitors are tolerated, and how one more breaks agreement", async () => {
     const { mayLie, betrayal } = await compared("hotstuff");
     expect([mayLie, betrayal.traitors]).toEqual([1, 2]);
     const seen: readonly { readonly value: readonly string[] }[] = betrayal.run.why.seen;

@@ -57,7 +57,7 @@ describe("the expected result", () => {
     });
   });
 
-  it("of a bug is a violation of its property, with a pinned length only in its own scenario", () => {
+  it("of a bug is a violation of its property, with a length only in its own scenario", () => {
     const bug = { bug: "decides-on-first-vote" };
     const broken = { verdict: "violated", property: "atomicity" };
     expect(expected(bug, "nobody-crashes")).toEqual({ ...broken, figures: ["length"] });

@@ -40,7 +40,7 @@ const boundsOf = (name: string, ...args: readonly string[]) =>
 write(folder, "dice.ts", ...dice(`${SIXES}, ${LINES}`));
 
 describe("the metrics of a model", () => {
-  it("are printed below the verdicts, each tabulated by the parameters that affect it", async () => {
+  it("are printed below the verdicts, each by the parameters that affect it", async () => {
     const { status, out, err } = await boundsOf("dice");
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out.slice(out.indexOf("all 6 verdicts"))).toBe(

@@ -167,7 +167,7 @@ describe("scenes --out", () => {
     expect([status, existsSync(join(folder, "refused"))]).toEqual([2, false]);
   });
 
-  it("writes a page if there is no indistinguishability chain, or a limit stops the search", async () => {
+  it("writes a page if there is no indistinguishability chain, or a limit is hit", async () => {
     const [none, limited] = [join(folder, "none"), join(folder, "stopped")];
     await strategosHere([...scenes, "--nodes", "7", "--out", none]);
     const stopped = await strategosHere([...scenes, "--max-states", "5", "--out", limited]);

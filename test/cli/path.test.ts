@@ -43,7 +43,7 @@ describe("replay --path", () => {
     expect(err).toMatch(/trace\.json: contains no counterexample \(its outcome is holds\)\n$/);
   });
 
-  it("exits with 0 if the path meets a witness, and with 1 if it meets or violates nothing", async () => {
+  it("exits with 0 if the path meets a witness, and with 1 for an ordinary path", async () => {
     const witness = await strategos(["witness", "two-phase-commit", "aborts", "--json"]);
     const { path } = JSON.parse(witness.out).witness;
     const met = await strategos(["replay", "two-phase-commit", "--path", path]);

@@ -79,7 +79,7 @@ describe("simulate", () => {
     expect(out).toContain("not as expected\n  property: expected atomicity, actual none\n");
   });
 
-  it("exits with 0 for a scenario with an expected violation, also in a synchronous model", async () => {
+  it("exits with 0 for a scenario with an expected violation, also in rounds", async () => {
     const { status, out } = await strategos(["simulate", "oral-messages"]);
     expect(status).toBe(0);
     expect(out).toMatch(/^found: 1 lie, \d+ messages read; traitor: \w+$/m);

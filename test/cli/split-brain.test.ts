@@ -22,7 +22,7 @@ describe("split-brain", () => {
     }
   });
 
-  it("draws a partition that the model encodes in its states, and shows its configuration", async () => {
+  it("draws a partition encoded in node states, and shows the configuration", async () => {
     const { out } = await strategos(["split-brain", "zen-discovery"]);
     const [head, first] = out.split(/^\d \| \d/m);
     expect(head).toContain("`minimum_master_nodes` = 1");

@@ -31,7 +31,7 @@ describe("witness", () => {
     expect(found).toMatchObject({ status: "met", witness: { lies: 0 } });
   });
 
-  it("exits with 1 if the property is unreachable, and with 3 if a limit stops the search", async () => {
+  it("exits with 1 if the property is unreachable, and with 3 if a limit is hit", async () => {
     const args = ["witness", "two-phase-commit", "commits", "--bug", "waits-for-every-vote"];
     expect((await strategos(args)).status).toBe(0);
     const short = await strategos(["witness", "two-phase-commit", "commits", "--max-depth", "5"]);
@@ -179,7 +179,7 @@ describe("check --dump", () => {
     expect(status).toBe(2);
     expect(out).toContain("6,623 states");
     expect(err).toBe(
-      "strategos: --dump: 6,623 states cannot be drawn; it needs a search of at most 2,000 states\n",
+      "strategos: --dump: 6,623 states cannot be drawn; needs a search of at most 2,000 states\n",
     );
     expect(existsSync(file)).toBe(false);
   });

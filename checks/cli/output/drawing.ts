@@ -29,7 +29,7 @@ export const drawingIn = (file: string, force: boolean): Drawing => {
     write: (report) => {
       if (drawn === null)
         throw new UsageError(
-          `--dump: ${grouped(report.states)} states cannot be drawn; it needs a search of at most ` +
+          `--dump: ${grouped(report.states)} states cannot be drawn; needs a search of at most ` +
             `${grouped(MAX_DRAWN)} states`,
         );
       const title = [report.model, report.scenario, ...(report.bug === null ? [] : [report.bug])];

@@ -76,7 +76,7 @@ describe("bounds", () => {
 });
 
 describe("bounds with other axes", () => {
-  it("returns a cell per combination, and n/a for combinations that the model rejects", async () => {
+  it("returns a cell per combination, and n/a for those that the model rejects", async () => {
     const { axes, cells } = await bounds(paxos, {
       nodes: "3..4",
       axes: { prepare: "4", accept: "1..2" },

@@ -37,7 +37,7 @@ describe("coverage", () => {
     },
   );
 
-  it("has action counts that add up to the generated transitions if a limit stops the search", async () => {
+  it("adds up to the generated transitions if a limit stops the search", async () => {
     for (const maxStates of [7, 100, 1_000, 1_500]) {
       const { coverage, generated } = await check(twoPhase, { scenario: "rms-5", maxStates });
       const actions = coverage!.actions.reduce((sum, { times }) => sum + times, 0);
@@ -70,7 +70,7 @@ describe("coverage", () => {
 describe("vacuity", () => {
   const idle = sometimes(seen, ({ walker }) => walker.includes("h"));
 
-  it("is reported for an unreachable witness, and for an unused fault budget or limit", async () => {
+  it("is reported for an unreachable witness, and an unused fault budget or limit", async () => {
     const faults = { drop: 1, crash: { counter: 1 } };
     const never = sometimes(counted, ({ counter: [one] }) => one === 9);
     const limits = { Tick: 2, Add: 0 };

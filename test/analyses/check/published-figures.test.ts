@@ -49,7 +49,7 @@ describe("the port of FastPaxos.tla", () => {
   });
 });
 
-describe("try-confirm-cancel has the state counts of an independent, special-purpose search", () => {
+describe("try-confirm-cancel has the state counts of a separate special-purpose search", () => {
   it.each([
     [0, 16],
     [1, 85],

@@ -51,7 +51,7 @@ describe("alwaysStep", () => {
     expect(await check(crashing)).toMatchObject({ verdict: "holds-within-bounds", generated: 2 });
   });
 
-  it("reports the successor's depth, and the shallowest violation wins over declaration order", async () => {
+  it("reports the successor's depth, and the shallowest violation first", async () => {
     const properties = { late: avoids("c"), step: goes("b", "c"), early: goes("a", "b") };
     const report = await check(graph({ a: ["b"], b: ["c"] }, { properties }), { goOn: true });
     expect(report.property).toBe("early");

@@ -8,7 +8,7 @@ import { election, observe } from "../../semantics/adversary/signed-toys.ts";
 
 const votes = observe({ voter: ({ votes }) => votes.size });
 
-it("allows other nodes' signatures in initial states from a run, but not in a model's own", async () => {
+it("allows other nodes' signatures only in initial states taken from a run", async () => {
   const model = election({
     nodes: 2,
     traitors: 0,
