@@ -1,4 +1,4 @@
-/** Renders the document that is embedded in this page. */
+/** Browser entry point: renders the report data that is embedded in the HTML file. */
 import { render } from "preact";
 import type { PageDocument } from "../checks/reports/page/document.ts";
 import { BoundsPage } from "./bounds/bounds-page.tsx";
@@ -8,7 +8,7 @@ import { ScenesPage } from "./scenes/scenes-page.tsx";
 import { TracePage } from "./trace/trace-page.tsx";
 import "./style.css";
 
-/** Parses the embedded document. Long ones are deflated and in base64. */
+/** Parses the embedded report data. Large reports are deflated and base64-encoded. */
 const read = async (): Promise<PageDocument> => {
   const written: unknown = JSON.parse(document.getElementById("document")!.textContent);
   if (typeof written !== "string") return written as PageDocument;

@@ -1,5 +1,5 @@
 /**
- * A grid of verdicts, or one cell: its counterexample, or all that traitors can do there. The URL
+ * Shows the verdict grid, or one of its cells (a counterexample or all traitor behaviours). The URL
  * hash selects the cell.
  */
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
@@ -34,7 +34,7 @@ export const BoundsPage = ({ page }: { readonly page: Page }) => {
   );
 };
 
-/** The cell in the URL hash; null: the grid is shown. */
+/** Returns the grid cell that the URL hash selects; null if the whole grid is shown. */
 const useShown = (opening: readonly CellView[]): CellView | null => {
   const hash = useHash();
   return opening.find((cell) => `#${idOf(cell)}` === hash) ?? null;

@@ -1,6 +1,6 @@
 /**
- * One cell, with links to the grid and to the others that open: its counterexample, or all that
- * traitors can do there.
+ * Detail view of one grid cell: its counterexample or all traitor behaviours, with links to the
+ * grid and to the other cells that have details.
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { CellView, Excerpts } from "../../checks/reports/page/document.ts";

@@ -1,16 +1,15 @@
 /**
- * The grid of verdicts, usually by nodes and traitors. Each verdict has a colour, a sign and a
- * word, so that none depends on colour.
+ * The grid of verdicts, usually by nodes and traitors. Each verdict has a colour, an icon and a
+ * label, so that none depends on colour alone.
  */
 import type { BoundsPage, CellView } from "../../checks/reports/page/document.ts";
 import { idOf, opens } from "./ids.ts";
-import { Sign } from "./sign.tsx";
 import { Table } from "./table.tsx";
 
-/** Above so many columns the grid needs the whole width of the page. */
+/** A grid with more columns than this takes the full page width. */
 const MANY = 4;
 
-/** The most letters that the names of rows and of their axes have in one word. */
+/** Returns the length of the longest word in the row headers, to size their column. */
 const longestWord = ({ rowAxes, rows }: BoundsPage): number => {
   const names = [...rowAxes, ...rows.flatMap(({ values }) => values)];
   return Math.max(
@@ -19,7 +18,7 @@ const longestWord = ({ rowAxes, rows }: BoundsPage): number => {
 };
 
 export const Grid = ({ page }: { readonly page: BoundsPage }) => {
-  const { title, columns, rows, legend, summary, figures } = page;
+  const { title, columns, rows, resilience, legend, summary, figures } = page;
   const [time, agreement, ...differing] = summary;
   return (
     <div class={columns.length > MANY ? "grid-page wide" : "grid-page"}>
@@ -32,7 +31,8 @@ export const Grid = ({ page }: { readonly page: BoundsPage }) => {
           cellOf={(cell) => <Cell key={cell.place} cell={cell} />}
         />
       </div>
-      <section class="reading" aria-label="what the grid says">
+      <section class="reading" aria-label="summary of the grid">
+        {resilience === null ? null : <p class="resilience">{resilience}</p>}
         <p class={differing.length === 0 ? "agreement" : "agreement differs"}>{agreement}</p>
         {differing.length === 0 ? null : (
           <ul>
@@ -55,7 +55,7 @@ export const Grid = ({ page }: { readonly page: BoundsPage }) => {
   );
 };
 
-/** The figures of the model, which no search has found. */
+/** Tables of the metrics that the model computes from its parameters, without a search. */
 const Figures = ({ figures }: Pick<BoundsPage, "figures">) => (
   <div class="figures">
     {figures.map((figure) => (
@@ -72,7 +72,7 @@ const Figures = ({ figures }: Pick<BoundsPage, "figures">) => (
   </div>
 );
 
-/** Says what is behind the cells that open. */
+/** Hint on which grid cells can be opened, and what they show. */
 const Opening = ({ cells }: { readonly cells: readonly CellView[] }) => (
   <>
     {cells.some(({ counterexample }) => counterexample !== null) ? (
@@ -80,8 +80,7 @@ const Opening = ({ cells }: { readonly cells: readonly CellView[] }) => (
     ) : null}
     {cells.some(({ cases }) => cases !== null) ? (
       <p>
-        Each small cell that holds opens all that its traitors can do; in larger ones that is too
-        much to show.
+        Each small cell that holds opens all traitor behaviours; larger cells have too many to show.
       </p>
     ) : null}
   </>
@@ -89,7 +88,7 @@ const Opening = ({ cells }: { readonly cells: readonly CellView[] }) => (
 
 const Cell = ({ cell }: { readonly cell: CellView }) => {
   const { verdict, difference, counterexample, details } = cell;
-  const what = counterexample === null ? "all that traitors can do" : "its counterexample";
+  const what = counterexample === null ? "all traitor behaviours" : "its counterexample";
   const name = `cell ${CLASSES[verdict]}${difference === null ? "" : " differs"}`;
   const title = details.join("; ");
   return (
@@ -116,6 +115,23 @@ const CLASSES: Readonly<Record<CellView["verdict"], string>> = {
   vacuous: "vacuous",
   "n/a": "empty",
 };
+
+/** SVG paths of each verdict's icon, which depends on neither colour nor a font. */
+const LINES: Readonly<Record<CellView["verdict"], readonly string[]>> = {
+  "holds-within-bounds": ["M4 13l5.5 6L20 5"],
+  violated: ["M5 5l14 14", "M19 5L5 19"],
+  "budget-exceeded": ["M7 8.5a5 5 0 1 1 7.6 4.3c-1.7 1.1-2.6 2-2.6 3.7", "M12 20.4v.2"],
+  vacuous: ["M12 4.5a7.5 7.5 0 1 0 .01 0z"],
+  "n/a": ["M6 12h12"],
+};
+
+const Sign = ({ verdict }: Pick<CellView, "verdict">) => (
+  <svg class="verdict-sign" viewBox="0 0 24 24" aria-hidden="true">
+    {LINES[verdict].map((line) => (
+      <path key={line} d={line} />
+    ))}
+  </svg>
+);
 
 const Verdict = ({ cell }: { readonly cell: CellView }) => {
   const { verdict, word, difference, details } = cell;

@@ -1,12 +1,12 @@
-/** Says which cells can be opened, and gives each a URL fragment, so that it can be linked to. */
+/** URL fragments for the grid cells that have a detail view. */
 import type { CellView } from "../../checks/reports/page/document.ts";
 
-/** `nodes-3-traitors-1` */
+/** Returns the URL fragment of a grid cell, such as `nodes-3-traitors-1`. */
 export const idOf = ({ place }: Pick<CellView, "place">): string => place.replaceAll(/[, ]+/g, "-");
 
 /** The URL fragment of the grid. */
 export const GRID = "grid";
 
-/** Whether a cell has more to show than its verdict. */
+/** Whether a grid cell has a detail view: a counterexample or a case analysis. */
 export const opens = ({ counterexample, cases }: CellView): boolean =>
   counterexample !== null || cases !== null;

@@ -1,4 +1,4 @@
-/** A table over the axes of a grid, of verdicts or of figures. */
+/** An HTML table over the axes of a parameter grid, for verdicts or metrics. */
 import type { ComponentChildren } from "preact";
 import type { Layout } from "../../checks/reports/grid/layout.ts";
 

@@ -1,4 +1,4 @@
-/** One famous bug: its report, the rule with the bug and without it, and the counterexample. */
+/** Shows one published bug: its report, the faulty and the fixed rule, and the counterexample. */
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Excerpts, FamousBugView, PassageView } from "../../checks/reports/page/document.ts";
 import { Source } from "../parts/source.tsx";

@@ -1,4 +1,4 @@
-/** A list of famous bugs, or one of them. The URL hash selects it. */
+/** Shows the list of published bugs, or the one that the URL hash selects. */
 import { useEffect } from "preact/hooks";
 import type { GalleryPage as Page } from "../../checks/reports/page/document.ts";
 import { useHash } from "../parts/hash.ts";

@@ -1,4 +1,4 @@
-/** Draws calls as bars from call to answer, one row for each client, and lists them below. */
+/** Draws calls as bars from invocation to response, one row per client, and lists them below. */
 import type { TimeAxis as Axis } from "../../checks/reports/histories/time-axis.ts";
 
 interface Props {
@@ -6,7 +6,7 @@ interface Props {
   readonly name: string;
 }
 
-/** The first column of the grid has the names, so that moment 0 is its second line. */
+/** The first CSS grid column holds the client names, so time position 0 is grid line 2. */
 export const TimeAxis = ({ axis: { clients, calls, moments }, name }: Props) => (
   <div class="axis-frame" tabIndex={0} role="region" aria-label={`time axis of ${name}`}>
     <div class="axis" style={{ "--moments": moments - 1 }}>
@@ -43,7 +43,7 @@ export const Calls = ({ axis: { calls }, name }: Props) => (
         <tr key={from}>
           <td>{line}</td>
           <td>{client}</td>
-          <td>{isAnswered ? text : `${text} (no answer)`}</td>
+          <td>{isAnswered ? text : `${text} (no response)`}</td>
         </tr>
       ))}
     </tbody>

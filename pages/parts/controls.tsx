@@ -4,7 +4,7 @@ interface Props {
   readonly step: number;
   readonly last: number;
   readonly go: (step: number) => void;
-  /** The sentence of the step, for screen readers. */
+  /** Description of the current step, for screen readers. */
   readonly sentence: string;
 }
 
@@ -13,7 +13,7 @@ export const Controls = ({ step, last, go, sentence }: Props) => (
     <span class="buttons">
       <Go to={0} label="to the start" sign="⇤" isOff={step === 0} go={go} />
       <Go to={step - 1} label="one step back" sign="←" isOff={step === 0} go={go} />
-      <Go to={step + 1} label="one step on" sign="→" isOff={step === last} go={go} />
+      <Go to={step + 1} label="one step forward" sign="→" isOff={step === last} go={go} />
       <Go to={last} label="to the end" sign="⇥" isOff={step === last} go={go} />
     </span>
     <input
@@ -34,7 +34,7 @@ export const Controls = ({ step, last, go, sentence }: Props) => (
 
 const KEYS: readonly (readonly [keys: readonly string[], what: string])[] = [
   [["←", "→"], "one step"],
-  [["PageUp", "PageDown"], "ten"],
+  [["PageUp", "PageDown"], "ten steps"],
   [["Home", "End"], "to the start, to the end"],
 ];
 

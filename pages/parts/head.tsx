@@ -1,4 +1,4 @@
-/** The page header: title, bounds, and the choice of colours. */
+/** The page header: title, bounds of the check, and the theme selector. */
 import { ThemeChoice } from "./theme-choice.tsx";
 
 export const Head = ({

@@ -1,25 +1,25 @@
 /** Keyboard navigation between steps. */
 import { useLayoutEffect } from "preact/hooks";
 
-/** A step, or a function of the current one. */
+/** The step to go to, or a function that computes it from the current step. */
 export type Next = number | ((now: number) => number);
 
 /**
- * Handles the navigation keys of a page.
- * @param serves whether a key is for stepping on this page. Default: all navigation keys are.
+ * Binds the keys that step through a trace.
+ * @param serves whether this page uses a key for stepping. Default: all navigation keys.
  */
 export const useKeys = (
   last: number,
   go: (next: Next) => void,
   serves: (key: string) => boolean = () => true,
 ): void => {
-  // A layout effect, since a key may be pressed before the next frame.
+  // Use a layout effect, since a key may be pressed before the next frame.
   useLayoutEffect(() => {
     const onKey = (event: KeyboardEvent): void => {
       const move = serves(event.key) ? moveByKey(event) : null;
       if (move === null) return;
       event.preventDefault();
-      // An updater function, since several keys may be pressed between two renderings.
+      // Use an updater function, since several keys may be pressed between two renders.
       go((now) => move(now, last));
     };
     addEventListener("keydown", onKey);
@@ -29,10 +29,10 @@ export const useKeys = (
 
 const MANY = 10;
 
-/** The next step. `last` is the largest. */
+/** Computes the step to go to from the current step and the last step of the trace. */
 type Move = (step: number, last: number) => number;
 
-/** The move of a key; null if it is no navigation key, or the focused element handles it. */
+/** Maps a key press to a step change; null for other keys, or if the focused element handles it. */
 const moveByKey = (event: KeyboardEvent): Move | null => {
   if (event.altKey || event.ctrlKey || event.metaKey || isTaken(event)) return null;
   return moveBy(event.key);

@@ -1,13 +1,13 @@
 /**
- * The argument as a list of sentences. Hovering over one highlights the nodes and scenes that it
- * mentions.
+ * The impossibility proof as a list of sentences. Hovering over one highlights the nodes and scenes
+ * that it mentions.
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { ArgumentStep } from "../../checks/reports/page/document.ts";
 
 interface Props {
   readonly argument: readonly ArgumentStep[];
-  /** The current sentence, from 1 on; 0: before the first. */
+  /** 1-based number of the current proof sentence; 0 before the first. */
   readonly step: number;
   readonly go: (step: number) => void;
   readonly point: (step: number | null) => void;
@@ -15,7 +15,7 @@ interface Props {
 
 export const Argument = ({ argument, step, go, point }: Props) => {
   const list = useRef<HTMLOListElement>(null);
-  // A layout effect: focusing a sentence selects it, which must not undo the next key.
+  // Use a layout effect: focusing a sentence selects it, which must not undo a later key press.
   useLayoutEffect(() => {
     // Moves the focus only if it is already in the list.
     if (list.current?.contains(document.activeElement) === true)

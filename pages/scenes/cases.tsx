@@ -1,4 +1,4 @@
-/** All that traitors can do, as tables of the votes that loyal nodes count. */
+/** Shows all traitor behaviours as tables of the votes that loyal nodes count. */
 import type { CasesView, CaseView } from "../../checks/reports/page/document.ts";
 import "./cases.css";
 

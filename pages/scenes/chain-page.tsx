@@ -1,4 +1,7 @@
-/** The chain of scenes beside the argument. Keys and buttons step through its sentences. */
+/**
+ * Shows the chain of indistinguishable scenes beside the proof, which keys and buttons step
+ * through.
+ */
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { ScenesPage } from "../../checks/reports/page/document.ts";
 import { Controls } from "../parts/controls.tsx";
@@ -7,7 +10,7 @@ import { Argument } from "./argument.tsx";
 import { Chain } from "./chain.tsx";
 import { highlightAfter } from "./highlight.ts";
 
-/** Shown and read out before the first sentence. */
+/** Placeholder that is displayed and announced before the first sentence of the proof. */
 const START = "before the first sentence";
 
 export const ChainPage = ({ page }: { readonly page: ScenesPage }) => {
@@ -22,7 +25,7 @@ export const ChainPage = ({ page }: { readonly page: ScenesPage }) => {
   };
   useKeys(last, goTo, isSideways);
   useEffect(() => {
-    // Scrolls to the newest conclusion last, so that it is visible if not everything fits.
+    // Scroll to the proof's latest conclusion last, so that it is visible if not everything fits.
     for (const part of [".tie.meant", ".box.found"])
       picture.current?.querySelector(part)?.scrollIntoView({ block: "nearest", inline: "nearest" });
   }, [step]);
@@ -33,8 +36,8 @@ export const ChainPage = ({ page }: { readonly page: ScenesPage }) => {
         <Chain chain={chain} doubt={doubt} highlight={highlightAfter(argument, pointed ?? step)} />
       </div>
       <div class="reasoning">
-        <section aria-label="what is asked of a decision rule">
-          <h2>What is asked of a decision rule</h2>
+        <section aria-label="conditions on a decision rule">
+          <h2>Conditions on a decision rule</h2>
           <dl class="duties">
             {duties.map(({ name, text }) => (
               <div key={name}>
@@ -44,8 +47,8 @@ export const ChainPage = ({ page }: { readonly page: ScenesPage }) => {
             ))}
           </dl>
         </section>
-        <section aria-label="why none can do it">
-          <h2>Why none can do it</h2>
+        <section aria-label="why no rule meets them">
+          <h2>Why no rule meets them</h2>
           <Argument argument={argument} step={step} go={goTo} point={point} />
           <div class="stepper">
             <p class="said" aria-hidden="true">
@@ -63,5 +66,5 @@ export const ChainPage = ({ page }: { readonly page: ScenesPage }) => {
   );
 };
 
-/** Only left and right step; up and down scroll the page. */
+/** Only the left and right arrow keys step through the proof; up and down scroll the page. */
 const isSideways = (key: string): boolean => key === "ArrowLeft" || key === "ArrowRight";

@@ -1,4 +1,7 @@
-/** Scenes side by side. A tie between neighbours marks the node that reads the same in both. */
+/**
+ * Draws scenes (runs) side by side. A connector marks the node that cannot distinguish two
+ * neighbours.
+ */
 import { Fragment } from "preact";
 import type { ReadingView, SceneView } from "../../checks/reports/page/document.ts";
 import type { Decision, Highlight } from "./highlight.ts";
@@ -9,9 +12,9 @@ interface Props {
   readonly highlight: Highlight;
 }
 
-/** The number of colours of ties. Neighbouring ties differ. */
+/** Number of colours for the connectors between scenes; adjacent connectors differ. */
 const TIES = 3;
-/** Grid rows above the readings: the scene's number, and who the traitors are. */
+/** Number of CSS grid rows above the nodes' views: the scene number, and the traitors. */
 const ABOVE = 2;
 
 export const Chain = ({ chain, doubt, highlight }: Props) => {
@@ -124,8 +127,8 @@ const Decisions = ({ decisions }: { readonly decisions: readonly Decision[] }) =
 };
 
 /**
- * The tie between a scene and the next. Hidden from screen readers, since the readings say the
- * same.
+ * The connector between a scene and the next. Hidden from screen readers, since the nodes' views
+ * carry the same information.
  */
 const Tie = ({ scene: { readings }, number, highlight }: SceneProps) => {
   const at = readings.findIndex(({ twin }) => twin === number + 1);

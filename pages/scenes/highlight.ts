@@ -1,27 +1,27 @@
-/** Computes what to highlight for a sentence of the argument. */
+/** Computes which nodes and scenes to highlight for a sentence of the impossibility proof. */
 import type { ArgumentStep } from "../../checks/reports/page/document.ts";
 
 export interface Highlight {
-  /** Whether nothing is highlighted: no sentence is selected. */
+  /** Whether no proof sentence is selected, so that nothing is highlighted. */
   readonly isOpen: boolean;
-  /** Whether the sentence mentions this node in this scene. */
+  /** Whether the current proof sentence mentions this node in this scene. */
   readonly mentions: (scene: number, node: string) => boolean;
-  /** Whether the sentence concludes what this node decides in this scene. */
+  /** Whether the current proof sentence derives this node's decision in this scene. */
   readonly concludes: (scene: number, node: string) => boolean;
-  /** The decisions that the argument derives for this node, in order. */
+  /** The decisions that the proof derives for this node, in order. */
   readonly decisionsOf: (scene: number, node: string) => readonly Decision[];
 }
 
 export interface Decision {
   readonly order: string;
   /**
-   * Whether it is derived by now. Later decisions are laid out too, but hidden, so that nothing
-   * moves.
+   * Whether the proof has derived this decision yet. Later decisions are laid out but hidden, to
+   * avoid layout shifts.
    */
   readonly isKnown: boolean;
 }
 
-/** The highlights after `step` sentences. */
+/** Returns the highlights after `step` sentences of the proof. */
 export const highlightAfter = (argument: readonly ArgumentStep[], step: number): Highlight => {
   const now = argument[step - 1];
   return {

@@ -1,6 +1,6 @@
 /**
- * Shows why no decision rule works, by a chain of scenes that nodes cannot tell apart and the
- * argument; or why the rule of the model does, by all that traitors can do.
+ * Shows why no decision rule works (a chain of indistinguishable runs, with the proof), or why the
+ * model's rule does (all traitor behaviours).
  */
 import type { ScenesPage as Page } from "../../checks/reports/page/document.ts";
 import { Cases } from "./cases.tsx";
@@ -17,12 +17,12 @@ export const ScenesPage = ({ page }: { readonly page: Page }) => (
   </>
 );
 
-/** The page without its head. */
+/** The body of the `scenes` page without its header; also embedded in grid cells. */
 export const ScenesAnswer = ({ page }: { readonly page: Page }) => {
   const { tone, headline, meaning, looked, chain, cases, command } = page;
   return (
     <div class="scenes">
-      <section class="answer" aria-label="the answer">
+      <section class="answer" aria-label="result">
         <p>
           <strong class={`tone ${tone}`}>{headline}</strong> {meaning}
         </p>

@@ -1,4 +1,4 @@
-/** The differences that a step makes in the states of nodes. */
+/** Shows the diff of node states that a step causes. */
 import { differencesOf, type ValueDifference } from "../../checks/reports/trace/differences.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import type { Counterexample } from "../../checks/results/trace.ts";

@@ -1,4 +1,4 @@
-/** An interactive trace. The slider, keys and rows select a step. */
+/** Interactive trace viewer. The slider, the keys and clicks on rows select a step. */
 import { useMemo, useState } from "preact/hooks";
 import type { Excerpts, TraceView } from "../../checks/reports/page/document.ts";
 import { Controls, Keys } from "../parts/controls.tsx";

@@ -1,6 +1,6 @@
 /**
- * The truth of each property after every step, as a strip of cells. Properties that never change
- * are folded away.
+ * Timeline of each property's truth value after every step. Properties that never change are
+ * collapsed.
  */
 import { memo } from "preact/compat";
 import { useState } from "preact/hooks";
@@ -69,7 +69,7 @@ const wordOf = (holds: boolean, kind: string): string => {
   return asksForWitness(kind) || isLiveness(kind) ? "open" : "fails";
 };
 
-/** The word for the current value. A witness that was met may be false again. */
+/** Returns the label for a property's current value. A witness that was met may be false again. */
 const sayingOf = (holds: boolean, wasMet: boolean, kind: string): string => {
   if (!asksForWitness(kind)) return holds ? "holds" : isLiveness(kind) ? "pending" : "fails";
   return holds ? "met" : wasMet ? "was met" : "not yet";

@@ -1,4 +1,4 @@
-/** The source of the rules that fire in a step, and at the end that of the property. */
+/** Shows the source of the rules that fire in a step and, at the last step, of the property. */
 import type { Excerpts, TraceView } from "../../checks/reports/page/document.ts";
 import { Source } from "../parts/source.tsx";
 
@@ -15,7 +15,7 @@ export const SourcePanel = ({ view, step, excerpts }: Props) => {
   if (places.length === 0 && property === null) return null;
   return (
     <section class="panel sources" tabIndex={0} aria-label="source">
-      {places.length === 0 ? null : <h2>{places.length === 1 ? "Its rule" : "Its rules"}</h2>}
+      {places.length === 0 ? null : <h2>{places.length === 1 ? "Rule" : "Rules"}</h2>}
       {places.map((place) => (
         <Source
           key={place}
@@ -26,7 +26,7 @@ export const SourcePanel = ({ view, step, excerpts }: Props) => {
       ))}
       {property === null ? null : (
         <>
-          <h2>{`What it ${view.end.replace(" ", ": ")}`}</h2>
+          <h2>{`Property that the trace ${view.end.replace(" ", ": ")}`}</h2>
           <Source place={property} section={null} excerpt={excerpts[property]} />
         </>
       )}

@@ -1,4 +1,6 @@
-/** The scrolling diagram with a sentence for each step, and a cursor for the current one. */
+/**
+ * The scrollable space-time diagram, with a sentence for each step and a cursor on the current one.
+ */
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { memo } from "preact/compat";
 import type { TraceView } from "../../checks/reports/page/document.ts";
@@ -21,7 +23,7 @@ const MARGIN = 24;
 const TILT = 55;
 
 /**
- * The greatest width of a name that does not overlap its neighbour. Tilted names have more room.
+ * Returns the maximum width of a node name that does not overlap its neighbour; larger if tilted.
  */
 const roomOf = ({ tilted, gap }: Diagram): number =>
   tilted === null ? gap - 4 : (tilted - 8) / Math.sin((TILT * Math.PI) / 180);
@@ -85,16 +87,14 @@ export const Stage = ({ view, diagram, step, go }: Props) => {
           ))}
         </svg>
         <Sentences view={view} diagram={diagram} step={step} go={go} />
-        {/**
-         * The veil hides later steps. At the end there are none, and pending messages stay visible.
-         */}
+        {/** Dims later steps. Not at the last step, so that undelivered messages stay visible. */}
         <div class="veil" style={{ top: `${isEnd ? height : row.top + row.height}px` }} />
       </div>
     </div>
   );
 };
 
-/** The sentences of all steps. Only those that become or stop being current are rendered again. */
+/** The descriptions of all steps. Only those that become or stop being current are re-rendered. */
 const Sentences = ({ view, diagram, step, go }: Props) => (
   <ol class="sentences" style={{ left: `${diagram.width + 8}px` }}>
     {diagram.rows.slice(1).map(({ number, top, height, isPast }) => (
@@ -118,11 +118,13 @@ interface SentenceProps extends Pick<Props, "go"> {
   readonly height: number;
   readonly isPast: boolean;
   readonly isNow: boolean;
-  /** Null if the step has no effect. */
+  /** Description of the step; null if it has no effect. */
   readonly text: string | null;
 }
 
-/** One sentence. Only the current one is in the tab order; arrow keys reach the others. */
+/**
+ * One step's description. Only the current one is in the tab order; arrow keys reach the others.
+ */
 const Sentence = memo(({ number, top, height, isPast, isNow, text, go }: SentenceProps) => (
   <li class={isPast ? undefined : "aside"} style={{ top: `${top}px`, height: `${height}px` }}>
     <button

@@ -1,4 +1,4 @@
-/** Describes the current step, with its state changes and the lies that are read. */
+/** Describes the current step, with its state changes and any lies that the node reads. */
 import type { TraceView } from "../../checks/reports/page/document.ts";
 import type { ComponentChildren } from "preact";
 import { messageText } from "../../checks/reports/trace/message-text.ts";
@@ -8,7 +8,7 @@ export const IDLE = "a turn in which nothing happens";
 interface Props {
   readonly view: TraceView;
   readonly step: number;
-  /** The changes of state. */
+  /** The rendered state diff of the step. */
   readonly children: ComponentChildren;
 }
 
@@ -29,7 +29,7 @@ export const StepPanel = ({ view, step, children }: Props) => {
       ))}
       {children}
       <Lies reads={taken?.reads ?? []} />
-      {isBeside ? <p class="faint">The end does not depend on this step.</p> : null}
+      {isBeside ? <p class="faint">The outcome does not causally depend on this step.</p> : null}
     </section>
   );
 };

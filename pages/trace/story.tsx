@@ -16,11 +16,11 @@ export const Story = ({ view }: { readonly view: TraceView }) => {
       )}
       <Seen view={view} />
       <details>
-        <summary>More about it</summary>
+        <summary>Details</summary>
         <Sentences title="faults" sentences={faults} />
         <Sentences title="lies" sentences={lies} />
-        <Sentences title="who has heard of whom, in the end" sentences={heard} />
-        {trace.minimal ? null : <p>Whether less would do was not found out.</p>}
+        <Sentences title="causal past of each node at the end" sentences={heard} />
+        {trace.minimal ? null : <p>This trace may not be minimal.</p>}
         <h3>to see it again</h3>
         {commands.map((command) => (
           <pre key={command}>{command}</pre>
@@ -35,10 +35,12 @@ const Seen = ({ view: { trace, heading } }: { readonly view: TraceView }) => {
   return (
     <p class="seen">
       <span>{heading}</span>
-      {seen.length === 0 ? null : <span class="faint">{`what ${property} sees in the end:`}</span>}
+      {seen.length === 0 ? null : (
+        <span class="faint">{`final values that ${property} observes:`}</span>
+      )}
       {seen.map(({ node, value }) => (
         <span key={node}>
-          <b>{node ?? "the history"}</b> <code>{print(value)}</code>
+          <b>{node ?? "history variable"}</b> <code>{print(value)}</code>
         </span>
       ))}
     </p>

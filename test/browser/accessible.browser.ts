@@ -1,4 +1,4 @@
-/** What axe can find out about a page: names, roles, contrast, what scrolls, what is reached. */
+/** Accessibility audit of the HTML reports with axe: names, roles, contrast, keyboard access. */
 import type { Page } from "playwright-core";
 import { beforeAll, describe, expect, it } from "vitest";
 import { violationsIn } from "./axe.ts";
@@ -7,12 +7,12 @@ import { written } from "./written.ts";
 
 const open = usePages();
 
-/** What is done in a page, one after the other, before it is looked at again. */
+/** User interactions to perform in order; the page is audited again after each. */
 type Ways = readonly ((page: Page) => Promise<void>)[];
 
 const TRACE: Ways = [
   async (page) => {
-    await page.getByText("More about it").click();
+    await page.getByText("Details", { exact: true }).click();
     await page.keyboard.press("ArrowLeft");
   },
   (page) => page.keyboard.press("Home"),
@@ -38,7 +38,7 @@ const PAGES: readonly (readonly [what: string, command: string, ways: Ways])[] =
   ["a witness", "witness two-phase-commit commits", TRACE],
   ["a grid, and a cell of it", "bounds oral-messages --nodes 3..4", GRID],
   ["scenes", "scenes oral-messages", SCENES],
-  ["all that traitors can do", "scenes oral-messages --nodes 4 --traitors 1", []],
+  ["all traitor behaviours", "scenes oral-messages --nodes 4 --traitors 1", []],
   ["no scenes", "scenes oral-messages --nodes 4 --traitors 1 --param m=2", []],
   ["famous bugs", "gallery tidb-retry", GALLERY],
 ];
@@ -54,7 +54,7 @@ describe.each(PAGES)("the page of %s", (_, command, ways) => {
     ["dark", DESK],
     ["light", PHONE],
     ["dark", PHONE],
-  ] as const)("has nothing serious against it: %s, %o", async (colorScheme, viewport) => {
+  ] as const)("has no serious accessibility violations: %s, %o", async (colorScheme, viewport) => {
     const page = await open(html, { colorScheme, viewport });
     expect(await violationsIn(page)).toEqual([]);
     for (const go of ways) {
@@ -64,7 +64,7 @@ describe.each(PAGES)("the page of %s", (_, command, ways) => {
   });
 });
 
-it("these checks find serious violations", async () => {
+it("the axe audit detects planted accessibility violations", async () => {
   const html = (await written("scenes", "oral-messages")).replace("<html lang", "<html data-lang");
   const page = await open(html);
   await page.evaluate(() => document.body.append(document.createElement("button")));

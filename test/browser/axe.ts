@@ -1,8 +1,8 @@
-/** Asks axe, which looks at a page as assistive technology would. */
+/** Runs the axe accessibility checker on a page. */
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 
-/** As `color-contrast .count`, what is serious or worse. */
+/** Returns serious and critical violations as rule and selector: `color-contrast .count`. */
 export const violationsIn = async (page: Page): Promise<readonly string[]> => {
   await page.evaluate(axe.source);
   return page.evaluate(async () => {

@@ -1,4 +1,4 @@
-/** A Chromium for the tests of a file, and pages that must not complain of anything. */
+/** Launches one Chromium per test file, and records console output and errors of its pages. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,12 +16,12 @@ const FLAGS = [
   "--disable-component-update",
   "--disable-sync",
 ];
-/** In milliseconds, for whatever a page is waited for. */
+/** Default timeout for page operations, in milliseconds. */
 const PATIENCE = 10_000;
 
 export const DESK = { width: 1280, height: 720 } as const;
 export const PHONE = { width: 360, height: 740 } as const;
-/** Of paper, in pixels of a screen. */
+/** Size of A4 paper in CSS pixels. */
 export const A4 = { width: 794, height: 1123 } as const;
 
 export interface Conditions {
@@ -29,17 +29,17 @@ export interface Conditions {
   readonly colorScheme?: "light" | "dark";
   readonly reducedMotion?: "reduce";
   readonly offline?: boolean;
-  /** Of the address, as `#grid`. */
+  /** URL fragment to open, such as `#grid`. */
   readonly hash?: string;
 }
 
 export interface Tab {
   readonly page: Page;
-  /** Console messages, errors, dialogs, requests for anything else, breaches of the policy. */
+  /** Console messages, errors, dialogs, network requests and content security policy violations. */
   readonly complaints: string[];
 }
 
-/** For the tests of one file: opens a page of its own for each, from its address. */
+/** Starts a browser for the test file. Returns a function that opens a URL in a fresh context. */
 export const useBrowser = (): ((url: string, conditions?: Conditions) => Promise<Tab>) => {
   let browser: Browser;
   const contexts: BrowserContext[] = [];
@@ -62,13 +62,15 @@ export const useBrowser = (): ((url: string, conditions?: Conditions) => Promise
     );
     const page = await context.newPage();
     await page.goto(`${url}${hash}`);
-    // What is long is unpacked first.
+    // Wait for the first render: large reports are decompressed asynchronously.
     await page.locator("#page > *").first().waitFor();
     return { page, complaints };
   };
 };
 
-/** The same for pages of which none complains. */
+/**
+ * Returns a function that opens HTML in a browser; the test fails on any console output or error.
+ */
 export const usePages = (): ((html: string, conditions?: Conditions) => Promise<Page>) => {
   const open = useBrowser();
   const save = useFolder();
@@ -81,7 +83,7 @@ export const usePages = (): ((html: string, conditions?: Conditions) => Promise<
   };
 };
 
-/** Saves pages, and says the address of each. */
+/** Returns a function that saves HTML in a temporary folder and returns its file URL. */
 export const useFolder = (): ((html: string) => string) => {
   const folder = mkdtempSync(join(tmpdir(), "strategos-pages-"));
   let saved = 0;

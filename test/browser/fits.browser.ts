@@ -1,4 +1,4 @@
-/** The pages of grids and of scenes fit screens and paper. */
+/** The HTML reports of `bounds` and `scenes` fit on screens and on paper. */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
@@ -10,7 +10,7 @@ import { written } from "./written.ts";
 
 const open = usePages();
 
-/** Five rows, and something of everything. */
+/** Builds the page of a five-row grid that contains every kind of verdict. */
 const gridWith = async (columns: number): Promise<string> => {
   const parts = [
     { ...broken, expected: "violated" },
@@ -43,11 +43,11 @@ const PAGES = [
   ["a cell that is open", grid, "#nodes-3-traitors-0"],
   ["scenes", scenes, ""],
   ["four scenes", four, ""],
-  ["all that a traitor can do to six generals", await written(...SIX.split(" ")), ""],
+  ["all traitor behaviours among six generals", await written(...SIX.split(" ")), ""],
   ["no scenes", await written(..."scenes oral-messages --nodes 7 --traitors 1".split(" ")), ""],
 ] as const;
 
-/** Those that are not seen as a whole, as `.count 0`. */
+/** Returns the elements that are not fully in the viewport, as selector and index: `.count 0`. */
 const outOfView = (page: Page, parts: readonly string[]): Promise<readonly string[]> =>
   page.evaluate(
     (parts) =>
@@ -64,7 +64,7 @@ const outOfView = (page: Page, parts: readonly string[]): Promise<readonly strin
     parts,
   );
 
-/** What is left of a frame that could be scrolled on a screen. */
+/** Returns the horizontal overflow of a scrollable frame, in pixels. */
 const cutIn = (page: Page, frame: string): Promise<number> =>
   page.evaluate((frame) => {
     const { scrollWidth, clientWidth } = document.querySelector(frame)!;
@@ -79,8 +79,8 @@ it.each(PAGES)(
   },
 );
 
-describe("visible", () => {
-  it("in a chain wider than the screen are always the scenes of the current sentence", async () => {
+describe("the viewport", () => {
+  it("follows the current proof sentence in a chain of scenes wider than the screen", async () => {
     const page = await open(four);
     expect(await page.locator(".scene").count()).toBe(4);
     for (let step = 1; step <= 7; step++) {
@@ -90,11 +90,11 @@ describe("visible", () => {
     }
   });
 
-  it("on a desktop are the whole grid and its comparison with theory", async () => {
+  it("shows the whole grid and its comparison with theory on a desktop", async () => {
     expect(await outOfView(await open(grid), [".cell", ".grid th", ".agreement"])).toEqual([]);
   });
 
-  it("on a phone are all columns of a small grid, with unbroken headings", async () => {
+  it("shows all columns of a small grid on a phone, with unwrapped headings", async () => {
     const page = await open(grid, { viewport: PHONE });
     expect(await outOfView(page, ["thead th", "tr:first-child .cell"])).toEqual([]);
     const lines = await page.evaluate(() =>
@@ -108,13 +108,13 @@ describe("visible", () => {
     expect(lines).toEqual(heads.map((head) => [head, 1]));
   });
 
-  it("after scrolling the frame are all columns of a wide grid", async () => {
+  it("shows the last column of a wide grid after scrolling", async () => {
     const page = await open(PAGES[1][1], { viewport: PHONE });
     await page.locator("a.cell").last().focus();
     expect(await outOfView(page, ["a.cell:focus"])).toEqual([]);
   });
 
-  it("on a desktop are three scenes, the argument and its buttons", async () => {
+  it("shows three scenes, the proof and its buttons on a desktop", async () => {
     const parts = [".tone", ".box", ".tie", ".argument button", ".controls button", ".count"];
     const page = await open(scenes);
     expect(await outOfView(page, parts)).toEqual([]);
@@ -122,13 +122,13 @@ describe("visible", () => {
     expect(await outOfView(page, parts)).toEqual([]);
   });
 
-  it("on a phone are the sentence and its conclusion at every step", async () => {
+  it("shows the current proof sentence and its conclusion on a phone, at every step", async () => {
     const page = await open(scenes, { viewport: PHONE });
     expect(await outOfView(page, [".said", ".controls button", ".count"])).toEqual([]);
     for (let step = 1; step <= 5; step++) {
       await page.keyboard.press("ArrowRight");
       const parts = [".said", ".box.found h3", ".box.found .decisions"];
-      // The picture is brought into view with the next frame.
+      // Poll, since the diagram scrolls into view in the next frame.
       await expect.poll(async () => [step, await outOfView(page, parts)]).toEqual([step, []]);
       const found = (await page.locator(".box.found .decisions").boundingBox())!;
       const stepper = (await page.locator(".stepper").boundingBox())!;
@@ -136,7 +136,7 @@ describe("visible", () => {
     }
   });
 
-  it("on a phone are all votes of four generals", async () => {
+  it("shows all votes of four generals on a phone", async () => {
     const votes = await written("scenes", "oral-messages", "--nodes", "4");
     const page = await open(votes, { viewport: PHONE });
     for (const at of [1, 2])
@@ -152,7 +152,7 @@ describe("on paper", () => {
   const areSeen = (page: Page, parts: readonly string[]): Promise<readonly boolean[]> =>
     Promise.all(parts.map((part) => page.locator(part).first().isVisible()));
 
-  it("a grid is light, fits one sheet, and has no controls", async () => {
+  it("a grid uses the light theme, fits one sheet, and has no controls", async () => {
     const page = await open(grid, { viewport: A4, colorScheme: "dark" });
     await page.emulateMedia({ media: "print" });
     const paper = await page.evaluate(() => getComputedStyle(document.body).backgroundColor);
@@ -174,7 +174,7 @@ describe("on paper", () => {
     expect(await widthOf(page)).toBe(A4.width);
   });
 
-  it("scenes have all conclusions, whatever the current sentence", async () => {
+  it("the proof shows all its conclusions, whichever sentence is selected", async () => {
     const page = await open(scenes, { viewport: A4 });
     await page.keyboard.press("ArrowRight");
     await page.emulateMedia({ media: "print" });

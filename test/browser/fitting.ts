@@ -1,4 +1,4 @@
-/** Whether a page fits screens and paper. */
+/** Asserts that a page does not overflow horizontally on desktop, phone or paper. */
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { A4, DESK, PHONE } from "./browser.ts";
@@ -6,7 +6,7 @@ import { A4, DESK, PHONE } from "./browser.ts";
 export const widthOf = (page: Page): Promise<number> =>
   page.evaluate(() => document.documentElement.scrollWidth);
 
-/** Leaves the page as it is printed. */
+/** Asserts that the page fits each viewport. Leaves the page in print mode. */
 export const expectToFit = async (page: Page): Promise<void> => {
   for (const [viewport, media] of [
     [DESK, "screen"],

@@ -1,6 +1,6 @@
 /**
- * A grid of verdicts: a failing cell opens its counterexample, a small one that holds all that
- * traitors can do, and both lead back to themselves.
+ * Navigation in the verdict grid: a violated cell opens its counterexample, a small cell that holds
+ * opens all traitor behaviours, and closing either restores the focus.
  */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
@@ -16,7 +16,7 @@ const FAILING = "nodes 3, traitors 1: violated: 1 lie";
 const LINK = `${FAILING} ic2, 1 lie, 2 messages (opens its counterexample)`;
 const OTHER =
   "nodes 4, traitors 2: violated: 2 lies ic2, 2 lies, 5 messages (opens its counterexample)";
-const HOLDING = "nodes 4, traitors 1: holds 222 states by search (opens all that traitors can do)";
+const HOLDING = "nodes 4, traitors 1: holds 222 states by search (opens all traitor behaviours)";
 const HASH = "#nodes-3-traitors-1";
 const OTHER_HASH = "#nodes-4-traitors-2";
 
@@ -24,11 +24,13 @@ interface Place {
   readonly hash: string;
   readonly isGrid: boolean;
   readonly cell: string | null;
-  /** A heading, or where a link leads to. */
+  /** The focused element: the text of a heading, or the target of a link. */
   readonly focus: string | null;
 }
 
-/** What is shown; of a cell that is open its place, as the way to the others has it. */
+/**
+ * Returns the navigation state: URL hash, whether the grid is shown, the open cell and the focus.
+ */
 const placeIn = (page: Page): Promise<Place> =>
   page.evaluate(() => {
     const { activeElement: element } = document;
@@ -41,7 +43,7 @@ const placeIn = (page: Page): Promise<Place> =>
     };
   });
 
-/** A browser follows an address when it comes to it. */
+/** Polls for a navigation state, since the browser handles hash changes asynchronously. */
 const expectPlace = (page: Page, place: Place): Promise<void> =>
   expect.poll(() => placeIn(page)).toEqual(place);
 
@@ -98,7 +100,7 @@ describe("a grid", () => {
     expect(await words.allTextContents()).toEqual(short);
   });
 
-  it("handles no keys, neither before a cell was open nor after", async () => {
+  it("intercepts no keys, before a cell is opened or after it is closed", async () => {
     const page = await open(html);
     const taken = () =>
       page.evaluate(() =>
@@ -119,7 +121,7 @@ describe("a grid", () => {
     await page.keyboard.press("Escape");
     await expectPlace(page, grid("#grid", HASH));
     expect(await taken()).toEqual([]);
-    // Whoever comes again begins at the end, as the first time.
+    // Reopening a cell starts at the last step again.
     await page.keyboard.press("Enter");
     await expectPlace(page, OPEN);
     expect(await stepOf(page)).toBe(6);
@@ -172,7 +174,7 @@ describe("a cell that fails", () => {
 });
 
 describe("a small cell that holds", () => {
-  it("opens all that traitors can do, and leads back and to the others", async () => {
+  it("opens all traitor behaviours, and links to the grid and to the other cells", async () => {
     const page = await open(html);
     await page.getByRole("link", { name: HOLDING }).click();
     const place = "nodes 4, traitors 1";
@@ -203,7 +205,7 @@ describe("a URL fragment", () => {
     );
   });
 
-  it("without a cell that opens shows the grid", async () => {
+  it("shows the grid if it names no cell with a detail view", async () => {
     const page = await open(html, { hash: "#nodes-3-traitors-0" });
     await expectPlace(page, grid("#nodes-3-traitors-0", null));
     for (const hash of ["#nodes-9-traitors-9", "#%E0%A4%A", "#<b>", "#document", "#"]) {
@@ -216,8 +218,8 @@ describe("a URL fragment", () => {
   });
 });
 
-describe("by Tab alone", () => {
-  it("every cell that opens is reached, with a visible focus", async () => {
+describe("keyboard navigation with Tab", () => {
+  it("reaches every cell that has a detail view, with a visible focus", async () => {
     const stops = await stopsIn(await open(html));
     expect(stops.map(({ name }) => name)).toEqual([
       "colours",
@@ -229,10 +231,10 @@ describe("by Tab alone", () => {
     expect(stops.filter(({ hasOutline }) => !hasOutline)).toEqual([]);
   });
 
-  it("an open cell's content is reached, and from the top its links", async () => {
+  it("reaches an open cell's content, then wraps around to its navigation links", async () => {
     const page = await open(html, { hash: HASH });
     const [first, ...others] = await stopsIn(page);
-    expect(first?.name).toBe("More about it");
+    expect(first?.name).toBe("Details");
     const stops = await stopsIn(page);
     expect(stops.slice(5)).toEqual([first, ...others]);
     expect(stops.slice(0, 5).map(({ name }) => name)).toEqual([

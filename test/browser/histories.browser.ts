@@ -1,4 +1,4 @@
-/** The page of `linearize`: the calls that contradict each other, on a time axis and in a table. */
+/** The HTML report of `linearize`: conflicting calls on a time axis and in a table. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -35,7 +35,7 @@ const stale = await written(
   ]),
 );
 
-/** One history for each name: a client of that name writes it, and does not find it again. */
+/** One history per hostile name: a client of that name writes the name, then reads null. */
 const hostile = await written(
   "linearize",
   ...LONG.map((name, at) =>
@@ -55,7 +55,7 @@ const rowsOf = (page: Page): Promise<readonly (readonly string[])[]> =>
     ),
   );
 
-/** For each time axis, how far it goes on beyond its frame. */
+/** Returns the horizontal overflow of each time axis, in pixels. */
 const hiddenIn = (page: Page): Promise<readonly number[]> =>
   page.evaluate(() =>
     [...document.querySelectorAll(".axis-frame")].map(
@@ -64,12 +64,12 @@ const hiddenIn = (page: Page): Promise<readonly number[]> =>
   );
 
 describe("a history that cannot be ordered", () => {
-  it("is shown with each call, its client and its answer", async () => {
+  it("is shown with each call, its client and its response", async () => {
     const page = await open(stale);
     expect(await page.locator("strong").textContent()).toBe("not linearizable");
     expect(await rowsOf(page)).toEqual([
       ["1", "ann", "write 1"],
-      ["3", "bob", "write 2 (no answer)"],
+      ["3", "bob", "write 2 (no response)"],
       ["4", "ann", "read: 2"],
       ["6", "carl", "read: 1"],
     ]);
@@ -99,7 +99,7 @@ describe("a history that cannot be ordered", () => {
     expect(first!.x + first!.width).toBeLessThanOrEqual(open_!.x);
     expect(open_!.x).toBeLessThan(second!.x);
     expect(second!.x + second!.width).toBeLessThanOrEqual(last!.x);
-    // Without an answer, a call lasts to the end.
+    // A pending call extends to the end of the time axis.
     expect(open_!.x + open_!.width).toBeGreaterThanOrEqual(last!.x + last!.width);
   });
 });
@@ -111,19 +111,19 @@ describe.each([
   it("is no wider than a screen or a sheet of paper", async () => {
     const page = await open(html);
     await expectToFit(page);
-    // Nobody can scroll on paper.
+    // A printed page cannot scroll, so nothing may overflow.
     expect(Math.max(...(await hiddenIn(page)))).toBe(0);
   });
 
   it.each([
     ["light", DESK],
     ["dark", PHONE],
-  ] as const)("has nothing serious against it: %s, %o", async (colorScheme, viewport) => {
+  ] as const)("has no serious accessibility violations: %s, %o", async (colorScheme, viewport) => {
     expect(await violationsIn(await open(html, { colorScheme, viewport }))).toEqual([]);
   });
 });
 
-it("the time axis is reached by Tab, and scrolls by arrows beside the clients", async () => {
+it("the time axis is reachable by Tab, and scrolls while client names stay fixed", async () => {
   const page = await open(stale, { viewport: { width: 240, height: 740 } });
   const stops = await stopsIn(page);
   expect(stops.map(({ name }) => name.split(" of ")[0])).toEqual(["colours", "time axis"]);

@@ -1,4 +1,6 @@
-/** Whatever a model names things, the pages of its grid and of its scenes show it as text. */
+/**
+ * HTML injection: the reports of `bounds` and `scenes` show any name from a model as plain text.
+ */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { scenes } from "../../checks/index.ts";
@@ -20,7 +22,7 @@ const NAMES: readonly (readonly [what: string, names: Five])[] = [
   ["as words", [SHORT[5]!, SHORT[6]!, SHORT[7]!, SHORT[8]!, LONG.at(-1)!]],
 ];
 
-/** With five names, wherever the model's own five stand: keys and sentences as well. */
+/** Replaces the model's five names by hostile ones everywhere, in keys and sentences too. */
 const renamed = <T>(value: T, names: Five): T =>
   JSON.parse(
     OWN.reduce(
@@ -66,7 +68,7 @@ describe.each(NAMES)("hostile names, %s,", (_, names) => {
     await expectNothingTaken(page);
     await expectFit(page);
     await page.locator("a.cell").click();
-    await page.getByText("More about it").click();
+    await page.getByText("Details", { exact: true }).click();
     for (const key of ["Home", "j", "j", "End"]) await page.keyboard.press(key);
     await expectNothingTaken(page);
     expect(await page.locator(".lanes .node").allTextContents()).toEqual([
@@ -77,7 +79,7 @@ describe.each(NAMES)("hostile names, %s,", (_, names) => {
     await expectFit(page);
   });
 
-  it("are plain text in scenes and in each sentence of the argument", async () => {
+  it("are plain text in scenes and in each sentence of the proof", async () => {
     const page = await open(scenesNamed(names));
     expect(await page.locator(".who p").allTextContents()).toEqual([
       `loyal ${commander}, order ${attack}`,

@@ -1,4 +1,4 @@
-/** Whatever a model names things, a page shows it as text, and as nothing else. */
+/** HTML injection: the page of a trace shows any name from a model as plain text. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -27,7 +27,7 @@ const sourceOf = (names: Names): readonly string[] => [
   "});",
 ];
 
-/** Each name is one of everything that has a name. */
+/** Builds a trace that uses each name as node, message tag, field, rule and property. */
 const malice = (names: Names): Counterexample => {
   const file = write(folder, "<b>model<svg onload=alert(1)>.ts", ...sourceOf(names));
   const place = `${shownPath(file)}:1`;
@@ -64,7 +64,7 @@ const pageOf = async (names: Names): Promise<string> => {
 };
 
 const walked = async (page: Page, names: Names): Promise<void> => {
-  await page.getByText("More about it").click();
+  await page.getByText("Details", { exact: true }).click();
   await page.keyboard.press("Home");
   for (let step = 0; step <= names.length; step++) await page.keyboard.press("ArrowRight");
 };
@@ -73,7 +73,7 @@ describe.each([
   ["in a plain document", SHORT, false],
   ["in a compressed document", LONG, true],
 ])("hostile names, %s,", (_, all, isPacked) => {
-  it("are not in its HTML source", async () => {
+  it("are escaped in the HTML source", async () => {
     const [, json = ""] =
       /type="application\/json">([^]*?)<\/script>/.exec(await pageOf(all)) ?? [];
     expect(typeof JSON.parse(json)).toBe(isPacked ? "string" : "object");
@@ -118,7 +118,7 @@ describe.each([
   });
 });
 
-it("a long name covers no other, and is available in full", async () => {
+it("a long node name does not overlap others, and is available in full as a tooltip", async () => {
   const names = ["a", LONG.at(-1)!, "c"];
   const page = await open(htmlOf(await madeUp(trace(names, [step("crash", "a")]))));
   const heads = page.locator(".lanes .node");

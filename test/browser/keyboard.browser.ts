@@ -1,4 +1,4 @@
-/** Whoever has no mouse reaches everything, sees where the focus is, and can do the same. */
+/** Keyboard accessibility: every control is reachable and usable, with a visible focus. */
 import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
 import { madeUp, rounds } from "../pages/made-up.ts";
@@ -10,15 +10,15 @@ import { written } from "./written.ts";
 const open = usePages();
 const html = await written("check", "two-phase-commit", "--bug", "decides-on-first-vote");
 
-describe("by Tab alone", () => {
-  it("every control is reached, with a visible focus", async () => {
+describe("keyboard navigation with Tab", () => {
+  it("reaches every control, with a visible focus", async () => {
     const stops = await stopsIn(await open(html));
     expect(stops.map(({ name }) => name)).toEqual([
       "colours",
-      "More about it",
+      "Details",
       "to the start",
       "one step back",
-      "one step on",
+      "one step forward",
       "to the end",
       "step",
       "and 4 that never change",
@@ -30,7 +30,7 @@ describe("by Tab alone", () => {
     expect(stops.filter(({ hasOutline }) => !hasOutline)).toEqual([]);
   });
 
-  it("the number of stops does not grow with the steps", async () => {
+  it("has the same number of tab stops for short and long traces", async () => {
     const counts: number[] = [];
     for (const steps of [20, 200]) {
       const page = await open(htmlOf(await madeUp(rounds(4, steps))));
@@ -50,7 +50,7 @@ describe("without a mouse", () => {
     await page.keyboard.press("Shift+Tab");
     await page.keyboard.press("Enter");
     expect(await stepOf(page)).toBe(0);
-    // It leads nowhere now, and is where it was.
+    // The button is now disabled, but keeps the focus.
     await page.keyboard.press("Enter");
     expect(await stepOf(page)).toBe(0);
     await page.keyboard.press("Tab");
@@ -59,11 +59,11 @@ describe("without a mouse", () => {
     expect(await stepOf(page)).toBe(1);
   });
 
-  it("folded parts open and close", async () => {
+  it("collapsed sections open and close", async () => {
     const page = await open(html);
     const more = page.getByText("to see it again");
     expect(await more.isVisible()).toBe(false);
-    await focus(page, "More about it");
+    await focus(page, "Details");
     await page.keyboard.press("Enter");
     expect(await more.isVisible()).toBe(true);
     await page.keyboard.press("Space");
@@ -78,7 +78,7 @@ describe("without a mouse", () => {
     expect(await properties.count()).toBe(3);
   });
 
-  it("colours are selected without stepping", async () => {
+  it("selecting a theme does not change the current step", async () => {
     const page = await open(html);
     await focus(page, "colours");
     await page.keyboard.press("ArrowDown");
@@ -88,10 +88,10 @@ describe("without a mouse", () => {
     expect(await stepOf(page)).toBe(5);
   });
 
-  it("a source longer than its frame handles the keys for scrolling", async () => {
+  it("an overflowing source panel uses the vertical keys for scrolling", async () => {
     const page = await open(html, { viewport: { width: 1280, height: 620 } });
     await focus(page, "source");
-    // Browsers scroll smoothly, and may be asked again before they are there: one key is enough.
+    // Use synthetic events: real key presses start smooth scrolls that would interfere.
     const left = await page.evaluate(() =>
       ["ArrowDown", "ArrowUp", "PageDown", "PageUp", "Home", "End"].filter((key) => {
         const press = new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true });
@@ -103,7 +103,7 @@ describe("without a mouse", () => {
     const top = () => page.evaluate(() => document.activeElement!.scrollTop);
     await expect.poll(top).toBeGreaterThan(0);
     expect(await stepOf(page)).toBe(5);
-    // What it does not need is for stepping.
+    // Keys that the panel does not need for scrolling still change the step.
     await page.keyboard.press("ArrowLeft");
     expect(await stepOf(page)).toBe(4);
   });

@@ -1,4 +1,4 @@
-/** A page fits screens and paper, in the colours that one wants. */
+/** The page of a trace fits screens and paper, and follows the selected colour theme. */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
@@ -26,12 +26,12 @@ describe.each(PAGES)("the page of %s", (_, html) => {
   it.each([DESK, PHONE])("is no wider than a screen of %o", async (viewport) => {
     const page = await open(html, { viewport });
     expect(await widthOf(page)).toBe(viewport.width);
-    await page.getByText("More about it").click();
+    await page.getByText("Details", { exact: true }).click();
     await page.keyboard.press("Home");
     expect(await widthOf(page)).toBe(viewport.width);
   });
 
-  it("shows the diagram, the count and the sentence together on a desktop", async () => {
+  it("shows diagram, step counter and step description together on a desktop", async () => {
     const page = await open(html);
     await page.keyboard.press("k");
     for (const part of [".stage", ".count", ".panel.step > p", ".cursor", "[aria-current]"]) {
@@ -46,9 +46,9 @@ describe.each(PAGES)("the page of %s", (_, html) => {
     expect(await page.evaluate(() => scrollY)).toBe(0);
   });
 
-  it("keeps room for the diagram when everything is unfolded", async () => {
+  it("leaves space for the diagram when all details are expanded", async () => {
     const page = await open(html);
-    await page.getByText("More about it").click();
+    await page.getByText("Details", { exact: true }).click();
     const { height } = (await page.locator(".stage").boundingBox())!;
     expect(height).toBeGreaterThan(200);
   });
@@ -85,11 +85,11 @@ describe("on paper", () => {
       return [...pdf.matchAll(/\/Type \/Page\b/g)].length;
     };
     expect(await sheets(html)).toBeLessThanOrEqual(3);
-    // 200 rows, of which no more than 28 are on one sheet.
+    // 200 rows, with at most 28 per sheet.
     expect(await sheets(long)).toBeGreaterThanOrEqual(8);
   });
 
-  it("colours are light, whatever the screen shows", async () => {
+  it("the light theme is used, whichever theme the screen shows", async () => {
     const page = await open(html, { colorScheme: "dark" });
     await page.getByLabel("colours").selectOption("dark");
     await page.emulateMedia({ media: "print" });

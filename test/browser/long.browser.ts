@@ -1,4 +1,4 @@
-/** What one step costs does not depend on how many there are. */
+/** The rendering cost of one step does not depend on the length of the trace. */
 import { describe, expect, it } from "vitest";
 import type { Page } from "playwright-core";
 import { htmlOf } from "../../checks/reports/page/html.ts";
@@ -11,7 +11,7 @@ const open = usePages();
 const opened = async (nodes: number, steps: number): Promise<Page> =>
   open(htmlOf(await madeUp(rounds(nodes, steps))));
 
-/** How many changes of the document each key makes. */
+/** Returns the number of DOM mutations that each key press causes. */
 const changesBy = (page: Page, keys: readonly string[]): Promise<readonly number[]> =>
   page.evaluate(async (keys) => {
     const counts: number[] = [];
@@ -76,7 +76,7 @@ describe("a trace of 200 steps", () => {
   });
 
   it.each([4, 20])(
-    "changes no more elements with a step than one of 20 steps: %s nodes",
+    "causes as many DOM mutations per step as a trace of 20 steps: %s nodes",
     async (nodes) => {
       const keys = [
         "ArrowLeft",
@@ -96,7 +96,7 @@ describe("a trace of 200 steps", () => {
 });
 
 describe("a trace of 20 nodes", () => {
-  it("has a lane for each, and all its arrows", async () => {
+  it("has a lane for each node, and all its arrows", async () => {
     const page = await opened(20, 40);
     expect(await page.locator(".lanes .node").allTextContents()).toEqual(
       Array.from({ length: 20 }, (_, at) => `node${at + 1}`),
@@ -104,7 +104,7 @@ describe("a trace of 20 nodes", () => {
     expect(await page.locator(".diagram:not(.over) .arrow").count()).toBe(40);
   });
 
-  it("keeps the lane of the current step visible, with room for its sentence", async () => {
+  it("keeps the lane of the current step visible, with space for its description", async () => {
     const page = await opened(20, 40);
     for (const key of ["End", "Home", "ArrowRight", "PageDown", "PageDown", "PageUp"]) {
       await page.keyboard.press(key);

@@ -1,4 +1,4 @@
-/** Names by which a page could be taken over, and whether it was. */
+/** Injection payloads to use as names, and an assertion that none of them took effect. */
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 
@@ -22,6 +22,6 @@ export const expectNothingTaken = async (page: Page): Promise<void> => {
     theirs: document.querySelectorAll("img, [onload], [onerror], body b b, main script").length,
     prototype: Object.keys(Object.prototype),
   }));
-  // The document is one, and what reads it is the other.
+  // Exactly two scripts are expected: the embedded JSON data and the page's own bundle.
   expect(taken).toEqual({ window: false, scripts: 2, theirs: 0, prototype: [] });
 };

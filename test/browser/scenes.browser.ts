@@ -1,4 +1,4 @@
-/** A chain of scenes: the argument is stepped through, and the picture follows it. */
+/** Stepping through the impossibility proof updates the highlights in the chain of scenes. */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { usePages } from "./browser.ts";
@@ -10,10 +10,10 @@ const html = await written("scenes", "oral-messages");
 
 const SENTENCES = [
   "In scene 1 commander is loyal and orders attack, so lieutenant2 must decide attack (IC2).",
-  "lieutenant2 reads the same in scene 2, and cannot tell it from scene 1: " +
+  "lieutenant2 reads the same in scene 2, and cannot distinguish it from scene 1: " +
     "it decides attack there too.",
   "In scene 2 lieutenant2 and lieutenant1 are both loyal, so lieutenant1 decides attack too (IC1).",
-  "lieutenant1 reads the same in scene 3, and cannot tell it from scene 2: " +
+  "lieutenant1 reads the same in scene 3, and cannot distinguish it from scene 2: " +
     "it decides attack there too.",
   "In scene 3 commander is loyal and orders retreat, so lieutenant1 must decide retreat (IC2). " +
     "That is a contradiction.",
@@ -21,11 +21,11 @@ const SENTENCES = [
 const LAST = SENTENCES.length;
 
 interface Marked {
-  /** The boxes that stand out, as `1 lieutenant2`. */
+  /** The highlighted boxes, as scene number and node: `1 lieutenant2`. */
   readonly meant: readonly string[];
-  /** The ties that stand out, as they are read where scenes stand below each other. */
+  /** Texts of the highlighted connectors between scenes, as shown in the stacked layout. */
   readonly ties: readonly string[];
-  /** What is decided by now, as `1 lieutenant2: decides attack`. */
+  /** The decisions that the proof has derived so far, as `1 lieutenant2: decides attack`. */
   readonly decided: readonly string[];
 }
 
@@ -49,7 +49,7 @@ const markedIn = (page: Page): Promise<Marked> =>
     };
   });
 
-/** After so many sentences. */
+/** Expected highlights after 0, 1, 2, ... sentences of the proof. */
 const MARKED: readonly Marked[] = [
   { meant: [], ties: [], decided: [] },
   { meant: ["1 commander", "1 lieutenant2"], ties: [], decided: ["1 lieutenant2: decides attack"] },
@@ -91,7 +91,7 @@ const MARKED: readonly Marked[] = [
   },
 ];
 
-/** The number of the sentence that was come to, if all say the same. */
+/** Returns the number of the current proof sentence, and asserts that all widgets agree on it. */
 const sentenceOf = async (page: Page): Promise<number> => {
   const shown = await page.evaluate(() => ({
     count: document.querySelector(".count")!.textContent,
@@ -120,7 +120,7 @@ const expectAt = async (page: Page, step: number): Promise<void> => {
 };
 
 describe("a chain of scenes", () => {
-  it("marks equal readings in both neighbours, and names the other scene", async () => {
+  it("marks identical views in both adjacent scenes, and names the other scene", async () => {
     const page = await open(html);
     const boxes = await page.evaluate(() =>
       [...document.querySelectorAll(".scene")].map((scene) =>
@@ -150,7 +150,7 @@ describe("a chain of scenes", () => {
     ]);
     const ties = await page.locator(".tie").allTextContents();
     expect(ties).toEqual(["lieutenant2 reads the same", "lieutenant1 reads the same"]);
-    // Each is as high as the boxes that it joins, and between them.
+    // Each connector lies between the two boxes that it joins, and has their height.
     for (const [at, [left, right]] of [
       [0, [1, 3]],
       [1, [2, 4]],
@@ -167,7 +167,7 @@ describe("a chain of scenes", () => {
   });
 });
 
-describe("the argument advances", () => {
+describe("the proof advances", () => {
   it("with the left and right keys, and stops at its ends", async () => {
     const page = await open(html);
     await expectAt(page, 0);
@@ -189,9 +189,9 @@ describe("the argument advances", () => {
     const page = await open(html);
     const presses = [
       ["one step back", 0],
-      ["one step on", 1],
+      ["one step forward", 1],
       ["to the end", 5],
-      ["one step on", 5],
+      ["one step forward", 5],
       ["one step back", 4],
       ["to the start", 0],
     ] as const;
@@ -207,7 +207,7 @@ describe("the argument advances", () => {
     await expectAt(page, 4);
   });
 
-  it("from a sentence that is clicked; hovering over one only highlights", async () => {
+  it("to a sentence that is clicked; hovering only highlights", async () => {
     const page = await open(html);
     const sentence = (step: number) => page.locator(".argument button").nth(step - 1);
     await sentence(4).click();
@@ -218,7 +218,7 @@ describe("the argument advances", () => {
     await page.mouse.move(1, 1);
     await expectAt(page, 4);
     await sentence(2).hover();
-    // Who goes on by keys sees what is come to, wherever the mouse lies.
+    // A key press overrides the hover highlight, wherever the mouse pointer is.
     await page.keyboard.press("ArrowLeft");
     await expectAt(page, 3);
     const focused = () => page.evaluate(() => document.activeElement?.textContent);
@@ -230,7 +230,7 @@ describe("the argument advances", () => {
     expect(await focused()).toBe(`1 ${SENTENCES[0]}`);
   });
 
-  it("with every key, even if they are faster than the rendering", async () => {
+  it("with every key press, even if presses are faster than rendering", async () => {
     const page = await open(html);
     await page.locator(".argument button").first().focus();
     await expectAt(page, 1);
@@ -239,7 +239,7 @@ describe("the argument advances", () => {
         const { activeElement } = document;
         const press = new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true });
         activeElement!.dispatchEvent(press);
-        // Long enough for the document, and not for the screen.
+        // Yield long enough for a DOM update, but not for a paint.
         await new Promise((resolve) => {
           const { port1, port2 } = new MessageChannel();
           port1.addEventListener("message", resolve);
@@ -252,8 +252,8 @@ describe("the argument advances", () => {
   });
 });
 
-describe("by Tab alone", () => {
-  it("every sentence and control is reached, with a visible focus", async () => {
+describe("keyboard navigation with Tab", () => {
+  it("reaches every proof sentence and control, with a visible focus", async () => {
     const page = await open(html);
     const stops = await stopsIn(page);
     expect(stops.map(({ name }) => name)).toEqual([
@@ -262,7 +262,7 @@ describe("by Tab alone", () => {
       ...SENTENCES.map((sentence, at) => `${at + 1} ${sentence}`),
       "to the start",
       "one step back",
-      "one step on",
+      "one step forward",
       "to the end",
       "step",
     ]);

@@ -1,4 +1,4 @@
-/** A page is one file: it asks for nothing else, and says nothing but what it shows. */
+/** An HTML report is a single file: it makes no requests, and logs nothing to the console. */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -12,11 +12,11 @@ const save = useFolder();
 
 const TRACES = [
   ["a vote that came too soon", "check two-phase-commit --bug decides-on-first-vote"],
-  ["a cut", "check three-phase-commit --scenario network-falls-apart"],
+  ["a partition", "check three-phase-commit --scenario network-falls-apart"],
   ["crashes", "check three-phase-commit --bug commits-on-votes"],
   ["lies", "check oral-messages --scenario three-generals-one-traitor"],
-  ["losses of power", "check presumed-abort --bug coordinator-loses-its-log"],
-  ["two ways to one end", "check le-lann --bug sends-its-own-id-last --counterexamples 2"],
+  ["power losses", "check presumed-abort --bug coordinator-loses-its-log"],
+  ["two counterexamples", "check le-lann --bug sends-its-own-id-last --counterexamples 2"],
   ["a witness", "witness two-phase-commit commits"],
 ] as const;
 
@@ -32,7 +32,7 @@ describe("a page", () => {
       expect(await stepOf(page)).toBe(step);
       await page.keyboard.press("ArrowRight");
     }
-    await page.getByText("More about it").click();
+    await page.getByText("Details", { exact: true }).click();
     await page.getByLabel("colours").selectOption("dark");
     expect(complaints).toEqual([]);
   });
@@ -41,7 +41,7 @@ describe("a page", () => {
     ["a grid", "bounds oral-messages --nodes 3..4", "all 6 verdicts are those"],
     ["scenes", "scenes oral-messages", "no decision rule works: a chain of 3 scenes"],
     [
-      "all that traitors can do",
+      "all traitor behaviours",
       "scenes oral-messages --nodes 4 --traitors 1",
       "oral-messages holds: its 32 runs make 5 cases",
     ],
@@ -51,22 +51,19 @@ describe("a page", () => {
       "no chain: some decision rule works",
     ],
     ["famous bugs", "gallery tidb-retry", "2019, TiDB 2.1"],
-  ])(
-    "of %s is shown without a word of complaint, and without a network",
-    async (_, command, answer) => {
-      const html = await written(...command.split(" "));
-      const { page, complaints } = await open(save(html), { offline: true });
-      for (const link of await page.locator("a.cell").all()) {
-        await link.click();
-        await page.keyboard.press("Home");
-        await page.keyboard.press("Escape");
-      }
-      for (let step = 0; step <= 5; step++) await page.keyboard.press("ArrowRight");
-      await page.getByLabel("colours").selectOption("dark");
-      expect(await page.getByText(answer).isVisible()).toBe(true);
-      expect(complaints).toEqual([]);
-    },
-  );
+  ])("of %s renders offline without errors or warnings", async (_, command, answer) => {
+    const html = await written(...command.split(" "));
+    const { page, complaints } = await open(save(html), { offline: true });
+    for (const link of await page.locator("a.cell").all()) {
+      await link.click();
+      await page.keyboard.press("Home");
+      await page.keyboard.press("Escape");
+    }
+    for (let step = 0; step <= 5; step++) await page.keyboard.press("ArrowRight");
+    await page.getByLabel("colours").selectOption("dark");
+    expect(await page.getByText(answer).isVisible()).toBe(true);
+    expect(complaints).toEqual([]);
+  });
 
   it("needs no network", async () => {
     const { page, complaints } = await open(save(html), { offline: true });
@@ -78,12 +75,12 @@ describe("a page", () => {
     const { url, asked } = await serve(html);
     const { page, complaints } = await open(url);
     expect(await stepOf(page)).toBe(5);
-    // A browser asks for an icon by itself.
+    // The browser requests the favicon by itself.
     expect(asked.filter((path) => path !== "/favicon.ico")).toEqual(["/trace.html"]);
     expect(complaints).toEqual([]);
   });
 
-  it("with an error would fail these tests", async () => {
+  it("with injected markup triggers policy violations that these tests detect", async () => {
     const broken = html.replace(
       "</body>",
       `<img src="http://127.0.0.1:9/x.png"><script>console.log(1)</script></body>`,
@@ -103,7 +100,7 @@ describe("a page", () => {
   });
 });
 
-/** On a free port of this machine; what it is asked for, in order. */
+/** Serves a page on a free local port. Returns its URL and the list of requested paths. */
 const serve = async (html: string): Promise<{ url: string; asked: readonly string[] }> => {
   const asked: string[] = [];
   const server = createServer(({ url = "" }, response) => {

@@ -1,23 +1,23 @@
-/** What a page of a trace shows at a step, as texts. */
+/** Reads the texts that the page of a trace shows at the current step. */
 import type { Page } from "playwright-core";
 
 export interface Shown {
   readonly count: string;
-  /** What is said to whoever listens. */
+  /** Text of the ARIA live region, which screen readers announce. */
   readonly said: string;
-  /** The panel of the step, line by line. */
+  /** Lines of the panel that describes the current step. */
   readonly step: readonly string[];
-  /** The row that is marked as the current one; null at the start. */
+  /** Text of the row that is marked as current; null before the first step. */
   readonly row: string | null;
-  /** What the arrows say that are drawn over the others. */
+  /** Tooltips of the highlighted message arrows. */
   readonly arrows: readonly string[];
-  /** Of each property its word, as `safe: holds`. */
+  /** Each property with its current status, as `safe: holds`. */
   readonly words: readonly string[];
   readonly nodes: readonly string[];
-  /** The nodes that are marked as changed. */
+  /** Names of the nodes that the page highlights as changed by the current step. */
   readonly changed: readonly string[];
   readonly inFlight: readonly string[];
-  /** The places of sources. */
+  /** Source locations of the displayed excerpts. */
   readonly places: readonly string[];
 }
 
@@ -42,7 +42,7 @@ export const shownBy = (page: Page): Promise<Shown> =>
     };
   });
 
-/** The number of the step, if all say the same. */
+/** Returns the number of the current step. Throws if the page's widgets disagree on it. */
 export const stepOf = async (page: Page): Promise<number> => {
   const { count, said, row } = await shownBy(page);
   const value = await page.getByRole("slider", { name: "step" }).inputValue();

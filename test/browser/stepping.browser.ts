@@ -1,4 +1,4 @@
-/** A trace is stepped through by whatever is at hand, and all of the page follows. */
+/** Stepping through a trace by keys, buttons, slider or clicks updates every part of the page. */
 import { describe, expect, it } from "vitest";
 import type { Page } from "playwright-core";
 
@@ -135,7 +135,7 @@ describe("the current step changes", () => {
       ["ArrowDown", 2],
       ["ArrowLeft", 1],
       ["ArrowUp", 0],
-      // A letter may be a key of whatever helps to read the page.
+      // Letter keys are not bound, since screen readers use them.
       ["j", 0],
       ["PageDown", 5],
       ["ArrowRight", 5],
@@ -148,18 +148,21 @@ describe("the current step changes", () => {
     }
   });
 
-  it.each(["Control", "Alt", "Meta"])("with no key that is pressed with %s", async (modifier) => {
-    const page = await opened(3);
-    // Home and the arrows with Alt are for browsers, which may go back.
-    for (const key of ["PageUp", "End"]) {
-      await page.keyboard.press(`${modifier}+${key}`);
-      expect([key, await stepOf(page)]).toEqual([key, 3]);
-    }
-  });
+  it.each(["Control", "Alt", "Meta"])(
+    "not when a key is pressed together with %s",
+    async (modifier) => {
+      const page = await opened(3);
+      // Skip Home and the arrow keys: with Alt, they trigger browser navigation.
+      for (const key of ["PageUp", "End"]) {
+        await page.keyboard.press(`${modifier}+${key}`);
+        expect([key, await stepOf(page)]).toEqual([key, 3]);
+      }
+    },
+  );
 
   it("with buttons, which are disabled at the ends", async () => {
     const page = await opened(1);
-    const buttons = ["to the start", "one step back", "one step on", "to the end"];
+    const buttons = ["to the start", "one step back", "one step forward", "to the end"];
     const press = async (name: string) => {
       await page.getByRole("button", { name, exact: true }).click({ force: true });
       const all = buttons.map((name) => page.getByRole("button", { name, exact: true }));
@@ -171,12 +174,12 @@ describe("the current step changes", () => {
       [true, true, false, false],
       [false, false, true, true],
     ];
-    expect(await press("one step on")).toEqual({ step: 2, off: none });
+    expect(await press("one step forward")).toEqual({ step: 2, off: none });
     expect(await press("one step back")).toEqual({ step: 1, off: none });
     expect(await press("one step back")).toEqual({ step: 0, off: before });
     expect(await press("one step back")).toEqual({ step: 0, off: before });
     expect(await press("to the end")).toEqual({ step: 5, off: behind });
-    expect(await press("one step on")).toEqual({ step: 5, off: behind });
+    expect(await press("one step forward")).toEqual({ step: 5, off: behind });
     expect(await press("to the start")).toEqual({ step: 0, off: before });
   });
 
@@ -205,7 +208,7 @@ describe("the current step changes", () => {
     expect(await stepOf(page)).toBe(3);
   });
 
-  it("with a click on a cell of a property", async () => {
+  it("with a click on a property's timeline", async () => {
     const page = await opened();
     const cells = page.locator(".cells").first();
     const { width } = (await cells.boundingBox())!;
@@ -233,7 +236,7 @@ describe("several traces", () => {
     await shown.selectOption({ index: 1 });
     expect(await stepOf(page)).toBe(lengths[1]);
     expect(await page.locator(".sentences").textContent()).not.toBe(first);
-    // Its arrows are for the choice, as long as that has the focus.
+    // While the trace selector has the focus, arrow keys change the trace, not the step.
     await page.keyboard.press("ArrowUp");
     expect(await stepOf(page)).toBe(lengths[0]);
   });

@@ -1,4 +1,4 @@
-/** Where Tab leads in a page, and how that is shown. */
+/** Lists the tab stops of a page, and whether each has a visible focus outline. */
 import type { Page } from "playwright-core";
 
 interface Stop {
@@ -6,7 +6,7 @@ interface Stop {
   readonly hasOutline: boolean;
 }
 
-/** What Tab leads to next; null where it leaves the page. */
+/** Presses Tab and returns the focused element; null if the focus leaves the page. */
 const nextIn = async (page: Page): Promise<Stop | null> => {
   await page.keyboard.press("Tab");
   return page.evaluate((): Stop | null => {
@@ -22,10 +22,10 @@ const nextIn = async (page: Page): Promise<Stop | null> => {
   });
 };
 
-/** More than these are no way at all. */
+/** Maximum number of Tab presses; more indicates a focus trap. */
 const MOST = 100;
 
-/** From the top of the page. */
+/** Returns the tab stops from the current focus to the end of the page. */
 export const stopsIn = async (page: Page): Promise<readonly Stop[]> => {
   const stops: Stop[] = [];
   for (let stop = await nextIn(page); stop !== null; stop = await nextIn(page)) {

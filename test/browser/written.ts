@@ -1,10 +1,13 @@
-/** Pages as the command line writes them. */
+/** Generates HTML reports by running the command line. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { strategosHere } from "../cli/strategos.ts";
 
-/** As HTML. @param words of a command that takes `--out`, as `check`, `paxos`, `--bug`, `b`. */
+/**
+ * Runs a command with `--out`, and returns the HTML that it writes.
+ * @param words the command's arguments, such as `check`, `paxos`, `--bug`, `b`.
+ */
 export const written = async (...words: readonly string[]): Promise<string> => {
   const folder = mkdtempSync(join(tmpdir(), "strategos-written-"));
   try {

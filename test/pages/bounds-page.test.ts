@@ -72,10 +72,11 @@ describe("the page of a grid", () => {
           ],
         },
       ],
+      resilience: "n > 3m: the checked cells hold exactly where nodes > 3 × traitors",
       legend: [
         "* by composition of sub-instances, 1,234 outcome vectors in all; the others by search",
-        "holds: within the bounds of its cell, which say nothing about larger ones",
-        "n/a: fewer than two loyal nodes, so there is nobody to agree with",
+        "holds: no violation at this size; larger sizes are not covered",
+        "n/a: fewer than two loyal nodes, so agreement is trivial",
       ],
       summary: ["4 cells, 0.75 s of work", "all 4 verdicts are those that theory predicts"],
       figures: [],
@@ -83,7 +84,7 @@ describe("the page of a grid", () => {
     });
   });
 
-  it("marks a cell that differs from the theory, and none that is unknown", () => {
+  it("marks a cell that contradicts the prediction, but not one with an unknown verdict", () => {
     const stopped = { verdict: "budget-exceeded", ...nothing } as const;
     const page = pageOfGrid(gridOf([cell(3, 1, broken), cell(4, 1, stopped)]), []);
     expect(cellsOf(page).map(({ word, difference }) => [word, difference])).toEqual([
@@ -91,12 +92,12 @@ describe("the page of a grid", () => {
       ["unknown", null],
     ]);
     expect(page.summary.slice(1)).toEqual([
-      "as theory predicts: 0 of 2 verdicts; not so:",
+      "as theory predicts: 0 of 2 verdicts; mismatches:",
       "nodes 3, traitors 1: expected holds-within-bounds, actual violated",
     ]);
   });
 
-  it("has the counterexample of each failing cell, and each source only once", async () => {
+  it("has the counterexample of each failing cell, and each source excerpt only once", async () => {
     const failures = [await failureOf(3, 1), null];
     const page = pageOfGrid(gridOf([cell(3, 1, broken), cell(4, 1)]), failures);
     const [failing, holding] = cellsOf(page);
@@ -114,7 +115,7 @@ describe("the page of a grid", () => {
     );
   });
 
-  it("has all that traitors can do in a cell that holds, if it is given", async () => {
+  it("includes the traitor behaviours of a cell that holds, if they are provided", async () => {
     const report = await scenes(oralMessages, { parameters: { nodes: 4, traitors: 1 } });
     const told = pageOfScenes(report, {}, "scenes --nodes 4");
     const page = pageOfGrid(gridOf([cell(4, 1), cell(7, 1)]), [], [told, null]);
@@ -123,7 +124,7 @@ describe("the page of a grid", () => {
     expect([opens(small!), opens(large!)]).toEqual([true, false]);
   });
 
-  it("has a table of each figure, over the axes on which it depends", () => {
+  it("has a table for each metric, over the axes on which it depends", () => {
     const cells = [3, 4].flatMap((nodes) =>
       [1, 2].map((traitors) => cell(nodes, traitors, { figures: { share: traitors / nodes } })),
     );

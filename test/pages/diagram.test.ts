@@ -10,7 +10,7 @@ import { blankStep } from "../support/blank-step.ts";
 import { broken } from "../semantics/explanation/broken.ts";
 import { pageOf, viewOf } from "./views.ts";
 
-/** Arrows as `coordinator 1 > participant1 2: Prepare`. */
+/** Formats arrows with their send and receive steps: `coordinator 1 > participant1 2: Prepare`. */
 const arrowsIn = ({ arrows }: Diagram): readonly string[] =>
   arrows.map(
     ({ flight: { from, to, sent, ended }, label }) => `${from} ${sent} > ${to} ${ended}: ${label}`,
@@ -19,7 +19,7 @@ const arrowsIn = ({ arrows }: Diagram): readonly string[] =>
 const ROW = { top: 0, height: 10, round: null, heading: null, isPast: true, isIdle: false };
 
 describe("the diagram", () => {
-  it("draws each message from its sending to its end", async () => {
+  it("draws each message from its send to its delivery", async () => {
     const diagram = diagramOf(await viewOf(twoPhaseCommit, { bug: "times-out-after-yes" }));
     expect(arrowsIn(diagram)).toEqual([
       "coordinator 1 > participant1 2: Prepare",
@@ -60,7 +60,7 @@ describe("the diagram", () => {
     ]);
   });
 
-  it("shades the lanes of a side from its partition on", async () => {
+  it("shades the lanes of partitioned nodes from the partition on", async () => {
     const diagram = diagramOf(await viewOf(threePhaseCommit, { scenario: "network-falls-apart" }));
     expect(diagram.spans.map(({ kind, node, step }) => [kind, node, step])).toEqual([
       ["cut-off", "coordinator", 10],
@@ -69,7 +69,7 @@ describe("the diagram", () => {
     expect(new Set(diagram.spans.map(({ bottom }) => bottom))).toEqual(new Set([diagram.height]));
   });
 
-  it("ends all shades of cuts with the heal", () => {
+  it("ends the shading of all partitions at a heal", () => {
     const cut = (action: "partition" | "one-way", side: string): Step => ({
       ...blankStep,
       action,
@@ -87,7 +87,7 @@ describe("the diagram", () => {
     ]);
   });
 
-  it("shades a node that is down at first from the top to its restart", () => {
+  it("shades an initially down node from the top to its restart", () => {
     const lanes = [{ node: "a", x: 50, isTraitor: false }];
     const restart: Step = { ...blankStep, action: "restart", node: "a" };
     const rows = [null, restart].map((step, number) => ({ ...ROW, step, number, y: 10 + number }));
@@ -96,7 +96,7 @@ describe("the diagram", () => {
     ]);
   });
 
-  it("shades nodes that are apart at first from the top to the heal, or to the end", () => {
+  it("shades initially partitioned nodes from the top to the heal, or to the end", () => {
     const lanes = ["a", "b", "c"].map((node, at) => ({ node, x: 50 + 100 * at, isTraitor: false }));
     const heal: Step = { ...blankStep, action: "heal" };
     const rows = [null, heal].map((step, number) => ({ ...ROW, step, number, y: 10 + number }));
@@ -123,7 +123,7 @@ describe("the diagram", () => {
   });
 
   it.each(broken)(
-    "lets time run downwards, and keeps everything inside: %s",
+    "has no upward arrows, and none outside its bounds: %s",
     async (_, model, choice) => {
       for (const view of (await pageOf(model, choice)).traces) {
         const { arrows, rows, lanes, width, height } = diagramOf(view);

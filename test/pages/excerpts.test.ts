@@ -29,7 +29,7 @@ describe("the excerpt of a source", () => {
     expect(excerptFrom(source, 7)).toEqual({ line: 7, text: "Crash: (node) => null," });
   });
 
-  it("includes closing brackets, also those that open again", () => {
+  it("includes closing brackets, also on lines that open a new block", () => {
     const wide = lines(
       "const f = (",
       "  a,",

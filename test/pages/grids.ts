@@ -1,4 +1,4 @@
-/** Grids that nobody had to search for. */
+/** Handwritten verdict grids for tests, which need no model checking. */
 import { check } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import type { Cell } from "../../checks/results/bounds-report.ts";

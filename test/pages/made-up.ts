@@ -1,4 +1,4 @@
-/** Pages of traces that no model has: long ones, and those with names of malice. */
+/** Builds pages from synthetic traces: very long ones, and ones with hostile names. */
 import { check } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import type { CheckReport } from "../../checks/results/report.ts";
@@ -10,7 +10,7 @@ import { step, trace, why } from "../reports/steps.ts";
 
 const CHOICE = { bug: "decides-on-first-vote" } as const;
 
-/** As if a check had found it; what is not said is as in a true report. */
+/** Builds the page of a synthetic counterexample; other fields come from a real check report. */
 export const madeUp = async (
   counterexample: Counterexample,
   said: Partial<Pick<CheckReport, "model" | "scenario" | "property" | "parameters">> = {},
@@ -23,7 +23,7 @@ export const madeUp = async (
   return pageOfCheck(report, counterexample, instance, () => commands);
 };
 
-/** A ball goes round; the last one who gets it breaks what is claimed. */
+/** Builds a trace in which a token circles a ring; its last delivery violates the invariant. */
 export const rounds = (nodes: number, steps: number): Counterexample => {
   const ids = Array.from({ length: nodes }, (_, at) => `node${at + 1}`);
   const idAt = (number: number): string => ids[number % nodes]!;
@@ -36,7 +36,7 @@ export const rounds = (nodes: number, steps: number): Counterexample => {
   });
   return trace(ids, taken, {
     initial: Object.fromEntries(ids.map((id) => [id, { balls: 0 }])),
-    // The last one throws it once more.
+    // The last receiver forwards the token, so one message stays in flight.
     pending: [{ from: idAt(steps - 1), to: idAt(steps), ...ball(steps - 1) }],
     why: why({
       nodes: [idAt(steps - 1)],

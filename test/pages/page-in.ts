@@ -1,4 +1,4 @@
-/** The document that stands in a page. */
+/** Extracts the report data that is embedded in an HTML file. */
 import { readFileSync } from "node:fs";
 import { inflateRawSync } from "node:zlib";
 import type { PageDocument } from "../../checks/reports/page/document.ts";

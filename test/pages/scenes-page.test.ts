@@ -10,7 +10,7 @@ import signals from "../analyses/scenes/signals.ts";
 import { documentIn } from "./page-in.ts";
 
 const COMMAND = "npx strategos scenes oral-messages";
-/** The clock differs from run to run. */
+/** Runs `scenes` and zeroes the run time, which is not deterministic. */
 const reportOf = async (parameters: Readonly<Record<string, number>>): Promise<ScenesReport> => ({
   ...(await scenes(oralMessages, { parameters })),
   seconds: 0,
@@ -19,8 +19,8 @@ const pageOf = async (parameters: Readonly<Record<string, number>>): Promise<Sce
   pageOfScenes(await reportOf(parameters), {}, COMMAND);
 const three = { nodes: 3, traitors: 1 };
 
-describe("the page of a chain", () => {
-  it("shows the traitors and readings of each scene, and which readings are equal", async () => {
+describe("the page of an indistinguishability chain", () => {
+  it("shows the traitors and node views of each scene, and which views are identical", async () => {
     const { chain } = await pageOf(three);
     const [attack, retreat] = ["commander: attack", "commander: retreat"];
     const lieutenant1 = { node: "lieutenant1", lines: [retreat, `lieutenant2 says: ${attack}`] };
@@ -63,7 +63,7 @@ describe("the page of a chain", () => {
     ]);
   });
 
-  it("links each sentence of the argument to its scenes and nodes", async () => {
+  it("links each sentence of the proof to its scenes and nodes", async () => {
     const { argument } = await pageOf(three);
     const told = argument.map(({ scenes: at, nodes, decides: { scene, node, order } }) =>
       [at.join(" and "), nodes.join(" and "), `${node} in ${scene} decides ${order}`].join("; "),
@@ -107,7 +107,7 @@ describe("the page of a chain", () => {
   });
 });
 
-describe("the page of all that traitors can do", () => {
+describe("the page of all traitor behaviours", () => {
   it("has a table for each choice of traitors, with the sentences of the terminal", async () => {
     const report = await reportOf({ nodes: 4, traitors: 1 });
     const page = pageOfScenes(report, {}, COMMAND);
@@ -133,18 +133,18 @@ describe("the page of all that traitors can do", () => {
   });
 });
 
-describe("the page without a chain", () => {
+describe("the page without an indistinguishability chain", () => {
   it.each([
     ["good", "no chain: some decision rule works", { nodes: 4, traitors: 1, m: 2 }],
     ["doubtful", "vacuous", { nodes: 3, traitors: 2 }],
     ["doubtful", "budget exceeded", { nodes: 6, traitors: 2 }],
-  ])("says so: %s, %s", async (tone, headline, parameters) => {
+  ])("shows the outcome and no proof: %s, %s", async (tone, headline, parameters) => {
     const page = await pageOf(parameters);
     expect(page).toMatchObject({ tone, headline, chain: [], argument: [], duties: [] });
     expect(page).toMatchObject({ doubt: null, conclusion: null, command: COMMAND });
   });
 
-  it("says which limit ended the search", async () => {
+  it("names the limit that ended the search", async () => {
     const report = await scenes(oralMessages, { maxStates: 20 });
     expect(pageOfScenes(report, { maxStates: 20 }, COMMAND).meaning).toBe(
       "Stopped by --max-states 20. Whether there is a chain is unknown.",
@@ -170,12 +170,12 @@ describe("names in the page of scenes", () => {
   });
 });
 
-describe("the highlight of a sentence", () => {
+describe("the highlight of a proof sentence", () => {
   const known = (
     decisions: readonly { readonly order: string; readonly isKnown: boolean }[],
   ): readonly string[] => decisions.map(({ order, isKnown }) => `${order} ${isKnown}`);
 
-  it("is empty at first, with room for later decisions", async () => {
+  it("is initially empty, with space reserved for later decisions", async () => {
     const highlight = highlightAfter((await pageOf(three)).argument, 0);
     expect([
       highlight.isOpen,
@@ -203,7 +203,7 @@ describe("the highlight of a sentence", () => {
     ]);
   });
 
-  it("shows at the end two decisions of one node in one scene", async () => {
+  it("ends with the contradiction: two decisions of one node in one scene", async () => {
     const { argument } = await pageOf(three);
     const before = highlightAfter(argument, 4).decisionsOf(3, "lieutenant1");
     const after = highlightAfter(argument, 5).decisionsOf(3, "lieutenant1");

@@ -8,7 +8,7 @@ import { asks, befalls, gets, suffers, under, way } from "../semantics/explanati
 import { trace } from "../reports/steps.ts";
 import { viewOf } from "./views.ts";
 
-/** What is on its way after 0, 1, 2, ... steps. */
+/** Returns the messages in flight after 0, 1, 2, ... steps. */
 const onTheWay = async (network: "bag" | "set", steps: readonly Step[], pending: boolean) => {
   const message = { from: "a", to: "b", tag: "Ping", payload: {} };
   const told = trace(["a", "b", "c"], steps, { pending: pending ? [message] : [] });
@@ -21,7 +21,7 @@ const onTheWay = async (network: "bag" | "set", steps: readonly Step[], pending:
 
 const read = gets("b", "a", "Ping");
 
-it("a node that is down at first is shown so until it restarts", async () => {
+it("an initially down node is shown as down until it restarts", async () => {
   const view = await viewOf(oralMessages, { scenario: "three-generals-one-traitor" });
   const told = trace(["a", "b"], [asks("a"), suffers("restart", "b")], { down: ["b"] });
   const shown = situationsOf({ ...view, trace: told, flights: [] });

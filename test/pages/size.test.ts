@@ -3,7 +3,7 @@ import { htmlOf } from "../../checks/reports/page/html.ts";
 import { broken } from "../semantics/explanation/broken.ts";
 import { pageOf } from "./views.ts";
 
-/** In bytes; most of it is the script of the page. */
+/** Maximum size of an HTML report in bytes; most of it is the bundled script. */
 const MOST = 150_000;
 
 describe("the page of a counterexample", () => {

@@ -1,4 +1,4 @@
-/** What a page is told of a model of the catalogue, as the command line has it. */
+/** Builds the page data for a counterexample of a catalogue model, as the command line does. */
 import { instanceOf } from "../../checks/model/instance.ts";
 import type { TracePage, TraceView } from "../../checks/reports/page/document.ts";
 import { pageOfCheck } from "../../checks/reports/page/trace-page.ts";

@@ -8,10 +8,10 @@ const boundsIn = (model: string, scenario: string): readonly string[] =>
     scenario,
   );
 
-const SYMMETRIC = "states that differ by an exchange of nodes count as one";
+const SYMMETRIC = "symmetry reduction over nodes";
 
 describe("the bounds of a scenario", () => {
-  it("name what never happens, and how often the rest does", () => {
+  it("list the disabled events, and the limits of the others", () => {
     expect(boundsIn("raft", "two-terms")).toEqual([
       "network set",
       "no faults",
@@ -22,7 +22,7 @@ describe("the bounds of a scenario", () => {
     ]);
   });
 
-  it("have no network where there are no messages", () => {
+  it("omit the network if the model has no messages", () => {
     expect(boundsIn("raft-atomic", "three-terms")).toEqual([
       "no messages",
       "no faults",

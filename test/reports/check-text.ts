@@ -1,9 +1,9 @@
-/** The text of `check` for a model that is in no file. */
+/** Renders the terminal output of `check` for an in-memory model. */
 import { check, type CheckOptions } from "../../checks/index.ts";
 import { checkText } from "../../checks/reports/terminal/check-text.ts";
 import type { Model } from "../../models/language/protocol.ts";
 
-/** The report in one line, with single spaces and without the lanes of its diagram. */
+/** Returns the report on one line, with whitespace collapsed and swimlanes removed. */
 export const textOf = async (model: Model, options: CheckOptions = {}): Promise<string> =>
   checkText(await check(model, options), {
     bounds: [],

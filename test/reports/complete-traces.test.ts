@@ -1,4 +1,4 @@
-/** A trace accounts for every message, and says what it assumes of the start. */
+/** A trace accounts for every message, and states which initial state it starts from. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
@@ -31,7 +31,10 @@ const { model, observe, rules, to } = vocabulary({
   },
 });
 
-/** A reader that is greeted from the start, and must not miss more values than it tolerates. */
+/**
+ * Toy model: a reader, with a Hello initially in flight, must not skip more values than it
+ * tolerates.
+ */
 const gaps = (scenario: Partial<Scenario>, more: Partial<Model> = {}): Model => ({
   ...model({
     name: "gaps",
@@ -70,7 +73,7 @@ const gaps = (scenario: Partial<Scenario>, more: Partial<Model> = {}): Model => 
 
 const latest = gaps({ network: { Tell: "latest" } });
 
-/** `2 replaced Tell {"value":1}`, for each message that vanishes. */
+/** Lists the messages that leave the network undelivered: `2 replaced Tell {"value":1}`. */
 const vanishedIn = async (asked: Model): Promise<readonly string[]> =>
   (await check(asked)).counterexample!.steps.flatMap(({ vanished = [] }, at) =>
     vanished.map(
@@ -78,8 +81,8 @@ const vanishedIn = async (asked: Model): Promise<readonly string[]> =>
     ),
   );
 
-describe("a message that is neither delivered nor in flight in the end", () => {
-  it("is said to be replaced, wherever the trace is shown", async () => {
+describe("a message that is neither delivered nor in flight at the end of a trace", () => {
+  it("is reported as replaced in every output format", async () => {
     const said = "replaced in flight, to reader: Tell {value: 1} from writer";
     expect(await vanishedIn(latest)).toEqual(['2 replaced Tell {"value":1}']);
     expect(await textOf(latest)).toContain(said);
@@ -87,7 +90,7 @@ describe("a message that is neither delivered nor in flight in the end", () => {
     expect((await viewOf(latest, { scenario: "one" })).steps[1]?.details).toEqual([said]);
   });
 
-  it.each(["bag", "set"] as const)("is said to be obsolete in a %s", async (network) => {
+  it.each(["bag", "set"] as const)("is reported as obsolete in a %s network", async (network) => {
     type Valued = { readonly value: number };
     const Tell = (node: object, message: object) =>
       (message as Valued).value <= (node as Valued).value;
@@ -95,26 +98,26 @@ describe("a message that is neither delivered nor in flight in the end", () => {
     expect(await vanishedIn(dropping)).toEqual(['4 obsolete Tell {"value":1}']);
   });
 
-  it("is said to be lost with its link", async () => {
+  it("is reported as lost when a crash resets its link", async () => {
     const isUp = observe({ reader: (_, { up }) => up });
     const properties = { up: always(isUp, ({ reader }) => reader.every(Boolean)) };
     const crashing = gaps({ faults: { crash: { reader: 1 } }, resetsLinks: true }, { properties });
     expect(await vanishedIn(crashing)).toEqual(["1 reset Hello {}"]);
   });
 
-  it("is not listed where the step itself loses it", async () => {
+  it("is not listed separately if the step itself drops it", async () => {
     expect(await vanishedIn(gaps({ network: "fifo", lossy: true }))).toEqual([]);
     expect(await vanishedIn(gaps({ network: "queue", faults: { drop: 1 } }))).toEqual([]);
   });
 });
 
-it("a node has heard of one whose first message it has received", async () => {
+it("the causal past of a node includes the initial messages that it received", async () => {
   expect(await textOf(latest)).toContain(
-    "reader has heard of writer up to step 2, of greeter only what was sent at the start",
+    "causal past of reader: writer up to step 2, only the initial messages of greeter",
   );
 });
 
-it("the head of a trace says which of several initial states it needs", async () => {
+it("the header of a trace names the initial state that was chosen among several", async () => {
   const { counterexample } = await check(latest);
   expect(counterexample?.chosen).toEqual({ reader: { tolerates: 1 } });
   expect(await textOf(latest)).toContain("4 actions reader starts with {tolerates: 1}");

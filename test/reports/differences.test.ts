@@ -17,7 +17,7 @@ const { model, observe, rules } = vocabulary({
 });
 const rows = observe({ one: ({ row }) => row });
 
-/** One step changes the last place of its list. */
+/** Toy model whose single step changes the last item of a list. */
 const holdsList = model({
   name: "holds-list",
   source: "none",
@@ -121,14 +121,14 @@ describe("a diff with known kinds of arrays", () => {
   const log = (...items: readonly number[]) => ({ log: items });
 
   it.each<[string, Json, Json, string]>([
-    ["a place of a list", { row: [1, 2, 3] }, { row: [1, 2, 5] }, "row[2]: 3 -> 5"],
+    ["an item of a list", { row: [1, 2, 3] }, { row: [1, 2, 5] }, "row[2]: 3 -> 5"],
     ["the end of a list", { row: [1, 2, 3] }, { row: [1, 2] }, "row[2]: 3 -> nothing"],
-    ["what is appended", { row: [1, 2] }, { row: [1, 2, 2] }, "row: + 2"],
+    ["an appended item", { row: [1, 2] }, { row: [1, 2, 2] }, "row: + 2"],
     ["the head of a list", { row: [1, 2, 3] }, { row: [2, 3] }, "row: - 1"],
-    ["a list that is another one", { row: [1, 2, 3] }, { row: [3, 4] }, "row: [1, 2, 3] -> [3, 4]"],
+    ["a replaced list", { row: [1, 2, 3] }, { row: [3, 4] }, "row: [1, 2, 3] -> [3, 4]"],
     ["members of a set", { votes: [1, 2, 3] }, { votes: [1, 2, 5] }, "votes: + 5, - 3"],
     [
-      "a place in a place",
+      "an item of a nested list",
       { pair: [1, ["a", "b"]] },
       { pair: [1, ["a", "c"]] },
       "pair[1][1]: b -> c",
@@ -146,13 +146,13 @@ describe("a diff with known kinds of arrays", () => {
       "seen.a: {log: [1]} -> nothing",
     ],
     [
-      "a place below a key",
+      "a list item inside a map",
       { seen: [["a", log(1, 2)]] },
       { seen: [["a", log(1, 3)]] },
       "seen.a.log[1]: 2 -> 3",
     ],
     [
-      "a place in a record",
+      "a list item inside a record",
       { byName: { x: [1, 2] } },
       { byName: { x: [4, 2] } },
       "byName.x[0]: 1 -> 4",

@@ -60,9 +60,11 @@ describe("the text of a grid", () => {
       "  3      violated: 1 lie  n/a",
       "  4      holds            violated: 2 lies*",
       "",
+      "n > 3m: the checked cells hold exactly where nodes > 3 × traitors",
+      "",
       "* by composition of sub-instances, 1,234 outcome vectors in all; the others by search",
-      "holds: within the bounds of its cell, which say nothing about larger ones",
-      "n/a: fewer than two loyal nodes, so there is nobody to agree with",
+      "holds: no violation at this size; larger sizes are not covered",
+      "n/a: fewer than two loyal nodes, so agreement is trivial",
       "",
       "4 cells, 0.75 s of work",
       "all 4 verdicts are those that theory predicts",
@@ -73,7 +75,7 @@ describe("the text of a grid", () => {
     ]);
   });
 
-  it("has one command for cells of a row that fail alike", () => {
+  it("has one command for cells of a row with the same failure", () => {
     const failing = [1, 2, 3].map((traitors) =>
       cell(3, traitors, broken(1, traitors === 2 ? 5 : 2)),
     );
@@ -90,16 +92,16 @@ describe("the text of a grid", () => {
     const surprising = { ...cell(4, 1, broken(0, 3)), expected: "holds-within-bounds" } as const;
     const worse = gridText(gridOf([cell(3, 1), surprising, cell(5, 1, stopped)], { bug: "tie" }));
     expect(text).toContain("as theory predicts: 2 of 3 verdicts; the others are unknown\n");
-    expect(text).toContain("unknown: stopped before its end");
+    expect(text).toContain("unknown: stopped at a limit");
     expect(text).toContain("4      violated: no lies\n");
     expect(worse).toContain("oral-messages with the bug tie: verdicts");
     expect(worse).toContain(
-      "as theory predicts of the model without the bug: 1 of 3 verdicts; not so:\n" +
+      "as theory predicts of the model without the bug: 1 of 3 verdicts; mismatches:\n" +
         "  nodes 4, traitors 1: expected holds-within-bounds, actual violated\n",
     );
   });
 
-  it("reads well for a single cell", () => {
+  it("uses the singular for a single cell", () => {
     const text = gridText(gridOf([cell(4, 1, { method: "composition" })]));
     expect(text).toContain("* by composition of sub-instances, 10 outcome vectors in all\n");
     expect(text).toContain("1 cell, 0.25 s of work\nthe verdict is the one that theory predicts\n");
@@ -115,7 +117,7 @@ describe("the text of a grid", () => {
     ["m = traitors", [1, 2, 1, 2]],
     ["m = nodes", [3, 3, 4, 4]],
     ["m: the model's default", [2, 1, 1, 2]],
-  ])("says %s for a parameter that is on no axis", (wording, values) => {
+  ])("prints %s for a parameter that is not an axis", (wording, values) => {
     const with_ = cells.map((it, at) => ({
       ...it,
       parameters: { ...it.parameters, m: values[at]! },
@@ -123,7 +125,7 @@ describe("the text of a grid", () => {
     expect(gridText(gridOf(with_))).toContain(`bounds  ${wording}; synchronous rounds`);
   });
 
-  it("never claims more than was checked, and escapes control characters", () => {
+  it("never claims a proof, and escapes control characters", () => {
     const evil = "\u001b[2J|`";
     const failing = cell(3, 1, { ...broken(1, 2), property: evil, parameters: { [evil]: evil } });
     const grid = gridOf([failing], {
@@ -139,6 +141,45 @@ describe("the text of a grid", () => {
   });
 });
 
+describe("the resilience bound of a grid", () => {
+  /** Builds cells for 3 to 7 nodes and 0 to 2 traitors that hold where `holds` is true. */
+  const cellsWhere = (holds: (nodes: number, traitors: number) => boolean): readonly Cell[] =>
+    [3, 4, 5, 6, 7].flatMap((nodes) =>
+      [0, 1, 2].map((traitors) =>
+        cell(nodes, traitors, holds(nodes, traitors) ? {} : broken(1, 2)),
+      ),
+    );
+  const boundOf = (some: readonly Cell[], part: Partial<Grid> = {}): string | null =>
+    /^n > \d+m/m.exec(gridText(gridOf(some, part)))?.[0] ?? null;
+
+  it.each([2, 3, 4])("is n > %im if the cells hold exactly there", (factor) => {
+    const some = cellsWhere((nodes, traitors) => nodes > factor * traitors);
+    expect(boundOf(some)).toBe(`n > ${factor}m`);
+    expect(boundOf(some, { axes: ["traitors", "nodes"] })).toBe(`n > ${factor}m`);
+  });
+
+  it("ignores cells without a verdict", () => {
+    expect(boundOf([...cells, cell(7, 2, { verdict: "budget-exceeded" })])).toBe("n > 3m");
+  });
+
+  it.each<readonly [string, readonly Cell[]]>([
+    ["all cells hold", cellsWhere(() => true)],
+    ["all cells are violated", cellsWhere(() => false)],
+    ["only cells without traitors hold", cellsWhere((_, traitors) => traitors === 0)],
+    ["a cell above the bound is violated", [...cells, cell(7, 2, broken(1, 2))]],
+    ["a cell below the bound holds", [...cells, cell(6, 2)]],
+    ["a cell without traitors is violated", [cell(3, 0, broken(0, 2)), cell(4, 0)]],
+    ["both n > 2m and n > 3m fit", [cell(4, 1), cell(4, 2, broken(1, 2))]],
+    ["a cell is vacuous", [...cells, cell(5, 1, { verdict: "vacuous" })]],
+  ])("is not stated if %s", (_, some) => {
+    expect(boundOf(some)).toBeNull();
+  });
+
+  it("is not stated unless nodes and traitors are both axes", () => {
+    expect(boundOf(cells, { axes: ["nodes", "m"] })).toBeNull();
+  });
+});
+
 describe("the Markdown of a grid", () => {
   it("is a table, and a list of failures with their commands", () => {
     expect(linesOf(gridMarkdown(gridOf(cells)))).toEqual([
@@ -151,9 +192,11 @@ describe("the Markdown of a grid", () => {
       "| 3 | violated: 1 lie | n/a |",
       "| 4 | holds | violated: 2 lies\\* |",
       "",
+      "n \\> 3m: the checked cells hold exactly where nodes \\> 3 × traitors",
+      "",
       "- \\* by composition of sub-instances, 1,234 outcome vectors in all; the others by search",
-      "- holds: within the bounds of its cell, which say nothing about larger ones",
-      "- n/a: fewer than two loyal nodes, so there is nobody to agree with",
+      "- holds: no violation at this size; larger sizes are not covered",
+      "- n/a: fewer than two loyal nodes, so agreement is trivial",
       "",
       "4 cells, 0.75 s of work; all 4 verdicts are those that theory predicts",
       "",

@@ -1,4 +1,4 @@
-/** The hint on a search that does not finish names what multiplies its work. */
+/** If a search hits a limit, the report names the cause of the state explosion. */
 import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import {
@@ -12,7 +12,7 @@ import {
 } from "../../models/language/protocol.ts";
 import { textOf } from "./check-text.ts";
 
-/** Counters with a message of up to `votes` signed votes, and a request of `values` values. */
+/** Toy model of counters: a message has up to `votes` signed votes, a request `values` values. */
 const counters = (votes: number, values: number): Model => {
   const { model, observe, rules } = vocabulary({
     parameters: S.Struct({ traitors: int(0, 1) }),
@@ -41,6 +41,9 @@ it.each([
   [5, 1, "states; a traitor can give the message node.Proof 63 values, and each is tried"],
   [1, 100, "states; node.Add has 100 values, and each is tried"],
   [1, 2, "states; fields with most values: node.count"],
-])("with up to %i votes and %i values: %s", async (votes, values, hint) => {
-  expect(await textOf(counters(votes, values), { maxStates: 10 })).toContain(hint);
-});
+])(
+  "the hint on state explosion names the cause, with %i votes and %i values: %s",
+  async (votes, values, hint) => {
+    expect(await textOf(counters(votes, values), { maxStates: 10 })).toContain(hint);
+  },
+);

@@ -26,7 +26,7 @@ describe("messages in flight", () => {
     expect(told(...sent)).toEqual(["to node1 ... node8: Hello from all others"]);
     const words = { title: "counterexample", end: "violates nobody" };
     expect(storyOf(trace(nodes, [], { sent }), words, false)).toContain(
-      "\n  on its way at first to node1 ... node8: Hello from all others\n",
+      "\n  initially in flight to node1 ... node8: Hello from all others\n",
     );
   });
 

@@ -1,4 +1,4 @@
-/** A check that an interrupt has ended is shown neither as a failure nor as final. */
+/** An interrupted check is reported neither as a failure nor as a final result. */
 import { describe, expect, it } from "vitest";
 import { statusOfCell } from "../../checks/cli/exit-status.ts";
 import { bounds, checkAll, type Progress } from "../../checks/index.ts";
@@ -15,7 +15,7 @@ import oralMessages from "../../models/traitors/oral-messages.ts";
 
 const again = (): string => "again";
 
-/** Options that interrupt the first check for which `isDue` says so, at the end of a level. */
+/** Returns options that abort the first check matching the predicate, at the end of a BFS level. */
 const interrupting = <Check>(isDue: (check: Check) => boolean) => {
   const controller = new AbortController();
   const onProgress = (_: Progress, check: Check): void => {
@@ -37,7 +37,7 @@ describe("an interrupted check --all", () => {
     ["github", githubReporter(again, ""), "title=two-phase-commit large::interrupted before"],
     ["markdown", markdownReporter(again), "| interrupted |"],
     ["junit", junitReporter(again, null), 'MiB" type="interrupted"'],
-  ])("says so in the reporter %s", async (_, reporter, said) => {
+  ])("is reported as interrupted by the %s reporter", async (_, reporter, said) => {
     const isLarge = ({ scenario }: { readonly scenario: string }): boolean => scenario === "large";
     const run = await checkAll(model, interrupting(isLarge));
     const text = run.results.map((one) => reporter.answer(one, null)).join("") + reporter.end(run);
@@ -46,8 +46,8 @@ describe("an interrupted check --all", () => {
   });
 });
 
-describe("an interrupted bounds", () => {
-  it("marks the cell that it was in, and those that it has not begun", async () => {
+describe("an interrupted `bounds` run", () => {
+  it("marks the running cell and the unstarted cells as interrupted", async () => {
     const options = interrupting((cell: Record<string, number>) => cell["participants"] === 9);
     const axes = { participants: "1,9,10" };
     const report = await bounds(twoPhaseCommit, { axes, ...options });
@@ -57,10 +57,10 @@ describe("an interrupted bounds", () => {
     expect(text).not.toContain("unknown:");
   });
 
-  it("shows no number of lies as final that it has not minimised", async () => {
+  it("does not report a number of lies that it has not minimised", async () => {
     const controller = new AbortController();
     const { ic2 } = oralMessages.properties;
-    // The interrupt comes with the violation, and so before the search for the fewest lies.
+    // Abort when the violation is found, before the number of lies is minimised.
     const holds = (seen: object): boolean => ic2!.holds(seen) || (controller.abort(), false);
     const model = { ...oralMessages, properties: { ic2: { ...ic2!, holds } } };
     const report = await bounds(model, { nodes: 4, traitors: 2, signal: controller.signal });

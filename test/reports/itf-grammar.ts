@@ -1,10 +1,10 @@
 /**
- * The grammar of ITF as ADR-015 of Apalache has it since 2023, where every integer is a `#bigint`.
- * It is kept strictly: nothing but what is named there, no number, no null.
+ * Strict validator for the ITF trace format (Apalache's ADR-015, revised 2023): no extra fields, no
+ * null, and every integer as a `#bigint`.
  */
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Returns the faults of a trace, each with its place; none if the trace is valid. */
+/** Returns the grammar errors of an ITF trace, each with its path; empty if it is valid. */
 export const faultsOf = (trace: unknown): readonly string[] => {
   if (!isFields(trace)) return ["no object"];
   const { vars, states, params = [], loop = 0, ...others } = trace;
@@ -42,7 +42,7 @@ const stateFaults = (
 const metaFaults = (of: Fields, place: string): readonly string[] =>
   of["#meta"] === undefined || isFields(of["#meta"]) ? [] : [place];
 
-/** Returns the faults of an expression. */
+/** Returns the grammar errors of an ITF expression. */
 export const expressionFaults = (value: unknown, place = "it"): readonly string[] => {
   if (typeof value === "string" || typeof value === "boolean") return [];
   if (Array.isArray(value)) return itemFaults(value, place);
@@ -84,7 +84,7 @@ const itemFaults = (items: readonly unknown[], place: string): readonly string[]
 const twinFaults = (items: readonly unknown[], place: string): readonly string[] =>
   new Set(items.map((item) => JSON.stringify(item))).size === items.length
     ? []
-    : [`${place} has twins`];
+    : [`${place} has duplicates`];
 
 const isPair = (value: unknown): value is readonly [unknown, unknown] =>
   Array.isArray(value) && value.length === 2;

@@ -1,4 +1,4 @@
-/** Values in ITF, and the grammar against which traces are checked. */
+/** Tests the encoding of values in the ITF trace format, and the ITF validator itself. */
 import { isDeepStrictEqual } from "node:util";
 import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
@@ -57,7 +57,7 @@ describe("a value in ITF", () => {
 });
 
 describe("the ITF grammar", () => {
-  /** The example of the ADR, shortened. */
+  /** The example trace from Apalache's ADR-015, shortened. */
   const boat = {
     "#meta": { source: "MC_MissionariesAndCannibalsTyped.tla" },
     vars: ["bank_of_boat", "who_is_on_bank"],
@@ -108,7 +108,7 @@ describe("the ITF grammar", () => {
     [holding(1), "states[0].v is 1"],
     [holding([null]), "states[0].v[0] is null"],
     [holding({ "#bigint": "1e3" }), "states[0].v.#bigint"],
-    [holding({ "#set": ["a", "a"] }), "states[0].v.#set has twins"],
+    [holding({ "#set": ["a", "a"] }), "states[0].v.#set has duplicates"],
     [holding({ "#map": [["a"]] }), "states[0].v.#map"],
     [holding({ "#set": [], x: "a" }), "states[0].v has #set,x"],
     [holding({ "#list": [] }), "states[0].v.#list"],

@@ -23,7 +23,7 @@ const set = (...members: readonly unknown[]) => ({ "#set": members });
 const nothing = { "#tup": [] };
 
 describe("a trace in ITF", () => {
-  it("of actions has a state before the first action and one after each, typed", async () => {
+  it("has the initial state and one typed state after each action", async () => {
     const shelf = (seen: readonly unknown[], copies: readonly unknown[]) => ({
       seen: set(...seen),
       copies: { "#map": copies },
@@ -98,12 +98,12 @@ describe("a trace in ITF", () => {
     });
   });
 
-  it("omits the history if the property does not read it", async () => {
+  it("omits the history variable if the property does not read it", async () => {
     const { vars } = await documentOf(library, { properties: ["never-asked"] });
     expect(vars).toEqual(["step", "action", "nodes", "up", "messages", "cut"]);
   });
 
-  it("of rounds names the traitors, and the messages that each turn reads", async () => {
+  it("of synchronous rounds names the traitors, and the messages read in each turn", async () => {
     const { vars, states } = await documentOf(oralMessages, {});
     expect(vars).toEqual(["step", "action", "nodes", "traitors"]);
     expect(states.at(-1)).toMatchObject({
@@ -130,7 +130,7 @@ describe("a trace in ITF", () => {
     expect(lieutenant[1].heard["#set"]).toHaveLength(2);
   });
 
-  it("lists the cut links", async () => {
+  it("lists the partitioned links", async () => {
     const { states } = await documentOf(threePhaseCommit, { scenario: "network-falls-apart" });
     expect(states[9].cut).toEqual(set());
     expect(states[10].action).toEqual({

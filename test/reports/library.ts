@@ -27,7 +27,7 @@ const { model, observe, rules, to } = vocabulary({
   },
 });
 
-/** An asker sends a single `Put` to a shelf. */
+/** Toy model with values of every kind, in which one node sends a single `Put` to another. */
 export const library = model({
   name: "library",
   source: "a shelf",
@@ -71,7 +71,7 @@ const party = vocabulary({
   roles: { guest: { state: S.Struct({ met: S.ReadonlySet(NodeId) }) } },
 });
 
-/** Two guests who meet in a joint step. */
+/** Toy model in which two nodes take one joint (atomic two-node) step. */
 export const meeting = party.model({
   name: "meeting",
   source: "a party",

@@ -35,14 +35,14 @@ const { model, observe, rules, to } = vocabulary({
 const phases = observe({ asker: ({ phase }) => phase });
 
 interface Echo {
-  /** The values of a Pong that make the asker stuck. A loyal echo answers with 1 or with 2. */
+  /** The Pong values that block the client forever. A loyal echo node replies with 1 or 2. */
   readonly fatal: readonly number[];
-  /** Whether the echo has a timer that sends without end. */
+  /** Whether the echo node has a timer that sends an unbounded number of messages. */
   readonly beats?: boolean;
   readonly scenario?: Partial<Scenario>;
 }
 
-/** An asker that gets stuck on an answer. */
+/** Toy model: a client pings an echo node, and blocks forever on certain replies. */
 const echoing = ({ fatal, beats = false, scenario }: Echo): Model => ({
   ...model({
     name: "echo",
@@ -81,7 +81,7 @@ const echoing = ({ fatal, beats = false, scenario }: Echo): Model => ({
   scenarios: { one: { parameters: { traitors: 1 }, ...scenario } },
 });
 
-/** The values that the traitor says, with `!` for a lie. */
+/** Returns the payloads that the traitor sends, with `!` appended to lies. */
 const saidIn = ({ steps, traitors }: Counterexample): readonly string[] =>
   steps
     .filter(({ from }) => traitors.includes(from ?? ""))
@@ -91,45 +91,51 @@ const traceOf = async (echo: Echo, property: string): Promise<Counterexample> =>
   (await check(echoing(echo), { properties: [property] })).counterexample!;
 
 describe("a message of a traitor in a counterexample to a liveness property", () => {
-  it.each(["live", "possible"])("is true if a loyal node sends it too: %s", async (property) => {
-    const trace = await traceOf({ fatal: [2] }, property);
-    expect(trace.traitors).toEqual(["echo"]);
-    expect([trace.lies, saidIn(trace), trace.initial["echo"]]).toEqual([
-      0,
-      ['{"value":2}'],
-      { value: 2 },
-    ]);
-  });
+  it.each(["live", "possible"])(
+    "is not marked as a lie if a loyal node could send it too: %s",
+    async (property) => {
+      const trace = await traceOf({ fatal: [2] }, property);
+      expect(trace.traitors).toEqual(["echo"]);
+      expect([trace.lies, saidIn(trace), trace.initial["echo"]]).toEqual([
+        0,
+        ['{"value":2}'],
+        { value: 2 },
+      ]);
+    },
+  );
 
-  it.each([0, 2])("is the same on the path that the counterexample has: %i", async (value) => {
-    const { path, steps } = await traceOf({ fatal: [value] }, "live");
-    const { trace } = follow(echoing({ fatal: [value] }), path!, { properties: ["live"] });
-    expect(trace.steps).toEqual(steps);
-  });
+  it.each([0, 2])(
+    "is marked identically when the counterexample's path is replayed: %i",
+    async (value) => {
+      const { path, steps } = await traceOf({ fatal: [value] }, "live");
+      const { trace } = follow(echoing({ fatal: [value] }), path!, { properties: ["live"] });
+      expect(trace.steps).toEqual(steps);
+    },
+  );
 
-  it("is a lie if no loyal node sends it", async () => {
+  it("is marked as a lie if no loyal node would send it", async () => {
     const trace = await traceOf({ fatal: [0] }, "live");
     expect([trace.lies, saidIn(trace)]).toEqual([1, ['{"value":0}!']]);
   });
 
-  it("is a true one where that has the effect of a lie", async () => {
+  it("is an honest message if one has the same effect as a lie", async () => {
     expect(saidIn(await traceOf({ fatal: [0, 1] }, "live"))).toEqual(['{"value":1}']);
   });
 
-  it("is marked although a loyal node in its place could send without end", async () => {
+  it("is classified correctly even if a loyal node could send messages forever", async () => {
     const endless = { beats: true, scenario: { limits: { Beat: 0 }, unfair: ["Beat"] } };
     expect(saidIn(await traceOf({ fatal: [2], ...endless }, "live"))).toEqual(['{"value":2}']);
     expect(saidIn(await traceOf({ fatal: [0], ...endless }, "live"))).toEqual(['{"value":0}!']);
   });
 });
 
-it("samples mark no true message as a lie", async () => {
+it("sample traces never mark an honest message as a lie", async () => {
   const harmless = { ...echoing({ fatal: [2] }), properties: { fine: always(phases, () => true) } };
   const { samples } = await check(harmless, { samples: 50 });
   expect(new Set(samples.flatMap(saidIn))).toEqual(new Set(['{"value":2}']));
 });
 
-it("random schedules mark no true message as a lie", async () => {
+it("random schedules never mark an honest message as a lie", async () => {
   const said: string[] = [];
   for (let seed = 1; seed <= 20; seed++) {
     const found = await simulate(echoing({ fatal: [2] }), { seed, properties: ["safe"] });
@@ -138,11 +144,11 @@ it("random schedules mark no true message as a lie", async () => {
   expect(new Set(said)).toEqual(new Set(['{"value":2}']));
 });
 
-describe("where votes are counted", () => {
+describe("under the vote-counting reduction", () => {
   const trace = async (): Promise<Counterexample> =>
     (await explored(pbft, { bug: "prepares-too-few" })).counterexample!;
 
-  it("one of two proposals of a primary is a lie, and not the votes for the other", async () => {
+  it("one of a primary's two conflicting proposals is a lie; votes need not be", async () => {
     const { steps, traitors } = await trace();
     const said = steps.filter(({ from }) => traitors.includes(from ?? ""));
     const marksOf = (tag: string) =>
@@ -151,7 +157,7 @@ describe("where votes are counted", () => {
     expect(marksOf("Commit")).toContain(false);
   });
 
-  it("the mark follows the message that lies, and not what its receiver sends", async () => {
+  it("the lie mark follows the forged message, not its receiver's messages", async () => {
     const story = storyOf(await trace(), { title: "", end: "" }, false);
     const marked = story.replaceAll(/[\s│]+/g, " ").match(/\w+ \w+ \(a lie\)/g);
     expect(new Set(marked)).toEqual(new Set(["from replica1 (a lie)"]));

@@ -29,7 +29,7 @@ const { model, observe, rules, to } = vocabulary({
 });
 const both = observe({ client: ({ asked }) => asked, server: ({ phase }) => phase });
 
-/** A server that may jam before it serves. A restart would make it idle again. */
+/** Toy model: a server may block before it serves a request. A restart makes it idle again. */
 const jamming: Model = model({
   name: "jamming",
   source: "none",
@@ -61,40 +61,40 @@ const jamming: Model = model({
   bugs: { same: { breaks: "served", in: "plain", length: 2 } },
 });
 
-describe("a goal that gets out of reach", () => {
+describe("a goal of `alwaysPossible` that becomes unreachable", () => {
   const possible = (scenario: string) => textOf(jamming, { scenario, properties: ["possible"] });
 
-  it("is possible up to the step into the trap", async () => {
+  it("is reported as reachable up to the step that makes it unreachable", async () => {
     const text = await possible("plain");
-    expect(text).toContain("at the start there was still a way");
-    expect(text).toContain("possible holds at first, and step 1 breaks it");
+    expect(text).toContain("at the start the goal was still reachable");
+    expect(text).toContain("possible holds initially, and step 1 violates it");
     const view = await viewOf(jamming, { scenario: "plain", bug: "same" });
-    expect(view.courses).toEqual({ served: "holds at first, is pending from step 1 on" });
+    expect(view.courses).toEqual({ served: "holds initially, is pending from step 1 on" });
   });
 
-  it("is out of reach from that step on, also in a longer run", () => {
+  it("stays unreachable from that step on, also in a longer run", () => {
     const { trace } = follow(jamming, "0.1.0", { properties: ["possible"] });
     expect(trace.why?.truths[0]?.holds).toEqual([true, false, false]);
   });
 
-  it("is said to be in reach of a fault only if one would help", async () => {
-    expect(await possible("restarts")).toContain("only a fault could lead there now");
-    expect(await possible("plain")).toContain("nothing leads there now");
-    expect(await possible("client-crashes")).toContain("nothing leads there now");
+  it("is reported as reachable through a fault only if a fault would help", async () => {
+    expect(await possible("restarts")).toContain("the goal is now reachable only through a fault");
+    expect(await possible("plain")).toContain("the goal is now unreachable");
+    expect(await possible("client-crashes")).toContain("the goal is now unreachable");
   });
 
-  it("is missed by the nodes that it speaks of", async () => {
-    expect(await possible("plain")).toContain("broken by server: server stuck");
+  it("is attributed to the nodes that the property observes", async () => {
+    expect(await possible("plain")).toContain("involving server: server stuck");
   });
 });
 
 describe("a liveness property", () => {
-  it("is broken also by the node that it waits for", async () => {
+  it("is attributed to both the waiting node and the node that it waits for", async () => {
     const { counterexample } = await check(jamming, { properties: ["served"] });
     expect(counterexample?.why?.nodes).toEqual(["client", "server"]);
   });
 
-  it("is pending from its trigger to its goal, and does not fail in another's trace", async () => {
+  it("is shown as pending between trigger and goal in another property's trace", async () => {
     const properties = {
       safe: always(seen, isIn(0, 1, 2, 3)),
       answered: leadsTo(seen, isIn(1), isIn(3)),
@@ -102,23 +102,28 @@ describe("a liveness property", () => {
     };
     const walk = walkOn({ edges: { Walk: { 0: 1, 1: 2, 2: 3, 3: 4 } }, properties });
     const text = await textOf(walk);
-    expect(text).toContain("answered holds at first, is pending from step 1, holds from step 3 on");
+    expect(text).toContain(
+      "answered holds initially, is pending from step 1, holds from step 3 on",
+    );
     expect(text).toContain("reached holds from step 2 on");
   });
 
   it.each([
-    [{ 0: 1, 1: 2, 2: 0 }, 0, "3 actions, a loop from the start"],
+    [{ 0: 1, 1: 2, 2: 0 }, 0, "3 actions, all in a loop"],
     [{ 0: 1, 1: 2, 2: 1 }, 1, "3 actions, the last 2 in a loop"],
     [{ 0: 1, 1: 2, 2: 4 }, 3, "3 actions"],
-  ])("has one length in the verdict, the table and the trace: %j", async (Walk, loop, words) => {
-    const walk = walkOn({ edges: { Walk }, properties: { kept: eventually(seen, isIn(3)) } });
-    const text = await textOf(walk);
-    expect(text).toContain(`a fair infinite run, which takes ${words}`);
-    expect(text).toContain(`kept eventually violated after ${words} counterexample: 3 actions`);
-    expect((await check(walk)).properties[0]?.lasso).toEqual({ length: 3, loop });
-  });
+  ])(
+    "has the same lasso length in the verdict, the table and the trace: %j",
+    async (Walk, loop, words) => {
+      const walk = walkOn({ edges: { Walk }, properties: { kept: eventually(seen, isIn(3)) } });
+      const text = await textOf(walk);
+      expect(text).toContain(`a fair infinite run: a lasso of ${words}`);
+      expect(text).toContain(`kept eventually violated after ${words} counterexample: 3 actions`);
+      expect((await check(walk)).properties[0]?.lasso).toEqual({ length: 3, loop });
+    },
+  );
 
-  it("has that length also where its prefix is no shortest path to the loop", async () => {
+  it("has the full lasso length if its prefix is not a shortest path to the cycle", async () => {
     const properties = { answered: leadsTo(seen, isIn(2), isIn(0)) };
     const report = await check(walkOn({ edges: { Walk: { 0: 1, 1: 2, 2: 1 } }, properties }));
     expect(report.counterexample).toMatchObject({ length: 4, loop: 2 });
@@ -126,7 +131,7 @@ describe("a liveness property", () => {
   });
 });
 
-it("a property that a bug violates beside its own has one status", async () => {
+it("the report points to a second property that a bug violates besides its target", async () => {
   const text = await textOf(jamming, { bug: "same" });
   expect(text).toContain(
     "violated after 1 action one counterexample is shown; --property possible",

@@ -7,7 +7,7 @@ import oralMessages from "../../models/traitors/oral-messages.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
 import { blankStep } from "../support/blank-step.ts";
 
-/** Returns the lines below the participants, without indentation. */
+/** Returns the Mermaid lines after the participant declarations, without indentation. */
 const drawn = (trace: Counterexample): readonly string[] =>
   mermaidText(trace, "t", "violates p")
     .split("\n")
@@ -62,7 +62,7 @@ describe("a sequence diagram", () => {
     );
   });
 
-  it("of rounds has a box for each round in which a message is read, and marks lies", async () => {
+  it("of synchronous rounds has a box for each non-empty round, and marks lies", async () => {
     const { counterexample } = await check(oralMessages);
     const lines = drawn(counterexample!);
     const frame = "rect rgba(127, 127, 127, 0.12)";
@@ -109,18 +109,18 @@ describe("a sequence diagram", () => {
   it("shows the messages in flight at the start", () => {
     const sent = [{ from: "a", to: "b", tag: "Ask", payload: {} }];
     expect(drawn(trace([], { sent }))[0]).toBe(
-      "Note over p0,p2: on its way at first to b: Ask from a",
+      "Note over p0,p2: initially in flight to b: Ask from a",
     );
   });
 });
 
-it("a sequence diagram names the nodes that are down at first", () => {
-  expect(drawn(trace([], { down: ["b"] }))[0]).toBe("Note over p1: down at first");
+it("a sequence diagram names the nodes that are initially down", () => {
+  expect(drawn(trace([], { down: ["b"] }))[0]).toBe("Note over p1: initially down");
 });
 
-it("a sequence diagram says who is apart at first", () => {
+it("a sequence diagram names the nodes that are initially partitioned", () => {
   expect(drawn(trace([], { apart: ["b", "c"] }))[0]).toBe(
-    "Note over p0,p2: b, c parted from all others at first",
+    "Note over p0,p2: b, c initially partitioned from all others",
   );
 });
 
@@ -128,18 +128,18 @@ describe("an action in a sequence diagram", () => {
   const shown: Readonly<Record<Step["action"], readonly string[]>> = {
     deliver: ["p0->>p1: 1. Ask {n: 1}"],
     discard: ["p0-xp1: 1. Ask {n: 1} (discarded)"],
-    drop: ["p0-xp1: 1. Ask {n: 1} (lost on its way)"],
-    duplicate: ["Note over p1: 1. a second Ask {n: 1} from a is on its way"],
+    drop: ["p0-xp1: 1. Ask {n: 1} (dropped)"],
+    duplicate: ["Note over p1: 1. a duplicate of Ask {n: 1} from a is in flight"],
     timer: ["Note over p1: 1. on expiry of Ask {n: 1}"],
-    suspect: ["Note over p1: 1. on expiry of Ask {n: 1}, which errs"],
+    suspect: ["Note over p1: 1. on expiry of Ask {n: 1} (a false suspicion)"],
     request: ["Note over p1: 1. on request Ask {n: 1}"],
     crash: ["Note over p1: 1. crashes"],
-    "power-loss": ["Note over p1: 1. loses power, and what was not on disk"],
-    restart: ["Note over p1: 1. starts again"],
+    "power-loss": ["Note over p1: 1. loses power and its unsynced state"],
+    restart: ["Note over p1: 1. restarts"],
     joint: ["Note over p1: 1. takes step Ask {n: 1} with c<br/>c: x: 0 -#62; 7"],
-    partition: ["Note over p0,p2: 1. b, c parted from all others"],
-    "one-way": ["Note over p0,p2: 1. nothing passes from b, c to the others"],
-    heal: ["Note over p0,p2: 1. every link is there again"],
+    partition: ["Note over p0,p2: 1. b, c partitioned from all others"],
+    "one-way": ["Note over p0,p2: 1. messages are blocked from b, c to the others"],
+    heal: ["Note over p0,p2: 1. all links are restored"],
     turn: ["p0-xp1: nothing (LIE: a loyal node would say Ask)"],
   };
 

@@ -5,7 +5,7 @@ import { catalogue } from "../../models/index.ts";
 import { type Model, Schema as S, session } from "../../models/language/protocol.ts";
 import { counter } from "../support/toys.ts";
 
-/** The text on the line of each property of a model. */
+/** Returns, for each property of a model, the source line at its reported location. */
 const linesOf = (name: string): Readonly<Record<string, string>> => {
   const model = catalogue.find((one) => one.name === name)!;
   const places = Object.keys(model.properties).map((property) => {
@@ -15,15 +15,15 @@ const linesOf = (name: string): Readonly<Record<string, string>> => {
   return Object.fromEntries(places);
 };
 
-describe("the place of a property", () => {
-  it("is where it stands in the model, also if its predicate is part of the language", () => {
+describe("the source location of a property", () => {
+  it("is its entry in the model, even if its predicate is defined in the model language", () => {
     expect(linesOf("raft-reads")).toEqual({
       "reads-are-fresh": '"reads-are-fresh": clients.property,',
       reads: "reads: sometimes(read, ({ history }) => history),",
     });
   });
 
-  it("is known of a session guarantee", () => {
+  it("is found for a session guarantee", () => {
     const { property } = session("monotonic-reads", S.Int);
     const population = () => ({ counter: 1 });
     const model: Model = { ...counter({}), population, properties: { "never-back": property } };
@@ -33,20 +33,20 @@ describe("the place of a property", () => {
     );
   });
 
-  it("is never in the language", () => {
+  it("is never inside `models/language`", () => {
     const places = catalogue.flatMap((model) =>
       Object.keys(model.properties).map((name) => locateProperty(model, name)),
     );
     expect(places.filter((place) => place?.startsWith("models/language/") !== false)).toEqual([]);
   });
 
-  it("is found however the table is written", () => {
+  it("is found however the `properties` object is formatted", () => {
     expect(lineOfEntry("model({ properties: { one: p, other: q } })", "other")).toBe(1);
     expect(lineOfEntry("const properties = {\n  'the-one':\n    p,\n};", "the-one")).toBe(2);
     expect(lineOfEntry("one: 1,\nproperties: {\n // one\n one: p }", "one")).toBe(4);
   });
 
-  it("is unknown if the table does not name it", () => {
+  it("is null if the `properties` object does not name the property", () => {
     expect(lineOfEntry("properties: shared", "one")).toBeNull();
     expect(lineOfEntry("properties: { another: p }", "other")).toBeNull();
     expect(lineOfEntry("one: p", "one")).toBeNull();

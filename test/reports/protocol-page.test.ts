@@ -59,7 +59,7 @@ describe("Markdown", () => {
 });
 
 describe("comments in the source of a model", () => {
-  it("begin with a summary, labelled paragraphs and others", () => {
+  it("are parsed into a summary, labelled paragraphs and other paragraphs", () => {
     const source = [
       "/**",
       " * A lock: at most",
@@ -84,7 +84,7 @@ describe("comments in the source of a model", () => {
     });
   });
 
-  it("may be missing at the top", () => {
+  it("are empty if the file has no header comment", () => {
     expect(openingOf("const x = 1;\n")).toEqual({ summary: "", labelled: [], rest: [] });
   });
 
@@ -120,7 +120,7 @@ describe("comments in the source of a model", () => {
   });
 });
 
-describe("the scenarios of a rule or a status", () => {
+describe("the scenarios in which a rule fires or a property has a status", () => {
   it.each([
     [[], "in no scenario"],
     [["a"], "in `a`"],
@@ -201,18 +201,18 @@ describe("the page of a model with nightly scenarios and bugs", () => {
     commands: { of: commandLine, again: () => [] },
   };
 
-  it("shows what the model expects, without a search", () => {
+  it("shows the expected results, without running a search", () => {
     const page = pageOf(protocol);
     expect(page).toContain("npx strategos check --all --nightly 'd_e*sk'\n");
     expect(page).toContain("| holds (with `--nightly`) | 1,234 | 5,678 |  |\n");
     expect(page).toContain("| violates `rings` after 7 actions (with `--nightly`) |  |  |  |\n");
     expect(page).toMatch(
-      /### late\n\nBreaks .*`rings`.* in scenario `long`, after 9 actions\. The model expects that/,
+      /### late\n\nViolates .*`rings`.* in scenario `long`, after 9 actions\. This is the expected/,
     );
     expect(page).toContain("npx strategos check 'd_e*sk' --bug late\n");
   });
 
-  it("has a line in the index that counts them", () => {
+  it("has an index row that counts the nightly scenarios", () => {
     const index = indexOf([{ purpose: "Counting", protocols: [protocol] }]);
     expect(index).toContain("\n## Counting\n");
     expect(index).toContain("| 2 with `--nightly` | 1 |\n");
@@ -226,21 +226,21 @@ describe("the page of a model with Markdown in its names", () => {
       "",
       "### desk",
       "",
-      "1 node. What is durable survives a crash. Their order counts: first\\_come\\|served.",
+      "1 node. Durable fields survive a crash. The nodes are not symmetric: first\\_come\\|served.",
       "",
-      "| remembers | which is | durable |",
+      "| field | type | durable |",
       "| --- | --- | --- |",
       "| `calls` | a whole number from 0 to `wait\\|s` | no |",
       "| `disk` | a whole number from 0 to 9 | yes |",
-      "| `draft` | a whole number from 0 to 9 | as far as `disk` says |",
+      "| `draft` | a whole number from 0 to 9 | synced up to `disk` |",
       "",
-      '- Hears: `Call` (`of`: a node; `l|ine`: `"a|b"` or `c_d`)',
+      '- Receives: `Call` (`of`: a node; `l|ine`: `"a|b"` or `c_d`)',
       "",
       "### caller",
       "",
-      "1 node. A crash is for ever.",
+      "1 node. Crashes are permanent (crash-stop).",
       "",
-      "| remembers | which is |",
+      "| field | type |",
       "| --- | --- |",
       "| `told` | `false` or `true` |",
       "",
@@ -248,9 +248,9 @@ describe("the page of a model with Markdown in its names", () => {
       "",
       "### History",
       "",
-      "The checker remembers this about a run. Properties may read it, and rules cannot.",
+      "History variables (ghost state) of a run. Properties may read them; rules cannot.",
       "",
-      "| remembers | which is |",
+      "| field | type |",
       "| --- | --- |",
       "| `heard` | a set of nodes |",
     ]);

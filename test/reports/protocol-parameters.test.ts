@@ -46,7 +46,7 @@ describe("the parameters on the page of a protocol", () => {
   ].join("\n");
   const within = `  ${alone.replaceAll("\n", "\n  ").replace("const Parameters =", "parameters:")}`;
 
-  it.each([alone, within])("have the meaning that their comment tells: %s", (source) => {
+  it.each([alone, within])("take their meaning from their source comment: %s", (source) => {
     expect(textOf({}, source)).toEqual([
       "### Parameters",
       [
@@ -59,17 +59,17 @@ describe("the parameters on the page of a protocol", () => {
     ]);
   });
 
-  it("are named with a default that never changes", () => {
+  it("show a constant default by its value", () => {
     expect(textOf({ defaults: { twice: () => 1 } })[1]).toContain(
       "| `twice` | 0..wait\\|s | `1` |",
     );
   });
 
-  it("have no column for it if none has a comment", () => {
+  it("have no meaning column if none has a comment", () => {
     expect(textOf({})[1]).toContain("| parameter | range | default |\n");
   });
 
-  it("come with the command that compares what theory predicts, over what it reads", () => {
+  it("come with a `bounds` command over the parameters that the prediction reads", () => {
     const predicts = (given: unknown) => {
       const { "wait|s": wait = 0, twice = 0 } = given as Readonly<Record<string, number>>;
       return wait < twice ? "violated" : "holds";

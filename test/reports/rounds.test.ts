@@ -20,11 +20,11 @@ const around: CheckTextOptions = {
 };
 const textOf = (change: Partial<CheckReport> = {}): string =>
   checkText({ ...threeGenerals, ...change }, around);
-/** Removes lanes and line breaks, which depend on the length of lines. */
+/** Removes swimlanes and line breaks, which depend on the line width. */
 const flat = (text: string): string => text.replaceAll("│", "").replaceAll(/\s+/g, " ");
 
 describe("the text of a check with traitors", () => {
-  it("says that all states within the scenario's bound were visited, if it cuts any", () => {
+  it("does not claim all reachable states if a state constraint pruned any", () => {
     const holds = { verdict: "holds-within-bounds", property: null, counterexample: null } as const;
     expect(flat(textOf(holds))).toContain(" Every reachable state was visited. These bounds ");
     const cut = flat(textOf({ ...holds, cut: 2 }));
@@ -32,7 +32,7 @@ describe("the text of a check with traitors", () => {
     expect(cut).not.toContain("reachable");
   });
 
-  it("names the limit that stopped the search, and says that the rest is unknown", () => {
+  it("names the limit that stopped the search, and reports the rest as unknown", () => {
     const part = { verdict: "budget-exceeded", property: null, counterexample: null } as const;
     const many = flat(textOf({ ...part, stopped: "strategies" }));
     const slow = flat(textOf({ ...part, stopped: "time", method: "composition" }));
@@ -47,7 +47,7 @@ describe("the text of a check with traitors", () => {
     const holds = textOf({ verdict: "holds-within-bounds", property: null, counterexample: null });
     expect(flat(holds)).toContain(
       "adversary 1 traitor among 3 nodes, in 3 coalitions; at most 2 messages to choose from " +
-        "for each reader, or silence; 72 strategies, all covered method search ",
+        "for each receiver, or silence; 72 strategies, all covered method search ",
     );
     expect(flat(textOf())).toContain("; 72 strategies method search ");
   });
@@ -59,11 +59,11 @@ describe("the text of a check with traitors", () => {
       "about 2^24 strategies",
       "about 2^555 strategies",
       "more than 2^1000 strategies",
-      "strategies without end: a run may be long, or take its messages in any order",
+      "unboundedly many strategies: runs may have any length or any delivery order",
     ]);
   });
 
-  it("calls the states of a composition outcome vectors", () => {
+  it("counts outcome vectors instead of states for a compositional check", () => {
     const composed = textOf({ method: "composition", verdict: "holds-within-bounds" });
     expect(composed).toContain("method     composition of sub-instances; its states are outcome");
     expect(composed).toContain("computed  61 outcome vectors, 0.02 s\n");
@@ -71,17 +71,17 @@ describe("the text of a check with traitors", () => {
     expect(composed).not.toContain("transitions");
   });
 
-  it("says that the counterexample has the fewest lies, and the least length with so few", () => {
+  it("states that the counterexample is minimal in lies, then in length", () => {
     expect(flat(textOf())).toContain(
-      "The always property ic2 fails with 1 lie, after 2 messages; no fewer lies break it, and " +
-        "with so few no shorter way does.",
+      "The invariant ic2 fails with 1 lie, after 2 messages; the counterexample is minimal in " +
+        "lies, then in length.",
     );
     const honest = { ...threeGenerals.counterexample!, lies: 0, traitors: [] };
     const text = flat(textOf({ counterexample: honest, adversary: null }));
-    expect(text).toContain("fails after 2 messages; no shorter way leads to it.");
+    expect(text).toContain("fails after 2 messages; no shorter counterexample exists.");
     const stopped = { ...threeGenerals.counterexample!, minimal: false };
     expect(flat(textOf({ counterexample: stopped }))).toContain(
-      "fails with 1 lie, after 2 messages; it may not be minimal.",
+      "fails with 1 lie, after 2 messages; the counterexample may not be minimal.",
     );
     expect(text).toContain("counterexample: no lies, 2 messages read; no traitors");
     expect(text).not.toContain("adversary");
@@ -92,12 +92,10 @@ describe("the text of a check with traitors", () => {
     const vacuous = { verdict: "vacuous", property: null, counterexample: null, vacuity } as const;
     const two = { traitors: 2, coalitions: 3, menu: 2, strategies: 9 };
     const deserted = textOf({ ...vacuous, adversary: two, parameters: { nodes: 3, traitors: 2 } });
-    expect(flat(deserted)).toContain(
-      "fewer than two loyal nodes remain, and there is nobody to agree with",
-    );
+    expect(flat(deserted)).toContain("fewer than two loyal nodes remain, so agreement is trivial");
     const unexplored = { adversary: null, parameters: { nodes: 3, traitors: 2 }, states: 0 };
     expect(textOf({ ...vacuous, ...unexplored })).toContain("\nexplored  nothing\n");
-    expect(textOf({ ...vacuous, vacuity: [] })).toContain("too little happens for that to count");
+    expect(textOf({ ...vacuous, vacuity: [] })).toContain("too little happens in the model");
   });
 });
 
@@ -162,7 +160,7 @@ describe("several traces", () => {
   });
 });
 
-describe("a counterexample in rounds", () => {
+describe("a counterexample in synchronous rounds", () => {
   it("is shown round by round, without idle turns", () => {
     const text = textOf();
     expect(text.slice(text.indexOf("counterexample: "))).toBe(toldOfThree);
@@ -179,7 +177,8 @@ describe("a counterexample in rounds", () => {
     ];
     const text = flat(checkText(withTurns(turn(2, "lieutenant1", { reads })), around));
     expect(text).toContain(
-      "hears nothing from lieutenant2 << LIE: a loyal node would say Report {path: [], order: att",
+      "receives nothing from lieutenant2 << LIE: a loyal node would say Report {path: [], " +
+        "order: att",
     );
     expect(text).toContain(
       "order: retreat} from lieutenant2, and ignores it << LIE: a loyal node would say nothing",
@@ -204,7 +203,7 @@ describe("a counterexample in rounds", () => {
     );
     expect(text.match(/<< LIE/g)).toHaveLength(2);
     expect(text).toContain("sends 20 messages, the first of them Report {path: [lieutenant0]");
-    expect(text).toContain("reads 14 messages, all of them true");
+    expect(text).toContain("reads 14 messages, none of them a lie");
     expect(text).not.toContain("from lieutenant3");
   });
 
@@ -228,7 +227,7 @@ describe("a counterexample in rounds", () => {
     const hostile = turn(2, "lieutenant1", { reads, state: evil });
     const { counterexample } = withTurns(hostile);
     const text = textOf({ counterexample: { ...counterexample!, traitors: [evil] } });
-    // What is looked for is what must not be there.
+    // This regex deliberately matches control characters, which must not be in the output.
     // oxlint-disable-next-line no-control-regex
     expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u202e]/);
     expect(text).toContain("\\u{1b}[2J\\u{202e}");

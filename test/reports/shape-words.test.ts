@@ -5,7 +5,7 @@ import { shapeOf } from "../../checks/model/schema/read.ts";
 import { int, list, NodeId } from "../../models/language/protocol.ts";
 
 describe("the description of a schema", () => {
-  /** Far from any number that a schema has, as `symbolic` chooses them. */
+  /** Placeholder for the parameter `nodes`, far from any real bound, as `symbolic` chooses it. */
   const nodes = Number.MAX_SAFE_INTEGER - 10 ** 6;
   const names = new Map([[nodes, "nodes"]]);
   const wordsOfSchema = (schema: S.Schema.AnyNoContext): string =>

@@ -1,7 +1,6 @@
 /**
- * Reads a log as ShiViz reads a file: the first line is the regular expression of an event, the
- * second what stands between executions, and the rest is the log. And it is strict where ShiViz
- * would complain, or would draw something else than was meant.
+ * Parses a log as ShiViz does: line 1 is the regular expression for events, line 2 the execution
+ * delimiter, and the rest is the log. Rejects logs that ShiViz would refuse or draw incorrectly.
  */
 export interface LogEvent {
   readonly event: string;
@@ -9,10 +8,10 @@ export interface LogEvent {
   readonly clock: Readonly<Record<string, number>>;
 }
 
-/** The default regular expression on the page where a log is pasted. */
+/** The regular expression that ShiViz uses by default for a pasted log. */
 export const DEFAULT_PARSER = String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`;
 
-/** @throws Error that says what is wrong with the log. */
+/** @throws Error if the ShiViz log is malformed or its vector clocks are inconsistent. */
 export const readLog = (text: string): readonly LogEvent[] => {
   const [parser = "", delimiter, ...lines] = text.split("\n");
   if (delimiter !== "") throw new Error(`a delimiter: ${delimiter}`);
@@ -40,7 +39,8 @@ const expectClocks = (events: readonly LogEvent[]): void => {
     const { host, clock } = event;
     if (host === "" || host in {}) throw new Error(`a host that ShiViz cannot have: ${host}`);
     const own = [...(known.get(host) ?? []), event];
-    if (clock[host] !== own.length) throw new Error(`${host} counts ${own.length} otherwise`);
+    if (clock[host] !== own.length)
+      throw new Error(`${host} has a wrong clock at its event ${own.length}`);
     known.set(host, own);
   }
   for (const { host, clock } of events)
@@ -49,8 +49,10 @@ const expectClocks = (events: readonly LogEvent[]): void => {
       const own = other === host ? count - 1 : count;
       const heard = own === 0 ? {} : known.get(other)?.[own - 1]?.clock;
       if (heard === undefined) throw new Error(`${other} has no event ${count}`);
-      if (!isWithin(heard, clock)) throw new Error(`${host} forgets what ${other} has heard`);
-      if (other !== host && isWithin(clock, heard)) throw new Error(`${host} and ${other} meet`);
+      if (!isWithin(heard, clock))
+        throw new Error(`${host} has a clock that does not include that of ${other}`);
+      if (other !== host && isWithin(clock, heard))
+        throw new Error(`${host} and ${other} form a causal cycle`);
     }
 };
 

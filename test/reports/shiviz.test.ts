@@ -9,11 +9,11 @@ import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
 import { parsed, readLog, type LogEvent } from "./shiviz-log.ts";
 import { received, step, trace, word } from "./steps.ts";
 
-/** Parses the log of a handwritten trace. The instance does not matter: no model has its nodes. */
+/** Renders and parses the ShiViz log of a handwritten trace. The model instance is irrelevant. */
 const logOf = (shown: Counterexample): readonly LogEvent[] =>
   readLog(shivizText(instanceOf(twoPhaseCommit, {}), shown, "violates p"));
 
-/** Abbreviates each event to its host, and its clock without the start events of others. */
+/** Abbreviates each event to its host and its vector clock. */
 const clocksOf = (shown: Counterexample): readonly string[] =>
   logOf(shown).map(({ host, clock }) => `${host} ${JSON.stringify(clock)}`);
 
@@ -41,11 +41,11 @@ describe("a ShiViz log", () => {
     expect(text.split("\n")).toEqual([
       String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`,
       "",
-      "at first: coordinator is {phase: idle, yes: [], acknowledged: []}",
+      "initially: coordinator is {phase: idle, yes: [], acknowledged: []}",
       'coordinator {"coordinator":1}',
-      "at first: participant1 is {phase: working, vote: none}",
+      "initially: participant1 is {phase: working, vote: none}",
       'participant1 {"participant1":1}',
-      "at first: participant2 is {phase: working, vote: none}",
+      "initially: participant2 is {phase: working, vote: none}",
       'participant2 {"participant2":1}',
       "step 1: coordinator on request Begin, sends Prepare to participant1, participant2; " +
         "phase: idle -> collecting",
@@ -64,11 +64,11 @@ describe("a ShiViz log", () => {
     ]);
   });
 
-  it("of rounds has events for what traitors say in a turn, and none for idle turns", async () => {
+  it("of synchronous rounds has events for traitors' messages, none for idle turns", async () => {
     const { counterexample } = await check(oralMessages);
     const text = shivizText(instanceOf(oralMessages, {}), counterexample!, "violates ic2");
     expect(text.split("\n").slice(6, -1)).toEqual([
-      "at first: lieutenant2 is a traitor",
+      "initially: lieutenant2 is a traitor",
       'lieutenant2 {"lieutenant2":1}',
       "step 1: commander sends Report {path: [], order: attack} to lieutenant1, lieutenant2",
       'commander {"commander":2}',
@@ -86,30 +86,30 @@ describe("a ShiViz log", () => {
     ]);
   });
 
-  it("of no steps has only the start events", () => {
+  it("of an empty trace has only the start events", () => {
     expect(logOf(trace(["a", "b"], []))).toEqual([
-      { event: "at first: a is {}", host: "a", clock: { a: 1 } },
-      { event: "at first: b is {}; violates p", host: "b", clock: { b: 1 } },
+      { event: "initially: a is {}", host: "a", clock: { a: 1 } },
+      { event: "initially: b is {}; violates p", host: "b", clock: { b: 1 } },
     ]);
   });
 
-  it("says which nodes are down at first", () => {
+  it("names the nodes that are initially down", () => {
     const [, second] = logOf(trace(["a", "b"], [step("restart", "b")], { down: ["b"] }));
-    expect(second?.event).toBe("at first: b is down: {}");
+    expect(second?.event).toBe("initially: b is down: {}");
   });
 
-  it("says which nodes are cut off at first, and from whom", () => {
+  it("names the nodes that are initially partitioned, and from which nodes", () => {
     const events = logOf(trace(["a", "b", "c"], [], { apart: ["b"] })).map(({ event }) => event);
     expect(events.slice(0, 2)).toEqual([
-      "at first: a is {}",
-      "at first: b is {}; cut off from a, c",
+      "initially: a is {}",
+      "initially: b is {}; partitioned from a, c",
     ]);
   });
 
   it("orders the start of a sender before the delivery of messages in flight at the start", () => {
     const sent = [{ from: "a", ...toB[0]! }];
     const shown = trace(["a", "b"], [received("b", "a")], { sent });
-    expect(logOf(shown)[0]?.event).toBe("at first: a is {}; Word to b is on its way");
+    expect(logOf(shown)[0]?.event).toBe("initially: a is {}; Word to b is in flight");
     expect(clocksOf(shown)[2]).toBe('b {"a":1,"b":2}');
   });
 
@@ -124,10 +124,10 @@ describe("a ShiViz log", () => {
       'c {"a":2,"b":1,"c":3}',
       'b {"a":2,"b":3,"c":3}',
     ]);
-    expect(logOf(shown)[5]?.event).toBe("step 2: b takes part in what a does");
+    expect(logOf(shown)[5]?.event).toBe("step 2: b takes part in the joint step of a");
   });
 
-  it("has a host for the network, which cuts and heals links in sequence", () => {
+  it("has a host for the network, whose partitions and heals are sequential", () => {
     const shown = trace(
       ["a", "b"],
       [
@@ -144,9 +144,7 @@ describe("a ShiViz log", () => {
       'network {"network":3}',
       'b {"a":2,"b":2,"network":3}',
     ]);
-    expect(logOf(shown)[3]?.event).toBe(
-      "step 2: the network lets nothing pass from a to the others",
-    );
+    expect(logOf(shown)[3]?.event).toBe("step 2: the network blocks messages from a to the others");
   });
 
   it("counts the messages of a traitor if they are more than six, and omits idle turns", () => {

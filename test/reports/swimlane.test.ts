@@ -18,7 +18,7 @@ const widest = (lines: readonly string[]): number =>
 const many = (count: number, stem = "lieutenant"): readonly string[] =>
   Array.from({ length: count }, (_, at) => `${stem}${at + 1}`);
 
-/** Returns the first columns of the rows that have a number. */
+/** Returns the first `columns` characters of each numbered row of a swimlane diagram. */
 const pictures = (lines: readonly string[], columns: number): readonly string[] =>
   lines.flatMap((line) => (/^ *~?\d+ /.test(line) ? [line.slice(0, columns).trimEnd()] : []));
 
@@ -65,7 +65,7 @@ describe("a swimlane diagram", () => {
     expect(ACTION_KINDS.filter((kind) => !kinds.has(kind))).toEqual(["turn"]);
   });
 
-  it("draws dots until a node that is down at first is up, and says that others stay down", () => {
+  it("dots the lane of an initially down node until it restarts, and lists down nodes", () => {
     const steps = [received("a", "c"), step("restart", "b"), received("a", "b")];
     const shown = trace(["a", "b", "c", "d", "e"], steps, { down: ["b", "d"] });
     const lines = swimlane(shown, describeAction, 100);
@@ -73,7 +73,7 @@ describe("a swimlane diagram", () => {
     expect(lines).toContain("  others: e (idle), d (down)");
   });
 
-  it("draws who is apart at first above the first step", () => {
+  it("draws the initial partition above the first step", () => {
     const shown = trace(["a", "b", "c", "d"], [received("a", "b")], { apart: ["c"] });
     const lines = swimlane(shown, describeAction, 100);
     expect(lines[1]).toBe("     ░╌╌╌░╌╌╌█");
@@ -117,7 +117,7 @@ describe("a swimlane diagram", () => {
     expect(widest(lines)).toBeLessThanOrEqual(100);
   });
 
-  it("puts sentences below lanes that leave no room, and omits lanes that do not fit", () => {
+  it("puts sentences below wide lanes, and omits the lanes if they do not fit at all", () => {
     const nodes = many(20);
     const lines = drawn(
       nodes,
@@ -151,7 +151,7 @@ describe("a swimlane diagram", () => {
     expect(widest(lines)).toBeLessThanOrEqual(60);
   });
 
-  it("marks the steps on which the end does not depend, and explains the mark", () => {
+  it("marks the steps outside the causal past of the outcome, and explains the mark", () => {
     const steps = [step("timer", "a", { message: word() }), step("crash", "b")];
     const marked = swimlane(
       trace(["a", "b"], steps, { why: why({ past: [2] }) }),
@@ -162,11 +162,11 @@ describe("a swimlane diagram", () => {
       "     a   b",
       " ~1  ●   │    a on expiry of Word, changes nothing",
       "  2  │   ✗    b crashes",
-      "  ~ marks a step on which the end does not depend.",
+      "  ~ marks a step on which the outcome does not causally depend.",
     ]);
   });
 
-  it("never exceeds the width, nor does the text below", () => {
+  it("never exceeds the line width, nor does the summary below it", () => {
     const nodes = fc
       .integer({ min: 1, max: 30 })
       .chain((count) =>
@@ -205,7 +205,7 @@ describe("a swimlane diagram", () => {
   });
 });
 
-describe("a swimlane diagram of rounds", () => {
+describe("a swimlane diagram of synchronous rounds", () => {
   const silence = { lie: true, message: null, rule: null, truth: word() };
   const generals = (reads: Step["reads"]): readonly string[] =>
     traceText(

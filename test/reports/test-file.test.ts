@@ -1,4 +1,4 @@
-/** Counterexamples as generated tests, which have to be valid programs whatever their names are. */
+/** Tests generated from counterexamples must be valid programs, whatever names they contain. */
 import { runInThisContext } from "node:vm";
 import { describe, expect, it } from "vitest";
 import { replay, type CheckOptions, type Trace } from "../../checks/index.ts";
@@ -96,7 +96,7 @@ describe("a generated test", () => {
         "// The test fails for as long as these steps violate it. It passes once the property " +
           "holds after",
         "// them, or they cannot happen any more.",
-        "// Without the line `bug`, it asks the model itself.",
+        "// Without the line `bug`, it tests the unmodified model.",
         'import { replay, type Trace } from "strategos";',
         'import { expect, it } from "vitest";',
         'import model from "../lock.ts";',

@@ -15,7 +15,7 @@ describe("text for terminals", () => {
     expect(harmlessly(hostile)).toEqual({ "a\\u{1b}[2J": ["\\u{202e}b\\u{a}", "é ∀"] });
   });
 
-  it("escapes them in JSON so that they parse to the same names", () => {
+  it("escapes control characters in JSON so that it parses to the same strings", () => {
     const hostile = "\u001b\u009b31m\u202e";
     expect(jsonText(hostile)).toBe('"\\u001b\\u009b31m\\u202e"\n');
     expect(JSON.parse(jsonText(hostile))).toBe(hostile);
@@ -97,7 +97,7 @@ describe("positions in JSON", () => {
   });
 });
 
-describe("the source places of rules", () => {
+describe("the source locations of rules", () => {
   it("are relative to the current folder", () => {
     const rule = (): null => null;
     const line = new Error("here").stack?.match(/text\.test\.ts:(\d+)/)?.[1];
@@ -108,7 +108,7 @@ describe("the source places of rules", () => {
     expect(locateRules([])).toEqual([]);
   });
 
-  it("are those of the first parameter if the source map has no earlier mark", () => {
+  it("fall back to the first parameter if the source map has no earlier mapping", () => {
     const rule: { readonly holds: (...seen: never[]) => boolean } =
       commit.properties["validity-commit"]!;
     const source = readFileSync("models/commit/presumed-abort.ts", "utf8").split("\n");

@@ -1,4 +1,4 @@
-/** The report of three generals of whom one is a traitor, written by hand from the paper. */
+/** Handwritten check report for three Byzantine generals with one traitor, following the paper. */
 import type { CheckReport, Json, Read, Step } from "../../checks/results/report.ts";
 import { blankStep } from "../support/blank-step.ts";
 

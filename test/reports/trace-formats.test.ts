@@ -1,4 +1,4 @@
-/** Every counterexample of the catalogue in the formats of other tools. */
+/** Exports every counterexample of the catalogue to ITF and ShiViz, and checks both. */
 import { describe, expect, it } from "vitest";
 import { predecessorsOf } from "../../checks/semantics/explanation/causality.ts";
 import { circumstancesOf } from "../../checks/semantics/explanation/circumstances.ts";
@@ -36,7 +36,7 @@ const eventsOfSteps = (
     ),
   );
 
-/** Returns the causal past of each step, if the steps of the network are in sequence. */
+/** Returns the causal past of each step, treating the network's steps as sequential. */
 const pastsOf = (instance: Instance, trace: Counterexample): readonly (readonly number[])[] => {
   const { steps } = trace;
   const predecessors = predecessorsOf(trace, circumstancesOf(instance, steps));

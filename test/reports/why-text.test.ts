@@ -15,7 +15,7 @@ const truth = (property: string, kind: string, holds: string) => ({
   holds: Array.from(holds, (sign) => sign === "+"),
 });
 
-describe("the end of a trace", () => {
+describe("the summary below a trace", () => {
   const steps = [
     step("request", "a", { message: word(), sends: ["b", "c"].map((to) => ({ ...word(), to })) }),
     received("b", "a", { state: { phase: "done" } }),
@@ -29,11 +29,11 @@ describe("the end of a trace", () => {
       "  a  {}",
       "  b  {phase: done}",
       "  c  {}",
-      "  on its way to c: Word from a",
+      "  in flight to c: Word from a",
     ]);
   });
 
-  it("shows what the property observes, since when it fails, and who has heard of whom", () => {
+  it("shows the observed values, when the property fails, and the causal pasts", () => {
     const reasons = why({
       source: "models/x.ts:188",
       nodes: ["a", "b"],
@@ -51,57 +51,57 @@ describe("the end of a trace", () => {
       heard: { a: { b: 0, c: 0 }, b: { a: 1, c: 0 }, c: { a: 1, b: 2 } },
     });
     expect(endOf(trace(["a", "b", "c"], steps, { pending, why: reasons }))).toEqual([
-      "violates safe (models/x.ts:188), broken by a and b:",
-      "  a            idle",
-      "  b            done",
-      "  the history  3",
+      "violates safe (models/x.ts:188), involving a and b:",
+      "  a                 idle",
+      "  b                 done",
+      "  history variable  3",
       "",
-      "step by step:",
-      "  safe  holds until step 1, and step 2 breaks it",
+      "properties, step by step:",
+      "  safe  holds until step 1, and step 2 violates it",
       "  ends  met from step 1 on",
       "",
-      "the nodes in the end:",
+      "final states of the nodes:",
       "  a  {}",
       "  b  {phase: done}",
       "  c  {}",
-      "  on its way to c: Word from a",
-      "  a has heard of b and c nothing",
-      "  b has heard of a up to step 1, of c nothing",
+      "  in flight to c: Word from a",
+      "  causal past of a: nothing of b and c",
+      "  causal past of b: a up to step 1, nothing of c",
     ]);
   });
 
-  it("names the nodes that meet a witness, or all that acted if none is singled out", () => {
+  it("names the nodes that satisfy a witness, or all that acted if none is singled out", () => {
     const met = why({ property: "ends", kind: "sometimes", nodes: ["b"], heard: {} });
     expect(endOf(trace(["a", "b"], steps, { why: met }), "meets ends")[0]).toBe(
       "meets ends, met by b",
     );
     const nobody = why({ heard: { a: { b: 0 }, b: { a: 1 }, c: { a: 1 } } });
     expect(endOf(trace(["a", "b", "c"], steps, { why: nobody })).slice(-2)).toEqual([
-      "  a has heard of b nothing",
-      "  b has heard of a up to step 1",
+      "  causal past of a: nothing of b",
+      "  causal past of b: a up to step 1",
     ]);
   });
 
   it.each([
     ["++++", "always", "holds from the start to the end"],
     ["---", "always", "fails from the start to the end"],
-    ["+-", "always", "holds at first, and step 1 breaks it"],
-    ["+--", "always", "holds at first, fails from step 1 on"],
+    ["+-", "always", "holds initially, and step 1 violates it"],
+    ["+--", "always", "holds initially, fails from step 1 on"],
     ["--+", "sometimes", "met from step 2 on"],
-    ["++-", "sometimes", "met at first, not met from step 2 on"],
-    ["+-+", "always", "holds at first, fails from step 1, holds from step 2 on"],
+    ["++-", "sometimes", "met initially, not met from step 2 on"],
+    ["+-+", "always", "holds initially, fails from step 1, holds from step 2 on"],
     [
       "+-+-+-+-",
       "always",
-      "holds at first, fails from step 1, holds from step 2, fails from step 3, " +
+      "holds initially, fails from step 1, holds from step 2, fails from step 3, " +
         "holds from step 4, … 2 more, fails from step 7 on",
     ],
-  ])("describes the course %s of a property of kind %s", (holds, kind, text) => {
+  ])("describes the truth values %s of a property of kind %s", (holds, kind, text) => {
     const reasons = why({ truths: [truth("safe", kind, holds)] });
     const lines = endOf(trace(["a"], [], { why: reasons }));
     const told = lines.slice(
-      lines.indexOf("step by step:") + 1,
-      lines.indexOf("the nodes in the end:"),
+      lines.indexOf("properties, step by step:") + 1,
+      lines.indexOf("final states of the nodes:"),
     );
     expect(told.join(" ").replaceAll(/\s+/g, " ").trim()).toBe(`safe ${text}`);
   });
@@ -116,12 +116,12 @@ describe("the end of a trace", () => {
     expect(endOf(trace(["a", "b"], faulty)).slice(1)).toEqual([
       "  a  {}",
       "  b  {} (down)",
-      "  (links are cut)",
+      "  (the network is partitioned)",
       "",
       "faults:",
       "  step 1: a crashes",
       "  step 3: b receives Word from a, and crashes in the middle of it",
-      "  step 4: the network parts a from all others",
+      "  step 4: the network partitions a from all others",
     ]);
     const crashes = Array.from({ length: 15 }, () => step("crash", "a"));
     expect(endOf(trace(["a"], crashes)).at(-1)).toBe("  … 3 more");
@@ -135,8 +135,8 @@ describe("the messages in flight at the end", () => {
   it("are grouped by receivers, and counted if there are many", () => {
     const shown = trace(["a", "b", "c", "d"], [], { pending: to("b", "c", "c", "d", "d") });
     expect(endOf(shown).slice(-2)).toEqual([
-      "  on its way to b: Word from a",
-      "  on its way to c, d: Word from a (2 times)",
+      "  in flight to b: Word from a",
+      "  in flight to c, d: Word from a (2 times)",
     ]);
     const pending = Array.from({ length: 9 }, (_, at) => ({
       ...word(`M${at}`),
@@ -144,7 +144,7 @@ describe("the messages in flight at the end", () => {
       to: "b",
     }));
     expect(endOf(trace(["a", "b"], [], { pending })).at(-1)).toMatch(
-      /^ {2}on its way to b: M0 from a; .*M5 from a; … 3 more$/,
+      /^ {2}in flight to b: M0 from a; .*M5 from a; … 3 more$/,
     );
   });
 

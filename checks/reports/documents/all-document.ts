@@ -9,7 +9,7 @@ const left = { exact: true } as const;
 const module = S.optionalWith(
   S.String.annotations({
     description:
-      "The file of the model, if it is not in the catalogue, from the folder of the run.",
+      "Path of the model file, relative to the working directory; absent for catalogue models.",
   }),
   left,
 );
@@ -18,23 +18,25 @@ export const AllDocument = S.Struct({
   version: S.Literal(1),
   shard: S.optionalWith(
     S.Struct({
-      index: count.annotations({ description: "From 1 on." }),
-      count: count.annotations({ description: "How many shards there are." }),
-      checks: count.annotations({ description: "Of all shards together." }),
-      models: S.Array(S.String).annotations({ description: "Of all shards together." }),
+      index: count.annotations({ description: "Index of this shard, starting at 1." }),
+      count: count.annotations({ description: "Total number of shards." }),
+      checks: count.annotations({ description: "Number of checks in all shards." }),
+      models: S.Array(S.String).annotations({ description: "Names of the models in all shards." }),
       labels: S.optionalWith(
         S.Array(S.String).annotations({
-          description: "Names of all checks of all shards, in the order of the whole.",
+          description: "Names of the checks in all shards, in the order of an unsharded run.",
         }),
         left,
       ),
     }).annotations({
-      description: "With --shard: rules that fire nowhere are not judged in it, but by merge.",
+      description: "Set with --shard. Rules that never fire are reported by merge, not by a shard.",
     }),
     left,
   ),
   interrupted: S.optionalWith(
-    S.Boolean.annotations({ description: "Whether an interrupt ended it: checks may be missing." }),
+    S.Boolean.annotations({
+      description: "Whether the run was interrupted; checks may then be missing.",
+    }),
     left,
   ),
   nightly: S.optionalWith(
@@ -44,10 +46,14 @@ export const AllDocument = S.Struct({
         module,
         scenario: S.String,
         bug: S.NullOr(S.String),
-        command: S.optionalWith(S.String.annotations({ description: "What asks it." }), left),
+        command: S.optionalWith(
+          S.String.annotations({ description: "Command line that runs this check." }),
+          left,
+        ),
       }),
     ).annotations({
-      description: "Without --nightly: scenarios and bugs that were left out, of all shards.",
+      description:
+        "Scenarios and bugs of all shards that were skipped because --nightly was not given.",
     }),
     left,
   ),
@@ -59,7 +65,8 @@ export const AllDocument = S.Struct({
           ...ruleFields,
           source: S.optionalWith(
             S.String.annotations({
-              description: "Where it is written, if it fires in no scenario of the run or shard.",
+              description:
+                "Source location of the rule, if it fires in no scenario of the run or shard.",
             }),
             left,
           ),
@@ -68,7 +75,9 @@ export const AllDocument = S.Struct({
       module,
       expected: Verdict,
       memory: S.optionalWith(
-        count.annotations({ description: "The most memory of the process meanwhile, in bytes." }),
+        count.annotations({
+          description: "Peak memory of the process during the check, in bytes.",
+        }),
         left,
       ),
       ok: S.Boolean,
@@ -76,7 +85,7 @@ export const AllDocument = S.Struct({
       predicted: S.optionalWith(
         S.NullOr(Outcome).annotations({
           description:
-            "Of a scenario with nodes and traitors: the verdict by the theory, if there is one.",
+            "Verdict that theory predicts for the scenario's nodes and traitors; null if none.",
         }),
         left,
       ),
@@ -87,7 +96,8 @@ export const AllDocument = S.Struct({
       S.Struct({
         file: S.String,
         line: S.NullOr(count).annotations({
-          description: "Null: no literal number of the file is the figure; it is unchanged.",
+          description:
+            "Line of the pinned count; null if it is not a number literal, and was not rewritten.",
         }),
         of: S.Literal("scenarios", "bugs"),
         name: S.String,
@@ -95,7 +105,7 @@ export const AllDocument = S.Struct({
         from: count,
         to: count,
       }),
-    ).annotations({ description: "With --update: figures that have changed." }),
+    ).annotations({ description: "With --update: the pinned counts that have changed." }),
     left,
   ),
 });

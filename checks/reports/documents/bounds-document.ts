@@ -14,14 +14,17 @@ const Cell = S.Struct({
   assumptions: caveatFields.assumptions,
   interrupted: S.optionalWith(
     S.Literal(true).annotations({
-      description: "An interrupt came first: the verdict is unknown, or the trace not minimal.",
+      description:
+        "The check was interrupted: the verdict is unknown, or the trace may not be minimal.",
     }),
     { exact: true },
   ),
   expected: S.NullOr(Outcome).annotations({
-    description: "By the theory; null where the model predicts nothing.",
+    description: "Verdict that theory predicts; null if the model has no prediction.",
   }),
-  method: S.NullOr(Method).annotations({ description: "Null where nothing was computed." }),
+  method: S.NullOr(Method).annotations({
+    description: "Checking method; null if the cell was not checked.",
+  }),
   states: count,
   seconds: S.NonNegative,
   lies: S.NullOr(count),
@@ -30,7 +33,8 @@ const Cell = S.Struct({
   strategies: S.NullOr(S.NonNegative),
   figures: S.optionalWith(
     S.Record({ key: S.String, value: S.Finite }).annotations({
-      description: "The model's figures for these parameters, by name; absent where it has none.",
+      description:
+        "Metrics that the model computes from these parameters, by name; absent if none.",
     }),
     { exact: true },
   ),
@@ -44,9 +48,11 @@ export const BoundsDocument = S.Struct({
   bug: Text,
   axes: S.optionalWith(
     S.Array(S.String).annotations({
-      description: "The parameters that the cells vary; absent: nodes and traitors.",
+      description: "Parameters that vary across the grid. Default: nodes and traitors.",
     }),
     { exact: true },
   ),
-  cells: S.Array(Cell).annotations({ description: "By the values of the axes." }),
+  cells: S.Array(Cell).annotations({
+    description: "One result for each combination of axis values, sorted by these values.",
+  }),
 });

@@ -1,4 +1,4 @@
-/** The fields that qualify a verdict, in every document that has one. */
+/** JSON fields that qualify a verdict: assumptions, disabled reductions and sampled checks. */
 import { Schema as S } from "@effect/schema";
 import { REDUCTIONS } from "../../results/trace.ts";
 
@@ -8,16 +8,20 @@ const optionalList = <A, I>(item: S.Schema<A, I>, description: string) =>
 const Fallback = S.Struct({
   reduction: S.Literal(...REDUCTIONS),
   property: S.NullOr(S.String).annotations({
-    description: "The liveness property that was checked without it; null: all properties.",
+    description:
+      "The liveness property that was checked without the reduction; null means all properties.",
   }),
   reason: S.String,
 });
 
 export const caveatFields = {
-  assumptions: optionalList(S.String, 'What the verdict rests on; each completes "assuming that".'),
+  assumptions: optionalList(
+    S.String,
+    'Unverified assumptions of the verdict; each completes "assuming that".',
+  ),
   fallbacks: optionalList(
     Fallback,
-    "Reductions that the scenario asks for, and that were not used.",
+    "State-space reductions that the scenario enables, but that were not used.",
   ),
-  sampled: optionalList(S.String, "Checks of the model itself that were made on a sample only."),
+  sampled: optionalList(S.String, "Sanity checks of the model that ran on a sample only."),
 };

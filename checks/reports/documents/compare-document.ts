@@ -10,7 +10,7 @@ const Remaining = S.Struct({
   servers: S.Array(Server),
   decide: S.Array(S.NullOr(S.Boolean)).annotations({
     description:
-      "Whether one of them can decide if all others stop after 0, 1, 2, ... steps of the run. " +
+      "Whether these servers can decide if all others crash after 0, 1, 2, ... steps of the run. " +
       "Null if unknown.",
   }),
 }).annotations({ identifier: "Remaining" });
@@ -18,43 +18,48 @@ const Remaining = S.Struct({
 const Compared = S.Struct({
   model: S.String,
   because: S.String,
-  servers: S.Array(Server).annotations({ description: "The nodes of each; the first one leads." }),
+  servers: S.Array(Server).annotations({
+    description: "The nodes that make up each server; the first server is the leader.",
+  }),
   run: S.NullOr(Counterexample).annotations({
     description: "A shortest run to a decision without faults. Null if unknown.",
   }),
   messages: S.NullOr(count).annotations({
-    description: "Its messages from one server to another.",
+    description: "Number of messages between servers in that run.",
   }),
   chain: S.NullOr(count).annotations({
-    description: "The most of these messages of which each follows from the one before.",
+    description: "Length of the longest causal chain of these messages (message delays).",
   }),
   next: S.NullOr(count).annotations({
-    description: "The messages of the next decision, under the same leader if there is one.",
+    description: "Number of messages for the next decision, under the same leader if there is one.",
   }),
   remaining: S.Array(Remaining),
   mayStop: S.NullOr(count).annotations({
-    description: "How many servers may stop at any time, so that the others can still decide.",
+    description: "Number of crashes tolerated: the other servers can still decide.",
   }),
   withoutLeader: S.NullOr(S.Boolean).annotations({
-    description: "Whether the others can always decide if the leader stops.",
+    description: "Whether the other servers can always decide if the leader crashes.",
   }),
   loss: S.NullOr(
     S.Literal("nothing", "smaller-side", "side-without-leader", "any-side", "agreement"),
   ).annotations({
-    description: "Where decisions may have to wait if one server is cut off, or agreement itself.",
+    description:
+      "The side that may block if one server is partitioned away, " +
+      "or `agreement` if safety is lost.",
   }),
   disagreement: S.NullOr(S.Struct({ after: count, run: Counterexample })).annotations({
-    description: "Two sides that decide differently after a cut; null if there are none.",
+    description:
+      "A run in which the sides of a partition decide differently; null if there is none.",
   }),
   mayLie: S.NullOr(S.Union(S.Literal("not-modelled"), count)).annotations({
     description:
-      "How many servers may lie, so that no two others decide differently under the first " +
+      "Number of Byzantine servers tolerated: no two others decide differently under the first " +
       "leader. `not-modelled` if the model has no traitors.",
   }),
   assumptions: caveatFields.assumptions,
   betrayal: S.NullOr(S.Struct({ traitors: count, run: Counterexample })).annotations({
     description:
-      "Two servers that decide differently, since one more lies; null if there are none.",
+      "A run that violates agreement with one more Byzantine server; null if there is none.",
   }),
 }).annotations({ identifier: "Compared" });
 
@@ -67,13 +72,17 @@ const SideBySide = S.Struct({
       scenario: S.String,
       title: S.String,
       statuses: S.Array(S.Literal(...STATUSES)).annotations({
-        description: "In the order of the properties.",
+        description: "Status of each property, in the order of `properties`.",
       }),
-      violated: S.NullOr(S.String).annotations({ description: "The property that run violates." }),
+      violated: S.NullOr(S.String).annotations({
+        description: "The property that `run` violates.",
+      }),
       run: S.NullOr(Counterexample),
     }),
   ),
-}).annotations({ description: "Only of compare cap-register, which has no protocols." });
+}).annotations({
+  description: "Set only by `compare cap-register`, which compares scenarios instead of protocols.",
+});
 
 /** JSON output of `compare`. */
 export const CompareDocument = S.Struct({

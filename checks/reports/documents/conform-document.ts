@@ -9,7 +9,7 @@ const Sends = S.Array(S.Struct({ to: S.String, tag: S.String, payload: JsonValue
 
 const Reaction = S.Struct({ state: JsonValue, sends: Sends }).annotations({
   identifier: "Reaction",
-  description: "The state of the node after the event, and what it sends.",
+  description: "The state of the node after the event, and the messages that it sends.",
 });
 
 const Event = S.Struct({
@@ -22,10 +22,13 @@ const Event = S.Struct({
 
 const Difference = S.Struct({
   node: S.String,
-  event: S.NullOr(Event).annotations({ description: "Null: it differs when it has started." }),
+  event: S.NullOr(Event).annotations({
+    description: "The event that exposes the difference; null if the initial states differ.",
+  }),
   rule: Text,
   enabled: S.Boolean.annotations({
-    description: "Where the rule does not take the event, nothing may happen.",
+    description:
+      "Whether the model's rule is enabled; if not, the implementation must ignore the event.",
   }),
   section: Text,
   source: Text,
@@ -35,16 +38,21 @@ const Difference = S.Struct({
   durable: S.NullOr(S.Struct({ expected: JsonValue, actual: JsonValue })).annotations({
     description: "The durable fields after a restart, where they differ.",
   }),
-  fields: S.Array(S.String).annotations({ description: "As state.phase, sends, durable.phase." }),
+  fields: S.Array(S.String).annotations({
+    description: "Paths of the fields that differ, such as state.phase, sends or durable.phase.",
+  }),
   told: S.Array(Event).annotations({
-    description: "What the node was told before in the same turn, or beside the path.",
+    description:
+      "Earlier events delivered to the node in the same turn, or in addition to the path.",
   }),
   traitors: S.Array(S.String),
   initial: S.Record({ key: S.String, value: JsonValue }),
   down: DownAtFirst,
   apart: ApartAtFirst,
   sent: S.Array(S.Struct({ from: S.String, to: S.String, tag: S.String, payload: JsonValue })),
-  path: S.Array(Step).annotations({ description: "What happened before, as in counterexamples." }),
+  path: S.Array(Step).annotations({
+    description: "The steps that lead to the difference, as in a counterexample.",
+  }),
 }).annotations({ identifier: "Difference" });
 
 const Result = S.Struct({
@@ -57,11 +65,13 @@ const Result = S.Struct({
     "budget-exceeded",
     "invalid-model",
   ),
-  states: S.NullOr(count).annotations({ description: "Null of random runs." }),
+  states: S.NullOr(count).annotations({
+    description: "Number of global states; null for random runs.",
+  }),
   pairs: count.annotations({
     description:
       "Pairs of a node's state and an event, each compared once; where random is not null, " +
-      "events that nodes were told, each as often as that.",
+      "the number of events delivered to nodes, repetitions included.",
   }),
   nodes: S.Array(S.String),
   seconds: S.NonNegative,
@@ -74,9 +84,9 @@ const Result = S.Struct({
 export const ConformDocument = S.Struct({
   version: S.Literal(1),
   model: S.String,
-  impl: Text.annotations({ description: "The file of the adapter; null for one of ours." }),
+  impl: Text.annotations({ description: "Path of the adapter file; null for a built-in adapter." }),
   nightly: S.optional(
-    S.Array(S.String).annotations({ description: "Scenarios that were left out by day." }),
+    S.Array(S.String).annotations({ description: "Nightly scenarios that were skipped." }),
   ),
   results: S.Array(Result),
 });

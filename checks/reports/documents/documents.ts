@@ -22,7 +22,8 @@ const Adversary = S.Struct({
   coalitions: S.NonNegative,
   menu: S.NullOr(S.NonNegative),
   strategies: S.NullOr(S.NonNegative).annotations({
-    description: "Null where they are without end, or too many for a number.",
+    description:
+      "Number of adversary strategies; null if unbounded or too large for a JSON number.",
   }),
 }).annotations({ identifier: "Adversary" });
 
@@ -33,7 +34,7 @@ const Property = S.Struct({
   depth: S.NullOr(count),
   lasso: S.optionalWith(
     S.Struct({ length: count, loop: count }).annotations({
-      description: "Of a violated liveness property: all actions, and those before the loop.",
+      description: "For a violated liveness property: length of the lasso, and of its prefix.",
     }),
     { exact: true },
   ),
@@ -53,13 +54,15 @@ const Coverage = S.Struct({
   fields: S.Array(S.Struct({ role: S.String, field: S.String, values: count })),
   pile: S.optionalWith(
     S.NullOr(S.Struct({ tag: S.String, most: count, rule: Text, limits: Text })).annotations({
-      description: "Messages that become more from level to level, and who sends them.",
+      description:
+        "An unbounded channel: messages whose number grows with the depth, and their sender.",
     }),
     { default: () => null },
   ),
   widest: S.optionalWith(
     S.Struct({ rule: S.String, values: count, isForged: S.Boolean }).annotations({
-      description: "The event with the most values to try in one state; forged: by a traitor.",
+      description:
+        "The event with the most payload values in one state; isForged if a traitor sends it.",
     }),
     { exact: true },
   ),
@@ -83,7 +86,7 @@ export const ruleFields = {
   declined: S.optionalWith(count, { default: () => 0 }),
 };
 
-/** Fields that say which limit or event ended a search, if one did. */
+/** JSON fields for the limit or interrupt that ended a search early, if any. */
 export const stopFields = {
   stopped: S.NullOr(
     S.Literal("states", "depth", "memory", "heap", "time", "interrupt", "strategies"),
@@ -114,7 +117,7 @@ export const reportFields = {
   ),
   warnings: S.optionalWith(
     S.Array(S.String).annotations({
-      description: "Probable mistakes in the model, those of misread included.",
+      description: "Probable errors in the model, including those in `misread`.",
     }),
     { default: () => [] },
   ),
@@ -124,7 +127,8 @@ export const reportFields = {
   counterexample: S.NullOr(Counterexample),
   notLeast: S.optionalWith(
     S.NullOr(S.Literal("size", "limit")).annotations({
-      description: "Why a shorter way is excluded, but not one as short with fewer faults.",
+      description:
+        "Why the counterexample, although shortest, may not have the minimal number of faults.",
     }),
     { default: () => null },
   ),
@@ -135,11 +139,13 @@ export const reportFields = {
 
 export const schemaField = {
   $schema: S.optional(
-    S.String.annotations({ description: "This schema, as the package exports it; of files only." }),
+    S.String.annotations({
+      description: "This JSON Schema, as the package exports it; set in files only.",
+    }),
   ),
 };
 
-/** Fields that only files have. `module` leads back to the model. */
+/** JSON fields that are written to files but not to stdout. `module` locates the model. */
 export const fileFields = {
   ...schemaField,
   module: S.optional(
@@ -170,30 +176,41 @@ export const WitnessDocument = S.Struct({
 
 const Scene = S.Struct({
   traitors: S.Array(S.String),
-  order: Text.annotations({ description: "Null where a node that gives an order is a traitor." }),
+  order: Text.annotations({
+    description: "The commander's order; null if a commander is a traitor.",
+  }),
   lies: count,
   told: S.Array(
     S.Struct({ round: count, from: S.String, to: S.String, message: Said, truth: Said }),
-  ).annotations({ description: "The lies; truth is what a loyal node would have said." }),
+  ).annotations({
+    description: "The lies; `truth` is the message that a loyal node would have sent.",
+  }),
   views: S.Record({ key: S.String, value: JsonValue }).annotations({
-    description: "What each loyal node has read.",
+    description: "The view of each loyal node: all messages that it has read.",
   }),
   shared: Text.annotations({
-    description: "A node that has read the same in the next scene; null for the last.",
+    description:
+      "A node that cannot distinguish this scene from the next; null for the last scene.",
   }),
 }).annotations({ identifier: "Scene" });
 
 const Case = S.Struct({
-  runs: count.annotations({ description: "Runs that are like this one, which counts too." }),
+  runs: count.annotations({
+    description: "Number of runs that are symmetric to this one, itself included.",
+  }),
   traitors: S.Array(S.String),
-  order: Text.annotations({ description: "Null where a node that gives an order is a traitor." }),
+  order: Text.annotations({
+    description: "The commander's order; null if a commander is a traitor.",
+  }),
   votes: S.Record({
     key: S.String,
     value: S.Struct({
       counts: S.Record({ key: S.String, value: JsonValue }),
       decides: JsonValue,
     }),
-  }).annotations({ description: "What each loyal node has counted, by sender, and decides." }),
+  }).annotations({
+    description: "For each loyal node, the votes that it counted, by sender, and its decision.",
+  }),
 }).annotations({ identifier: "Case" });
 
 /** JSON output of `scenes`, and the file that its `--out` writes. */
@@ -204,25 +221,34 @@ export const ScenesDocument = S.Struct({
   parameters: S.Record({ key: S.String, value: JsonValue }),
   adversary: S.NullOr(Adversary),
   outcome: S.Literal("chain", "no-chain", "vacuous", "budget-exceeded"),
-  verdict: Verdict.annotations({ description: "Of the model's own rule." }),
-  failing: S.Array(S.String).annotations({ description: "Properties, by the model's own rule." }),
+  verdict: Verdict.annotations({ description: "Verdict on the model's own decision rule." }),
+  failing: S.Array(S.String).annotations({
+    description: "Properties that fail under the model's own decision rule.",
+  }),
   notChecked: S.optionalWith(
     S.Array(S.String).annotations({ description: "Properties that could not be checked." }),
     { exact: true },
   ),
-  givers: S.Array(S.String).annotations({ description: "Nodes whose order is to be obeyed." }),
-  readers: S.Array(S.String).annotations({ description: "Nodes that read, and decide." }),
+  givers: S.Array(S.String).annotations({
+    description: "The commanders: nodes whose order must be obeyed.",
+  }),
+  readers: S.Array(S.String).annotations({
+    description: "The lieutenants: nodes that receive messages and decide.",
+  }),
   scenes: count,
   views: count,
-  chain: S.NullOr(S.Array(Scene)).annotations({ description: "Null also where none was sought." }),
+  chain: S.NullOr(S.Array(Scene)).annotations({
+    description: "The indistinguishability chain; null if none was found or searched for.",
+  }),
   minimal: S.Boolean.annotations({
-    description: "Whether no chain as short does with fewer lies in each scene.",
+    description: "Whether no chain of this length needs fewer lies per scene.",
   }),
   cases: S.NullOr(S.Array(Case)).annotations({
-    description: "All that traitors can do, if the model's rule holds and the model has votes.",
+    description:
+      "All traitor behaviours up to symmetry, if the model's rule holds and it declares votes.",
   }),
   tooManyCases: S.Boolean.annotations({
-    description: "Whether cases is null because they are too many.",
+    description: "Whether `cases` is null because there are too many.",
   }),
   states: count,
   cut: count,
@@ -241,7 +267,7 @@ export const ReplayDocument = S.Struct({
   reason: S.NullOr(S.String),
   length: count,
   sameModel: S.Boolean.annotations({
-    description: "Whether the model is the one that the trace was made from.",
+    description: "Whether the model is unchanged since the trace was recorded.",
   }),
 });
 

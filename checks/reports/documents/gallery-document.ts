@@ -4,11 +4,11 @@ import { count, Counterexample, Text } from "./trace-document.ts";
 
 const Passage = S.Struct({ source: Text, text: S.String }).annotations({ identifier: "Passage" });
 
-/** A counterexample and the changed parts of the model; only where one bug is asked for. */
+/** A bug's counterexample and the model parts that it changes; set only if one bug is selected. */
 const Told = S.Struct({
   property: S.String,
   changes: S.Array(S.Struct({ part: S.String, faulty: Passage, mended: Passage })).annotations({
-    description: "What the bug replaces in the model, or the scenarios that differ.",
+    description: "The parts of the model that the bug replaces, or the two scenarios that differ.",
   }),
   counterexample: Counterexample,
 });
@@ -16,7 +16,7 @@ const Told = S.Struct({
 export const FamousBug = S.Struct({
   name: S.String,
   year: count,
-  where: S.String.annotations({ description: "The paper or the product in which it was found." }),
+  where: S.String.annotations({ description: "The paper or product in which the bug was found." }),
   sentence: S.String,
   report: S.Struct({ title: S.String, url: S.String }),
   model: S.String,
@@ -26,11 +26,13 @@ export const FamousBug = S.Struct({
       fails: S.String,
       holds: S.String,
       of: S.optionalWith(S.String, { exact: true }).annotations({
-        description: "The model of the scenario that holds, if it is another one.",
+        description: "The model of the scenario that holds, if it differs from `model`.",
       }),
-      because: S.String.annotations({ description: "Why the flaw does not show there." }),
+      because: S.String.annotations({
+        description: "Why the flaw does not occur in the scenario that holds.",
+      }),
     }).annotations({
-      description: "Two scenarios, where the protocol itself has the flaw.",
+      description: "For a flaw of the protocol itself: one scenario that fails and one that holds.",
     }),
   ),
   told: S.optionalWith(Told, { exact: true }),

@@ -3,8 +3,10 @@ import { Schema as S } from "@effect/schema";
 
 export const InitDocument = S.Struct({
   version: S.Literal(1),
-  files: S.Array(S.String).annotations({ description: "That were written: model, then test." }),
+  files: S.Array(S.String).annotations({
+    description: "The files that were written: the model, then the test.",
+  }),
   scripts: S.Record({ key: S.String, value: S.String }).annotations({
-    description: "That were added to package.json; empty if it has one of that name.",
+    description: "Scripts added to package.json; empty if a script of that name already exists.",
   }),
 });

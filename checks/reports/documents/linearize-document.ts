@@ -6,14 +6,19 @@ import { count, JsonValue, Text } from "./trace-document.ts";
 
 const Operation = S.Struct({
   client: S.String,
-  key: Text.annotations({ description: "Null where the object is one." }),
+  key: Text.annotations({
+    description: "The key of the operation; null if the history is of a single object.",
+  }),
   call: S.Struct({ do: S.String }, { key: S.String, value: JsonValue }),
   answer: S.optionalWith(JsonValue, { exact: true }).annotations({
-    description: "Absent where nobody knows it, nor whether the call took effect.",
+    description:
+      "The response; absent if the call is pending, and may or may not have taken effect.",
   }),
-  start: count.annotations({ description: "Its position among all calls and answers." }),
+  start: count.annotations({
+    description: "Position of the invocation among all invocations and responses.",
+  }),
   end: S.NullOr(count),
-  line: count.annotations({ description: "The line of the file on which the call stands." }),
+  line: count.annotations({ description: "Line of the invocation in the history file." }),
 }).annotations({ identifier: "Operation" });
 
 /** JSON output of `linearize`, and the file that its `--out` writes. */
@@ -26,24 +31,28 @@ export const LinearizeDocument = S.Struct({
       object: S.Literal(...OBJECTS),
       guarantee: S.Literal(...GUARANTEES),
       initial: S.optionalWith(JsonValue, { exact: true }).annotations({
-        description: "The value before the first write that was taken, for a register or a store.",
+        description: "The assumed initial value of a register or key-value store.",
       }),
-      calls: count.annotations({ description: "Without those that did not take effect." }),
+      calls: count.annotations({
+        description: "Number of calls, excluding failed calls that did not take effect.",
+      }),
       clients: count,
       skipped: count.annotations({
-        description: "Answers that were taken to say nothing: see --failed-cas and --reads-of-nil.",
+        description:
+          "Number of ambiguous responses that were ignored: see --failed-cas and --reads-of-nil.",
       }),
       verdict: S.Literal("yes", "no", "unknown"),
       conflict: S.NullOr(S.Array(Operation)).annotations({
-        description: "Of a no: the fewest calls found that cannot be ordered.",
+        description: "For the verdict no: the smallest set of calls found that cannot be ordered.",
       }),
       isFewest: S.optionalWith(S.Boolean, { exact: true }).annotations({
-        description: "Of a no: whether it is known that there are no fewer such calls.",
+        description: "For the verdict no: whether `conflict` is known to be of minimal size.",
       }),
       reason: Text.annotations({ description: "Why the verdict is unknown." }),
     }),
   ),
   unreadable: S.optionalWith(S.Array(S.String), { exact: true }).annotations({
-    description: "Files that could not be read, if there are any. Standard error says why.",
+    description:
+      "Files that could not be read, if there are any. The reasons go to standard error.",
   }),
 });

@@ -9,7 +9,7 @@ const Sides = S.Struct({ times: Amount, sides: S.Array(S.Array(S.String)) });
 const Limits = S.Record({ key: S.String, value: Amount });
 
 const nightly = S.optional(
-  S.Literal(true).annotations({ description: "Left out of check --all without --nightly." }),
+  S.Literal(true).annotations({ description: "Skipped by check --all unless --nightly is given." }),
 );
 
 /** JSON output of `list`, for one model or for all. */
@@ -20,7 +20,7 @@ export const ListDocument = S.Struct({
       name: S.String,
       source: S.String,
       purpose: S.optionalWith(S.String, { exact: true }).annotations({
-        description: "What protocols of its kind are for; absent where one model is asked for.",
+        description: "The purpose of this family of protocols; absent if a single model is listed.",
       }),
       parameters: S.Array(
         S.Struct({
@@ -28,7 +28,7 @@ export const ListDocument = S.Struct({
           range: S.String,
           default: S.Boolean,
           meaning: S.optional(
-            S.String.annotations({ description: "The comment above it in the model." }),
+            S.String.annotations({ description: "The comment above the parameter in the model." }),
           ),
         }),
       ),

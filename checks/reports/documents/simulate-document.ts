@@ -14,13 +14,13 @@ export const SimulateDocument = S.Struct({
   properties: S.optionalWith(Names, { default: () => [] }),
   partlyChecked: S.optionalWith(
     Names.annotations({
-      description: "Liveness properties: checked where a run can stay for ever, and not on cycles.",
+      description: "Liveness properties: checked in quiescent states only, not on cycles.",
     }),
     { default: () => [] },
   ),
   notChecked: S.optionalWith(
     S.Array(S.Struct({ name: S.String, reason: S.Literal(...NOT_CHECKED_REASONS) })).annotations({
-      description: "Properties about which the verdict says nothing.",
+      description: "Properties that the verdict does not cover.",
     }),
     { default: () => [] },
   ),
@@ -29,7 +29,9 @@ export const SimulateDocument = S.Struct({
   random: S.Struct({
     seed: count,
     runs: count,
-    done: count.annotations({ description: "Played until the end, or until one violated." }),
+    done: count.annotations({
+      description: "Number of schedules that ran, up to and including the first violation.",
+    }),
     steps: count,
   }),
   coverage: S.Struct({
@@ -37,11 +39,13 @@ export const SimulateDocument = S.Struct({
     shortest: S.optionalWith(count, { default: () => 0 }),
     median: S.optionalWith(count, { default: () => 0 }),
     longest: count,
-    states: count.annotations({ description: "Different ones, as far as they are told apart." }),
-    ended: count.annotations({
-      description: "Schedules that ended at rest: nothing could change but by a fault.",
+    states: count.annotations({
+      description: "Number of distinct states visited; counting stops at a fixed limit.",
     }),
-    wrongs: count.annotations({ description: "Faults and lies." }),
+    ended: count.annotations({
+      description: "Schedules that ended in a quiescent state: only a fault could change it.",
+    }),
+    wrongs: count.annotations({ description: "Number of faults and lies in all schedules." }),
     rules: S.Array(S.Struct({ rule: S.String, times: count })),
     witnesses: S.Array(S.Struct({ property: S.String, runs: count })),
   }),

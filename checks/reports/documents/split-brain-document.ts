@@ -4,17 +4,17 @@ import { count, Counterexample, JsonValue } from "./trace-document.ts";
 
 const Division = S.Struct({
   sides: S.Tuple(count, count).annotations({
-    description: "The numbers of nodes on both sides of the cut.",
+    description: "The number of nodes on each side of the partition.",
   }),
   parameters: S.optionalWith(S.Record({ key: S.String, value: JsonValue }), {
     default: () => ({}),
   }),
   limits: S.optionalWith(S.Record({ key: S.String, value: count }), { default: () => ({}) }),
   leaders: S.NullOr(S.Literal(0, 1, 2)).annotations({
-    description: "How many nodes can lead at once; 2 stands for more, too. Null if unknown.",
+    description: "Maximum number of simultaneous leaders; 2 means at least 2. Null if unknown.",
   }),
   run: S.NullOr(Counterexample).annotations({
-    description: "A shortest run in which so many lead; null if nobody does.",
+    description: "A shortest run with that many leaders; null if no leader is elected.",
   }),
   states: count,
 }).annotations({ identifier: "Division" });

@@ -18,12 +18,16 @@ export const Said = S.NullOr(S.Struct({ tag: S.String, payload: JsonValue }));
 
 const Read = S.Struct({
   from: S.String,
-  message: Said.annotations({ description: "Null: a silence that was noticed." }),
+  message: Said.annotations({
+    description: "Null if the node detected that an expected message is missing.",
+  }),
   rule: Text,
   section: Text,
   source: Text,
   lie: S.Boolean,
-  truth: Said.annotations({ description: "Of a lie: what a loyal node would have said." }),
+  truth: Said.annotations({
+    description: "For a lie: the message that a loyal node would have sent.",
+  }),
 }).annotations({ identifier: "Read" });
 
 const Sent = S.Struct({ to: S.String, tag: S.String, payload: JsonValue });
@@ -36,7 +40,9 @@ const Vanished = S.Struct({
 
 export const Step = S.Struct({
   action: S.Literal(...ACTION_KINDS),
-  node: Text.annotations({ description: "Null: it happens to links." }),
+  node: Text.annotations({
+    description: "The node that acts or is affected; null for partitions and heals.",
+  }),
   from: Text,
   message: Said,
   rule: Text,
@@ -49,25 +55,26 @@ export const Step = S.Struct({
   sends: S.Array(Sent),
   lost: S.optionalWith(
     S.Array(S.Struct({ tag: S.String, payload: JsonValue })).annotations({
-      description: "Earlier messages of a lossy queue that never arrive; none, where it is absent.",
+      description: "Earlier messages of a lossy queue that never arrive; absent if none.",
     }),
     { exact: true },
   ),
   counted: S.optionalWith(
     S.Array(S.String).annotations({
-      description: "Senders of equal votes that count before this one; none, where it is absent.",
+      description:
+        "Senders of identical votes that are counted along with this one; absent if none.",
     }),
     { exact: true },
   ),
   vanished: S.optionalWith(
     S.Array(Vanished).annotations({
-      description: "Messages that leave the network as a side effect; none, where it is absent.",
+      description: "Messages that leave the network as a side effect; absent if none.",
     }),
     { exact: true },
   ),
   unsent: S.optionalWith(
     S.NullOr(S.Array(Sent)).annotations({
-      description: "What did not leave, since the node crashed in the middle; null: it did not.",
+      description: "Messages not sent because the node crashed mid-step; null if it did not crash.",
     }),
     { default: () => null },
   ),
@@ -85,12 +92,17 @@ const Why = S.Struct({
   seen: S.Array(S.Struct({ node: Text, value: JsonValue })),
   truths: S.Array(
     S.Struct({ property: S.String, kind: S.String, holds: S.Array(S.Boolean) }),
-  ).annotations({ description: "After 0, 1, 2, ... steps." }),
-  past: S.Array(count).annotations({ description: "Steps, from 1 on, on which the end depends." }),
+  ).annotations({ description: "Truth value of each property after 0, 1, 2, ... steps." }),
+  past: S.Array(count).annotations({
+    description: "Causal past of the outcome: step numbers, starting at 1.",
+  }),
   heard: S.Record({
     key: S.String,
     value: S.Record({ key: S.String, value: count }),
-  }).annotations({ description: "The last step of every other node that a node can know of." }),
+  }).annotations({
+    description:
+      "Vector clocks: for each node, the last step of every other node in its causal past.",
+  }),
 }).annotations({ identifier: "Why" });
 
 const Message = S.Struct({
@@ -102,15 +114,18 @@ const Message = S.Struct({
 
 export const DownAtFirst = S.optionalWith(
   S.Array(S.String).annotations({
-    description: "The nodes that are down before the first step; none, where it is absent.",
+    description: "The nodes that are down before the first step; absent if none.",
   }),
   { exact: true },
 );
 
 const Trap = S.Struct({
-  goesOn: S.Array(S.String).annotations({ description: "Rules that fire again and again." }),
+  goesOn: S.Array(S.String).annotations({
+    description: "Rules that can still fire infinitely often.",
+  }),
   wayOut: S.NullOr(S.Struct({ after: count, steps: S.Array(Step) })).annotations({
-    description: "How the goal could still be reached, after so many steps of the trace.",
+    description:
+      "A path to the goal from the last state of the trace that had one, after `after` steps.",
   }),
   escape: S.optionalWith(
     S.Literal("fault", "lie", "none").annotations({
@@ -123,7 +138,7 @@ const Trap = S.Struct({
 export const ApartAtFirst = S.optionalWith(
   S.Array(S.String).annotations({
     description:
-      "The nodes that are cut off from all others before the first step; none, where it is absent.",
+      "The nodes that are partitioned from all others before the first step; absent if none.",
   }),
   { exact: true },
 );
@@ -134,12 +149,13 @@ export const Counterexample = S.Struct({
   faults: count,
   traitors: S.Array(S.String),
   minimal: S.Boolean.annotations({
-    description: "Whether no fewer lies and no shorter way would do.",
+    description: "Whether the trace is proved minimal: first in lies, then in length.",
   }),
   initial: S.Record({ key: S.String, value: JsonValue }),
   chosen: S.optionalWith(
     S.Record({ key: S.String, value: JsonValue }).annotations({
-      description: "Of each node with several initial states, the fields that could be otherwise.",
+      description:
+        "For each node with several initial states, the chosen values of the fields that vary.",
     }),
     { exact: true },
   ),
@@ -147,7 +163,7 @@ export const Counterexample = S.Struct({
   apart: ApartAtFirst,
   without: S.optionalWith(
     S.Array(S.Literal(...REDUCTIONS)).annotations({
-      description: "Reductions of the scenario that the trace is run without.",
+      description: "Reductions of the scenario that are disabled for this trace.",
     }),
     { exact: true },
   ),
@@ -157,25 +173,29 @@ export const Counterexample = S.Struct({
       value: S.Record({ key: S.String, value: S.Literal("list", "map") }),
     }).annotations({
       description:
-        "Of each node, what arrays in its states stand for, by path; a set, where nothing is said.",
+        "For each node, which arrays in its state are lists or maps, by path; all others are sets.",
     }),
     { exact: true },
   ),
   sent: S.Array(Message),
   steps: S.Array(Step),
-  pending: S.optionalWith(S.Array(Message).annotations({ description: "It has not arrived." }), {
-    default: () => [],
-  }),
+  pending: S.optionalWith(
+    S.Array(Message).annotations({ description: "Messages still in flight after the last step." }),
+    {
+      default: () => [],
+    },
+  ),
   path: S.optionalWith(
     S.NullOr(S.String).annotations({
-      description: "Numbers in the fixed order, with points: initial state, then each action.",
+      description:
+        "Dot-separated indices for `replay --path`: the initial state, then each action.",
     }),
     { default: () => null },
   ),
   why: S.optionalWith(S.NullOr(Why), { default: () => null }),
   loop: S.optionalWith(
     count.annotations({
-      description: "The number of steps before those that repeat for ever; absent: none do.",
+      description: "For a lasso, the number of steps before its cycle; absent for a finite trace.",
     }),
     { exact: true },
   ),

@@ -9,7 +9,8 @@ const Anomaly = S.Struct({
   name: S.Literal(...(Object.keys(ANOMALIES) as AnomalyName[])),
   title: S.String,
   excludes: Level.annotations({
-    description: "The weakest level that forbids it. All stronger ones do, too.",
+    description:
+      "The weakest isolation level that forbids the anomaly. All stronger levels do too.",
   }),
   transactions: S.Array(
     S.Struct({
@@ -24,7 +25,7 @@ const Anomaly = S.Struct({
 
 const History = S.Struct({
   file: S.String,
-  level: Level.annotations({ description: "The level that was asked about." }),
+  level: Level.annotations({ description: "The isolation level that was checked." }),
   isExcluded: S.Boolean,
   possible: S.Array(Level),
   excluded: S.Array(Level),
@@ -32,7 +33,7 @@ const History = S.Struct({
   aborted: count,
   unknown: count,
   anomalies: S.Array(Anomaly).annotations({
-    description: "One of each kind, the worst first.",
+    description: "One anomaly of each kind, the most severe first.",
   }),
 });
 

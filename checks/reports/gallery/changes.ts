@@ -1,4 +1,4 @@
-/** The parts of a model that a famous bug is about, faulty and mended. */
+/** Extracts the model code that a published bug affects, in its faulty and its fixed version. */
 import type { Bug, Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "../../base/host/locate.ts";
 import { print } from "../../model/schema/print.ts";
@@ -8,24 +8,24 @@ import { boundsOf } from "../text/bounds-text.ts";
 
 export type FamousBug = typeof Schema.Type;
 
-/** One part of a model, with its mistake and without. */
+/** One part of a model, with the bug and without it. */
 export interface Change {
-  /** `acceptor.Accept`, `quorum`, `scenario`. */
+  /** Name of the changed part of the model: `acceptor.Accept`, `quorum`, `scenario`. */
   readonly part: string;
   readonly faulty: Passage;
   readonly mended: Passage;
 }
 
 export interface Passage {
-  /** `models/consensus/paxos.ts:88`; null for a text that is no excerpt of a source. */
+  /** Source location such as `models/consensus/paxos.ts:88`; null if the text is generated. */
   readonly source: string | null;
   readonly text: string;
 }
 
 /**
- * Returns what a bug of the model replaces, or the scenario in which the protocol fails beside a
- * similar one in which it does not.
- * @param sound the model of that other scenario.
+ * Returns the parts of the model that a bug replaces or, for a flaw of the protocol itself, the
+ * failing scenario next to a similar one that holds.
+ * @param sound the model of the scenario that holds.
  */
 export const changesOf = (
   model: Model,
@@ -42,7 +42,7 @@ export const changesOf = (
         },
       ];
 
-/** Returns the headings of the faulty part and of the mended one. */
+/** Returns the headings for the faulty and the fixed version of a model part. */
 export const titlesOf = (
   { part }: Change,
   { model, shown }: FamousBug,
@@ -85,8 +85,8 @@ const passageOf = (written: object = {}): Passage => {
 };
 
 /**
- * Takes a rule out of `cite("5.3", rule)`. Faulty rules cite nothing, so that the mended one beside
- * them differs in what matters only.
+ * Strips the wrapper `cite("5.3", rule)` from source text. Faulty rules have no citation, so the
+ * side-by-side view then shows only the bug.
  */
 const uncited = (text: string): string => {
   const cited = /\bcite\(\s*"[^"]*",\s*/;
@@ -95,7 +95,7 @@ const uncited = (text: string): string => {
 
 const plain = (text: string): Passage => ({ source: null, text });
 
-/** The bounds of a scenario, and the parameters in which it differs from the other one. */
+/** Lists the bounds of a scenario, and the parameters in which it differs from another scenario. */
 const scenarioText = (
   model: Model,
   name: string,

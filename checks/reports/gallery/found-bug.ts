@@ -1,4 +1,4 @@
-/** A bug of the gallery, as the checker has found it in its model. */
+/** A published bug from the gallery, with the counterexample that the checker found for it. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
@@ -19,17 +19,18 @@ export interface FoundBug {
   readonly command: string;
 }
 
-/** Returns what a check has to be asked so that it finds the bug. */
+/** Returns the `check` options that reproduce a gallery bug. */
 export const choiceOf = ({ shown }: FamousBug): Pick<CheckOptions, "bug" | "scenario"> =>
   "bug" in shown ? shown : { scenario: shown.fails };
 
-/** Returns the name of the model that does not have the bug: mostly the one that can have it. */
+/** Returns the name of the bug-free model to compare with, which is usually the same model. */
 export const soundModelOf = ({ model, shown }: FamousBug): string =>
   "bug" in shown ? model : (shown.of ?? model);
 
 /**
- * @param sound the model that `soundModelOf` names.
- * @returns null if the check has ended before it found the bug.
+ * Combines a gallery entry with its check report.
+ * @param sound the bug-free model, as named by `soundModelOf`.
+ * @returns null if the check stopped before it found the bug.
  */
 export const foundBug = (
   { model, sound }: { readonly model: Model; readonly sound: Model },

@@ -1,18 +1,19 @@
-/** Builds the command line that checks one cell of a grid again. */
+/** Builds the command line that repeats the check for one cell of a parameter grid. */
 import { commandLine } from "../../base/command-line.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import { print } from "../../model/schema/print.ts";
 import { type Assignment, assignmentWords } from "../text/command-lines.ts";
 
 interface Choices {
-  /** Parameters that were typed, with their value in this cell. */
+  /** Parameters given on the command line, with their values in this grid cell. */
   readonly given?: readonly Assignment[];
   readonly bug?: string | undefined;
 }
 
 /**
+ * Returns the command line that checks the parameter values of one grid cell.
  * @param words the command and the model, as in `check paxos`.
- * @param axes those of the report; absent: nodes and traitors.
+ * @param axes the parameters that the grid varies. Default: nodes and traitors.
  */
 export const cellCommand = (
   words: readonly string[],

@@ -1,4 +1,6 @@
-/** Tables of a model's figures, shown below the grid of verdicts. */
+/**
+ * Tables of the metrics that a model computes from its parameters, shown below the verdict grid.
+ */
 import { groupedBy } from "../../base/grouped.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import { figureText } from "../text/figures.ts";
@@ -6,13 +8,13 @@ import { listed } from "../text/listed.ts";
 import { groupedOn, type Layout, layoutOf } from "./layout.ts";
 
 export interface FigureTable extends Layout<string> {
-  /** `chance to catch up, by confirmations and share`, or `figures by confirmations`. */
+  /** Table title: `chance to catch up, by confirmations and share`, `metrics by confirmations`. */
   readonly title: string;
 }
 
 /**
- * Returns a table for each figure of several axes, and a common one for all that vary along the
- * same axis only; none for a model without figures.
+ * Returns one table for each metric that varies along several axes. Metrics that vary along the
+ * same single axis share a table. Empty for a model without metrics.
  */
 export const figureTables = (
   cells: readonly Cell[],
@@ -30,7 +32,7 @@ export const figureTables = (
     if (!isLine(layout))
       return { title: `${name}, by ${listed([...rowAxes, columnAxis])}`, ...layout };
     const rows = alike.map((one) => ({ values: [one.name], cells: one.rows[0]!.cells }));
-    return { ...layout, title: `figures by ${columnAxis}`, rowAxes: ["figure"], rows };
+    return { ...layout, title: `metrics by ${columnAxis}`, rowAxes: ["metric"], rows };
   });
 };
 
@@ -55,7 +57,7 @@ const layoutOfFigure = (
   };
 };
 
-/** Leaves out axes along which a figure never changes, but for the last one. */
+/** Drops the grid axes along which a metric is constant, but keeps at least one. */
 const axesOf = (
   valueIn: (cell: Cell) => number | undefined,
   cells: readonly Cell[],

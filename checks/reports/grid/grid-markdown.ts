@@ -25,6 +25,7 @@ const partsOf = (grid: GridTexts, sentence: string): readonly string[] => {
   const parts = [
     [escaped(grid.bounds.join("; "))],
     tableOf(grid, ({ word }) => word),
+    [escaped(grid.resilience ?? "")],
     grid.legend.map((line) => `- ${escaped(line)}`),
     [escaped(sentence)],
     grid.differing.map(({ place, difference }) => `- ${escaped(`${place}: ${difference}`)}`),

@@ -14,6 +14,7 @@ export const gridText = (drawn: Grid): string => {
       wrapped("bounds  ", grid.bounds.join("; ")),
     ],
     tableOf(grid, ({ verdict, word }) => paint(styleOf[verdict], word)),
+    grid.resilience === null ? [] : [paint("strong", wrapped("", grid.resilience, 2))],
     grid.legend.map((line) => wrapped("", line, 2)),
     [grid.time, ...agreementLines(grid)],
     ...grid.figures.map((figure) => [

@@ -13,14 +13,15 @@ import { harmlessReport } from "../text/harmless-report.ts";
 import { harmless } from "../text/terminal.ts";
 import { type FigureTable, figureTables } from "./figure-tables.ts";
 import { type Layout, layoutOf, valueOn } from "./layout.ts";
+import { resilienceText } from "./resilience.ts";
 
 export interface Grid {
   readonly model: string;
   readonly bug: string | null;
-  /** The parameters that the cells vary; the last one has the columns. */
+  /** The parameters that the grid varies; the last one is the column axis. */
   readonly axes: readonly string[];
   readonly cells: readonly Cell[];
-  /** Network, faults and the time limit of a cell: one clause each. */
+  /** Bounds shared by all checks of the grid: network, faults and time limit, one clause each. */
   readonly bounds: readonly string[];
   /** Unit of counterexample lengths: `message` in rounds, otherwise `action`. */
   readonly unit: string;
@@ -37,7 +38,7 @@ export const gridOf = (
 ): Grid => {
   const [first = ""] = Object.keys(model.scenarios);
   const timeout = defaultTimeout(model, options);
-  const limit = `${timeout} s a cell, for this bug leaves no composition`;
+  const limit = `${timeout} s per cell, since this bug rules out compositional checking`;
   return {
     model: model.name,
     bug,
@@ -53,15 +54,15 @@ export const gridOf = (
 };
 
 /**
- * Table, legend and comparison with the theory. The cells come from `bounds`, or from the scenarios
- * of `check --all`.
+ * Layout and legend of a verdict grid, and its comparison with the predicted verdicts. The cells
+ * come from `bounds`, or from the scenarios of `check --all`.
  */
 interface TableTexts<C extends Cell> extends Layout<C> {
   /** Explains the words and marks that occur in the table. */
   readonly legend: readonly string[];
-  /** One sentence on whether the verdicts agree with the theory. */
+  /** One sentence on whether the verdicts match those that theory predicts. */
   readonly agreement: string;
-  /** Cells whose verdict contradicts the theory. */
+  /** Grid cells whose verdict contradicts the model's prediction. */
   readonly differing: readonly C[];
 }
 
@@ -80,27 +81,29 @@ export const tableTexts = <C extends Cell>(
 };
 
 interface CellTexts extends Cell {
-  /** `nodes 3, traitors 1` */
+  /** The cell's position in the grid, such as `nodes 3, traitors 1`. */
   readonly place: string;
   readonly word: string;
-  /** `ic2, 1 lie, 2 messages`; null if nothing is violated. */
+  /** Summary of the counterexample, such as `ic2, 1 lie, 2 messages`; null if there is none. */
   readonly failure: string | null;
-  /** `expected violated, actual vacuous`; null if the verdict does not contradict the theory. */
+  /** Mismatch with the predicted verdict: `expected violated, actual vacuous`; null if none. */
   readonly difference: string | null;
   readonly command: string;
 }
 
-/** Cells of one row that fail alike, with the command for the first of them. */
+/** Cells of a grid row with the same failure summary, and the command for the first of them. */
 type FailureTexts = Pick<CellTexts, "place" | "failure" | "command">;
 
-/** All texts of a grid. Names are escaped, so that none can move the cursor. */
+/** All texts of a verdict grid. Control characters in names are escaped. */
 interface GridTexts extends TableTexts<CellTexts> {
   readonly model: string;
-  /** The second half of the title. */
+  /** The part of the title after the model name, such as `verdicts by nodes and traitors`. */
   readonly subject: string;
-  /** Parameters that are on no axis, and the bounds that all cells share. */
+  /** Parameters that are not grid axes, and the bounds that all cells share. */
   readonly bounds: readonly string[];
   readonly time: string;
+  /** The resilience bound that the verdicts follow, such as n > 3m; null if there is none. */
+  readonly resilience: string | null;
   /** All cells, row by row. */
   readonly cells: readonly CellTexts[];
   readonly failures: readonly FailureTexts[];
@@ -120,8 +123,9 @@ export const gridTexts = (drawn: Grid): GridTexts => {
     model: `${model}${bug === null ? "" : ` with the bug ${bug}`}`,
     subject: `verdicts by ${listed(grid.axes)}`,
     bounds: [...others.map((name) => parameterText(grid, name)), ...grid.bounds],
-    // Several cores may have shared the work.
+    // Sum over all cells, not wall-clock time: they may have been checked in parallel.
     time: `${counted(cells.length, "cell")}, ${secondsText(seconds)} of work`,
+    resilience: resilienceText(cells, grid.axes),
     cells,
     failures: table.rows.flatMap((row) => failuresIn(row.cells, table.columnAxis)),
     figures: figureTables(grid.cells, grid.axes),
@@ -146,7 +150,10 @@ const failuresIn = (row: readonly CellTexts[], columnAxis: string): readonly Fai
   });
 };
 
-/** `holds`, `violated: 1 lie`. A trailing `*` marks composition, and `†` another assumption. */
+/**
+ * Formats a verdict for the grid: `holds`, `violated: 1 lie`. A trailing `*` marks a compositional
+ * check, and `†` a verdict with unverified assumptions.
+ */
 export const wordOf = ({ verdict, lies, method, interrupted, assumptions }: Cell): string => {
   if (interrupted) return verdict === "violated" ? "violated, interrupted" : "interrupted";
   const word = match(verdict)
@@ -159,7 +166,10 @@ export const wordOf = ({ verdict, lies, method, interrupted, assumptions }: Cell
   return assumptions === undefined ? word : `${word}†`;
 };
 
-/** `m = 1` if the value is the same in every cell, `m = traitors` if it follows an axis. */
+/**
+ * Formats a parameter that is not a grid axis: `m = 1` if it is constant, `m = traitors` if it
+ * equals an axis.
+ */
 const parameterText = ({ axes, cells }: Grid, name: string): string => {
   const values = cells.map(({ parameters }) => print(parameters[name]));
   const [first = ""] = values;
@@ -189,11 +199,11 @@ const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly str
       cells.filter(({ method }) => method !== "composition"),
     ),
     ...(has("holds-within-bounds")
-      ? ["holds: within the bounds of its cell, which say nothing about larger ones"]
+      ? ["holds: no violation at this size; larger sizes are not covered"]
       : []),
     ...(has("n/a") ? [axes.join() === "nodes,traitors" ? NOBODY : NOT_ALLOWED] : []),
     ...(has("vacuous")
-      ? ["vacuous: nothing is violated, but too little happens for that to count"]
+      ? ["vacuous: no property is violated, but only because too little happens in the model"]
       : []),
     ...(has("budget-exceeded") ? [UNKNOWN] : []),
     ...(cells.some(({ interrupted }) => interrupted) ? [INTERRUPTED] : []),
@@ -205,14 +215,14 @@ const assumedIn = (mark: string, cells: readonly Cell[]): readonly string[] =>
     (assumption) => `${mark} assuming that ${assumption}`,
   );
 
-const NOBODY = "n/a: fewer than two loyal nodes, so there is nobody to agree with";
+const NOBODY = "n/a: fewer than two loyal nodes, so agreement is trivial";
 const NOT_ALLOWED = "n/a: the model does not allow these values together";
-const INTERRUPTED = "interrupted: not begun or not finished; a counterexample may not be minimal";
+const INTERRUPTED = "interrupted: not started or not finished; a counterexample may not be minimal";
 const UNKNOWN =
-  "unknown: stopped before its end; or not begun, for more than 2,000,000 strategies or no end";
+  "unknown: stopped at a limit, or skipped since traitors have more than 2,000,000 strategies";
 
 const agreementOf = (cells: readonly Cell[], differing: number, bug: string | null): string => {
-  // A prediction "n/a" makes no claim, so the verdict of a cell that was checked cannot confirm it.
+  // A prediction of "n/a" predicts nothing, so a checked cell neither confirms nor refutes it.
   const open = cells.filter(({ expected, verdict }) => expected === "n/a" && verdict !== "n/a");
   const predicted = cells.filter((cell) => cell.expected !== null && !open.includes(cell));
   const violated = open.filter(({ verdict }) => verdict === "violated").length;
@@ -232,7 +242,7 @@ const comparisonOf = (
   const theory = `theory predicts${bug === null ? "" : " of the model without the bug"}`;
   const all = counted(predicted.length, "verdict");
   const same = predicted.filter(({ verdict, expected }) => verdict === expected).length;
-  if (differing > 0) return `as ${theory}: ${grouped(same)} of ${all}; not so:`;
+  if (differing > 0) return `as ${theory}: ${grouped(same)} of ${all}; mismatches:`;
   if (predicted.some(({ verdict }) => verdict === "budget-exceeded"))
     return `as ${theory}: ${grouped(same)} of ${all}; the others are unknown`;
   return predicted.length === 1
@@ -240,9 +250,7 @@ const comparisonOf = (
     : `all ${all} are those that ${theory}`;
 };
 
-/**
- * Whether a verdict contradicts the theory. A cell without a prediction or a verdict never does.
- */
+/** Whether a cell's verdict contradicts the model's prediction. False if either is missing. */
 const differs = ({ expected, verdict }: Cell): boolean =>
   expected !== null && expected !== "n/a" && expected !== verdict && verdict !== "budget-exceeded";
 

@@ -2,10 +2,10 @@
 import { groupedBy } from "../../base/grouped.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 
-/** A number, or the name of a choice. */
+/** A parameter value on a grid axis: a number, or the name of an enumerated value. */
 type AxisValue = number | string;
 
-/** A table over the axes of a grid. */
+/** A parameter grid laid out as a table of rows and columns. */
 export interface Layout<C> {
   /** The parameters that vary from row to row, usually `nodes`. */
   readonly rowAxes: readonly string[];
@@ -21,7 +21,7 @@ export const valueOn = (axis: string, { nodes, traitors, parameters }: Cell): Ax
   return typeof value === "number" ? value : String(value);
 };
 
-/** Groups cells that have the same values on these axes. */
+/** Groups the grid cells that have the same values on the given axes. */
 export const groupedOn = <C extends Cell>(
   axes: readonly string[],
   cells: readonly C[],
@@ -29,7 +29,7 @@ export const groupedOn = <C extends Cell>(
   ...groupedBy(cells, (cell) => axes.map((name) => valueOn(name, cell)).join()).values(),
 ];
 
-/** @param axes the last one has the columns. */
+/** Lays out grid cells as a table. The last of `axes` is the column axis. */
 export const layoutOf = <C extends Cell>(
   cells: readonly C[],
   axes: readonly string[],

@@ -1,4 +1,4 @@
-/** Renders what `linearize` has found for the terminal. */
+/** Renders the results of `linearize` for a terminal. */
 import { counted } from "../../base/counted.ts";
 import { aligned, harmless, paint, widthMax, wrapped, type Style } from "../text/terminal.ts";
 import {
@@ -17,7 +17,7 @@ const STYLES = { yes: "good", no: "bad", unknown: "doubtful" } as const satisfie
 >;
 const INDENT = "  ";
 
-/** @param unreadable counts the files that have no report. */
+/** @param unreadable the number of history files that could not be read. */
 export const historiesText = (reports: readonly HistoryReport[], unreadable: number): string => {
   const lines = reports.flatMap(linesOf).join("\n").trimEnd();
   if (reports.length + unreadable === 1) return `${lines}\n`;
@@ -38,7 +38,7 @@ const linesOf = (report: HistoryReport): readonly string[] => {
     String(at + 1),
     String(line),
     client,
-    isAnswered ? text : `${text} (no answer)`,
+    isAnswered ? text : `${text} (no response)`,
   ]);
   return [
     heading,

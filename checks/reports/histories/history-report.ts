@@ -1,4 +1,4 @@
-/** A judged history, and the words for what it keeps or breaks. */
+/** The result of checking a client history for consistency, and the wording of its verdict. */
 import type {
   Guarantee,
   JudgeOptions,
@@ -12,17 +12,17 @@ import { MOST_DRAWN } from "./time-axis.ts";
 export interface HistoryReport extends Judgement, Pick<JudgeOptions, "object"> {
   readonly file: string;
   readonly guarantee: Guarantee;
-  /** Counts the calls that were judged: all but those that did not take effect. */
+  /** Number of calls that were checked; failed calls that did not take effect are excluded. */
   readonly calls: number;
   readonly clients: number;
-  /** Counts the answers that were taken to say nothing. */
+  /** Number of ambiguous responses that were ignored, such as reads of nil or failed CAS. */
   readonly skipped: number;
 }
 
 interface Words {
   readonly yes: string;
   readonly no: string;
-  /** Completes "so that". */
+  /** The guarantee's ordering requirement, worded to follow "cannot be ordered so that". */
   readonly demand: string;
 }
 
@@ -30,75 +30,75 @@ const WORDS: Readonly<Record<Guarantee, Words>> = {
   linearizable: {
     yes: "linearizable",
     no: "not linearizable",
-    demand: "each takes effect between its beginning and its end",
+    demand: "each takes effect between its invocation and its response",
   },
   sequential: {
     yes: "sequentially consistent",
     no: "not sequentially consistent",
-    demand: "those of each client stay in their order",
+    demand: "each client's program order is preserved",
   },
   "read-your-writes": {
-    yes: "keeps read-your-writes",
-    no: "breaks read-your-writes",
-    demand: "each client sees what it has written itself",
+    yes: "satisfies read-your-writes",
+    no: "violates read-your-writes",
+    demand: "each client sees its own writes",
   },
   "monotonic-reads": {
-    yes: "keeps monotonic-reads",
-    no: "breaks monotonic-reads",
-    demand: "no client sees anything older than what it has seen",
+    yes: "satisfies monotonic-reads",
+    no: "violates monotonic-reads",
+    demand: "no client reads an older value than it has read before",
   },
   "monotonic-writes": {
-    yes: "keeps monotonic-writes",
-    no: "breaks monotonic-writes",
-    demand: "the writes of each client are seen in their order, and stay seen",
+    yes: "satisfies monotonic-writes",
+    no: "violates monotonic-writes",
+    demand: "each client's writes become visible in order, and stay visible",
   },
   "writes-follow-reads": {
-    yes: "keeps writes-follow-reads",
-    no: "breaks writes-follow-reads",
-    demand: "each write is seen after those that its client had seen, and all stay seen",
+    yes: "satisfies writes-follow-reads",
+    no: "violates writes-follow-reads",
+    demand: "each write becomes visible after those that its client had read, and all stay visible",
   },
 };
 
-/** `linearizable`, `not linearizable`, `unknown whether linearizable`. */
+/** Formats a verdict: `linearizable`, `not linearizable`, `unknown whether linearizable`. */
 export const verdictText = ({ verdict, guarantee }: HistoryReport): string => {
   const { yes, no } = WORDS[guarantee];
   return verdict === "unknown" ? `unknown whether ${yes}` : { yes, no }[verdict];
 };
 
-/** `register, 85 calls of 5 clients`, and what was skipped. */
+/** Summarises a history: `register, 85 calls of 5 clients`, plus any skipped responses. */
 export const subjectText = ({ object, calls, clients, skipped }: HistoryReport): string => {
   const subject = `${object}, ${counted(calls, "call")} of ${counted(clients, "client")}`;
-  return skipped === 0 ? subject : `${subject}, ${counted(skipped, "vague answer")} skipped`;
+  return skipped === 0 ? subject : `${subject}, ${counted(skipped, "ambiguous response")} skipped`;
 };
 
-/** Says which option may give another verdict; null if none is likely to. */
+/** Suggests a command-line option that may change the verdict; null if none is likely to. */
 export const hintText = ({ verdict, skipped, conflict, initial }: HistoryReport): string | null => {
   if (verdict === "yes" && skipped > 0)
     return (
-      "vague answers can hide a lost write: " +
-      "--reads-of-nil observed and --failed-cas observed judge them"
+      "ambiguous responses can hide a lost write: " +
+      "--reads-of-nil observed and --failed-cas observed check them"
     );
   const found = conflict?.length === 1 ? observedBy(conflict[0]!) : undefined;
   if (found === undefined || initial === undefined) return null;
   return (
-    `no other call has written ${print(found)}; if it was there from the start, ` +
-    `say so with --initial`
+    `no other call has written ${print(found)}; if that is the initial value, ` +
+    `pass it with --initial`
   );
 };
 
-/** Introduces the drawing of a conflict. */
+/** Returns the sentence above the timeline of conflicting calls. */
 export const drawingText = (report: HistoryReport): string =>
   (report.conflict ?? []).length > MOST_DRAWN
     ? `${conflictText(report)}. Here are ${MOST_DRAWN} of them; --json lists all:`
     : `${conflictText(report)}:`;
 
-/** Says what is wrong with the calls of a conflict. */
+/** Describes the ordering requirement that a set of conflicting calls cannot meet. */
 export const conflictText = ({ guarantee, conflict, isFewest }: HistoryReport): string => {
   const calls = conflict ?? [];
   const keys = new Set(calls.map(({ key }) => key));
   const [key = null] = keys;
   const where = key === null || keys.size > 1 ? "" : ` on the key ${print(key)}`;
   const these = calls.length === 1 ? "this call" : `these ${counted(calls.length, "call")}`;
-  const doubt = isFewest === false ? "; there may be fewer that cannot" : "";
+  const doubt = isFewest === false ? "; this set may not be minimal" : "";
   return `${these}${where} cannot be ordered so that ${WORDS[guarantee].demand}${doubt}`;
 };

@@ -1,12 +1,12 @@
-/** Renders calls that cannot be ordered as Vitest tests, which fail if that is judged otherwise. */
+/** Renders conflicting calls of a history as Vitest tests, which fail if the verdict changes. */
 import { comment, literal, quoted } from "../trace/literal.ts";
 import { conflictText, verdictText, type HistoryReport } from "./history-report.ts";
 
-/** @param command the command line that found them. */
+/** @param command the command line that found the conflicts. */
 export const historiesTestText = (reports: readonly HistoryReport[], command: string): string =>
   [
     ...comment(`Found by: ${command}`),
-    ...comment("Each test fails once its calls are judged otherwise."),
+    ...comment("Each test fails if the verdict on its calls changes."),
     'import { judge, type Operation } from "strategos";',
     'import { expect, it } from "vitest";',
     "",
@@ -18,7 +18,7 @@ const testText = (report: HistoryReport): string => {
   const options = { object, guarantee, ...(initial !== undefined && { initial }) };
   return [
     ...comment(`In ${file}, ${conflictText(report)}.`),
-    `it(${quoted(`${file} is judged as before: ${verdictText(report)}`)}, async () => {`,
+    `it(${quoted(`${file} has the same verdict as before: ${verdictText(report)}`)}, async () => {`,
     "  const operations: readonly Operation[] = [",
     ...(conflict ?? []).map((operation) => `    ${literal(operation, 4)},`),
     "  ];",

@@ -1,14 +1,14 @@
 /** Draws calls on a time axis with one line for each client: `ann  ├ write 3 ─┤`. */
 import type { PlacedCall, TimeAxis } from "./time-axis.ts";
 
-/** Columns between two moments, so that the end of a call does not touch the next one. */
+/** Minimum columns between two events on the time axis, so that adjacent calls do not touch. */
 const APART = 2;
-/** The longest name that is shown as a whole. */
+/** Client names longer than this are truncated. */
 const LONGEST_NAME = 16;
 
 /**
- * @param width of the drawing. Where texts do not fit, the numbers of the calls stand for them.
- * What is still too wide goes on below.
+ * Draws a timeline of calls. If their labels do not fit `width`, call numbers replace them. A
+ * drawing that is still too wide wraps onto further lines.
  */
 export const timeAxisText = (axis: TimeAxis, width: number): readonly string[] => {
   const clients = axis.clients.map(widened);
@@ -31,7 +31,10 @@ export const timeAxisText = (axis: TimeAxis, width: number): readonly string[] =
 
 /** Chinese, Japanese and Korean characters, which take two columns of a terminal. */
 const WIDE = /[\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\uff01-\uff60]/g;
-/** Stands for the second column while the drawing is laid out. Texts have no control characters. */
+/**
+ * Placeholder for the second column of a wide character during layout. It cannot occur in labels,
+ * whose control characters are escaped.
+ */
 const FILLER = "\0";
 
 const widened = (text: string): string => text.replaceAll(WIDE, `$&${FILLER}`);
@@ -40,7 +43,7 @@ type LabelOf = (call: PlacedCall) => string;
 
 interface Drawing {
   readonly lanes: readonly string[];
-  /** The width of the longest. */
+  /** Width of the longest line of the drawing. */
   readonly columns: number;
 }
 
@@ -56,7 +59,7 @@ const drawingOf = ({ clients, calls, moments }: TimeAxis, labelOf: LabelOf): Dra
   return { lanes, columns: columns.at(-1)! + 1 };
 };
 
-/** The column of each moment: as near as the labels allow. */
+/** Assigns each event on the time axis the leftmost column that leaves space for the labels. */
 const columnsOf = (
   calls: readonly PlacedCall[],
   moments: number,

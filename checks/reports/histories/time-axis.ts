@@ -4,30 +4,34 @@ import { print } from "../../model/schema/print.ts";
 import { harmless } from "../text/terminal.ts";
 
 export interface TimeAxis {
-  /** In the order of their first calls. */
+  /** Client names, in the order of their first calls. */
   readonly clients: readonly string[];
-  /** In the order in which they begin. */
+  /** The calls to draw, in invocation order. */
   readonly calls: readonly PlacedCall[];
-  /** Counts the moments: one for each call and each answer, and the end. */
+  /** Number of positions on the time axis: one for each invocation and response, plus the end. */
   readonly moments: number;
 }
 
 export interface PlacedCall {
   readonly client: string;
-  /** `write 3`, `read: 3`; among calls of several keys, `[x] get: 3`. */
+  /** Label of the call: `write 3`, `read: 3`, or `[x] get: 3` if there are several keys. */
   readonly text: string;
-  /** The line of the file on which the call stands. */
+  /** Line of the invocation in the history file. */
   readonly line: number;
-  /** Moments of the call and of its answer. Without one, it lasts until the client's next call. */
+  /**
+   * Axis positions of invocation and response. A pending call lasts until the client's next call.
+   */
   readonly from: number;
   readonly to: number;
   readonly isAnswered: boolean;
 }
 
-/** The most calls on an axis. A conflict may have thousands, such as all additions to a sum. */
+/**
+ * Maximum number of calls to draw. A conflict may have thousands, such as all adds to a counter.
+ */
 export const MOST_DRAWN = 40;
 
-/** @param conflict in the order of its calls. */
+/** @param conflict the calls that cannot be ordered, in invocation order. */
 export const timeAxisOf = (conflict: readonly Operation[]): TimeAxis => {
   const operations = drawnOf(conflict);
   const hasKeys = conflict.some(({ key }) => key !== conflict[0]!.key);
@@ -50,7 +54,10 @@ export const timeAxisOf = (conflict: readonly Operation[]): TimeAxis => {
   return { clients, calls, moments: moments.length + 1 };
 };
 
-/** The last calls of a conflict. Up to half are those that ask for a value, however early. */
+/**
+ * Selects the calls to draw: the last ones of the conflict. Up to half of the slots are reserved
+ * for reads, however early.
+ */
 const drawnOf = (conflict: readonly Operation[]): readonly Operation[] => {
   const asking = conflict.filter(({ call }) => ASKING.has(call.do));
   const drawn = new Set(asking.slice(-MOST_DRAWN / 2));
@@ -58,7 +65,7 @@ const drawnOf = (conflict: readonly Operation[]): readonly Operation[] => {
   return conflict.filter((operation) => drawn.has(operation));
 };
 
-/** A call with its answer. Calls that only learn that they are done say nothing of it. */
+/** Formats a call with its response. A bare acknowledgement, as for a write, is omitted. */
 const callText = ({ call: { do: name, ...fields }, answer }: Operation): string => {
   const values = Object.values(fields).map(print);
   const call =
@@ -67,5 +74,5 @@ const callText = ({ call: { do: name, ...fields }, answer }: Operation): string 
   return isMute ? call : `${call}: ${print(answer)}`;
 };
 
-/** Calls that ask for a value, which may be null. */
+/** Operations that return a value, so that a null response is meaningful. */
 const ASKING: ReadonlySet<string> = new Set(["read", "get", "dequeue"]);

@@ -1,4 +1,7 @@
-/** Builds the page of `bounds`: the grid, with the counterexample of every cell that fails. */
+/**
+ * Builds the HTML page data for `bounds`: the verdict grid, with a counterexample for each violated
+ * cell.
+ */
 import type { Instance } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { gridTexts, type Grid } from "../grid/grid.ts";
@@ -8,7 +11,7 @@ import type { BoundsPage, CellView, ScenesPage, TraceView } from "./document.ts"
 import { excerptsIn } from "./trace-page.ts";
 import { traceView } from "./trace-view.ts";
 
-/** The counterexample of a violated cell, and the instance that it belongs to. */
+/** The counterexample of a violated grid cell, and the model instance that it belongs to. */
 export interface Failure {
   readonly instance: Instance;
   readonly trace: Counterexample;
@@ -17,8 +20,9 @@ export interface Failure {
 type CellTexts = ReturnType<typeof gridTexts>["cells"][number];
 
 /**
- * @param failures one for each cell, in the order of `drawn.cells`; null if it is not violated.
- * @param cases one for each cell, too; null if it does not show them.
+ * Builds the page data of a verdict grid. Both lists are in the order of the grid's cells.
+ * @param failures the counterexample of each cell; null if it is not violated.
+ * @param cases the table of traitor behaviours of each cell; null if it has none.
  */
 export const pageOfGrid = (
   drawn: Grid,
@@ -44,6 +48,7 @@ export const pageOfGrid = (
         cases: told.get(cell) ?? null,
       })),
     })),
+    resilience: grid.resilience,
     legend: grid.legend,
     summary: [grid.time, grid.agreement, ...differing],
     figures: grid.figures,

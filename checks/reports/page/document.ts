@@ -1,6 +1,6 @@
 /**
- * Data of a page. It is embedded in the HTML as JSON and rendered by `pages/` in the browser, so it
- * consists of plain values. All sentences are those of the terminal.
+ * Data of an HTML report. It is embedded as JSON and rendered by `pages/` in the browser, so it
+ * consists of plain values. Its sentences are the same as in the terminal output.
  */
 import type { Flight } from "../../semantics/explanation/flight.ts";
 import type { Counterexample } from "../../results/trace.ts";
@@ -13,77 +13,77 @@ import type { TimeAxis } from "../histories/time-axis.ts";
 export type PageDocument = TracePage | BoundsPage | ScenesPage | GalleryPage | HistoriesPage;
 
 interface Page {
-  /** Names the model, scenario and bug. */
+  /** Page title, which names the model, scenario and bug. */
   readonly title: string;
-  /** Parameters, network, faults: one clause each. */
+  /** Bounds of the check (parameters, network, faults), one clause each. */
   readonly bounds: readonly string[];
 }
 
-/**
- * Source excerpts by the place that a trace names, such as `models/commit/two-phase-commit.ts:88`.
- */
+/** Source excerpts by location, such as `models/commit/two-phase-commit.ts:88`. */
 export type Excerpts = Readonly<Record<string, Excerpt>>;
 
 /** The page of one or more traces: counterexamples, a witness, or a replayed path. */
 export interface TracePage extends Page {
   readonly kind: "trace";
-  /** The trace that was asked for, then others that the reader can select. */
+  /** The main trace, followed by others that the reader can select. */
   readonly traces: readonly [TraceView, ...TraceView[]];
   readonly excerpts: Excerpts;
 }
 
-/** The page of `bounds`. */
+/** Data of the HTML report of `bounds`: verdicts over a grid of parameter values. */
 export interface BoundsPage extends Page, Layout<CellView> {
   readonly kind: "bounds";
+  /** The resilience bound that the verdicts follow, such as n > 3m; null if there is none. */
+  readonly resilience: string | null;
   /** Explains the words and marks that occur in the grid. */
   readonly legend: readonly string[];
-  /** Number of cells, run time, and comparison with the theory. */
+  /** Summary lines: number of cells and run time, then the comparison with predicted verdicts. */
   readonly summary: readonly string[];
-  /** The figures of the model, in a table each. */
+  /** Tables of the metrics that the model computes from its parameters. */
   readonly figures: readonly FigureTable[];
   /** Source excerpts for all counterexamples of the grid. */
   readonly excerpts: Excerpts;
 }
 
 export interface CellView extends Pick<Cell, "verdict"> {
-  /** `holds`, `violated: 1 lie`, as in the grid of the terminal. */
+  /** The verdict as the terminal grid shows it: `holds`, `violated: 1 lie`. */
   readonly word: string;
-  /** `nodes 3, traitors 1`. No other cell has it. */
+  /** The cell's position, such as `nodes 3, traitors 1`; unique within the grid. */
   readonly place: string;
-  /** Property and length of the counterexample, method, effort: one entry each. */
+  /** Details of the check: counterexample summary, state count and method, strategies, run time. */
   readonly details: readonly string[];
-  /** `expected violated, actual vacuous`; null if the verdict does not contradict the theory. */
+  /** Mismatch with the predicted verdict: `expected violated, actual vacuous`; null if none. */
   readonly difference: string | null;
   readonly counterexample: TraceView | null;
-  /** All that traitors can do, if the cell holds and that is little enough; otherwise null. */
+  /** All traitor behaviours, if the properties hold and there are few cases; otherwise null. */
   readonly cases: ScenesPage | null;
 }
 
-/** The page of `scenes`. */
+/** Data of the HTML report of `scenes`: an indistinguishability proof, or a case analysis. */
 export interface ScenesPage extends Page, ScenesAnswer {
   readonly kind: "scenes";
-  /** Figures of the search, and a sentence on what they count. */
+  /** Search statistics, and a sentence that defines the counted terms. */
   readonly looked: readonly string[];
   /**
-   * Empty if there is no chain, or none was found in time. The other fields of the proof are then
-   * empty or null, too.
+   * The chain of pairwise indistinguishable scenes (runs). Empty if none exists or none was found
+   * in time; the other fields of the proof are then empty or null too.
    */
   readonly chain: readonly SceneView[];
-  /** A remark if it is unknown whether fewer lies suffice; otherwise null. */
+  /** A remark that the number of lies is not proved minimal; null if it is. */
   readonly doubt: string | null;
   readonly duties: readonly Duty[];
   readonly argument: readonly ArgumentStep[];
   readonly conclusion: string | null;
-  /** Empty unless the model's own rule works, and its cases are few. */
+  /** The case analysis; empty unless the model's decision rule is correct and has few cases. */
   readonly cases: readonly CasesView[];
   readonly command: string;
 }
 
-/** All cases with the same traitors and the same order. */
+/** All cases (runs up to symmetry) with the same traitors and the same commander's order. */
 export interface CasesView {
-  /** `loyal commander, order attack; traitor lieutenant3`. */
+  /** Title of the case group: `loyal commander, order attack; traitor lieutenant3`. */
   readonly title: string;
-  /** Why loyal nodes decide as they should in these cases, if votes explain it. */
+  /** Why the loyal nodes decide correctly in these cases; null if the votes do not explain it. */
   readonly why: string | null;
   /** The nodes whose votes are counted: one column each. */
   readonly senders: readonly string[];
@@ -91,12 +91,12 @@ export interface CasesView {
 }
 
 export interface CaseView {
-  /** `case 2: 12 runs`. */
+  /** Title of the case, such as `case 2: 12 runs`. */
   readonly title: string;
-  /** One for each loyal node that decides. */
+  /** One table row for each loyal node that decides. */
   readonly rows: readonly {
     readonly node: string;
-    /** One for each sender; null if the node counts no vote of it. */
+    /** The vote counted from each sender; null if the node counts none from that sender. */
     readonly votes: readonly (string | null)[];
     readonly decides: string;
   }[];
@@ -105,18 +105,18 @@ export interface CaseView {
 export interface ScenesAnswer {
   readonly tone: "good" | "bad" | "doubtful";
   readonly headline: string;
-  /** Explains the headline. */
+  /** One or more sentences that explain the headline of the result. */
   readonly meaning: string;
 }
 
 export interface SceneView extends Pick<Scene, "traitors"> {
-  /** `loyal commander, order attack`, `traitor lieutenant2`. */
+  /** Heading lines of the scene: `loyal commander, order attack`, `traitor lieutenant2`. */
   readonly titles: readonly string[];
-  /** Nodes that give the order. */
+  /** The commanders: nodes that give the order. */
   readonly givers: readonly string[];
-  /** One for each node that reads and decides, in the same order in every scene. */
+  /** The view of each deciding node, in the same order in every scene. */
   readonly readings: readonly ReadingView[];
-  /** `1 lie`. */
+  /** The formatted number of lies in the scene, such as `1 lie`. */
   readonly lieCount: string;
   /** One sentence for each lie. */
   readonly lies: readonly string[];
@@ -124,16 +124,16 @@ export interface SceneView extends Pick<Scene, "traitors"> {
 
 export interface ReadingView {
   readonly node: string;
-  /** The view of the node, line by line; null for a traitor. */
+  /** The messages that the node has read, line by line; null for a traitor. */
   readonly lines: readonly string[] | null;
   /**
-   * Number of the adjacent scene that this node cannot tell from this one, if the chain is linked
-   * by it; otherwise null.
+   * Number of the adjacent scene that this node cannot distinguish from this one, if the node links
+   * the chain there; otherwise null.
    */
   readonly twin: number | null;
 }
 
-/** A condition that every decision rule has to meet. */
+/** An interactive consistency condition (IC1 or IC2) that every decision rule must meet. */
 export interface Duty {
   readonly name: "IC1" | "IC2";
   readonly text: string;
@@ -144,14 +144,14 @@ export interface ArgumentStep {
   readonly sentence: string;
   readonly scenes: readonly number[];
   readonly nodes: readonly string[];
-  /** The decision that this sentence derives. */
+  /** The decision that this step of the proof derives. */
   readonly decides: { readonly scene: number; readonly node: string; readonly order: string };
 }
 
-/** The page of `gallery`. */
+/** Data of the HTML report of `gallery`: published bugs with their counterexamples. */
 export interface GalleryPage extends Page {
   readonly kind: "gallery";
-  /** In ascending order of years. */
+  /** The bugs, sorted by year. */
   readonly bugs: readonly FamousBugView[];
   /** Source excerpts for all counterexamples. */
   readonly excerpts: Excerpts;
@@ -163,14 +163,14 @@ export interface FamousBugView {
   readonly where: string;
   readonly sentence: string;
   readonly report: { readonly title: string; readonly url: string };
-  /** Why a similar scenario does not have the flaw; null for a bug of a rule. */
+  /** Why a similar scenario does not have the flaw; null if the bug is a faulty rule. */
   readonly because: string | null;
   /** Parts of the model, each with the bug and without it. */
   readonly changes: readonly (readonly [faulty: PassageView, mended: PassageView])[];
   readonly counterexample: TraceView;
 }
 
-/** The page of `linearize`. */
+/** Data of the HTML report of `linearize`: a consistency verdict for each history. */
 export interface HistoriesPage extends Page {
   readonly kind: "linearize";
   readonly histories: readonly HistoryView[];
@@ -180,37 +180,39 @@ export interface HistoriesPage extends Page {
 export interface HistoryView {
   readonly file: string;
   readonly tone: ScenesAnswer["tone"];
-  /** `not linearizable`. */
+  /** The formatted verdict, such as `not linearizable`. */
   readonly verdict: string;
-  /** `register, 85 calls of 5 clients`, and why the verdict is unknown. */
+  /** Summary such as `register, 85 calls of 5 clients`, and the reason for an unknown verdict. */
   readonly details: readonly string[];
-  /** Calls that cannot be ordered, and a sentence that says so; null if there are none. */
+  /** Calls that cannot be ordered, with an explanatory sentence; null if there are none. */
   readonly conflict: { readonly sentence: string; readonly axis: TimeAxis } | null;
 }
 
 export interface PassageView {
   readonly title: string;
-  /** `models/consensus/paxos.ts:88`; null for a text that is no excerpt of a source. */
+  /** Source location such as `models/consensus/paxos.ts:88`; null if the text is generated. */
   readonly source: string | null;
   readonly text: string;
 }
 
 export interface TraceView {
-  /** `counterexample: 7 actions`. */
+  /** Heading of the trace, such as `counterexample: 7 actions`. */
   readonly heading: string;
-  /** `violates exclusive`, `meets commits`. */
+  /** Outcome of the trace, such as `violates exclusive` or `meets commits`. */
   readonly end: string;
   /** Whether the trace ends in a violation. */
   readonly isBad: boolean;
   readonly trace: Counterexample;
-  /** Every message, from the step that sends it to the step that ends its flight. */
+  /** Lifetime of every message, from the step that sends it to its delivery or loss. */
   readonly flights: readonly Flight[];
   readonly steps: readonly StepView[];
   /** One sentence on why the trace ends as it does; null if the trace has no explanation. */
   readonly why: string | null;
   /** The comment above the property in its model; null if it has none. */
   readonly claim: string | null;
-  /** The course of each judged property: `holds until step 6, and step 7 breaks it`. */
+  /**
+   * For each checked property, its truth over time: `holds until step 6, and step 7 violates it`.
+   */
   readonly courses: Readonly<Record<string, string>>;
   readonly faults: readonly string[];
   readonly lies: readonly string[];
@@ -220,17 +222,19 @@ export interface TraceView {
 }
 
 export interface StepView {
-  /** Null for an idle turn. */
+  /** Description of the step; null for a turn in which the node does nothing. */
   readonly sentence: string | null;
-  /** Further clauses, without the state changes: the page renders those from the states. */
+  /**
+   * Further clauses about the step. State changes are excluded: the page diffs the states itself.
+   */
   readonly details: readonly string[];
-  /** Source places of the rules that fired. */
+  /** Source locations of the rules that fired. */
   readonly places: readonly string[];
 }
 
 /** Consecutive lines of a source file. */
 export interface Excerpt {
-  /** Number of the first line, from 1. */
+  /** Line number at which the excerpt starts, 1-based. */
   readonly line: number;
   readonly text: string;
 }

@@ -1,18 +1,16 @@
-/**
- * Reads source excerpts for pages: a rule from its first line to its end, with the comment above.
- */
+/** Reads source excerpts for HTML reports: the code of a rule, with the comment above it. */
 import { readFileSync } from "node:fs";
 import { fileShownAs } from "../../base/host/places.ts";
 import { commentAbove } from "../protocol-page/source-comments.ts";
 import { harmless } from "../text/terminal.ts";
 import type { Excerpt, Excerpts } from "./document.ts";
 
-/** Maximum number of lines of a rule; longer ones are cut off. */
+/** Maximum number of lines in the source excerpt of a rule; the rest is truncated. */
 const MAX_LINES = 40;
 /** Maximum number of lines of the comment above a rule. */
 const MAX_COMMENT = 6;
 
-/** Returns excerpts by place, such as `lock.ts:21`. Places that cannot be read are left out. */
+/** Returns source excerpts by location, such as `lock.ts:21`. Unreadable files are skipped. */
 export const excerptsOf = (places: Iterable<string>): Excerpts => {
   const texts = new Map<string, readonly string[] | null>();
   const excerpts = [...new Set(places)].flatMap((place) => {
@@ -26,7 +24,7 @@ export const excerptsOf = (places: Iterable<string>): Excerpts => {
 
 /**
  * Returns the comment above a property in its model, or null.
- * @param place of its predicate.
+ * @param place source location of the property's predicate.
  */
 export const propertyComment = (place: string, property: string): string | null => {
   const text = textOf(placeOf(place).path);
@@ -47,7 +45,7 @@ const textOf = (path: string): string | null => {
   try {
     return readFileSync(file, "utf8");
   } catch {
-    // The file may be gone by now. Excerpts are optional, so that is no error.
+    // The source file may have been deleted. Excerpts are optional, so this is not an error.
     return null;
   }
 };
@@ -90,7 +88,7 @@ const indentOf = (text: string): number => /^\s*/.exec(text)![0].length;
 const startAbove = (lines: readonly string[], line: number): number => {
   let start = line;
   while (line - start < MAX_COMMENT && /^\s*(?:\/\/|\/?\*)/.test(lines[start - 2] ?? "")) start--;
-  // Omit a comment that is longer than the limit: half of it says little.
+  // Omit a comment that exceeds the line limit instead of showing a fragment.
   const isWhole = /^\s*\/[/*]/.test(lines[start - 1] ?? "");
   return isWhole ? start : line;
 };

@@ -1,4 +1,4 @@
-/** Builds the page of `linearize`: a verdict for each history, and the calls that contradict it. */
+/** Builds the HTML page data for `linearize`: each history's verdict and conflicting calls. */
 import { counted } from "../../base/counted.ts";
 import {
   drawingText,

@@ -15,7 +15,7 @@ export const htmlOf = (document: PageDocument): string => {
   return put(put(template, TITLE, title), DATA, inert(document));
 };
 
-/** Placeholders in the built template. The groups capture what stands before and after the gap. */
+/** Placeholders in the built HTML template. The groups capture the opening and closing tags. */
 const TITLE = /(<title>)[^<]*(<\/title>)/;
 const DATA = /(<script id="document" type="application\/json">)\s*null\s*(<\/script>)/;
 
@@ -24,7 +24,7 @@ const put = (html: string, place: RegExp, text: string): string => {
   return html.replace(place, (_, start: string, end: string) => `${start}${text}${end}`);
 };
 
-/** Documents with more characters of JSON are compressed. */
+/** Embedded JSON longer than this many characters is compressed. */
 const COMPRESS_ABOVE = 60_000;
 
 /**

@@ -1,4 +1,7 @@
-/** Builds the page of `scenes`: the chain, the conditions on a decision rule, and the proof. */
+/**
+ * Builds the HTML page data for `scenes`: the chain of indistinguishable runs, the conditions on a
+ * decision rule, and the impossibility proof.
+ */
 import type { Scene, ScenesReport } from "../../results/scenes-report.ts";
 import { liesText } from "../text/figures.ts";
 import { harmlessScenes } from "../scenes/harmless-scenes.ts";

@@ -69,8 +69,8 @@ const boundsTexts = (
 ];
 
 /**
- * Returns the source excerpts of all rules that fire in the traces, and of the properties that
- * their ends violate or meet.
+ * Returns source excerpts of all rules that fire in the traces, and of the properties that the
+ * traces violate or satisfy.
  */
 export const excerptsIn = (traces: readonly TraceView[]): Excerpts =>
   excerptsOf(

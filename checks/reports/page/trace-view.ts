@@ -1,4 +1,4 @@
-/** Builds the data that a page shows of one trace. */
+/** Builds the data from which an HTML report renders one trace. */
 import { asksForWitness } from "../../model/kinds.ts";
 import { flightsOf } from "../../semantics/explanation/flights.ts";
 import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
@@ -31,7 +31,7 @@ export const traceView = (
   instance: Instance,
   { title, end, isBad, commands }: TraceViewOptions,
 ): TraceView => {
-  // Derived from the original names: those that are shown are escaped, and may differ.
+  // Use the original node names: the displayed ones are escaped, and may not match the model.
   const circumstances = circumstancesOf(instance, found.steps);
   const trace = harmlessReport(found);
   const { why } = trace;
@@ -60,7 +60,7 @@ export const traceView = (
   };
 };
 
-/** Each as a sentence of its own. */
+/** Returns the explanation of a lasso or an unreachable goal as capitalised sentences. */
 const endlessOf = (trace: Counterexample): readonly string[] =>
   endlessTexts(trace).map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
 
@@ -69,11 +69,12 @@ const stepsOf = (
   inRounds: boolean,
 ): readonly StepView[] => {
   const states: Record<string, Json> = { ...initial };
-  // The page shows lies separately, in their own colour.
+  // The HTML report lists traitors' lies separately, so the step text does not mark them.
   const describe = inRounds ? turnDescriber("lies-elsewhere") : describeAction;
   return steps.map((step) => {
     const description = describe(step, states, arrays);
-    // The page shows changes separately. Details of a joint step have the names of its nodes.
+    // Collect state changes to filter them from the details: the page renders them itself. In a
+    // joint step they are prefixed with the node name.
     const changes = new Set(
       changedBy(step).flatMap(({ node, state }) => {
         const text = changesText(states[node] ?? null, state, arrays?.[node]);
@@ -89,20 +90,28 @@ const stepsOf = (
   });
 };
 
-/** `exclusive holds until step 6, and step 7 breaks it; broken by client1 and client2.` */
+/**
+ * Explains the outcome of a trace: `exclusive holds until step 6, and step 7 violates it; violated
+ * by client1 and client2.`
+ */
 const whyText = ({ property, kind, truths, nodes }: Why, { steps, traitors }: Counterexample) => {
   const truth = truths.find((truth) => truth.property === property);
-  const course = truth === undefined ? "is what ends it" : courseText(truth.holds, kind);
-  // Judged only at quiescence, so the last step need not be to blame.
+  const course = truth === undefined ? "ends the trace" : courseText(truth.holds, kind);
+  // An `atQuiescence` property is checked only in quiescent states, so the last step need not be
+  // the cause.
   const fails = kind === "atQuiescence" ? quietText(steps.length) : course;
-  // With traitors, the loyal nodes do not break the property: the violation shows at them.
-  const verb = asksForWitness(kind) ? "met by" : traitors.length > 0 ? "it shows at" : "broken by";
+  // With traitors, the loyal nodes do not cause the violation; it is only observed at them.
+  const verb = asksForWitness(kind)
+    ? "met by"
+    : traitors.length > 0
+      ? "observed at"
+      : "violated by";
   const who = nodes.length === 0 ? "" : `; ${verb} ${listed(nodes)}`;
   return `${property} ${fails}${who}.`;
 };
 
 const quietText = (steps: number): string =>
-  `fails ${steps === 0 ? "from the start" : `after step ${steps}`}, where nothing more can happen`;
+  `fails ${steps === 0 ? "from the start" : `after step ${steps}`}, in a quiescent state`;
 
 /** Strips colours and no-break spaces from text that was made for a terminal. */
 const bare = (text: string): string => untied(plain(text));

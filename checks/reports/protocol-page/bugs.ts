@@ -1,4 +1,4 @@
-/** Renders the bugs of a model, each with the property that it breaks and its counterexample. */
+/** Renders a model's seeded bugs, each with the property that it violates and a counterexample. */
 import type { Bug, Model } from "../../../models/language/protocol.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { locateRules } from "../../base/host/locate.ts";
@@ -11,15 +11,16 @@ import { linked, propertyLink } from "./links.ts";
 import type { Protocol } from "./protocol.ts";
 import { commentAbove } from "./source-comments.ts";
 
-/** Paragraphs of Markdown. */
+/** Returns the "Bugs" section as Markdown paragraphs. */
 export const bugsText = (protocol: Protocol): readonly string[] =>
   Object.keys(protocol.model.bugs).length === 0
     ? []
     : [
         "## Bugs",
         [
-          "Each is the model with one mistake in it, and breaks the property that it has to break.",
-          "No other property is judged.",
+          "Each bug is the model with one seeded defect, " +
+            "and must violate the property that it names.",
+          "No other property is checked.",
         ].join(" "),
         ...Object.entries(protocol.model.bugs).flatMap(([name, bug]) =>
           bugText(protocol, name, bug),
@@ -42,15 +43,15 @@ const bugText = (protocol: Protocol, name: string, bug: Bug): readonly string[] 
   ];
 };
 
-/** Returns sentences on a nightly bug, as the model expects it. */
+/** Describes the expected result of a bug that is checked only nightly, without running it. */
 const expectedOf = (bug: Bug, model: Model): readonly string[] => {
   const { breaks, in: scenario, length } = bug;
   const inRounds = model.vocabulary.synchronous === true;
-  // A witness that is never met has no counterexample.
+  // An unreachable `sometimes` property has no counterexample, so its length is 0.
   const after = length === 0 ? "" : `, after ${amountText(length, inRounds)}`;
   return [
-    `Breaks ${propertyLink(model, breaks)} in scenario ${named(scenario)}${after}.`,
-    "The model expects that. The search takes long, and is left to `check --all --nightly`.",
+    `Violates ${propertyLink(model, breaks)} in scenario ${named(scenario)}${after}.`,
+    "This is the expected result. The search is slow, so only `check --all --nightly` runs it.",
   ];
 };
 
@@ -58,13 +59,13 @@ const outcomeOf = (report: CheckReport, model: Model): readonly string[] => {
   const { counterexample, property, scenario, verdict } = report;
   if (verdict !== "violated" || property === null)
     return [`Its verdict is ${[verdict, ...report.vacuity].join(": ")}.`];
-  const where = `Breaks ${propertyLink(model, property)} in scenario ${named(scenario)}`;
+  const where = `Violates ${propertyLink(model, property)} in scenario ${named(scenario)}`;
   return counterexample === null
     ? [`${where}.`]
     : [`${where}, ${lengthText(counterexample, model.vocabulary.synchronous === true)}.`];
 };
 
-/** Returns sentences on the rules, the quorum and the durable fields that a bug replaces. */
+/** Describes the rules, quorum function and durable fields that a bug replaces. */
 const changesOf = ({ rules = {}, joint = {}, durable = {}, quorum }: Bug): readonly string[] => {
   const replaced = Object.entries(rules).flatMap(([role, table]) =>
     Object.entries(table).flatMap(([tag, rule]) =>
@@ -82,18 +83,18 @@ const changesOf = ({ rules = {}, joint = {}, durable = {}, quorum }: Bug): reado
   return [
     ...(replaced.length + steps.length === 0
       ? []
-      : [`It replaces ${listed([...replaced, ...steps])}.`]),
+      : [`The bug replaces ${listed([...replaced, ...steps])}.`]),
     ...(quorum === undefined ? [] : [quorumText(quorum)]),
-    ...(lasting.length === 0 ? [] : [`In it, ${listed(lasting)}.`]),
+    ...(lasting.length === 0 ? [] : [`With this bug, ${listed(lasting)}.`]),
   ];
 };
 
-/** Says which nodes are a quorum in a bug, by the expression that its function returns. */
+/** Describes a bug's quorum function by quoting the expression that it returns. */
 const quorumText = (quorum: object): string => {
   const [place = null] = locateRules([quorum]);
   const text = place === null ? "" : (excerptsOf([place])[place]?.text ?? "");
   const [, returned] = /=>\s*([^{\s].*?),?$/.exec(text) ?? [];
   return returned === undefined
-    ? `It has ${linked("another quorum", quorum)}.`
-    : `In it, nodes are a quorum if ${linked(named(returned), quorum)}.`;
+    ? `The bug uses ${linked("another quorum", quorum)}.`
+    : `With this bug, nodes are a quorum if ${linked(named(returned), quorum)}.`;
 };

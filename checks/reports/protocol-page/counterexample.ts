@@ -7,7 +7,7 @@ import { storyOf } from "../trace/story.ts";
 import type { Protocol } from "./protocol.ts";
 
 /**
- * Paragraphs of Markdown.
+ * Returns a counterexample and its commands as Markdown paragraphs.
  * @param choices options of the `check` that found it, such as `--bug NAME`.
  */
 export const counterexampleText = (
@@ -29,7 +29,7 @@ export const counterexampleText = (
   return [folded(summary, story).join("\n"), block("sh", lines.join("\n")).join("\n")];
 };
 
-/** ``violates `atomicity` after 5 actions``: the verdict of a scenario. */
+/** Formats the verdict of a violated scenario: ``violates `atomicity` after 5 actions``. */
 export const violationText = (
   { property, counterexample }: CheckReport,
   inRounds: boolean,
@@ -38,10 +38,12 @@ export const violationText = (
   return counterexample === null ? violates : `${violates} ${lengthText(counterexample, inRounds)}`;
 };
 
-/** `after 5 actions`, `with 1 lie, after 2 messages`. */
+/** Formats the length of a counterexample: `after 5 actions`, `with 1 lie, after 2 messages`. */
 export const lengthText = ({ length, lies }: Counterexample, inRounds: boolean): string =>
   `${lies === 0 ? "" : `with ${liesText(lies)}, `}after ${amountText(length, inRounds)}`;
 
-/** The length of a counterexample counts actions; in rounds, messages that loyal nodes read. */
+/**
+ * Formats a trace length: in actions, or for synchronous rounds in messages read by loyal nodes.
+ */
 export const amountText = (length: number, inRounds: boolean): string =>
   counted(length, inRounds ? "message" : "action");

@@ -9,7 +9,7 @@ import type { Protocol } from "./protocol.ts";
 import { firstSentenceOf, openingOf } from "./source-comments.ts";
 
 interface Group {
-  /** The use of its protocols, as a title. */
+  /** The purpose of this group of protocols, used as the section title. */
   readonly purpose: string;
   readonly protocols: readonly Protocol[];
 }
@@ -38,13 +38,13 @@ const sectionOf = ({ purpose, protocols }: Group): readonly string[] => {
 
 const WHAT =
   "The catalogue, and what the checker finds in it. Each page has the nodes, the rules with " +
-  "their sections of the paper, the properties, the scenarios with their figures, and the " +
-  "counterexample of every bug. [One table](../COMPARISON.md) compares those that decide.";
+  "their sections of the paper, the properties, the scenarios with their state counts, and the " +
+  "counterexample of every bug. [One table](../COMPARISON.md) compares the agreement protocols.";
 
 const linkOf = ({ model: { name } }: Protocol): string =>
   `[${escaped(harmless(name))}](${encodeURIComponent(name)}.md)`;
 
-/** `1 coordinator, 2 to 3 participants` */
+/** Formats the number of nodes per role: `1 coordinator, 2 to 3 participants`. */
 const rolesText = ({ model }: Protocol): string =>
   Object.keys(model.vocabulary.roles)
     .map((role) => {
@@ -53,7 +53,7 @@ const rolesText = ({ model }: Protocol): string =>
     })
     .join(", ");
 
-/** `3 hold, 1 violated` */
+/** Counts a model's scenarios by verdict: `3 hold, 1 violated`. */
 const verdictsText = ({ model, scenarios }: Protocol): string => {
   const verdicts = scenarios.map(({ report }) => report.verdict);
   const parts = Object.entries(VERDICTS).flatMap(([verdict, [one, many]]) => {
@@ -64,7 +64,7 @@ const verdictsText = ({ model, scenarios }: Protocol): string => {
   return [...parts, ...(nightly === 0 ? [] : [`${nightly} with \`--nightly\``])].join(", ");
 };
 
-/** Words for one scenario and for several, in the order in which verdicts are listed. */
+/** Singular and plural label of each verdict, in listing order. */
 const VERDICTS: Readonly<Record<Verdict, readonly [string, string]>> = {
   "holds-within-bounds": ["holds", "hold"],
   violated: ["violated", "violated"],

@@ -21,11 +21,11 @@ export const lineLink = (of: object, file: string): string => {
 /** Links a text to the source of a function, if that is known. */
 export const linked = (text: string, of: object): string => linkTo(text, locateRules([of])[0]);
 
-/** Links the name of a property to its place in the model. */
+/** Links the name of a property to its definition in the model. */
 export const propertyLink = (model: Model, name: string): string =>
   linkTo(named(name), locateProperty(model, name));
 
-/** @param place such as `models/commit/two-phase-commit.ts:88`; null if it is not known. */
+/** @param place source location such as `models/commit/two-phase-commit.ts:88`; null if unknown. */
 const linkTo = (text: string, place: string | null = null): string =>
   place === null ? text : `[${text}](${ROOT}${addressOf(place).replace(/:(\d+)$/, "#L$1")})`;
 

@@ -12,7 +12,7 @@ import { wordsOf, type Names } from "./shape-words.ts";
 type Role = Model["vocabulary"]["roles"][string];
 type Tags = NonNullable<Role["receives"]>;
 
-/** Paragraphs of Markdown. */
+/** Returns the "Nodes" section as Markdown paragraphs. */
 export const nodesText = (model: Model): readonly string[] => [
   "## Nodes",
   ...Object.entries(model.vocabulary.roles).flatMap(([name, role]) => roleText(model, name, role)),
@@ -22,7 +22,7 @@ export const nodesText = (model: Model): readonly string[] => [
 const roleText = (model: Model, name: string, role: Role): readonly string[] => {
   const { values, names } = symbolic(model);
   const told = [
-    ["Hears", tagsText(role.receives, values, names)],
+    ["Receives", tagsText(role.receives, values, names)],
     ["Timers", tagsText(role.timers, values, names)],
     ["Requests", tagsText(role.requests, values, names)],
     ["At the end of each turn", model.vocabulary.synchronous ? code("Round") : ""],
@@ -32,12 +32,12 @@ const roleText = (model: Model, name: string, role: Role): readonly string[] => 
   return [
     `### ${escaped(harmless(name))}`,
     `${countText(model, name)}${survivalText(model, role)}${orderText(role)}`,
-    fields.length === 0 ? "It remembers nothing." : tableOf(header, fields).join("\n"),
+    fields.length === 0 ? "This role is stateless." : tableOf(header, fields).join("\n"),
     lines.join("\n"),
   ].filter((paragraph) => paragraph !== "");
 };
 
-/** `1 node.`, `2 to 3 nodes, by scenario.` */
+/** Formats the number of nodes of a role: `1 node.`, `2 to 3 nodes, by scenario.` */
 const countText = (model: Model, role: string): string => {
   const range = countOf(model, role);
   const varies = range.includes(" ") ? ", by scenario" : "";
@@ -52,19 +52,19 @@ export const countOf = (model: Model, role: string): string => {
   return least === most ? String(least) : `${least} to ${most}`;
 };
 
-/** Empty unless a scenario has crashes. */
+/** Describes which state of a role survives a crash; empty if no scenario has crashes. */
 const survivalText = ({ scenarios }: Model, { durable }: Role): string => {
   const crashes = Object.values(scenarios).some(({ faults = {} }) =>
     [faults.crash, faults.crashMidStep, faults.powerLoss].some((budget) => budget !== undefined),
   );
   if (!crashes) return "";
-  if (durable === undefined) return " A crash is for ever.";
-  if (durable.length === 0) return " A crash makes it forget everything.";
-  return " What is durable survives a crash.";
+  if (durable === undefined) return " Crashes are permanent (crash-stop).";
+  if (durable.length === 0) return " A crash loses all state.";
+  return " Durable fields survive a crash.";
 };
 
 const orderText = ({ ordered }: Role): string =>
-  ordered === undefined ? "" : ` Their order counts: ${escaped(harmless(ordered))}.`;
+  ordered === undefined ? "" : ` The nodes are not symmetric: ${escaped(harmless(ordered))}.`;
 
 const fieldsOf = (
   shape: Shape,
@@ -75,10 +75,10 @@ const fieldsOf = (
   const rows = partsOf(shape, names).map(([field, words]) => {
     const synced = unsynced[field];
     const survives = durable?.includes(field) === true ? "yes" : "no";
-    const word = synced === undefined ? survives : `as far as ${named(synced)} says`;
+    const word = synced === undefined ? survives : `synced up to ${named(synced)}`;
     return [named(field), words, ...(lasts ? [word] : [])];
   });
-  return [["remembers", "which is", ...(lasts ? ["durable"] : [])], rows];
+  return [["field", "type", ...(lasts ? ["durable"] : [])], rows];
 };
 
 /**
@@ -112,7 +112,7 @@ const historyText = (model: Model): readonly string[] => {
   ]);
   return [
     "### History",
-    "The checker remembers this about a run. Properties may read it, and rules cannot.",
-    tableOf(["remembers", "which is"], rows).join("\n"),
+    "History variables (ghost state) of a run. Properties may read them; rules cannot.",
+    tableOf(["field", "type"], rows).join("\n"),
   ];
 };

@@ -1,5 +1,5 @@
 /**
- * Renders the page of one protocol, for readers who want to understand it and check its figures.
+ * Renders the Markdown documentation page of one protocol, with commands to reproduce its results.
  */
 import { block, prose } from "../text/markdown.ts";
 import { bugsText } from "./bugs.ts";
@@ -43,7 +43,7 @@ const headerText = (protocol: Protocol): readonly string[] => {
     ...successText(protocol),
     ...labelled.map(([label, text]) => `**${prose(label)}:** ${prose(text)}`),
     ...rest.map(prose),
-    `The model is ${fileLink(file)}. This checks all of it again, and compares every figure:`,
+    `The model is ${fileLink(file)}. This repeats all checks, and compares the pinned counts:`,
     block("sh", commands.of("check", "--all", ...nightly, model.name)).join("\n"),
   ].filter((paragraph) => paragraph !== "");
 };

@@ -1,4 +1,4 @@
-/** Renders the parameters of a protocol, and how to ask which of their values are safe. */
+/** Renders the parameters of a protocol, and the command that checks which values are safe. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { rangesOf, withDefaults } from "../../model/parameters.ts";
 import { suggestedAxes } from "../../analyses/bounds/suggested-axes.ts";
@@ -8,7 +8,7 @@ import { print } from "../../model/schema/print.ts";
 import type { Protocol } from "./protocol.ts";
 import { commentOfParameter } from "./source-comments.ts";
 
-/** Paragraphs of Markdown; none for a model without parameters. */
+/** Returns the "Parameters" section as Markdown paragraphs; empty if the model has none. */
 export const parametersText = (protocol: Protocol): readonly string[] => {
   const { model, source } = protocol;
   const parameters = rangesOf(model);
@@ -25,7 +25,9 @@ export const parametersText = (protocol: Protocol): readonly string[] => {
   return ["### Parameters", tableOf(heads, rows).join("\n"), ...boundsText(protocol)];
 };
 
-/** The command for a grid, if theory predicts one. With traitors the page has the grid itself. */
+/**
+ * Suggests a `bounds` command if the model predicts verdicts and the page shows no grid already.
+ */
 const boundsText = ({ model, grid, commands }: Protocol): readonly string[] => {
   const axes = model.predicts === undefined || grid !== null ? null : suggestedAxes(model);
   if (axes === null) return [];
@@ -36,7 +38,10 @@ const boundsText = ({ model, grid, commands }: Protocol): readonly string[] => {
   ];
 };
 
-/** The default if it never changes, or the one parameter that it equals in all scenarios. */
+/**
+ * Describes the default of a parameter: a constant, or the one other parameter that it equals in
+ * all scenarios.
+ */
 const defaultText = (model: Model, name: string): string => {
   const value = model.defaults?.[name];
   if (value?.length === 0) return named(print(value({})));
@@ -53,5 +58,5 @@ const defaultText = (model: Model, name: string): string => {
   const [only] = found;
   return only !== undefined && found.length === 1
     ? `the value of ${named(only.name)}`
-    : "follows from the others";
+    : "derived from other parameters";
 };

@@ -8,7 +8,7 @@ import { byDay, inScenarios } from "./rules.ts";
 import { commentAbove } from "./source-comments.ts";
 import { hasNightlyScenario, type Protocol } from "./protocol.ts";
 
-/** Paragraphs of Markdown. */
+/** Returns the "Properties" section as Markdown paragraphs. */
 export const propertiesText = (protocol: Protocol): readonly string[] => {
   const { model, source } = protocol;
   const properties = Object.entries(model.properties);
@@ -23,7 +23,7 @@ export const propertiesText = (protocol: Protocol): readonly string[] => {
     "## Properties",
     used.map((kind) => `- ${named(kind)}: ${KINDS[kind as Kind]}`).join("\n"),
     ...(hasNightlyScenario(model)
-      ? [`The last column tells what is found in the scenarios${byDay(model)}.`]
+      ? [`The last column gives the status in each scenario${byDay(model)}.`]
       : []),
     tableOf(["property", "kind", "in words", "in the scenarios"], rows).join("\n"),
   ];
@@ -32,15 +32,15 @@ export const propertiesText = (protocol: Protocol): readonly string[] => {
 type Kind = Property["kind"];
 
 const KINDS: Readonly<Record<Kind, string>> = {
-  always: "true in every state that can be reached",
-  alwaysStep: "true of every step, of what was before it and what is after it",
-  sometimes: "true in some state; if not, what holds would say little",
-  atQuiescence: "true wherever nothing can happen any more, except a fault",
-  noDeadlock: "nothing else than an end may stop a run",
-  alwaysPossible: "from every state, steps that are no faults can lead to one where it is true",
-  eventually: "true at some time in every fair run",
-  infinitelyOften: "true again and again in every fair run",
-  leadsTo: "true at some time after each state in which it is due, in every fair run",
+  always: "invariant: true in every reachable state",
+  alwaysStep: "action property: true of every transition",
+  sometimes: "witness: true in some reachable state; guards against a vacuous pass",
+  atQuiescence: "true in every quiescent state, where only a fault can still happen",
+  noDeadlock: "deadlock freedom: a run may stop only in a valid final state",
+  alwaysPossible: "from every reachable state, a goal state is reachable without further faults",
+  eventually: "liveness: eventually true in every fair run",
+  infinitelyOften: "liveness: true infinitely often in every fair run",
+  leadsTo: "liveness: in every fair run, each trigger is eventually followed by the goal",
 };
 
 /** Groups scenarios by status, the rarest first: `violated in one; holds in the others`. */
@@ -70,5 +70,5 @@ const STATUSES: Readonly<Record<PropertyReport["status"], string>> = {
   "out-of-reach": "out of reach",
   undecided: "undecided",
   unknown: "unknown",
-  "not-judged": "not judged",
+  "not-judged": "not checked",
 };

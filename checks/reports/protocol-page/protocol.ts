@@ -7,23 +7,28 @@ import type { Grid } from "../grid/grid.ts";
 
 export interface Protocol {
   readonly model: Model;
-  /** Path from the root of the repository: `models/commit/two-phase-commit.ts`. */
+  /** Path of the model from the repository root: `models/commit/two-phase-commit.ts`. */
   readonly file: string;
-  /** The text of that file. */
+  /** Source text of the model file. */
   readonly source: string;
-  /** Reports of all scenarios but those that are `nightly`, as of bugs. */
+  /** Check reports of all scenarios, except `nightly` ones. `bugs` has the same for the bugs. */
   readonly scenarios: readonly ScenarioReports[];
   readonly bugs: readonly CheckReport[];
-  /** A run in which the protocol succeeds; null if no witness is met by day. */
+  /**
+   * A run in which the protocol succeeds; null if no witness is reached outside nightly scenarios.
+   */
   readonly success: Success | null;
-  /** The grid of `bounds`; null unless the model predicts it, and has traitors or a `grid`. */
+  /**
+   * The verdict grid of `bounds`; null unless the model predicts verdicts, and has traitors or
+   * declares a `grid`.
+   */
   readonly grid: Grid | null;
-  /** Report of `scenes` for the smallest size that fails; null if there is none. */
+  /** The impossibility analysis (`scenes`) for the smallest failing size; null if there is none. */
   readonly scenes: ScenesReport | null;
   readonly commands: Commands;
 }
 
-/** Reports of one scenario. */
+/** The two check reports of one scenario. */
 export interface ScenarioReports {
   /** Report of a plain `check`, which ends at the first violation. */
   readonly report: CheckReport;
@@ -31,7 +36,7 @@ export interface ScenarioReports {
   readonly complete: CheckReport;
 }
 
-/** A shortest run in which a witness is met. */
+/** A shortest run that satisfies a witness (a `sometimes` property). */
 export interface Success {
   readonly witness: string;
   readonly scenario: string;
@@ -45,7 +50,10 @@ interface Commands {
   readonly again: (trace: Counterexample, choices: readonly string[]) => readonly string[];
 }
 
-/** Whether the page tells what the model expects of some scenario, since a search takes long. */
+/**
+ * Whether a model has a scenario that is checked only nightly, so that its page shows expected
+ * results.
+ */
 export const hasNightlyScenario = ({ scenarios }: Model): boolean =>
   Object.values(scenarios).some(({ nightly }) => nightly);
 

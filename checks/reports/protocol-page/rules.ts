@@ -7,7 +7,7 @@ import { harmless } from "../text/terminal.ts";
 import { lineLink } from "./links.ts";
 import { hasNightlyScenario, type Protocol } from "./protocol.ts";
 
-/** Paragraphs of Markdown. */
+/** Returns the "Rules" section as Markdown paragraphs. */
 export const rulesText = (protocol: Protocol): readonly string[] => {
   const { rules, joint = {} } = protocol.model;
   const shared = Object.entries(joint).map(([tag, { rule }]) => ({
@@ -17,7 +17,7 @@ export const rulesText = (protocol: Protocol): readonly string[] => {
   }));
   return [
     "## Rules",
-    `The last column tells in which scenarios a rule ever fires${byDay(protocol.model)}.`,
+    `The last column lists the scenarios in which a rule fires${byDay(protocol.model)}.`,
     ...Object.entries(rules).flatMap(([role, table]) => {
       const written = Object.entries(table).map(([tag, rule]) => {
         return { tag, rule, what: kindOf(protocol.model, role, tag) };
@@ -26,13 +26,13 @@ export const rulesText = (protocol: Protocol): readonly string[] => {
     }),
     ...(shared.length === 0
       ? []
-      : ["### Steps of several nodes at once", tableText(protocol, "joint", shared)]),
+      : ["### Joint steps: atomic across several nodes", tableText(protocol, "joint", shared)]),
   ];
 };
 
-/** Limits a claim about all scenarios to those that the page has reports of. */
+/** Returns a clause that excludes nightly scenarios from a statement; empty if there are none. */
 export const byDay = (model: Model): string =>
-  hasNightlyScenario(model) ? ", of those that need no `--nightly`" : "";
+  hasNightlyScenario(model) ? ", excluding `--nightly` scenarios" : "";
 
 interface Written {
   readonly tag: string;
@@ -52,7 +52,7 @@ const tableText = (protocol: Protocol, role: string, written: readonly Written[]
     ]),
   ).join("\n");
 
-const PRECEDING = "ahead of each message";
+const PRECEDING = "before each message";
 
 const kindOf = ({ vocabulary }: Model, role: string, tag: string): string => {
   const declared = vocabulary.roles[role]!;
@@ -73,7 +73,10 @@ const firesText = ({ scenarios }: Protocol, rule: string): string => {
   );
 };
 
-/** `in all scenarios`, ``in all scenarios but `crashes` ``: names whichever scenarios are fewer. */
+/**
+ * Names a subset of scenarios, or its complement if that is shorter: ``in all scenarios but
+ * `crashes` ``.
+ */
 export const inScenarios = (some: readonly string[], all: readonly string[]): string => {
   const others = all.filter((name) => !some.includes(name));
   if (some.length === 0) return "in no scenario";

@@ -1,4 +1,4 @@
-/** Renders the scenarios of a protocol: bounds, verdicts, figures and counterexamples. */
+/** Renders the scenarios of a protocol: bounds, verdicts, state counts and counterexamples. */
 import type { Scenario } from "../../../models/language/protocol.ts";
 import { parametersOf } from "../../model/parameters.ts";
 import type { CheckReport } from "../../results/report.ts";
@@ -13,7 +13,7 @@ import { hasNightlyScenario, type Protocol } from "./protocol.ts";
 import { commentAbove } from "./source-comments.ts";
 import { assumingText } from "../text/caveats.ts";
 
-/** Paragraphs of Markdown. */
+/** Returns the "Scenarios" section as Markdown paragraphs. */
 export const scenariosText = (protocol: Protocol): readonly string[] => {
   const { model, scenarios, commands } = protocol;
   const reports = scenarios.map(({ report }) => report);
@@ -45,14 +45,14 @@ export const scenariosText = (protocol: Protocol): readonly string[] => {
 };
 
 const HELD =
-  "Where a scenario holds, all that can happen within its bounds was explored; of larger ones " +
-  "nothing is said.";
+  "If a scenario holds, its whole state space was explored; larger bounds are " + "not covered.";
 const STOPPED =
-  "Where it is violated, the search ended there, and its figures are of what was explored by then.";
+  "If it is violated, the search stopped there, and the counts cover the states explored so far.";
 const NIGHTLY =
-  "Where the search takes long, it is left to `check --all --nightly`, and the figures are those " +
+  "Slow searches run only in `check --all --nightly`; their counts are those " +
   "that the model expects.";
-const WORDS = "The words of the bounds are those of [the model language](../MODELS.md#scenarios).";
+const WORDS =
+  "The terms in the bounds are defined in [the model language](../MODELS.md#scenarios).";
 
 const isViolated = ({ verdict }: CheckReport): boolean => verdict === "violated";
 
@@ -72,7 +72,7 @@ const verdictText = (report: CheckReport, inRounds: boolean): string => {
   return (report.verdict === "holds-within-bounds" ? "holds" : code(report.verdict)) + assuming;
 };
 
-/** Cells for what the model expects, from the verdict on. */
+/** Returns the table cells (verdict and counts) that the model pins for a nightly scenario. */
 const expectedOf = ({ expect }: Scenario, inRounds: boolean): readonly string[] => {
   const atNight = " (with `--nightly`)";
   if (expect?.verdict === "violated") {
@@ -85,7 +85,10 @@ const expectedOf = ({ expect }: Scenario, inRounds: boolean): readonly string[] 
   return [`holds${atNight}`, ...figures];
 };
 
-/** States, transitions and depth. A composition has none of them, and counts outcome vectors. */
+/**
+ * Returns the table cells for states, transitions and depth. A compositional check has only a count
+ * of outcome vectors.
+ */
 const figuresOf = ({ method, states, generated, depth }: CheckReport): readonly string[] =>
   method === "search"
     ? [states, generated, depth].map(grouped)

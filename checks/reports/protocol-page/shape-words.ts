@@ -7,10 +7,10 @@ import { listed } from "../text/listed.ts";
 import { escaped, named } from "../text/markdown.ts";
 import { harmless } from "../text/terminal.ts";
 
-/** Names of parameters by the placeholder that `symbolic` gives them. */
+/** Maps the placeholder numbers that `symbolic` assigns back to parameter names. */
 export type Names = ReadonlyMap<number, string>;
 
-/** `a set of nodes`, `idle, voting or decided`. */
+/** Describes a schema in English: `a set of nodes`, `idle, voting or decided`. */
 export const wordsOf = (shape: Shape, names: Names): string =>
   match(shape)
     .with({ kind: "literal" }, ({ values }) => literalsText(values))
@@ -35,7 +35,7 @@ export const wordsOf = (shape: Shape, names: Names): string =>
     .with({ kind: "refined" }, (it) => `${wordsOf(it.of, names)}${filterText(it.expected)}`)
     .exhaustive();
 
-/** Describes several values of a schema, in the plural. */
+/** Describes a schema in the plural, for the items of a collection. */
 const severalOf = (shape: Shape, names: Names): string =>
   match(shape)
     .with({ kind: "node" }, () => "nodes")
@@ -94,7 +94,7 @@ const boundText = (bound: number, names: Names): string => {
   return more === 0 ? name : `${name} ${more < 0 ? "-" : "+"} ${Math.abs(more)}`;
 };
 
-/** Describes a filter. One without a description is only mentioned: its code has to be read. */
+/** Describes a schema filter by its description; a filter without one is only mentioned. */
 const filterText = (expected: string): string =>
   expected === NO_WORDS ? ", narrowed by a filter" : ` (${escaped(harmless(expected))})`;
 

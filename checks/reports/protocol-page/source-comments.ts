@@ -1,11 +1,11 @@
-/** Extracts comments from the source of a model, but only if it is certain what they describe. */
+/** Extracts comments from the source of a model, where it is unambiguous what they describe. */
 
 export interface Opening {
-  /** The first paragraph, which says what the protocol is for and how it does it. */
+  /** First paragraph of the header comment: the purpose of the protocol and how it works. */
   readonly summary: string;
   /** Paragraphs with a label such as `Source`, `Network` or `Left out`. */
   readonly labelled: readonly (readonly [label: string, text: string])[];
-  /** All other paragraphs. */
+  /** The remaining, unlabelled paragraphs of the header comment. */
   readonly rest: readonly string[];
 }
 
@@ -26,7 +26,7 @@ export const openingOf = (source: string): Opening => {
 export const firstSentenceOf = (summary: string): string =>
   summary.split(/(?<=[.?!]) (?=[A-Z`])/, 1).join("");
 
-/** A label, two or more spaces, and a text whose continuation lines are indented. */
+/** Matches a labelled header paragraph: the label, two or more spaces, then the text. */
 const LABEL = /^([A-Z][a-z]*(?: [a-z]+)?) {2,}(?=\S)/m;
 
 const labelsOf = (paragraph: string): readonly (readonly [string, string])[] =>
@@ -67,7 +67,7 @@ export const commentOfParameter = (source: string, name: string): string | null 
 const SCHEMA_OF_PARAMETERS =
   /^(?: {2}parameters:|const Parameters =) \w+\.Struct\(\{\n([^]*?)^ *\}\)/m;
 
-/** @param inside entries that are indented by four spaces. */
+/** @param inside source text of an object literal whose entries are indented by four spaces. */
 const commentInside = (inside: string, name: string): string | null => {
   const lines = inside.split("\n");
   const keys = [`    ${name}: `, `    ${JSON.stringify(name)}: `];

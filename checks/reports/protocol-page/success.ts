@@ -1,11 +1,13 @@
-/** Draws how a protocol succeeds: who says what to whom, and nothing of what nodes remember. */
+/**
+ * Draws a successful run of a protocol as a sequence diagram: message names only, no node state.
+ */
 import type { Counterexample, Json, Step } from "../../results/report.ts";
 import { block, named } from "../text/markdown.ts";
 import { mermaidText } from "../trace/mermaid.ts";
 import { propertyLink } from "./links.ts";
 import type { Protocol } from "./protocol.ts";
 
-/** Paragraphs of Markdown. */
+/** Returns the diagram of a successful run, and its caption, as Markdown paragraphs. */
 export const successText = ({ model, success }: Protocol): readonly string[] => {
   if (success === null) return [];
   const { witness, scenario, trace } = success;
@@ -15,7 +17,7 @@ export const successText = ({ model, success }: Protocol): readonly string[] => 
   ];
 };
 
-/** Renders a trace as a Mermaid diagram of names. `end` says how it ends. */
+/** Renders a trace as a Mermaid diagram without payloads or states. `end` is the closing note. */
 export const outlineText = (trace: Counterexample, end: string): string => {
   const initial = Object.fromEntries(Object.keys(trace.initial).map((node) => [node, null]));
   const steps = trace.steps.flatMap(withVotes).map(outlineOf);
@@ -23,13 +25,13 @@ export const outlineText = (trace: Counterexample, end: string): string => {
   return mermaidText({ ...trace, initial, chosen: {}, sent, steps }, null, end);
 };
 
-/** Takes votes that count together apart, so that each is drawn. */
+/** Splits a step that counts several votes into one step per vote, so that each gets an arrow. */
 const withVotes = ({ counted = [], ...step }: Step): readonly Step[] => [
   ...counted.map((from) => ({ ...step, from })),
   step,
 ];
 
-/** Empties messages and states, so that only names are left to draw, and no changes. */
+/** Strips payloads and states from a step, so that only node and message names are drawn. */
 const outlineOf = (step: Step): Step => ({
   ...step,
   state: null,

@@ -1,6 +1,6 @@
 /**
- * Renders the grid of verdicts: usually how many traitors a number of nodes tolerates, and why no
- * other rule tolerates more.
+ * Renders the verdict grid of a protocol: usually how many traitors a number of nodes tolerates,
+ * and why no other decision rule tolerates more.
  */
 import { gridBody } from "../grid/grid-markdown.ts";
 import { capitalised, listed } from "../text/listed.ts";
@@ -10,7 +10,7 @@ import { harmless } from "../text/terminal.ts";
 import type { Protocol } from "./protocol.ts";
 import { print } from "../../model/schema/print.ts";
 
-/** Paragraphs of Markdown. */
+/** Returns the verdict grid and the impossibility proof as Markdown paragraphs. */
 export const traitorsText = (protocol: Protocol): readonly string[] => [
   ...gridText(protocol),
   ...scenesText(protocol),
@@ -22,8 +22,8 @@ const gridText = ({ model, grid, commands }: Protocol): readonly string[] =>
     : [
         `## ${capitalised(listed(grid.axes))}`,
         model.traitors === undefined
-          ? "Each verdict is that of a search of its own:"
-          : "Whoever the traitors are, and whatever they say:",
+          ? "Each verdict comes from a separate search:"
+          : "Verdicts over all sets of traitors, and all messages that they can send:",
         gridBody(grid),
         block("sh", commands.of("bounds", model.name)).join("\n"),
       ];
@@ -35,9 +35,12 @@ const scenesText = ({ model, scenes, commands }: Protocol): readonly string[] =>
   const { nodes, traitors } = scenes.parameters;
   const size = ["--nodes", print(nodes), "--traitors", print(traitors)];
   return [
-    "### Whether another rule would do",
+    "### Whether another decision rule would work",
     `In the smallest size that fails, ${escaped(harmless(given))}:`,
-    folded("Scenes that a node cannot tell apart", block("text", scenesAnswer(scenes))).join("\n"),
+    folded(
+      "Runs (scenes) that a node cannot distinguish",
+      block("text", scenesAnswer(scenes)),
+    ).join("\n"),
     block("sh", commands.of("scenes", model.name, ...size)).join("\n"),
   ];
 };

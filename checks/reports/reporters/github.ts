@@ -18,7 +18,7 @@ import {
 import { silentRulesText } from "../../analyses/suite/silence.ts";
 import { nameOf } from "../../analyses/suite/names.ts";
 
-/** @param folder of the run, relative to the root of the repository; empty for the root. */
+/** @param folder the working directory relative to the repository root; empty for the root. */
 export const githubReporter = (again: Again, folder: string): Reporter => {
   const text = textReporter(again);
   return {
@@ -64,5 +64,5 @@ const propertyOf = (text: string): string =>
 const inert = (text: string): string =>
   withoutOldCommands(plain(text)).replaceAll(/^(\s*):(?=:)/gm, "$1\\u{3a}");
 
-/** Escapes commands of the older form, which the runner executes even in the middle of a line. */
+/** Escapes GitHub's legacy `##[command]` syntax, which the runner executes even mid-line. */
 const withoutOldCommands = (text: string): string => text.replaceAll("##[", "#\\u{23}[");

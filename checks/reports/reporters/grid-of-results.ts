@@ -1,4 +1,4 @@
-/** Renders the scenarios of a model with traitors as a grid. Runs no further checks. */
+/** Renders existing scenario results of a Byzantine model as a grid of nodes by traitors. */
 import type { Cell } from "../../results/bounds-report.ts";
 import { tableTexts, wordOf } from "../grid/grid.ts";
 import { answerOf } from "../../analyses/bounds/cells.ts";
@@ -9,7 +9,7 @@ interface ResultCell extends Cell {
   readonly scenario: string;
 }
 
-/** Returns lines of Markdown; none if there are fewer than two cells to compare. */
+/** Returns the grid as lines of Markdown; empty if it would have fewer than two cells. */
 export const gridOfResults = (results: readonly CheckResult[]): readonly string[] => {
   const cells = results
     .flatMap(cellsOf)
@@ -46,8 +46,8 @@ const cellsOf = (result: CheckResult): readonly ResultCell[] => {
 };
 
 /**
- * Renders one cell. Scenarios of the same size may differ in other bounds, so each shows its
- * verdict.
+ * Renders one grid cell. Scenarios of the same size may differ in other bounds, so each is listed
+ * with its own verdict.
  */
 const cellText = (cells: readonly ResultCell[]): string => {
   const [first, ...others] = cells;

@@ -19,8 +19,9 @@ import { labelOf } from "../../analyses/suite/names.ts";
 import { qualifiersOf } from "../text/caveats.ts";
 
 /**
- * @param folder of the run, relative to the root of the repository. Null omits source places: the
- * schema against which Jenkins' xUnit plugin validates has no `file` of a test case.
+ * Returns a JUnit XML reporter.
+ * @param folder the working directory relative to the repository root. Null omits source locations,
+ * because the schema of Jenkins' xUnit plugin has no `file` attribute on test cases.
  */
 export const junitReporter = (again: Again, folder: string | null): Reporter =>
   documentReporter(({ results, nightly = [], interrupted }) => {
@@ -75,7 +76,7 @@ const interruptedSuite = (): readonly string[] => [
   "  </testsuite>",
 ];
 
-/** @param more errors that belong to no check, and checks that were left out. */
+/** @param more numbers of errors that belong to no check, and of skipped checks. */
 const countsOf = (
   results: readonly CheckResult[],
   more: { readonly errors?: number; readonly skipped?: number } = {},

@@ -24,7 +24,8 @@ export const markdownReporter = (again: Again): Reporter =>
     const models = groupedBy(run.results.map(harmlessReport), ({ model }) => model);
     const head = [`## ${summaryOf(run)}`];
     const nightly = (run.nightly ?? []).map((check) => harmless(again(check)));
-    const left = nightly.length === 0 ? [] : [["Left out:"], block("sh", nightly.join("\n"))];
+    const left =
+      nightly.length === 0 ? [] : [["Skipped nightly checks:"], block("sh", nightly.join("\n"))];
     const failures = run.results
       .filter(hasFailed)
       .map((result) => failureOf(harmlessReport(result), harmless(again(result))));
@@ -59,7 +60,7 @@ const textOf = (blocks: readonly Block[]): string => {
 
 interface Failure {
   readonly told: readonly Block[];
-  /** Empty if there is no counterexample. */
+  /** The rendered counterexample; empty if there is none. */
   readonly picture: readonly Block[];
   readonly command: Block;
 }

@@ -7,17 +7,17 @@ import type {
 } from "../../results/check-all-report.ts";
 
 /**
- * Status of a result under `--update`: changed figures are `new`, and will be written to the model;
- * a changed verdict or property is `refused`. Null for all other results.
+ * Status of a result under `--update`: `new` if its pinned counts changed and will be rewritten in
+ * the model, `refused` if its verdict or violated property changed. Null otherwise.
  */
 export type UpdateStatus = "new" | "refused" | null;
 
-/** Returns the command line that repeats a check, or asks one that was left out. */
+/** Returns the command line that repeats a check, or runs a skipped one. */
 export type Again = (check: Omit<NightlyCheck, "command">) => string;
 
 /** Renders the results of a run: line by line as they arrive, or as one document in `end`. */
 export interface Reporter {
-  /** Called after each check. */
+  /** Called after each check; returns the text to print. */
   readonly answer: (result: CheckResult, status: UpdateStatus) => string;
   /** Called after all checks of a model, with the rules that no scenario fires. */
   readonly silentRules: (model: string, rules: readonly SilentRule[]) => string;

@@ -1,4 +1,4 @@
-/** Reporter for terminals: one line for each check, and below it what is wrong. */
+/** Reporter for terminals: one line for each check, followed by the details of any failure. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { leftOutOf } from "../../analyses/suite/questions.ts";
 import { harmless, paint, wrapped } from "../text/terminal.ts";
@@ -32,11 +32,13 @@ const answerText = (result: CheckResult, again: string, status: UpdateStatus): s
   return `${paint("good", "ok")}    ${what}  ${told}\n`;
 };
 
-/** @param result with names escaped by `harmlessReport`. */
+/** @param result a check result whose names are already escaped by `sanitizeReport`. */
 export const failureText = (result: CheckResult, again: string, status: UpdateStatus): string => {
   const faults = [
     ...faultsOf(result),
-    ...(status === "refused" ? ["a verdict or a property that has changed is never written"] : []),
+    ...(status === "refused"
+      ? ["--update never rewrites a changed verdict or violated property"]
+      : []),
     `try ${again}`,
   ];
   return [
@@ -53,12 +55,14 @@ const silenceText = (model: string, rule: string): string =>
 /** Renders one line for each scenario and bug of a model that cannot be checked. */
 export const leftText = (model: Model): string =>
   leftOutOf(model)
-    .map((check) => leftLine(check, `it is to violate ${check.breaks}, which cannot be judged yet`))
+    .map((check) =>
+      leftLine(check, `expected to violate ${check.breaks}, which cannot be checked yet`),
+    )
     .join("");
 
-/** Renders one line for each check that was left out by day, with the command that asks it. */
+/** Renders one line for each skipped nightly check, with the command that runs it. */
 export const nightlyText = ({ nightly = [] }: CheckAllReport, again: Again): string =>
   nightly.map((check) => leftLine(check, `nightly: ${again(check)}`)).join("");
 
 const leftLine = (check: Parameters<typeof nameOf>[0], why: string): string =>
-  `left  ${harmless(`${nameOf(check)}  ${why}`)}\n`;
+  `skip  ${harmless(`${nameOf(check)}  ${why}`)}\n`;

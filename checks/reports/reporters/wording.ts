@@ -1,4 +1,4 @@
-/** Texts on one check that several reporters share: its answer, its faults, its counterexample. */
+/** Texts about one check that several reporters share: verdict, failure reasons, counterexample. */
 import { posix } from "node:path";
 import { traceText } from "../trace/counterexample-text.ts";
 import { memoryText, secondsText, statesText } from "../text/figures.ts";
@@ -9,7 +9,7 @@ import { harmless, plain } from "../text/terminal.ts";
 import type { CheckResult, CheckAllReport } from "../../results/check-all-report.ts";
 import { caveatNotes, qualifiersOf } from "../text/caveats.ts";
 
-/** Width of counterexamples in documents, where no terminal sets one. */
+/** Line width of counterexamples in report files, where there is no terminal width. */
 const WIDTH = 100;
 
 export const answerOf = (result: CheckResult): string => {
@@ -22,7 +22,7 @@ export const figuresOf = ({ states, method, seconds, memory }: CheckResult): str
   return memory === undefined ? figures : `${figures}, ${memoryText(memory)}`;
 };
 
-/** Returns one line for each difference, violation or other fault of a result. */
+/** Returns one line for each reason why a check failed: mismatch, violation, vacuity or error. */
 export const faultsOf = (result: CheckResult): readonly string[] => {
   const { differences, vacuity, problem } = result;
   if (isInterrupted(result)) return [`${INTERRUPTED}, after ${figuresOf(result)}`];
@@ -36,8 +36,8 @@ export const faultsOf = (result: CheckResult): readonly string[] => {
 };
 
 /**
- * The warnings of all checks, and the reductions that one had to run without; escaped, each once
- * and after the first check that has it.
+ * Returns the warnings and disabled reductions of all checks: escaped, deduplicated per model, and
+ * prefixed with the first check that has them.
  */
 export const warningsOf = ({ results }: CheckAllReport): readonly string[] => {
   const all = results.flatMap((result) => {
@@ -62,8 +62,8 @@ export const pictureOf = (result: CheckResult): readonly string[] => {
 };
 
 /**
- * Returns the source place to blame: the problem of an invalid model, or else the rule that fired
- * last, or else the violated property.
+ * Returns the source location to annotate for a failure: the error in an invalid model, else the
+ * last rule that fired, else the violated property.
  */
 export const sourceOf = ({ counterexample, problem }: CheckResult): string | null => {
   const rules = counterexample?.steps.flatMap((step) => [...step.reads, step]) ?? [];
@@ -71,22 +71,22 @@ export const sourceOf = ({ counterexample, problem }: CheckResult): string | nul
   return problem?.source ?? last?.source ?? counterexample?.why?.source ?? null;
 };
 
-/** `violates exclusive (lock.ts:36)`; null if nothing is violated. */
+/** Formats a violation as `violates exclusive (lock.ts:36)`; null if there is none. */
 const violationOf = ({ property, counterexample }: CheckResult): string | null => {
   if (property === null) return null;
   const source = counterexample?.why?.source ?? null;
   return `violates ${property}${source === null ? "" : ` (${source})`}`;
 };
 
-/** A source place such as `models/lock.ts:38`, parsed. */
+/** A parsed source location such as `models/lock.ts:38`. */
 export interface SourceLine {
   readonly file: string;
   readonly line: number;
 }
 
 /**
- * Parses a source place, and makes its file relative to a root that the reader knows.
- * @param folder of the run, relative to that root.
+ * Parses a source location, and makes its path relative to the repository root.
+ * @param folder the working directory relative to that root.
  */
 export const placeFrom = (source: string | null, folder: string): SourceLine | null => {
   const [, file, line] = /^(.+?):(\d+)(?::\d+)?$/.exec(source ?? "") ?? [];
@@ -106,7 +106,7 @@ export const isUnjudged = ({ verdict }: CheckResult): boolean =>
 
 export const summaryOf = (run: CheckAllReport): string => {
   const { results, interrupted, nightly = [], shard, updated } = run;
-  const left = nightly.length === 0 ? "" : `; ${counted(nightly.length, "nightly check")} left out`;
+  const left = nightly.length === 0 ? "" : `; ${counted(nightly.length, "nightly check")} skipped`;
   const end = `${left}${interrupted ? `; ${INTERRUPTED}` : ""}`;
   const part = shard === undefined ? "" : `shard ${shard.index}/${shard.count}`;
   if (shard !== undefined && results.length === 0)
@@ -116,11 +116,11 @@ export const summaryOf = (run: CheckAllReport): string => {
       ? counted(results.length, "check")
       : `${part}: ${grouped(results.length)} of ${counted(shard.checks, "check")}`;
   const written = (updated ?? []).filter(({ line }) => line !== null).length;
-  const news = written === 0 ? "" : `; ${counted(written, "figure")} written`;
+  const news = written === 0 ? "" : `; ${counted(written, "pinned count")} updated`;
   return `${checks}, ${tallyOf(results)}${news}${end}`;
 };
 
-/** `all as expected`, `2 not as expected`, `3 as expected, 1 interrupted`. */
+/** Summarises results: `all as expected`, `2 not as expected`, `3 as expected, 1 interrupted`. */
 const tallyOf = (results: readonly CheckResult[]): string => {
   const failed = results.filter(hasFailed).length;
   const cut = results.filter(isInterrupted).length;

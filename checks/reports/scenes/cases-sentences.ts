@@ -1,11 +1,13 @@
-/** Sentences and tables of all that traitors can do, shared by terminal and page. */
+/**
+ * Texts and tables for the case analysis of all traitor behaviours, shared by terminal and HTML.
+ */
 import { counted } from "../../base/counted.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import type { Case, ScenesReport } from "../../results/scenes-report.ts";
 import type { CaseView, CasesView } from "../page/document.ts";
 import { titlesOf, valueText } from "./scenes-sentences.ts";
 
-/** Cases with the same traitors and the same order are shown in one table. */
+/** Groups cases into tables, one for each set of traitors and commander's order. */
 export const casesViews = (report: ScenesReport, cases: readonly Case[]): readonly CasesView[] => {
   const numbers = new Map(cases.map((one, at) => [one, at + 1]));
   const groups = groupedBy(cases, ({ traitors, order }) => JSON.stringify([traitors, order]));
@@ -21,7 +23,7 @@ export const casesViews = (report: ScenesReport, cases: readonly Case[]): readon
   });
 };
 
-/** All nodes whose votes are counted: first those that give orders. */
+/** Returns all nodes whose votes are counted, commanders first. */
 const sendersIn = (
   { givers, readers }: ScenesReport,
   cases: readonly Case[],
@@ -40,7 +42,7 @@ const caseView = ({ runs, votes }: Case, number: number, senders: readonly strin
   })),
 });
 
-/** The votes of each loyal node in each case, as texts, and its decision. */
+/** Returns, for each case, every loyal node's counted votes and decision as strings. */
 const ballotsIn = (cases: readonly Case[]) =>
   cases.map(({ votes }) =>
     Object.values(votes).map(({ counts, decides }) => ({
@@ -49,7 +51,10 @@ const ballotsIn = (cases: readonly Case[]) =>
     })),
   );
 
-/** Null if votes for the order are not always the most, or if it is not always obeyed. */
+/**
+ * Explains by majority why loyal nodes obey a loyal commander. Returns null unless the order always
+ * has a majority and is always obeyed.
+ */
 const whyObeyed = (cases: readonly Case[], order: string): string | null => {
   const ballots = ballotsIn(cases).flat();
   const [all = 0, ...others] = new Set(ballots.map(({ votes }) => votes.length));
@@ -65,7 +70,10 @@ const whyObeyed = (cases: readonly Case[], order: string): string | null => {
         `${order}: a majority.`;
 };
 
-/** Null if loyal nodes do not always count as many votes for each order, and decide the same. */
+/**
+ * Explains why loyal nodes agree under a traitorous commander. Returns null unless they always have
+ * the same vote counts and the same decision.
+ */
 const whyAlike = (cases: readonly Case[]): string | null => {
   const all = ballotsIn(cases);
   const areAlike = all.every((ballots) => {
@@ -75,10 +83,10 @@ const whyAlike = (cases: readonly Case[]): string | null => {
   const [{ traitors }] = cases as readonly [Case, ...Case[]];
   const isOneVote = all.flat().every(({ votes }) => votes.length === 1);
   if (areAlike && isOneVote)
-    return `${whateverSaid(traitors)}, all loyal nodes know the same in the end, and decide alike.`;
+    return `${whateverSaid(traitors)}, all loyal nodes end with the same information, and agree.`;
   return areAlike
     ? `${whateverSaid(traitors)}, loyal nodes count equally many votes for each order, and ` +
-        "decide alike."
+        "therefore agree."
     : null;
 };
 

@@ -1,10 +1,10 @@
-/** Renders all that traitors can do for a terminal, as tables of votes. */
+/** Renders the case analysis of all traitor behaviours for a terminal, as tables of votes. */
 import type { Case, ScenesReport } from "../../results/scenes-report.ts";
 import type { CasesView } from "../page/document.ts";
 import { aligned, lengthOf, paint, widthMax, wrapped } from "../text/terminal.ts";
 import { casesViews } from "./cases-sentences.ts";
 
-/** Paragraphs, each as lines. */
+/** Returns one paragraph (a list of lines) for each group of cases. */
 export const casesShown = (
   report: ScenesReport,
   cases: readonly Case[],
@@ -17,7 +17,7 @@ export const casesShown = (
 
 const NONE = "-";
 
-/** Null if it is too wide. */
+/** Renders a group of cases as a table of votes; null if it is wider than the terminal. */
 const tableOf = ({ senders, cases }: CasesView): readonly string[] | null => {
   const rows = [
     ["  votes from", ...senders, "decides"],

@@ -1,6 +1,6 @@
 /**
- * Escapes the names in a report of `scenes`, so that none can move the cursor. Values of the model
- * are escaped by `print`, except for strings that are shown without it.
+ * Escapes control characters in the names of a `scenes` report. Model values are left to `print`,
+ * except for strings that are displayed without it.
  */
 import type { Json } from "../../results/report.ts";
 import type { Ballot, Case, Scene, ScenesReport } from "../../results/scenes-report.ts";
@@ -31,8 +31,8 @@ const harmlessScene = (scene: Scene): Scene => ({
 });
 
 /**
- * Escapes the strings of a view that are shown without `print`: the view itself, its items and the
- * names of its fields.
+ * Escapes the strings in a node's view that are displayed without `print`: the view itself, its
+ * items and its field names.
  */
 const harmlessView = (view: Json): Json => {
   if (typeof view === "string") return harmless(view);

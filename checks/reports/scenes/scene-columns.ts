@@ -1,4 +1,4 @@
-/** Lays out scenes side by side, or one below the other if there is no room. */
+/** Lays out scenes (runs) side by side, or stacked if the terminal is too narrow. */
 import type { Scene, ScenesReport } from "../../results/scenes-report.ts";
 import { titlesOf, twinOf, viewTexts } from "./scenes-sentences.ts";
 import { paint, widthMax, wrapped } from "../text/terminal.ts";
@@ -8,10 +8,10 @@ interface Line {
   readonly text: string;
   readonly hang: number;
 }
-/** The view of one node, scene by scene. */
+/** The lines that show one node's view, for each scene of the chain. */
 type Block = readonly (readonly Line[])[];
 
-/** Maximum height of a table: its head should still be in sight when its end is read. */
+/** Maximum height of a table in lines, so that its header stays on screen. */
 const MAX_HEIGHT = 40;
 /** Maximum number of lines into which a text may wrap within its column. */
 const MAX_LINES = 2;
@@ -36,7 +36,7 @@ const readingOf = (chain: readonly Scene[], at: number, node: string): readonly 
   ];
 };
 
-/** Returns null if a column would be too narrow for its text, or the table too tall. */
+/** Lays out scenes in columns; null if a column would be too narrow or the table too tall. */
 const sideBySide = (
   titles: readonly (readonly string[])[],
   readings: readonly Block[],

@@ -1,6 +1,6 @@
 /**
- * Sentences of a report of `scenes`, shared by terminal and page: why no decision rule works, or
- * that some rule does.
+ * Sentences of a `scenes` report, shared by terminal and HTML: the indistinguishability proof that
+ * no decision rule works, or the finding that some rule does.
  */
 import { match } from "ts-pattern";
 import { MAX_SEARCHED } from "../../analyses/check/plan.ts";
@@ -16,9 +16,9 @@ import type { ArgumentStep, Duty, ScenesAnswer } from "../page/document.ts";
 import { messageText } from "../trace/message-text.ts";
 
 export const subjectOf = ({ cases }: ScenesReport): string =>
-  cases === null ? "scenes that nodes cannot tell apart" : "all that traitors can do";
+  cases === null ? "runs (scenes) that nodes cannot distinguish" : "all traitor behaviours";
 
-export const DOUBT = "whether fewer would do was not found out";
+export const DOUBT = "the number of lies may not be minimal";
 
 export const boundsOf = ({ parameters }: ScenesReport): readonly string[] => [
   ...Object.entries(parameters).map(([name, value]) => `${name} = ${print(value)}`),
@@ -26,20 +26,20 @@ export const boundsOf = ({ parameters }: ScenesReport): readonly string[] => [
 ];
 
 /**
- * Returns the figures of the search, and a sentence on what they count; nothing if it did not
- * begin.
+ * Returns the search statistics, and a sentence that defines the counted terms; empty if the search
+ * did not start.
  */
 export const searchFigures = (report: ScenesReport): readonly string[] => {
   const { scenes, views, states, cut, seconds, cases } = report;
   if (states === 0) return [];
-  const beyond = cut === 0 ? "" : `, ${grouped(cut)} cut by the bound of the scenario`;
+  const beyond = cut === 0 ? "" : `, ${grouped(cut)} pruned by the scenario's state constraint`;
   const effort = `${counted(states, "state")}${beyond}, ${secondsText(seconds)}`;
   if (cases !== null)
     return [`${counted(runsIn(cases), "run")} that end differently, in ${effort}`];
   const figures = `${counted(scenes, "scene")} and ${counted(views, "view")}`;
   return [
     `${figures}, in ${effort}`,
-    "a scene: one way in which a run can end; a view: all that one loyal node has read by then",
+    "a scene is the outcome of a run; a view is all messages that one loyal node has read in it",
   ];
 };
 
@@ -48,13 +48,13 @@ export const answerOf = (report: ScenesReport, limits: AskedLimits): ScenesAnswe
     .with("chain", () => ({
       tone: "bad" as const,
       headline: `no decision rule works: a chain of ${report.chain?.length ?? 0} scenes`,
-      meaning: "From each scene to the next, one loyal node reads the same.",
+      meaning: "Adjacent scenes are indistinguishable to one loyal node.",
     }))
     .with("no-chain", () => ({ tone: "good" as const, ...noChain(report) }))
     .with("vacuous", () => ({
       tone: "doubtful" as const,
       headline: "vacuous",
-      meaning: "Fewer than two loyal nodes remain, and there is nobody to agree with.",
+      meaning: "Fewer than two loyal nodes remain, so agreement is trivial.",
     }))
     .with("budget-exceeded", () => ({
       tone: "doubtful" as const,
@@ -65,10 +65,10 @@ export const answerOf = (report: ScenesReport, limits: AskedLimits): ScenesAnswe
 
 const noChain = (report: ScenesReport): Pick<ScenesAnswer, "headline" | "meaning"> => {
   const { model, cases, adversary } = report;
-  // The adversary has a menu only where messages are not signed.
+  // The traitors' menu (a fixed set of forgeable messages) is null only if messages are signed.
   const signed =
     adversary?.menu === null
-      ? " Messages are signed: a traitor can withhold what a loyal node says, but not change it."
+      ? " Messages are signed: a traitor can withhold a loyal node's message, but not alter it."
       : "";
   if (cases === null)
     return { headline: "no chain: some decision rule works", meaning: someRule(report) + signed };
@@ -76,7 +76,7 @@ const noChain = (report: ScenesReport): Pick<ScenesAnswer, "headline" | "meaning
   return {
     headline: `${model} holds: its ${all} make ${counted(cases.length, "case")}`,
     meaning:
-      "Runs that differ only in which node is which, or which order is which, are one case. " +
+      "Runs that are equal up to a permutation of nodes or of orders are one case. " +
       "A row shows the votes that one loyal node counts, by sender, and what it decides." +
       signed,
   };
@@ -89,7 +89,7 @@ const someRule = (report: ScenesReport): string => {
   const names = failing.join(", ");
   const own = match(verdict)
     .with("violated", () => {
-      const blame = "that is the rule's fault, not the problem's";
+      const blame = "its rule is wrong, but the problem is solvable";
       return `though ${model} itself fails here (${names}): ${blame}`;
     })
     .with("vacuous", () => `though ${model} itself is vacuous here (${names} is never met)`)
@@ -98,9 +98,9 @@ const someRule = (report: ScenesReport): string => {
     ...(adversary === null ? ["There are no traitors."] : []),
     `Among ${counted(scenes, "scene")} and ${counted(views, "view")}, no chain of equal views`,
     `leads from one order of a loyal ${givers.join(" and ")} to another.`,
-    `So what the nodes read suffices for some decision rule, ${own}.`,
+    `So the nodes' views suffice for some decision rule, ${own}.`,
     ...(report.notChecked ? [`Not checked in rounds: ${report.notChecked.join(", ")}.`] : []),
-    ...(tooManyCases ? ["There are too many cases to show why; ask about fewer nodes."] : []),
+    ...(tooManyCases ? ["There are too many cases to list; try fewer nodes."] : []),
   ].join(" ");
 };
 
@@ -110,7 +110,7 @@ const stopOf = (report: ScenesReport, limits: AskedLimits): string => {
   return `There are ${many} of the traitors, and up to ${grouped(MAX_SEARCHED)} are searched.`;
 };
 
-/** `loyal commander, order attack`, `traitor lieutenant2`. */
+/** Returns the heading lines of a scene: `loyal commander, order attack`, `traitor lieutenant2`. */
 export const titlesOf = (
   { givers }: ScenesReport,
   { traitors, order }: Pick<Scene, "traitors" | "order">,
@@ -119,26 +119,29 @@ export const titlesOf = (
   const ordered = order === null ? "no order" : `order ${order}`;
   const who = traitors.length === 1 ? "traitor" : "traitors";
   return [
-    // If one giver is a traitor, the orders of the others bind nobody.
+    // If one commander is a traitor, the orders of the other commanders are not binding.
     ...(loyal.length < givers.length ? [] : [`loyal ${loyal.join(" and ")}, ${ordered}`]),
     traitors.length === 0 ? "no traitors" : `${who} ${traitors.join(", ")}`,
   ];
 };
 
-/** Returns the index of the adjacent scene to which this node links the chain, or null. */
+/**
+ * Returns the index of the adjacent scene that this node cannot distinguish from scene `at`, or
+ * null if the node does not link the chain there.
+ */
 export const twinOf = (chain: readonly Scene[], at: number, node: string): number | null => {
   if (chain[at]!.shared === node) return at + 1;
   return chain[at - 1]?.shared === node ? at - 1 : null;
 };
 
-/** Renders the view of a node, line by line. */
+/** Renders a node's view (the messages that it has read), line by line. */
 export const viewTexts = (view: Json): readonly string[] => {
   if (Array.isArray(view)) return view.length === 0 ? ["nothing"] : view.map(valueText);
   if (!isRecord(view)) return [valueText(view)];
   return Object.entries(view).map(([name, value]) => `${name}: ${valueText(value)}`);
 };
 
-/** Renders a value without quotes around strings: a model words its views itself. */
+/** Renders a value without quotes around strings, since models format their own views. */
 export const valueText = (value: Json): string =>
   typeof value === "string" ? value : print(value);
 
@@ -148,7 +151,7 @@ export const lieText = ({ from, to, message, truth }: Told): string => {
   return `${from} tells ${to} ${said}; a loyal node would say ${loyal}`;
 };
 
-/** Renders the message of a loyal node, without its tag if the lie has the same one. */
+/** Renders the message that a loyal node would send; omits its tag if the lie has the same tag. */
 const truthText = (truth: NonNullable<Told["truth"]>, said: Told["message"]): string => {
   const text = messageText(truth);
   return truth.tag === said?.tag && text !== truth.tag ? text.slice(truth.tag.length + 1) : text;
@@ -157,8 +160,8 @@ const truthText = (truth: NonNullable<Told["truth"]>, said: Told["message"]): st
 export const dutiesOf = ({ givers, readers }: ScenesReport): readonly Duty[] => {
   const what = `${givers.join(" and ")} ${ordersOf(givers)}`;
   return [
-    { name: "IC1", text: `those of ${readers.join(", ")} who are loyal decide the same` },
-    { name: "IC2", text: `if ${isOrAre(givers, "loyal")}, they decide what ${what}` },
+    { name: "IC1", text: `the loyal nodes among ${readers.join(", ")} agree` },
+    { name: "IC2", text: `if ${isOrAre(givers, "loyal")}, the loyal nodes decide what ${what}` },
   ];
 };
 
@@ -168,8 +171,8 @@ const isOrAre = (nodes: readonly string[], what: string): string =>
   `${nodes.join(" and ")} ${nodes.length === 1 ? "is" : "are"} ${what}`;
 
 /**
- * Returns the proof, one sentence at a time, from the order in the first scene to the contradiction
- * in the last.
+ * Returns the impossibility proof sentence by sentence, from the commander's order in the first
+ * scene to the contradiction in the last.
  */
 export const argumentOf = (
   { givers }: ScenesReport,
@@ -200,7 +203,7 @@ export const argumentOf = (
           };
     const cannotTell: ArgumentStep = {
       sentence:
-        `${node} reads the same in scene ${next}, and cannot tell it from scene ${here}: ` +
+        `${node} reads the same in scene ${next}, and cannot distinguish it from scene ${here}: ` +
         `it decides ${order} there too.`,
       nodes: [node],
       decides: { scene: next, node, order },
@@ -222,4 +225,4 @@ export const argumentOf = (
 
 export const conclusionOf = ({ model }: ScenesReport): string =>
   `No decision rule at all works with these messages: not that of ${model}, nor any other. ` +
-  "Other messages, as those with signatures, are another question.";
+  "The proof does not cover other messages, such as signed ones.";

@@ -1,6 +1,6 @@
 /**
- * Renders a report of `scenes` for a terminal, for readers who doubt it: the scenes, the conditions
- * on a decision rule, and the proof that no rule meets them.
+ * Renders a `scenes` report for a terminal: the indistinguishable runs, the conditions on a
+ * decision rule, and the proof that no rule meets them.
  */
 import type { Scene, ScenesReport } from "../../results/scenes-report.ts";
 import { liesText } from "../text/figures.ts";
@@ -31,7 +31,7 @@ export const scenesText = (reported: ScenesReport, limits: AskedLimits): string 
   return `${head.join("\n")}\n\n${answerText(report, limits)}\n`;
 };
 
-/** Renders the answer alone. Without the run time, it is the same on every machine. */
+/** Renders the result of `scenes` without header and run time, so that it is deterministic. */
 export const scenesAnswer = (reported: ScenesReport): string =>
   answerText(harmlessScenes(reported), {});
 
@@ -54,7 +54,7 @@ const answerText = (report: ScenesReport, limits: AskedLimits): string => {
   return parts.map((lines) => lines.join("\n")).join("\n\n");
 };
 
-const LOOKED = "looked at  ";
+const LOOKED = "explored   ";
 const BELOW = " ".repeat(LOOKED.length);
 
 const liesOf = ({ minimal }: ScenesReport, chain: readonly Scene[]): readonly string[] => {
@@ -62,16 +62,16 @@ const liesOf = ({ minimal }: ScenesReport, chain: readonly Scene[]): readonly st
     `  scene ${at + 1}: ${liesText(lies)}`,
     ...told.map((one) => wrapped("    ", lieText(one), 6)),
   ]);
-  return [`${paint("strong", "what the traitors say")}${minimal ? "" : `; ${DOUBT}`}`, ...lines];
+  return [`${paint("strong", "lies of the traitors")}${minimal ? "" : `; ${DOUBT}`}`, ...lines];
 };
 
 const duties = (report: ScenesReport): readonly string[] => [
-  paint("strong", "what is asked of a decision rule"),
+  paint("strong", "conditions on a decision rule"),
   ...dutiesOf(report).map(({ name, text }) => wrapped(`  ${name}  `, text)),
 ];
 
 const reasonOf = (report: ScenesReport, chain: readonly Scene[]): readonly string[] => [
-  paint("strong", "why none can do it"),
+  paint("strong", "why no rule meets them"),
   ...argumentOf(report, chain).map(({ sentence }, at) =>
     wrapped(`  ${String(at + 1).padStart(2)}  `, sentence),
   ),

@@ -1,6 +1,6 @@
-/** Renders the report of `check` for a terminal, for readers who may never have seen one. */
+/** Renders the report of `check` for a terminal. */
 import { match } from "ts-pattern";
-import { asksForWitness } from "../../model/kinds.ts";
+import { asksForWitness, isLiveness } from "../../model/kinds.ts";
 import type { AskedLimits, CheckReport, PropertyReport } from "../../results/report.ts";
 import { print } from "../../model/schema/print.ts";
 import { adversaryText, hasTooFewLoyal } from "../text/adversary-text.ts";
@@ -14,7 +14,7 @@ import { aligned, harmlessly, paint, wrapped, type Style } from "../text/termina
 import { missingTracesText, type RequestedTraces } from "./missing-traces.ts";
 import { caveatNotes, qualifiersOf } from "../text/caveats.ts";
 
-/** Context that the report itself does not contain. */
+/** Rendering options, and context that the check report does not contain. */
 export interface CheckTextOptions {
   /** Network, faults and limits of the scenario. */
   readonly bounds: readonly string[];
@@ -27,13 +27,13 @@ export interface CheckTextOptions {
   readonly hasOtherParameters: boolean;
   /** Whether the search continued from the end of a trace. */
   readonly goesOn: boolean;
-  /** The traces that were asked for. */
+  /** The number of counterexamples requested, and whether sample traces were. */
   readonly wanted: RequestedTraces;
   /** Whether to print the full coverage tables, not only a summary. */
   readonly hasAllCoverage: boolean;
-  /** Differences from the expected answer; empty if there are none. */
+  /** Differences from the expected result; empty if there are none. */
   readonly differences: readonly string[];
-  /** The sentence to print if there are no differences. */
+  /** The sentence to print if the result matches the expectation. */
   readonly asExpected: string;
   /** Lines that point to other scenarios, and to famous bugs of the model. */
   readonly hints: readonly string[];
@@ -105,7 +105,13 @@ const verdictOf = (report: CheckReport, around: CheckTextOptions): readonly stri
       ).concat(
         witnessed
           ? []
-          : [wrapped("  ", "No witness was asked for: a model that does nothing holds too.")],
+          : [
+              wrapped(
+                "  ",
+                "No sometimes property (witness) was checked: " +
+                  "a model that does nothing would also pass.",
+              ),
+            ],
       ),
     )
     .with("violated", () => say("bad", `violated: ${report.property}`, violationOf(report, around)))
@@ -118,48 +124,56 @@ const verdictOf = (report: CheckReport, around: CheckTextOptions): readonly stri
         : [...say("doubtful", "vacuous", idle), ...report.vacuity.map(reasonText)],
     )
     .with("invalid-model", () =>
-      say("bad", "invalid model", "The model itself is at fault, so nothing was judged."),
+      say("bad", "invalid model", "The model has an error, so no property was checked."),
     )
     .exhaustive();
 };
 
-const idle = "Nothing is violated, but too little happens for that to count:";
+const idle = "No property is violated, but only because too little happens in the model:";
 const reasonText = (reason: string): string => wrapped("    ", reason);
 const tooFewLoyal =
-  "Nothing is violated: fewer than two loyal nodes remain, and there is nobody to agree with.";
+  "No property is violated: fewer than two loyal nodes remain, so agreement is trivial.";
+
+/** Names a kind of property by its usual term: invariant, liveness property. */
+const kindText = (kind: string): string => {
+  if (kind === "always") return "invariant";
+  return isLiveness(kind) ? "liveness property" : `${kind} property`;
+};
 
 const violationOf = (report: CheckReport, { inRounds, goesOn }: CheckTextOptions): string => {
   const { property, counterexample, properties } = report;
   const kind = properties.find(({ name }) => name === property)?.kind ?? "property";
-  const fails = `The ${kind} property ${property} fails`;
+  const fails = `The ${kindText(kind)} ${property} fails`;
   const unit = inRounds ? "message" : "action";
   const { length, lies, minimal } = counterexample ?? { length: null, lies: 0, minimal: true };
   const steps = length === null ? `some ${unit}s` : counted(length, unit);
   if (counterexample?.loop !== undefined) {
-    const loop =
-      loopText(counterexample.length, counterexample.loop) || ", and then stays as it is";
+    const loop = loopText(counterexample.length, counterexample.loop) || ", followed by stuttering";
     const prefix = goesOn || counterexample.loop === 0 ? "" : " Its prefix is minimal.";
-    return `${fails} in a fair infinite run, which takes ${steps}${loop}.${prefix}`;
+    return `${fails} in a fair infinite run: a lasso of ${steps}${loop}.${prefix}`;
   }
   if (counterexample?.trap !== undefined && minimal)
-    return `${fails} after ${steps}: from there on it is out of reach. No shorter way leads there.`;
+    return `${fails} after ${steps}: its goal is then unreachable. The trace is minimal.`;
   const how = lies === 0 ? `after ${steps}` : `with ${liesText(lies)}, after ${steps}`;
-  if (!minimal) return `${fails} ${how}; it may not be minimal.`;
+  if (!minimal) return `${fails} ${how}; the counterexample may not be minimal.`;
   const rest = report.notLeast === null ? "" : NOT_LEAST[report.notLeast];
   return lies === 0
-    ? `${fails} ${how}; no shorter way leads to it${rest}.`
-    : `${fails} ${how}; no fewer lies break it, and with so few no shorter way does.`;
+    ? `${fails} ${how}; no shorter counterexample exists${rest}.`
+    : `${fails} ${how}; the counterexample is minimal in lies, then in length.`;
 };
 
-/** `, the last 8 in a loop`; empty if no action repeats. @param loop the actions before it. */
+/**
+ * Describes the cycle of a lasso: `, the last 8 in a loop`; empty if the run ends by stuttering.
+ * @param loop the number of actions before the cycle.
+ */
 const loopText = (length: number, loop: number): string => {
   if (loop === length) return "";
-  return loop === 0 ? ", a loop from the start" : `, the last ${length - loop} in a loop`;
+  return loop === 0 ? ", all in a loop" : `, the last ${length - loop} in a loop`;
 };
 
 const NOT_LEAST = {
-  size: ", and there are too many to find the least",
-  limit: ", and there was no time to find the least",
+  size: ", but there are too many of this length to minimise the faults",
+  limit: ", but a limit was reached before the faults were minimised",
 };
 
 const stopOf = (report: CheckReport, limits: CheckTextOptions["limits"]): string => {
@@ -180,7 +194,7 @@ const propertiesOf = (
 ): readonly string[] => {
   const unit = inRounds ? "turn" : goesOn ? "more action" : "action";
   const rows = properties.map(({ name, kind, status, depth, lasso }) => {
-    // A composition has no turns to count.
+    // A compositional check has no search depth to report.
     const length = depth === null || method === "composition" ? null : (lasso?.length ?? depth - 1);
     const where = length === null ? "" : ` after ${counted(length, unit)}`;
     const loop = lasso === undefined ? "" : loopText(lasso.length, lasso.loop);
@@ -196,16 +210,22 @@ const propertiesOf = (
   return [...aligned([heads, ...rows]), ...(isCutShort && !inRounds ? [GOES_ON] : []), ...more];
 };
 
-/** @param isOneShown false for a bug that violates other properties than the one it names. */
+/**
+ * Returns a hint on how to show the counterexample of another violated property.
+ * @param isOneShown false if a bug violates only properties other than its target.
+ */
 const moreText = (name: string, isOneShown: boolean): string =>
   paint(
     "faint",
     isOneShown
       ? `one counterexample is shown; --property ${name} shows another`
-      : `only the property that the bug names decides; --property ${name} shows that violation`,
+      : `only the bug's target property sets the verdict; --property ${name} shows that violation`,
   );
 
-const GOES_ON = paint("faint", "the search ended with the violation; --continue goes on");
+const GOES_ON = paint(
+  "faint",
+  "the search stopped at the violation; --continue checks the other properties",
+);
 
 const styleOf: Readonly<Record<PropertyReport["status"], Style>> = {
   holds: "good",
@@ -225,15 +245,15 @@ const problemOf = ({ problem }: CheckReport): readonly string[] => {
     ["rule", problem.rule],
     ["event", problem.event],
     ["field", problem.field],
-    ["place", problem.source],
+    ["source", problem.source],
   ];
   return rows
     .filter(([, value]) => value !== null && value !== "")
     .map(([name, value]) => wrapped(`${name.padEnd(9)} `, value ?? ""));
 };
 
-/** Overridden parameters have no pinned answer, so the expectation is that all properties hold. */
-const NOT_PINNED = "exit status 1, since it does not hold (0 with --expect violated)";
+/** Overridden parameters have no pinned result, so all properties are expected to hold. */
+const NOT_PINNED = "exit status 1, since a property is violated (0 with --expect violated)";
 
 const endOf = (report: CheckReport, around: CheckTextOptions): readonly string[] => {
   const { differences, asExpected, hints, again, hasOtherParameters } = around;
@@ -244,7 +264,7 @@ const endOf = (report: CheckReport, around: CheckTextOptions): readonly string[]
   if (differences.length === 0) return [paint("good", asExpected), ...others, ...reproduction];
   const headline =
     report.verdict === "budget-exceeded"
-      ? paint("doubtful", "no answer within these limits")
+      ? paint("doubtful", "no verdict within these limits")
       : paint("bad", "not as expected");
   const reasons = differences.map((difference) => wrapped("  ", difference));
   if (hasOtherParameters && report.verdict === "violated" && report.bug === null)

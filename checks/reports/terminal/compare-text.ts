@@ -1,4 +1,4 @@
-/** Renders what a decision takes in a protocol, and what faults take from it. */
+/** Renders the comparison of protocols: message cost of a decision, and fault tolerance. */
 import { commandLine } from "../../base/command-line.ts";
 import { counted } from "../../base/counted.ts";
 import type { ComparedProtocol, Loss, Remaining } from "../../analyses/compare/compare.ts";
@@ -7,33 +7,33 @@ import { aligned, paint, wrapped } from "../text/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
 import { assumingText } from "../text/caveats.ts";
 
-/** The columns after the name of a protocol, and what they say. */
+/** Header and legend entry of each column of the comparison table, after the protocol name. */
 export const COLUMNS: readonly (readonly [head: string, meaning: string])[] = [
   [
     "messages",
-    "received from other servers until the first one decides, an election included if the model " +
+    "messages between servers until the first decision, including the election if the model " +
       "has one.",
   ],
-  ["chain", "the most of these messages of which each follows from the one before."],
+  ["chain", "the longest causal chain of these messages (message delays)."],
   ["next", "messages of the next decision, under the same leader if there is one."],
   [
-    "may stop",
-    "so many servers may stop, whichever they are and whenever they do, and another one can " +
-      "still decide. What they have sent may be lost with them.",
+    "may crash",
+    "crashes tolerated: if any this many servers crash, at any time, another server can " +
+      "still decide. Their messages in flight may be lost.",
   ],
   [
     "may lie",
-    "so many servers may lie, whichever they are, and no two others decide differently under the " +
-      "first leader. A dash: the model has no traitors, and takes servers at their word.",
+    "Byzantine servers tolerated: with any this many, no two others decide differently under the " +
+      "first leader. A dash: the model has no Byzantine faults.",
   ],
   [
     "no leader",
-    "whether the others can always decide if the leader stops. It is who takes the first step, " +
-      "as a coordinator does.",
+    "whether the others can always decide if the leader crashes. The leader is the server that " +
+      "takes the first step, such as a coordinator.",
   ],
   [
-    "a cut takes",
-    "while one server is cut off, whichever it is: agreement, or the decisions of one side.",
+    "partition costs",
+    "what is lost while any one server is partitioned away: agreement, or progress on one side.",
   ],
 ];
 
@@ -47,7 +47,7 @@ const LOSSES: Readonly<Record<Loss, string>> = {
   agreement: "agreement",
 };
 
-/** The cells of a protocol, as in `HEADS`. */
+/** Returns a protocol's row of the comparison table, in the order of `HEADS`. */
 export const cellsOf = (protocol: ComparedProtocol): readonly string[] => {
   const { model, servers, messages, chain, next, mayStop, mayLie, withoutLeader, loss } = protocol;
   const known = <T>(value: T | null, text: (value: T) => string): string =>
@@ -60,20 +60,20 @@ export const cellsOf = (protocol: ComparedProtocol): readonly string[] => {
     known(next, String),
     known(mayStop, ofServers),
     known(mayLie, (most) => (most === "not-modelled" ? "–" : ofServers(most))),
-    known(withoutLeader, (decide) => (decide ? "goes on" : "may wait")),
+    known(withoutLeader, (decide) => (decide ? "decides" : "may block")),
     known(loss, (what) => LOSSES[what]),
   ];
 };
 
-/** A sentence on what the column "may lie" of a protocol rests on; none if on nothing. */
+/** Returns a sentence on the assumptions behind a protocol's Byzantine fault tolerance, if any. */
 export const assumedOf = (protocol: ComparedProtocol): readonly string[] =>
   protocol.assumptions === undefined
     ? []
-    : [`In ${protocol.model} so many may lie${assumingText(protocol)}.`];
+    : [`In ${protocol.model} this many Byzantine servers are tolerated${assumingText(protocol)}.`];
 
 export const comparisonText = (protocols: readonly ComparedProtocol[]): string =>
   `${[
-    "what a decision takes in each protocol, and what faults take from it:",
+    "message cost of a decision, and fault tolerance, by protocol:",
     "",
     ...aligned([
       HEADS,
@@ -87,7 +87,10 @@ export const comparisonText = (protocols: readonly ComparedProtocol[]): string =
     `  ${commandLine("compare", protocols[0]!.model)}`,
   ].join("\n")}\n`;
 
-/** One protocol: its shortest run, and who can still decide after which step of it. */
+/**
+ * Renders one protocol in detail: its shortest deciding run, and which servers can still decide if
+ * the others crash after each step.
+ */
 export const comparedText = (protocol: ComparedProtocol): string => {
   const parts = [
     [
@@ -111,7 +114,7 @@ export const evidenceOf = ({
   const lost = [
     disagreement && {
       ...disagreement,
-      cause: `the network is cut after ${counted(disagreement.after, "step")}`,
+      cause: `the network is partitioned after ${counted(disagreement.after, "step")}`,
     },
     betrayal && { ...betrayal, cause: `${counted(betrayal.traitors, "server")} lie` },
   ].filter((one) => one !== null);
@@ -128,11 +131,16 @@ export const evidenceOf = ({
   ];
 };
 
-/** A row for each set of servers, and a column for each step. */
+/**
+ * Renders a table of who can still decide: a row for each set of survivors, a column for each step.
+ */
 const remainingText = (remaining: readonly Remaining[]): readonly string[] => {
   const steps = remaining[0]!.decide.map((_, after) => String(after));
   return [
-    paint("strong", "who can decide, if all others stop after so many steps"),
+    paint(
+      "strong",
+      "which servers can still decide if all others crash after the given number of steps",
+    ),
     ...aligned([
       ["", ...steps],
       ...remaining.map(({ servers, decide }) => [

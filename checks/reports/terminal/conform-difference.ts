@@ -14,7 +14,7 @@ import { swimlane } from "../trace/swimlane/swimlane.ts";
 import { turnDescriber } from "../trace/turns-text.ts";
 import { harmless, paint, tied, wrapped } from "../text/terminal.ts";
 
-/** Maximum length of a state; the JSON document has all of it. */
+/** Maximum printed length of a node's state; the JSON output has it in full. */
 const MAX_STATE = 400;
 
 export const differenceText = (difference: Difference, inRounds: boolean): readonly string[] => {
@@ -46,7 +46,7 @@ const headlineOf = (difference: Difference, inRounds: boolean): string => {
 };
 
 const whenOf = ({ event, path, told }: Difference, inRounds: boolean): string => {
-  if (event === null) return "as it starts";
+  if (event === null) return "in the initial state";
   if (path.length > 0) return `after ${counted(path.length, inRounds ? "turn" : "action")}`;
   if (inRounds) return "in the first turn";
   return told.length === 0 ? "at the first event" : "before the first action";
@@ -55,7 +55,7 @@ const whenOf = ({ event, path, told }: Difference, inRounds: boolean): string =>
 const divergenceText = (difference: Difference): readonly string[] => {
   const { node, event, told, before, expected, actual, durable, fields, enabled } = difference;
   const happens = event === null ? "starts" : doingOf(event);
-  const also = told.map((one) => `having been told ${eventText(one)}`).join(", ");
+  const also = told.map((one) => `after receiving ${eventText(one)}`).join(", ");
   const sentence = [`${harmless(node)} ${happens}`, also].filter((part) => part !== "").join(", ");
   const place = placesOf([difference])
     .map((one) => paint("faint", tied(one)))
@@ -70,7 +70,10 @@ const divergenceText = (difference: Difference): readonly string[] => {
           ["after a restart", `model ${stateText(durable.expected)}`],
           ["", `implementation ${stateText(durable.actual)}`],
         ] as const)),
-    ["differs in", fields.length === 0 ? "what it does at all" : harmless(fields.join(", "))],
+    [
+      "differs in",
+      fields.length === 0 ? "whether the event is handled" : harmless(fields.join(", ")),
+    ],
   ];
   return [
     "",
@@ -82,10 +85,10 @@ const divergenceText = (difference: Difference): readonly string[] => {
 const doingOf = (event: ToldEvent): string =>
   match(event.kind)
     .with("message", () => `receives ${eventText(event)}`)
-    .with("timer", () => `is told of the expiry of ${eventText(event)}`)
-    .with("request", () => `is given the request ${eventText(event)}`)
+    .with("timer", () => `handles the expiry of ${eventText(event)}`)
+    .with("request", () => `handles the request ${eventText(event)}`)
     .with("round", () => `ends round ${event.round}`)
-    .with("restart", () => "starts again")
+    .with("restart", () => "restarts")
     .exhaustive();
 
 const eventText = ({ tag, payload, from, kind, round }: ToldEvent): string => {

@@ -9,7 +9,7 @@ import { stopText } from "../text/limits.ts";
 import { counted } from "../../base/counted.ts";
 import { harmless, harmlessly, paint, wrapped } from "../text/terminal.ts";
 
-/** Context that the result itself does not contain. */
+/** Rendering options, and context that the conformance result does not contain. */
 export interface ConformSurroundings {
   /** Network and faults of the scenario. */
   readonly bounds: readonly string[];
@@ -33,7 +33,7 @@ export const conformHead = (
   const values = given.map(([name, value]) => `${name} = ${value}`).join(", ");
   const name = paint("strong", harmless(model));
   const parameters = values === "" ? "" : ` with ${harmless(values)}`;
-  return `${name}${parameters}, held against ${harmless(impl ?? "its implementation")}\n`;
+  return `${name}${parameters}, compared with ${harmless(impl ?? "its implementation")}\n`;
 };
 
 export const conformText = (result: ConformResult, surroundings: ConformSurroundings): string => {
@@ -57,9 +57,9 @@ export const conformText = (result: ConformResult, surroundings: ConformSurround
   return `${lines.join("\n")}\n`;
 };
 
-/** Renders the row of a scenario that was left out, with the command that compares it. */
+/** Renders the row of a skipped nightly scenario, with the command that runs it. */
 export const leftText = (scenario: string, again: string): string =>
-  `  ${harmless(`${scenario}  left out, since it is nightly: ${again}`)}\n`;
+  `  ${harmless(`${scenario}  skipped, since it is nightly: ${again}`)}\n`;
 
 const rowOf = (result: ConformResult, { limits }: ConformSurroundings): string => {
   const { pairs, nodes, states, seconds, difference, random } = result;
@@ -86,20 +86,20 @@ const rowOf = (result: ConformResult, { limits }: ConformSurroundings): string =
 const runsText = ({ done, seed }: Random, events: number): string =>
   `${counted(events, "event")} in ${counted(done, "random run")} of seed ${seed}`;
 
-/** Renders the last line of the report: the answer for all scenarios together. */
+/** Renders the last line of the report: the overall verdict of all scenarios. */
 export const conformEnd = (results: readonly ConformResult[]): string => {
   const of = (verdict: ConformResult["verdict"]): number =>
     results.filter((result) => result.verdict === verdict).length;
   const all = counted(results.length, "scenario");
   if (of("differs") > 0)
-    return `${paint("bad", "not as its model")}: differs in ${of("differs")} of ${all}\n`;
-  if (of("invalid-model") > 0) return `${paint("bad", "the model itself is at fault")}\n`;
+    return `${paint("bad", "does not conform")}: differs in ${of("differs")} of ${all}\n`;
+  if (of("invalid-model") > 0) return `${paint("bad", "the model is invalid")}\n`;
   if (of("budget-exceeded") > 0)
-    return `${paint("doubtful", "no answer within these limits")}: no difference so far\n`;
+    return `${paint("doubtful", "no verdict within these limits")}: no difference so far\n`;
   if (of("no-difference-found") > 0)
-    return `${paint("good", "no difference found")}: random runs cover nothing for certain\n`;
+    return `${paint("good", "no difference found")}: random runs are not exhaustive\n`;
   const sentence = `: every reachable pair of a node's state and an event was compared in ${all},`;
-  const histories = "each after one shortest history; --runs N tries others.";
+  const histories = "each after one shortest path to it; --runs N tries others.";
   const bounds = "These bounds say nothing about larger ones.";
   const said = `${sentence} ${histories} ${bounds}`;
   return `${wrapped(paint("good", "conforms within these bounds"), said, 2)}\n`;

@@ -9,10 +9,13 @@ import { rateText, secondsText, statesText } from "../text/figures.ts";
 import { counted, grouped } from "../../base/counted.ts";
 import { aligned, paint, wrapped } from "../text/terminal.ts";
 
-/** Number of levels, and of fields, in the hint on a growing state space. */
+/** Maximum numbers of BFS levels and of state fields to list in the hint on state explosion. */
 const MAX_LEVELS = 8;
 const MAX_FIELDS = 3;
-/** An event is blamed in place of the fields if it has this many times as many values as any. */
+/**
+ * The hint on state explosion blames an event if it has over this many times as many values as any
+ * state field.
+ */
 const WIDE = 10;
 
 export const coverageText = (report: CheckReport, tellsAll: boolean): readonly string[] => {
@@ -24,7 +27,7 @@ export const coverageText = (report: CheckReport, tellsAll: boolean): readonly s
   const figures = [
     statesText(states, method),
     `${grouped(generated)} generated transitions`,
-    ...(cut > 0 ? [`${grouped(cut)} cut`] : []),
+    ...(cut > 0 ? [`${grouped(cut)} pruned`] : []),
     `depth ${depth}`,
     secondsText(seconds) + (rate === "" ? "" : ` (${rate})`),
   ];
@@ -33,16 +36,16 @@ export const coverageText = (report: CheckReport, tellsAll: boolean): readonly s
     wrapped("rules     ", rulesText(rules)),
     ...(report.coverage === null || report.verdict !== "budget-exceeded"
       ? []
-      : [wrapped("grows     ", growthText(report.coverage))]),
+      : [wrapped("growth    ", growthText(report.coverage))]),
     ...(tellsAll && report.coverage !== null ? allText(rules, report.coverage) : []),
   ];
 };
 
 const rulesText = (rules: readonly RuleReport[]): string => {
   const silent = rules.filter(({ fired }) => !fired).map(({ rule }) => rule);
-  const never = silent.length === 0 ? "" : `; never: ${silent.join(", ")}`;
+  const never = silent.length === 0 ? "" : `; never fired: ${silent.join(", ")}`;
   const rarest = rules.filter(({ times }) => times > 0).toSorted((a, b) => a.times - b.times)[0];
-  const least = rarest === undefined ? "" : `; least: ${rarest.rule}, ${timesText(rarest.times)}`;
+  const least = rarest === undefined ? "" : `; rarest: ${rarest.rule}, ${timesText(rarest.times)}`;
   return `${rules.length - silent.length} of ${rules.length} fired${least}${never}`;
 };
 
@@ -60,7 +63,7 @@ const growthText = ({ levels, fields, pile, widest }: Coverage): string => {
     ...(pile === null ? [] : [pileText(pile)]),
   ];
   const why = causes.join("; ") || `fields with most values: ${most.join(", ")}`;
-  return `the last levels have ${last} states; ${why}`;
+  return `the last BFS levels have ${last} states; ${why}`;
 };
 
 const widestText = ({ rule, values, isForged }: NonNullable<Coverage["widest"]>): string => {
@@ -95,7 +98,7 @@ const allText = (
     fields.map(({ role, field, values }) => [`${role}.${field}`, grouped(values)]),
   ),
   "",
-  wrapped("states of each level  ", levels.map(grouped).join(", ")),
+  wrapped("states per BFS level  ", levels.map(grouped).join(", ")),
 ];
 
 const table = (heads: readonly string[], rows: readonly (readonly string[])[]): readonly string[] =>

@@ -1,4 +1,4 @@
-/** Renders the gallery as a table, and one of its bugs with its counterexample. */
+/** Renders the gallery of published bugs as a table, or one bug with its counterexample. */
 import { type Change, type FamousBug, titlesOf } from "../gallery/changes.ts";
 import type { FoundBug } from "../gallery/found-bug.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
@@ -25,18 +25,18 @@ export const famousBugText = ({
     [
       `${paint("strong", name)}, ${year}, ${where}`,
       wrapped("", sentence),
-      wrapped("report  ", `${report.title}: ${report.url}`),
-      ...(claim === null ? [] : [wrapped("claim   ", `${property}: ${claim}`)]),
+      wrapped("report    ", `${report.title}: ${report.url}`),
+      ...(claim === null ? [] : [wrapped("property  ", `${property}: ${claim}`)]),
     ],
     briefText(harmlessReport(counterexample), words, instance.inRounds),
     ...("bug" in shown ? [] : [[wrapped("", shown.because)]]),
     ...changes.map((change) => changeText(change, titlesOf(change, famous))),
-    ["to see it again, with the states in the end:", `  ${command}`],
+    ["to see it again, with the final states:", `  ${command}`],
   ];
   return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
 };
 
-/** Shows the faulty part on the left, and the mended one on the right. */
+/** Renders the faulty code on the left, and the fixed code on the right. */
 const changeText = (
   { faulty, mended }: Change,
   [bad, good]: readonly [string, string],

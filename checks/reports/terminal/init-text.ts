@@ -5,14 +5,14 @@ interface Initialised {
   readonly files: readonly string[];
   /** Scripts that were added to package.json. */
   readonly scripts: Readonly<Record<string, string>>;
-  /** Command of the script `check`, also if package.json already had another one. */
+  /** Command for the `check` script, even if package.json already defines a different one. */
   readonly command: string;
-  /** Packages that are not installed. */
+  /** Required packages that are not installed yet. */
   readonly missing: readonly string[];
   readonly isModule: boolean;
-  /** Path of package.json from the current folder. */
+  /** Path of package.json, relative to the working directory. */
   readonly manifest: string;
-  /** The current folder from that of package.json; empty if they are the same. */
+  /** The working directory relative to the folder of package.json; empty if they are the same. */
   readonly folder: string;
 }
 
@@ -24,11 +24,16 @@ export const initText = (initialised: Initialised): string => {
   const kept =
     added.length > 0
       ? []
-      : [wrapped("", `${manifest} has a script check, and keeps it; the command is ${command}`)];
+      : [
+          wrapped(
+            "",
+            `${manifest} already has a check script, which was kept; the command is ${command}`,
+          ),
+        ];
   const ending = isModule
     ? []
-    : [wrapped("", `${manifest} does not say "type": "module", so the names end in mjs or mts`)];
-  const place = folder === "" ? [] : [`these are in ${folder}, a folder of the project`];
+    : [wrapped("", `${manifest} lacks "type": "module", so the file names end in mjs or mts`)];
+  const place = folder === "" ? [] : [`the files are in ${folder}, a folder of the project`];
   const install = missing.length > 0 ? [`  npm install --save-dev ${missing.join(" ")}`] : [];
   const parts = [
     [

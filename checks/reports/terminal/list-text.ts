@@ -1,4 +1,4 @@
-/** Renders the catalogue as a table, and the details of one model. */
+/** Renders the catalogue of models as a table, or the details of one model. */
 import type { Scenario } from "../../../models/language/protocol.ts";
 import { boundsText, parametersText, type Network } from "../text/bounds-text.ts";
 import { counted, grouped } from "../../base/counted.ts";
@@ -8,19 +8,19 @@ import { aligned, harmlessly, paint, wrapped } from "../text/terminal.ts";
 export interface ModelEntry {
   readonly name: string;
   readonly source: string;
-  /** The purpose of protocols of its kind; absent where one model is asked for. */
+  /** The purpose of this family of protocols; absent if a single model is listed. */
   readonly purpose?: string;
   readonly parameters: readonly {
     readonly name: string;
     readonly range: string;
-    /** Whether the model computes it from other parameters if it is not given. */
+    /** Whether the parameter has a default, which may be computed from other parameters. */
     readonly default: boolean;
-    /** The comment above it in the model; absent if there is none. */
+    /** The comment above the parameter in the model; absent if there is none. */
     readonly meaning?: string;
   }[];
   readonly roles: readonly {
     readonly name: string;
-    /** Why its rules may tell its nodes apart; null if the nodes are interchangeable. */
+    /** The reason why the role's nodes are not symmetric; null if they are interchangeable. */
     readonly ordered: string | null;
   }[];
   readonly scenarios: readonly {
@@ -31,7 +31,7 @@ export interface ModelEntry {
     readonly faults: NonNullable<Scenario["faults"]>;
     /** Nodes that are down at the start; absent if there are none. */
     readonly down?: readonly string[];
-    /** Nodes that are cut off from all others at the start; absent if there are none. */
+    /** Nodes that start out partitioned from all others; absent if there are none. */
     readonly apart?: readonly string[];
     readonly resetsLinks: boolean;
     readonly perfect: readonly string[];
@@ -40,7 +40,7 @@ export interface ModelEntry {
     readonly limits: NonNullable<Scenario["limits"]>;
     readonly outOfReach: readonly string[];
     readonly nightly?: true;
-    /** Whether the scenario pins its answer. If not, `expect` says that all properties hold. */
+    /** Whether the scenario declares an expected result. If not, `expect` defaults to "holds". */
     readonly pinned: boolean;
     readonly expect: NonNullable<Scenario["expect"]>;
   }[];
@@ -110,7 +110,7 @@ const parameterRow = ({
   default: computed,
   meaning,
 }: ModelEntry["parameters"][number]): readonly string[] => {
-  const values = computed ? `${range}, follows from the others unless given` : range;
+  const values = computed ? `${range}, derived from other parameters unless given` : range;
   return [name, meaning === undefined ? values : `${values}. ${meaning}`];
 };
 
@@ -123,7 +123,7 @@ const scenarioRow = (scenario: ModelEntry["scenarios"][number]): readonly string
 };
 
 const expectText = ({ expect, pinned, network }: ModelEntry["scenarios"][number]): string => {
-  if (!pinned) return "nothing is pinned";
+  if (!pinned) return "no expected result is pinned";
   if (expect.verdict === "violated") {
     const length =
       expect.length === undefined ? "" : ` in ${counted(expect.length, unitOf(network))}`;
@@ -140,13 +140,13 @@ const expectText = ({ expect, pinned, network }: ModelEntry["scenarios"][number]
 
 const bugRow = (bug: ModelEntry["bugs"][number], { scenarios }: ModelEntry): readonly string[] => {
   const unit = unitOf(scenarios[0]?.network);
-  const broken = `breaks ${bug.breaks} of ${bug.in} in ${counted(bug.length, unit)}`;
+  const broken = `violates ${bug.breaks} of ${bug.in} in ${counted(bug.length, unit)}`;
   return [bug.name, `${broken}${nightlyText(bug)}`];
 };
 
 const nightlyText = ({ nightly }: { readonly nightly?: true }): string =>
   nightly ? "; nightly" : "";
 
-/** The length of a counterexample counts actions; in rounds, messages that loyal nodes read. */
+/** Unit of trace lengths: actions, or for synchronous rounds the messages read by loyal nodes. */
 const unitOf = (network: Network | undefined): string =>
   network === "rounds" ? "message" : "action";

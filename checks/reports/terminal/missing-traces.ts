@@ -1,4 +1,4 @@
-/** Explains why a report shows fewer traces than were asked for. */
+/** Explains why a report shows fewer traces than were requested. */
 import type { CheckReport } from "../../results/report.ts";
 import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
 import { counted, grouped } from "../../base/counted.ts";
@@ -21,13 +21,13 @@ export const missingTracesText = (
   ];
 };
 
-const NO_SAMPLES = "no samples: they are taken where a search finds that all holds";
+const NO_SAMPLES = "no sample traces: they are taken only if all properties hold";
 
 const fewerText = ({ others, method, generated, notLeast }: CheckReport, asked: number): string => {
   const found = `${grouped(1 + others.length)} of ${counted(asked, "counterexample")}`;
-  if (method === "composition") return `${found}: a composition finds one`;
+  if (method === "composition") return `${found}: a compositional check finds only one`;
   if (generated > MAX_COMPARED)
-    return `${found}: the search is too large to be walked through again`;
+    return `${found}: the state space is too large to search for others`;
   if (notLeast === "limit") return `${found}: there was no time to look for others`;
-  return `${found}: no violating state has a shortest way of yet another causal shape`;
+  return `${found}: all other shortest paths to a violation have the same causal structure`;
 };

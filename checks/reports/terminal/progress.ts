@@ -6,8 +6,8 @@ import { harmless } from "../text/terminal.ts";
 
 export interface ProgressLine {
   /**
-   * Shows the progress of a search. Absent if there is no terminal: the engine then need not
-   * report.
+   * Displays the progress of a search. Absent if the output is not a terminal, so that the engine
+   * can skip progress reports.
    */
   readonly show?: (progress: Progress) => void;
   /** Shows the progress of other work, as a text and the seconds since its start. */
@@ -15,7 +15,7 @@ export interface ProgressLine {
   readonly clear: () => void;
 }
 
-/** Seconds between two updates. A search that ends sooner shows none. */
+/** Seconds between two updates of the progress line. A shorter search shows no progress. */
 const PERIOD = 0.1;
 
 const wipe = "\r\u001b[K";

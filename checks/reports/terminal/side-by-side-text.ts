@@ -1,4 +1,4 @@
-/** Renders scenarios of one model side by side: what each keeps, and how it loses the rest. */
+/** Renders scenarios of one model side by side: each property's status, and the counterexamples. */
 import { commandLine } from "../../base/command-line.ts";
 import type { SideBySide } from "../../analyses/compare/side-by-side.ts";
 import { harmlessReport } from "../text/harmless-report.ts";
@@ -20,7 +20,7 @@ export const sideBySideText = ({ model, about, properties, sides }: SideBySide):
     aligned([["", ...sides.map(({ title }) => title)], ...rows]),
     ...runs,
     [
-      "what holds, holds within the bounds that these commands show:",
+      "the properties hold only within the bounds that these commands print:",
       ...sides.map(
         ({ scenario }) => `  ${commandLine("check", model, "--scenario", scenario, "--continue")}`,
       ),

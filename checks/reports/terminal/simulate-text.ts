@@ -14,16 +14,16 @@ import { harmlessReport } from "../text/harmless-report.ts";
 import { harmless, harmlessly, paint, wrapped } from "../text/terminal.ts";
 import { assumingText } from "../text/caveats.ts";
 
-/** Context that the report itself does not contain. */
+/** Rendering options, and context that the simulation report does not contain. */
 interface SimulateTextOptions {
   readonly inRounds: boolean;
-  /** Whether the scenario has a bound of its own, at which schedules can end. */
+  /** Whether the scenario has a state constraint (`within`) at which schedules can end. */
   readonly isBounded: boolean;
   /** Whether parameters of the scenario were overridden. */
   readonly hasOtherParameters: boolean;
   /** Network, faults and limits of the scenario. */
   readonly bounds: readonly string[];
-  /** The property whose violation is pinned, if there is one. */
+  /** The property that the scenario or bug is expected to violate, if any. */
   readonly expected: string | null;
   /** Command lines that reproduce the result. */
   readonly again: readonly string[];
@@ -51,7 +51,7 @@ export const simulateText = (report: SimulateReport, around: SimulateTextOptions
   return `${filled.join("\n\n")}\n`;
 };
 
-/** Compares the violation with the pinned one. Returns no lines if there is neither. */
+/** Compares the violation found with the expected one. Returns no lines if there is neither. */
 const expectationOf = (
   { property, scenario, bug }: SimulateReport,
   { expected }: SimulateTextOptions,
@@ -75,7 +75,7 @@ const headOf = (
     `${paint("strong", harmless(model))}, scenario ${harmless(scenario + variant)}`,
     wrapped("bounds  ", harmless([...given, ...bounds].join("; "))),
     wrapped(
-      "asked   ",
+      "budget  ",
       `${counted(runs, "schedule")} of at most ${grouped(steps)} steps, seed ${seed}`,
     ),
   ];
@@ -90,8 +90,8 @@ const verdictOf = (
   const { verdict, property, random, stopped } = report;
   const headline = (text: string): string => wrapped("", harmless(text + assumingText(report)), 2);
   const isComplete = gapsOf(report).length === 0;
-  const checked = isComplete ? "anything" : "what was checked";
-  const found = `Schedule ${grouped(random.done)} violates it; below is what matters of it.`;
+  const checked = isComplete ? "anything" : "a checked property";
+  const found = `Schedule ${grouped(random.done)} violates the property; the shrunk trace follows.`;
   return match(verdict)
     .with("violated", () => [
       paint("bad", headline(`violated: ${property ?? ""}`)),
@@ -99,7 +99,7 @@ const verdictOf = (
     ])
     .with("nothing-found", () => [
       paint(expected === null && isComplete ? "good" : "doubtful", headline("nothing found")),
-      wrapped("  ", `No schedule that was drawn violates ${checked}; of others nothing is known.`),
+      wrapped("  ", `No sampled schedule violates ${checked}; other schedules were not checked.`),
       wrapped("  ", DOUBT),
     ])
     .with("budget-exceeded", () => [
@@ -116,7 +116,7 @@ const verdictOf = (
 };
 
 const WHY_NOT_CHECKED: Readonly<Record<NotChecked["reason"], string>> = {
-  "not-quiescent": "no schedule came to rest, except at a limit or bound of the scenario",
+  "not-quiescent": "no schedule became quiescent, except at a limit or bound of the scenario",
   "other-expected": "another property is expected to be violated (--property selects one)",
   rounds: "this is not supported in synchronous rounds",
 };
@@ -129,7 +129,7 @@ const gapsOf = ({ partlyChecked, notChecked, property }: SimulateReport): readon
       : [wrapped("  ", harmless(`${what}: ${some.map(({ name }) => name).join(", ")}.`))];
   return [
     ...line(
-      "Checked only where schedules came to rest, and not on cycles",
+      "Checked only in quiescent states, not on cycles",
       partlyChecked.filter(({ name }) => name !== property),
     ),
     ...NOT_CHECKED_REASONS.flatMap((reason) =>
@@ -146,7 +146,7 @@ const coverageOf = (report: SimulateReport, around: SimulateTextOptions): readon
   const { steps, states, wrongs, rules, witnesses } = harmlessly(coverage);
   const [shortest, median] = [coverage.shortest, coverage.median].map(grouped);
   const silent = rules.filter(({ times }) => times === 0).map(({ rule }) => rule);
-  const never = silent.length === 0 ? "" : `; never: ${silent.join(", ")}`;
+  const never = silent.length === 0 ? "" : `; never fired: ${silent.join(", ")}`;
   const known =
     states >= MAX_STATES ? `at least ${counted(states, "state")}` : counted(states, "state");
   const figures = [
@@ -160,7 +160,7 @@ const coverageOf = (report: SimulateReport, around: SimulateTextOptions): readon
   ];
   const met = witnesses.map(({ property, runs }) => `${property} in ${counted(runs, "schedule")}`);
   return [
-    wrapped("played  ", figures.join(", ")),
+    wrapped("ran     ", figures.join(", ")),
     wrapped(
       "length  ",
       `shortest ${shortest}, median ${median}, longest ${counted(coverage.longest, "step")}`,
@@ -172,14 +172,15 @@ const coverageOf = (report: SimulateReport, around: SimulateTextOptions): readon
 };
 
 /**
- * Says how schedules ended. Properties of quiescence are judged only in those that came to rest.
+ * Describes how the random schedules ended. `atQuiescence` properties are checked only in those
+ * that reached a quiescent state.
  */
 const endsOf = (
   { coverage, random, verdict }: SimulateReport,
   { isBounded }: SimulateTextOptions,
 ): string => {
   const { ended, longest } = coverage;
-  const rested = `${grouped(ended)} at rest`;
+  const rested = `${grouped(ended)} quiescent`;
   if (ended === random.done) return rested;
   const others = [
     ...(isBounded ? ["at a bound of the scenario"] : []),

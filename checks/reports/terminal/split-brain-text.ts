@@ -1,4 +1,4 @@
-/** Renders who leads in a network that is cut in two. */
+/** Renders the report of `split-brain`: how many leaders are elected under a network partition. */
 import type { Divided, DividedElection } from "../../analyses/compare/split-brain.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { counted } from "../../base/counted.ts";
@@ -12,7 +12,7 @@ export const leadersText = ({ leaders }: Divided): string =>
 
 const styleOf = ({ leaders }: Divided): Style => (leaders === 2 ? "bad" : "good");
 
-/** `3 | 1`: three nodes on one side, and one on the other. */
+/** Formats the sizes of the two sides of a partition, such as `3 | 1`. */
 const sidesText = ({ sides }: Divided): string => sides.join(" | ");
 
 export const splitBrainText = (elections: readonly DividedElection[]): string => {
@@ -22,7 +22,7 @@ export const splitBrainText = (elections: readonly DividedElection[]): string =>
     ...divisions.map((division) => paint(styleOf(division), leadersText(division))),
   ]);
   return `${[
-    "leaders at once, if the network is cut in two before the election:",
+    "simultaneous leaders if the network is partitioned before the election:",
     "",
     ...aligned([["nodes on each side", ...first!.divisions.map(sidesText)], ...rows]),
     ...elections.flatMap(({ model, setting }) =>
@@ -31,12 +31,12 @@ export const splitBrainText = (elections: readonly DividedElection[]): string =>
     "",
     "to see why, with the shortest runs:",
     `  ${commandLine("split-brain", first!.model)}`,
-    "what helps against two leaders:",
+    "to see how split brain is prevented:",
     `  ${commandLine("check", "--all", "failover")}`,
   ].join("\n")}\n`;
 };
 
-/** One election, with a shortest run for each cut. */
+/** Renders one election protocol in detail, with a shortest run for each partition. */
 export const dividedElectionText = ({ model, because, divisions }: DividedElection): string => {
   const parts = [[paint("strong", model), wrapped("", because)], ...divisions.map(runText)];
   return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
@@ -48,15 +48,15 @@ export const runText = (division: Divided): readonly string[] => {
     "bounds  ",
     [...parametersText(parameters), ...limitsText(limits)].join("; "),
   );
-  const title = `${sidesText(division)}, leaders at once: ${leadersText(division)}`;
+  const title = `${sidesText(division)}, simultaneous leaders: ${leadersText(division)}`;
   if (run !== null) {
     const end =
-      leaders === 2 ? paint("bad", "two lead") : paint("good", "one leads, and never two");
+      leaders === 2 ? paint("bad", "two leaders") : paint("good", "one leader, and never two");
     return [...briefText(harmlessReport(run), { title, end }, false), bounds];
   }
   const text =
     leaders === null
       ? "the search did not finish"
-      : `nobody leads in any of ${counted(states, "state")}`;
+      : `no leader in any of ${counted(states, "state")}`;
   return [paint("strong", title), text, bounds];
 };

@@ -29,7 +29,7 @@ const countsText = ({ committed, aborted, unknown }: TransactionsReport): string
   [
     `${counted(committed, "transaction")} committed`,
     ...(aborted > 0 ? [`${aborted} aborted`] : []),
-    ...(unknown > 0 ? [`${unknown} without an answer`] : []),
+    ...(unknown > 0 ? [`${unknown} with unknown outcome`] : []),
   ].join(", ");
 
 const anomalyText = ({ name, title, transactions, why }: Anomaly): readonly string[] => [

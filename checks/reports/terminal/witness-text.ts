@@ -11,7 +11,7 @@ import { harmless, harmlessly, paint, wrapped } from "../text/terminal.ts";
 import type { WitnessReport } from "../../results/witness-report.ts";
 import { assumingText, caveatNotes } from "../text/caveats.ts";
 
-/** Context that the report itself does not contain. */
+/** Rendering options, and context that the witness report does not contain. */
 interface WitnessTextOptions {
   readonly inRounds: boolean;
   /** Network, faults and limits of the scenario. */
@@ -67,7 +67,7 @@ const answerOf = (
   return match(found.status)
     .with("met", () => [
       paint("good", `met: ${property}${assuming}`),
-      wrapped("  ", `After ${counted(found.witness?.length ?? 0, unit)}; no shorter way is there.`),
+      wrapped("  ", `After ${counted(found.witness?.length ?? 0, unit)}; no shorter trace exists.`),
     ])
     .with("not-met", () => [
       paint("doubtful", `not met: ${property}${assuming}`),

@@ -1,12 +1,13 @@
 /**
- * Describes the adversary of a check: traitors, coalitions, strategies, and how they were covered.
+ * Describes the Byzantine adversary of a check: traitors, their possible sets (coalitions), their
+ * strategies, and the checking method.
  */
 import { TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import type { Adversary, CheckReport } from "../../results/report.ts";
 import { counted, grouped } from "../../base/counted.ts";
 import { wrapped } from "./terminal.ts";
 
-/** Returns no lines for a search without traitors. */
+/** Returns the "adversary" and "method" lines of a report; none for a search without traitors. */
 export const adversaryText = (report: CheckReport): readonly string[] => {
   const { adversary, method } = report;
   if (adversary === null && method === "search") return [];
@@ -25,12 +26,12 @@ const traitorsText = (report: CheckReport, adversary: Adversary): string => {
   const { method } = report;
   const among = ` among ${counted(nodesOf(adversary), "node")}`;
   const all = `${counted(traitors, "traitor")}${among}, in ${counted(coalitions, "coalition")}`;
-  if (menu === null) return `${all}; they sign for nobody but themselves`;
+  if (menu === null) return `${all}; they cannot forge the signatures of loyal nodes`;
   const covered = report.verdict === "holds-within-bounds" ? ", all covered" : "";
   return [
     all,
     method === "search"
-      ? `at most ${counted(menu, "message")} to choose from for each reader, or silence`
+      ? `at most ${counted(menu, "message")} to choose from for each receiver, or silence`
       : `at most ${counted(menu, "order")} to choose from in each message, or silence`,
     `${strategiesText(strategies)}${covered}`,
   ].join("; ");
@@ -40,20 +41,20 @@ const EXACT = 1e6;
 
 export const strategiesText = (strategies: number | null): string => {
   if (strategies === null)
-    return "strategies without end: a run may be long, or take its messages in any order";
+    return "unboundedly many strategies: runs may have any length or any delivery order";
   if (strategies < EXACT)
     return strategies === 1 ? "1 strategy" : `${grouped(strategies)} strategies`;
   if (!Number.isFinite(strategies)) return "more than 2^1000 strategies";
   return `about 2^${Math.round(Math.log2(strategies))} strategies`;
 };
 
-/** Whether fewer than two loyal nodes remain, which makes every claim about loyal nodes vacuous. */
+/** Whether fewer than two loyal nodes remain, which makes agreement properties vacuous. */
 export const hasTooFewLoyal = ({ vacuity }: CheckReport): boolean =>
   vacuity.includes(TOO_FEW_LOYAL);
 
 /**
- * The number of nodes, from that of their coalitions, which is a binomial coefficient. A parameter
- * `nodes` may count only one role.
+ * Recovers the number of nodes n from the number of coalitions, C(n, traitors). The parameter
+ * `nodes` cannot be used, since it may count only one role.
  */
 const nodesOf = ({ traitors, coalitions }: Adversary): number => {
   let nodes = traitors;

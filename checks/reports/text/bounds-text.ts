@@ -5,7 +5,7 @@ import { print } from "../../model/schema/print.ts";
 import { unreduced } from "../../model/reductions.ts";
 import type { Fallback } from "../../results/report.ts";
 
-/** The network of a scenario. Models in synchronous rounds have no choice: it is `rounds`. */
+/** The network semantics of a scenario; always `rounds` for a synchronous model. */
 export type Network = NonNullable<Scenario["network"]> | "rounds";
 
 export const networkOf = ({ vocabulary }: Model, { network = "bag" }: Scenario): Network =>
@@ -13,7 +13,7 @@ export const networkOf = ({ vocabulary }: Model, { network = "bag" }: Scenario):
 
 /**
  * Returns the bounds of a scenario, one clause each; none if the model has no such scenario.
- * @param fallbacks of a check: the reductions that it has run without are left out.
+ * @param fallbacks reductions that the check had to disable; they are not listed.
  */
 export const boundsOf = (
   model: Model,
@@ -25,7 +25,7 @@ export const boundsOf = (
   const { synchronous, roles } = model.vocabulary;
   const hasMessages = Object.values(roles).some(({ receives = {} }) => !isEmpty(receives));
   const network = synchronous || hasMessages ? networkOf(model, scenario) : null;
-  // Without `lossy`, any message may still be lost.
+  // Keep `lossy` in the bounds: with that reduction disabled, any message may still be lost.
   const unused = fallbacks.filter(
     ({ reduction, property }) => property === null && reduction !== "lossy",
   );
@@ -39,7 +39,7 @@ export const boundsOf = (
   });
 };
 
-/** `nodes = 3`, for each parameter. */
+/** Formats each parameter as `nodes = 3`. */
 export const parametersText = (parameters: object): readonly string[] =>
   Object.entries(parameters).map(([name, value]) => `${name} = ${print(value)}`);
 
@@ -53,7 +53,7 @@ export const limitsText = (limits: NonNullable<Scenario["limits"]>): readonly st
 const isEmpty = (tags: object): boolean => Object.keys(tags).length === 0;
 
 type Bounds = Omit<Scenario, "network"> & {
-  /** Null: the model has no messages. */
+  /** The network semantics; null if the model has no messages. */
   readonly network: Network | null;
 };
 
@@ -77,19 +77,19 @@ export const boundsText = ({
   ...(lossy === true ? ["any message may be lost"] : []),
   ...(resetsLinks === true ? ["a crash resets links"] : []),
   ...(network === "rounds" ? [] : faultsText(faults)),
-  ...(down.length > 0 ? [`${down.join(", ")} down at first`] : []),
-  ...(apart.length > 0 ? [`${apart.join(", ")} apart from all others at first`] : []),
-  ...(perfect.length > 0 ? [`perfect: ${perfect.join(", ")}`] : []),
-  ...(unfair.length > 0 ? [`unfair: ${unfair.join(", ")}`] : []),
-  ...(silence.length > 0 ? [`of silence: ${silence.join(", ")}`] : []),
+  ...(down.length > 0 ? [`${down.join(", ")} initially down`] : []),
+  ...(apart.length > 0 ? [`${apart.join(", ")} initially partitioned from all others`] : []),
+  ...(perfect.length > 0 ? [`perfect failure detectors: ${perfect.join(", ")}`] : []),
+  ...(unfair.length > 0 ? [`no fairness for: ${unfair.join(", ")}`] : []),
+  ...(silence.length > 0 ? [`timeouts on crash or partition: ${silence.join(", ")}`] : []),
   ...limitsText(limits),
   ...(caps.inFlight === undefined || caps.inFlight === Infinity
     ? []
-    : [`at most ${counted(caps.inFlight, "message")} on their way`]),
+    : [`at most ${counted(caps.inFlight, "message")} in flight`]),
   ...(caps.copies === undefined ? [] : [`at most ${caps.copies} of each message`]),
-  ...(within === undefined ? [] : ["explored within a bound of the scenario"]),
-  ...(countsVotes === true ? ["votes are counted at once"] : []),
-  ...(symmetric === true ? ["states that differ by an exchange of nodes count as one"] : []),
+  ...(within === undefined ? [] : ["pruned by a state constraint"]),
+  ...(countsVotes === true ? ["vote-counting reduction (a quorum arrives in one step)"] : []),
+  ...(symmetric === true ? ["symmetry reduction over nodes"] : []),
 ];
 
 const networkText = (network: Network): string => {
@@ -100,13 +100,13 @@ const networkText = (network: Network): string => {
   return `network ${[...kinds, `all else ${others}`].join(", ")}`;
 };
 
-/** Singular and plural of each fault. */
+/** Singular and plural label of each kind of fault. */
 const WORDS: Readonly<Record<keyof Faults, readonly [string, string]>> = {
   drop: ["lost message", "lost messages"],
-  duplicate: ["copied message", "copied messages"],
+  duplicate: ["duplicated message", "duplicated messages"],
   crash: ["crash", "crashes"],
   crashMidStep: ["crash in the middle of a step", "crashes in the middle of a step"],
-  powerLoss: ["loss of power", "losses of power"],
+  powerLoss: ["power loss", "power losses"],
   restart: ["restart", "restarts"],
   suspect: ["false suspicion", "false suspicions"],
   partition: ["partition", "partitions"],
@@ -125,7 +125,8 @@ const faultsText = (faults: Faults): readonly string[] => {
 };
 
 /**
- * Returns all amounts above zero, each with the message or role that it applies to; null means any.
+ * Returns the non-zero limits of a fault budget, each with the message or role that it applies to
+ * (null: any).
  */
 const amountsOf = (budget: Faults[keyof Faults]): readonly (readonly [number, string | null])[] => {
   if (budget === undefined) return [];

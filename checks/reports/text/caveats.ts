@@ -1,15 +1,15 @@
-/** The words that qualify a verdict, wherever one is shown. */
+/** Formats the caveats of a verdict: assumptions, disabled reductions and sampled checks. */
 import type { CheckReport } from "../../results/report.ts";
 import { listed } from "./listed.ts";
 import { harmless } from "./terminal.ts";
 
 export type Caveats = Pick<CheckReport, "assumptions" | "fallbacks" | "sampled">;
 
-/** `, assuming that ...`, to follow a verdict; empty if it assumes nothing. */
+/** Returns the suffix `, assuming that ...` for a verdict; empty if it has no assumptions. */
 export const assumingText = ({ assumptions = [] }: Pick<Caveats, "assumptions">): string =>
   assumptions.length === 0 ? "" : `, assuming that ${assumptions.join(", and that ")}`;
 
-/** `, with NAME not checked, assuming that ...`, to follow the verdict of a check; mostly empty. */
+/** Returns the suffix `, with NAME not checked, assuming that ...` for a verdict; usually empty. */
 export const qualifiersOf = (
   report: Pick<CheckReport, "verdict" | "properties" | "assumptions">,
 ): string => {
@@ -23,7 +23,8 @@ export const qualifiersOf = (
 };
 
 /**
- * Prints the verdict to standard error if it assumes anything, where nothing else would show it.
+ * Prints a verdict with its assumptions, if any, to standard error. For callers whose output would
+ * not show them.
  */
 export const warnOfAssumptions = (report: CheckReport): void => {
   const { model, scenario, verdict, assumptions } = report;
@@ -37,7 +38,9 @@ const NOT_USED = {
   lossy: "lossy is replaced by explicit drops",
 };
 
-/** One sentence for each reduction that was not used, and for each check on a sample. */
+/**
+ * Returns a note for each disabled reduction, and for each model check that ran on a sample only.
+ */
 export const caveatNotes = ({ fallbacks = [], sampled = [] }: Caveats): readonly string[] => [
   ...fallbacks.map(
     ({ reduction, property, reason }) =>

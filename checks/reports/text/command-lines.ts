@@ -15,7 +15,7 @@ export const pathLines = (
 /** An argument of `--param`, split into name and value. */
 export type Assignment = readonly [name: string, value: string];
 
-/** Options that choose parameters. Two of them have options of their own. */
+/** Command-line options that set model parameters. `nodes` and `traitors` have dedicated flags. */
 export interface ParameterFlags {
   readonly param?: readonly Assignment[];
   readonly nodes?: number;
@@ -32,7 +32,7 @@ export const assignmentsOf = ({
   ...param,
 ];
 
-/** Writes assignments as words of a command line. */
+/** Formats parameter assignments as `--param name=value` arguments. */
 export const assignmentWords = (assignments: readonly Assignment[]): readonly string[] =>
   assignments.flatMap(([name, value]) => ["--param", `${name}=${value}`]);
 
@@ -43,8 +43,8 @@ interface Choices extends ParameterFlags {
 }
 
 /**
- * Returns the options that choose scenario, bug, properties and parameters.
- * @param more options of a single command, inserted before the properties.
+ * Returns the command-line options that select scenario, bug, properties and parameters.
+ * @param more command-specific options, inserted before the properties.
  */
 export const choiceWords = (flags: Choices, more: readonly string[] = []): readonly string[] => [
   ...(flags.scenario === undefined ? [] : ["--scenario", flags.scenario]),

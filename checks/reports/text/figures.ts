@@ -1,20 +1,20 @@
-/** Formats numbers for people. */
+/** Formats counts, durations, rates and memory sizes for display. */
 import { counted, grouped } from "../../base/counted.ts";
 import type { Method } from "../../results/report.ts";
 
-/** `no lies`, `1 lie`, `2 lies`. */
+/** Formats a number of lies: `no lies`, `1 lie`, `2 lies`. */
 export const liesText = (lies: number): string => {
   if (lies === 0) return "no lies";
   return lies === 1 ? "1 lie" : `${grouped(lies)} lies`;
 };
 
-/** Formats a number of states. A composition counts outcome vectors instead. */
+/** Formats a number of states or, for a compositional check, of outcome vectors. */
 export const statesText = (states: number, method: Method): string =>
   counted(states, method === "search" ? "state" : "outcome vector");
 
 /**
- * Formats a figure of a model. Whole numbers, and large ones, are written to the last digit before
- * the point; all others have four significant digits: `12,345`, `0.2000`, `0.0005914`, `3.100e-9`.
+ * Formats a metric of a model. Integers and values of at least 1,000 are rounded to integers; all
+ * others have four significant digits: `12,345`, `0.2000`, `0.0005914`, `3.100e-9`.
  */
 export const figureText = (value: number): string =>
   Number.isInteger(value) || Math.abs(value) >= 1000

@@ -1,12 +1,12 @@
-/** Escapes the names in reports, so that none can move the cursor. */
+/** Escapes control characters in the names of a report, to prevent terminal escape injection. */
 import { harmless } from "./terminal.ts";
 
 /**
- * Fields that hold a value of the model. `print` escapes it; escaped twice, it would look
- * different.
+ * Report fields that hold model values. They are skipped here, since `print` escapes them and
+ * double escaping would change them.
  */
 const VALUES: ReadonlySet<string> = new Set(["payload", "state", "value"]);
-/** Records of such values. Their keys are escaped here, their values by `print`. */
+/** Report fields that map names to model values. Only the keys are escaped here. */
 const NAMED_VALUES: ReadonlySet<string> = new Set(["parameters", "initial", "chosen", "arrays"]);
 
 /**

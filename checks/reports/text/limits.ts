@@ -16,14 +16,10 @@ export const limitWords = (limits: AskedLimits): readonly string[] =>
     limits[name] === undefined ? [] : [OPTIONS[name], String(limits[name])],
   );
 
-/** Describes a full heap. Its limit is set when Node starts, and not by an option of ours. */
-export const HEAP =
-  "the heap of Node, which is full (NODE_OPTIONS=--max-old-space-size=8000 allows 8,000 MiB)";
+/** Stop reason for a full JavaScript heap, whose limit is set by a Node option, not by ours. */
+export const HEAP = "Node's heap limit (NODE_OPTIONS=--max-old-space-size=8000 allows 8,000 MiB)";
 
-/**
- * Names the limit or event that ended a search.
- * @param limits that were set for it.
- */
+/** Names the limit or event that ended a search. The second argument has the configured limits. */
 export const stopText = (
   report: Pick<CheckReport, "stopped" | "memoryLimit">,
   { maxStates, maxDepth, maxMemory, timeout }: AskedLimits,
@@ -44,8 +40,8 @@ export const stopText = (
 const optionText = (name: keyof AskedLimits, value: number | undefined): string =>
   value === undefined ? OPTIONS[name] : `${OPTIONS[name]} ${value}`;
 
-/** Describes a limit of memory that no option set: it depends on what was free at the start. */
+/** Describes the default memory limit, which depends on the memory that was free at the start. */
 const memoryText = (limit: number | null): string => {
   const size = limit === null ? "" : `, ${grouped(limit)} MiB in all`;
-  return `memory (three quarters of what was free when it began${size})`;
+  return `the memory limit (three quarters of the memory free at the start${size})`;
 };

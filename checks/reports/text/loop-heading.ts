@@ -1,2 +1,2 @@
-/** The heading above the steps that repeat for ever, in terminals and on pages. */
-export const LOOP_HEADING = "for ever, again and again:";
+/** The heading above the cycle of a lasso, in terminal and HTML reports. */
+export const LOOP_HEADING = "loop, repeats forever:";

@@ -18,10 +18,10 @@ export const code = (text: string): string => {
 /** Makes a code span for a table that is not built by `tableOf`: a bar would end the cell. */
 export const cellCode = (text: string): string => code(text).replaceAll("|", "\\|");
 
-/** Makes a code span of a name that a model chose. */
+/** Makes a code span of a name from a model, with control characters escaped. */
 export const named = (name: string): string => code(harmless(name));
 
-/** Escapes prose in which backticks mark names, as in comments. */
+/** Escapes Markdown in prose, but keeps its code spans in backticks. */
 export const prose = (text: string): string =>
   harmless(text)
     .split(/(`[^`]+`)/)

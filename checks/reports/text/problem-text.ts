@@ -1,4 +1,4 @@
-/** Describes the problem of an invalid model in one line: where it is, and what it is. */
+/** Formats the error of an invalid model in one line: location, rule, field and message. */
 import type { Problem } from "../../results/report.ts";
 
 export const faultOf = ({ source, rule, field, message }: Problem): string =>

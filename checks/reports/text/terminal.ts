@@ -45,7 +45,7 @@ export const harmlessly = <T>(value: T): T => {
   return walk(value) as T;
 };
 
-/** Stands for Infinity, which JSON does not have: a budget that is never used up. */
+/** JSON encoding of `Infinity`, which is the value of an unlimited budget. */
 export const UNLIMITED = "unlimited";
 
 /**
@@ -68,7 +68,7 @@ export const widthMax: number = process.stdout.isTTY
   ? Math.max(60, Math.min(100, process.stdout.columns))
   : 100;
 
-/** Strips colours. */
+/** Strips ANSI colour codes. */
 export const plain = (text: string): string => stripVTControlCharacters(text);
 
 export const lengthOf = (text: string): number => plain(text).length;
@@ -94,12 +94,12 @@ export const TIED = "\u00a0";
 
 export const tied = (text: string): string => text.replaceAll(" ", TIED);
 /**
- * Maximum length of a text that `together` keeps on one line: a longer one would leave too much of
- * the line before it empty.
+ * Maximum length of a phrase that line wrapping keeps unbroken. Longer phrases would leave large
+ * gaps at the ends of lines.
  */
 const SHORT = 56;
 
-/** Keeps a short text on one line, for readability. */
+/** Replaces the spaces in a short text by no-break spaces, so that it is not wrapped. */
 export const together = (text: string): string => (text.length <= SHORT ? tied(text) : text);
 
 export const untied = (text: string): string => text.replaceAll(TIED, " ");

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Instance } from "../../model/instance.ts";
 import { parametersOf } from "../../model/parameters.ts";
 
-/** `two-phase-commit, scenario nobody-crashes, bug decides-on-first-vote`. */
+/** Formats a title: `two-phase-commit, scenario nobody-crashes, bug decides-on-first-vote`. */
 export const titleOf = ({
   model,
   scenario,

@@ -44,7 +44,7 @@ export const traceText = (
   ...endText(trace, end, inRounds, width),
 ];
 
-/** Renders a trace without the states and the faults that are listed after it. */
+/** Renders a trace without the final states and the list of faults. */
 export const briefText = (
   trace: Counterexample,
   { title, end }: TraceCaptions,
@@ -67,7 +67,7 @@ const courseText = (
   ...swimlane(trace, inRounds ? turnDescriber() : describeAction, width),
 ];
 
-/** `7 actions, of them 1 fault`. */
+/** Summarises the size of a trace: `7 actions, including 1 fault`. */
 export const headlineOf = (trace: Counterexample, inRounds: boolean): string =>
   inRounds ? roundsHeadline(trace) : actionsHeadline(trace);
 
@@ -76,7 +76,7 @@ const actionsHeadline = ({ length, faults, lies }: Counterexample): string => {
     ...(faults > 0 ? [counted(faults, "fault")] : []),
     ...(lies > 0 ? [liesText(lies)] : []),
   ];
-  const among = extras.length === 0 ? "" : `, of them ${extras.join(" and ")}`;
+  const among = extras.length === 0 ? "" : `, including ${extras.join(" and ")}`;
   return `${counted(length, "action")}${among}`;
 };
 

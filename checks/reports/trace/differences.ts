@@ -5,22 +5,23 @@ import { isList } from "../../model/schema/cut.ts";
 
 export interface ValueDifference {
   /**
-   * Field names and map keys, separated by points, and list indices in brackets; empty for the
-   * whole value.
+   * Path of the changed value: field names and map keys joined by dots, list indices in brackets.
+   * Empty for the root.
    */
   readonly path: string;
-  /** Undefined if the path is new. */
+  /** The old value; undefined if the path was added. */
   readonly before: Json | undefined;
-  /** Undefined if the path is gone. */
+  /** The new value; undefined if the path was removed. */
   readonly after: Json | undefined;
-  /** New members of a set or a list that has not changed otherwise. */
+  /** Members added to a set or list whose other members are unchanged. */
   readonly added: readonly Json[];
-  /** Members that are gone from a set or a list that has not changed otherwise. */
+  /** Members removed from a set or list whose other members are unchanged. */
   readonly removed: readonly Json[];
 }
 
 /**
- * @param kinds of the arrays in the values. Without it, the kinds are guessed from the contents.
+ * Returns the differences between two JSON values.
+ * @param kinds which arrays are lists or maps. If absent, this is guessed from the contents.
  */
 export const differencesOf = (
   before: Json,
@@ -30,7 +31,7 @@ export const differencesOf = (
 
 interface ValuePath {
   readonly path: string;
-  /** The path as `kinds` has it, with a star for any index or key. */
+  /** The value's path with `*` for any index or map key, used to look up the kind of an array. */
   readonly pattern: string;
   readonly kinds: ArrayKinds | undefined;
 }
@@ -54,7 +55,7 @@ const diffAt = (
 
 const kindAt = ({ kinds, pattern }: ValuePath): ArrayKinds[string] | undefined => kinds?.[pattern];
 
-/** @param path to append to the path of the place. */
+/** @param path the suffix to append to the parent's path, such as `.name` or `[0]`. */
 const childPath = (place: ValuePath, name: string, path: string): ValuePath => {
   const part = kindAt(place) === undefined ? name : "*";
   const pattern = place.pattern === "" ? part : `${place.pattern}.${part}`;

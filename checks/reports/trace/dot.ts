@@ -25,13 +25,13 @@ const labelOf = ({ nodes, cut, settles }: GraphState): string =>
       `${node}${up ? "" : " (down)"} ${print(state)}`,
       ...inbox.map((message) => `  <- ${messageText(message)} from ${message.from}`),
     ]),
-    ...cut.map(([from, to]) => `cut: ${from} to ${to}`),
-    ...settles.map((name) => `first: ${name}`),
+    ...cut.map(([from, to]) => `link down: ${from} to ${to}`),
+    ...settles.map((name) => `first violated or met: ${name}`),
   ]);
 
 /**
- * Initial states are bold, states outside the bounds dashed, and states that settle a property
- * filled.
+ * Returns the DOT style of a state: bold if initial, dashed if outside the bounds, filled if it is
+ * the first to violate a property or satisfy a witness.
  */
 const styleOf = ({ isInitial, isOutside, settles }: GraphState): string => {
   const styles = [

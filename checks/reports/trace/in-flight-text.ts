@@ -1,6 +1,4 @@
-/**
- * Renders messages in flight. Receivers of the same messages share a line, and so do their senders.
- */
+/** Renders messages in flight, grouping receivers and senders that have the same messages. */
 import { groupedBy } from "../../base/grouped.ts";
 import type { Message, Vanished } from "../../results/trace.ts";
 import { messageText } from "./message-text.ts";
@@ -11,8 +9,9 @@ import { together } from "../text/terminal.ts";
 const MAX_TOLD = 6;
 
 /**
- * `to node1, node2: Hello from node3`, one text for each group of receivers.
- * @param nodes number of all nodes, so that `all others` can replace a long list of senders.
+ * Formats messages in flight, one text for each group of receivers: `to node1, node2: Hello from
+ * node3`.
+ * @param nodes the total number of nodes, so that `all others` can replace a long list of senders.
  */
 export const inFlightTexts = (
   messages: readonly Message[],
@@ -30,7 +29,10 @@ const REASONS = {
   reset: "lost, since the receiver is down",
 } satisfies Record<Vanished["reason"], string>;
 
-/** `replaced in flight, to reader: Tell {value: 1} from writer`, for each reason and receiver. */
+/**
+ * Describes messages that leave the network undelivered, by reason and receiver: `replaced in
+ * flight, to reader: Tell {value: 1} from writer`.
+ */
 export const vanishedTexts = (
   vanished: readonly Vanished[],
   nodes: number,
@@ -40,7 +42,7 @@ export const vanishedTexts = (
     inFlightTexts(messages, nodes, textOf).map((text) => `${reason}, ${text}`),
   );
 
-/** Renders the messages to one receiver. */
+/** Renders the messages in flight to one receiver. */
 const inboxText = (
   box: readonly Message[],
   nodes: number,

@@ -1,4 +1,4 @@
-/** Renders values as TypeScript expressions, on one line or on several, and comments. */
+/** Generates TypeScript source for test files: literals and comments. */
 import { harmless, wrapped } from "../text/terminal.ts";
 
 /** Maximum width of a line. A value that does not fit gets a line for each item. */
@@ -6,8 +6,8 @@ const WIDTH = 100;
 
 /**
  * Renders a value as a TypeScript expression.
- * @param indent of the line on which the value begins.
- * @param taken columns of that line before the value.
+ * @param indent the indentation of the line on which the value begins.
+ * @param taken the number of columns already used on that line.
  */
 export const literal = (value: unknown, indent = 0, taken: number = indent): string => {
   const short = inline(value);

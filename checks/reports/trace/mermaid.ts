@@ -15,12 +15,12 @@ import { harmless, untied } from "../text/terminal.ts";
 /** Maximum length of a message or of a changed value, to keep the diagram readable. */
 const MAX_TEXT = 80;
 
-/** Maximum length of a diagram: Mermaid draws no longer one by default. */
+/** Maximum number of characters in a diagram: Mermaid's default limit. */
 const MAX_DIAGRAM = 50_000;
 
 /**
- * Renders a trace, under a title if there is one. `end` says how it ends, such as "violates
- * agreement".
+ * Renders a trace as Mermaid text, with an optional title. `end` is the closing note, such as
+ * "violates agreement".
  */
 export const mermaidText = (trace: Counterexample, title: string | null, end: string): string => {
   const nodes = Object.keys(trace.initial);
@@ -38,17 +38,17 @@ export const mermaidText = (trace: Counterexample, title: string | null, end: st
       return `participant p${at} as ${inert(node)}${isTraitor ? " (traitor)" : ""}`;
     }),
     ...chosenTexts(trace.chosen).map((text) => over(chart.all, untied(text))),
-    ...(trace.down ?? []).map((node) => over(chart.id(node), "down at first")),
+    ...(trace.down ?? []).map((node) => over(chart.id(node), "initially down")),
     ...(trace.apart === undefined
       ? []
-      : [over(chart.all, `${trace.apart.join(", ")} parted from all others at first`)]),
+      : [over(chart.all, `${trace.apart.join(", ")} initially partitioned from all others`)]),
     ...inFlightTexts(trace.sent, nodes.length, saidText).map((mail) =>
-      over(chart.all, `on its way at first ${untied(mail)}`),
+      over(chart.all, `initially in flight ${untied(mail)}`),
     ),
   ];
   const steps = stepsOf(trace, chart);
   const textWith = (count: number): string => {
-    // If steps have to be left out, the beginning and the end say more than the middle.
+    // If the diagram is too long, omit steps from the middle: start and end are more informative.
     const half = Math.floor(count / 2);
     const left = steps.length - count;
     const told =
@@ -78,13 +78,13 @@ interface Chart {
   readonly arrays: Counterexample["arrays"];
 }
 
-/** The lines of one step. */
+/** The Mermaid lines that draw one step. */
 interface StepLines {
   readonly round: number | null;
   readonly lines: readonly string[];
 }
 
-/** Renders all steps, without those that have nothing to draw. */
+/** Renders the steps of a trace, skipping those with nothing to draw. */
 const stepsOf = ({ steps }: Counterexample, chart: Chart): readonly StepLines[] =>
   steps.flatMap((step, at) => {
     const lines = step.action === "turn" ? turnOf(step, chart) : actionOf(step, at + 1, chart);
@@ -93,13 +93,13 @@ const stepsOf = ({ steps }: Counterexample, chart: Chart): readonly StepLines[] 
     return lines.length === 0 ? [] : [{ round: step.round, lines }];
   });
 
-/** Joins the lines of all steps, with a box around those that repeat for ever. */
+/** Joins the lines of all steps, with a Mermaid `loop` box around the cycle of a lasso. */
 const loopedFrom = (loop: number, steps: readonly StepLines[], all: string): readonly string[] => {
   if (loop >= steps.length) return boxedByRound(steps, all);
   const repeated = steps.slice(loop).flatMap(({ lines }) => lines);
   return [
     ...boxedByRound(steps.slice(0, loop), all),
-    "loop for ever",
+    "loop forever",
     ...repeated.map((line) => `  ${line}`),
     "end",
   ];
@@ -133,23 +133,23 @@ const actionOf = (step: Step, number: number, chart: Chart): readonly string[] =
       ...(clauses.length === 0 ? [] : [over(chart.id(node), ...clauses)]),
     ])
     .with("discard", () => lost("discarded"))
-    .with("drop", () => lost("lost on its way"))
-    .with("duplicate", () => note(`a second ${what} from ${from} is on its way`))
+    .with("drop", () => lost("dropped"))
+    .with("duplicate", () => note(`a duplicate of ${what} from ${from} is in flight`))
     .with("timer", () => note(`on expiry of ${what}`))
-    .with("suspect", () => note(`on expiry of ${what}, which errs`))
+    .with("suspect", () => note(`on expiry of ${what} (a false suspicion)`))
     .with("request", () => note(`on request ${what}`))
     .with("crash", () => note("crashes"))
-    .with("power-loss", () => note("loses power, and what was not on disk"))
-    .with("restart", () => note("starts again"))
+    .with("power-loss", () => note("loses power and its unsynced state"))
+    .with("restart", () => note("restarts"))
     .with("joint", () => note(`takes step ${what} ${partnersText(partners)}`))
-    .with("partition", () => everywhere(`${side.join(", ")} parted from all others`))
-    .with("one-way", () => everywhere(`nothing passes from ${side.join(", ")} to the others`))
-    .with("heal", () => everywhere("every link is there again"))
+    .with("partition", () => everywhere(`${side.join(", ")} partitioned from all others`))
+    .with("one-way", () => everywhere(`messages are blocked from ${side.join(", ")} to the others`))
+    .with("heal", () => everywhere("all links are restored"))
     .with("turn", () => [])
     .exhaustive();
 };
 
-/** Renders a turn. An idle one, with nothing read and nothing changed, has no lines. */
+/** Renders a node's turn in a synchronous round; no lines if it reads and changes nothing. */
 const turnOf = (step: Step, chart: Chart): readonly string[] => {
   const clauses = changesOf(step, chart);
   const id = chart.id(step.node);
@@ -197,7 +197,7 @@ const saidText = (said: { readonly tag: string; readonly payload: Json }): strin
   return whole.length <= MAX_TEXT ? whole : `${said.tag} ${printShort(said.payload, MAX_TEXT)}`;
 };
 
-/** Renders a note over one participant, or over all between two. */
+/** Renders a Mermaid note over one participant, or over a range of participants. */
 const over = (ids: string, ...lines: readonly string[]): string =>
   `Note over ${ids}: ${lines.map(inert).join("<br/>")}`;
 

@@ -1,4 +1,4 @@
-/** Clauses about a step that several renderers share: sends, state changes and source places. */
+/** Clauses about a step that several renderers share: sends, state changes and source locations. */
 import type { Json, Step } from "../../results/report.ts";
 import type { ArrayKinds } from "../../results/trace.ts";
 import { printShort } from "../../model/schema/cut.ts";
@@ -6,7 +6,7 @@ import { differencesOf, type ValueDifference } from "./differences.ts";
 import { messageText } from "./message-text.ts";
 import { harmless, together } from "../text/terminal.ts";
 
-/** Groups sends by message: a broadcast has one envelope for each receiver, but is shown as one. */
+/** Groups sends by message, so that a broadcast is shown once with all its receivers. */
 export const broadcastsOf = (
   sends: Step["sends"],
 ): readonly (readonly [message: string, receivers: string])[] => {
@@ -22,8 +22,8 @@ export const sendsOf = (sends: Step["sends"]): readonly string[] =>
   broadcastsOf(sends).map(([message, to]) => together(`sends ${message} to ${to}`));
 
 /**
- * `after the loss of Entry {n: 1}`, for messages that a delivery overtakes; `with the votes of
- * node2, node3`, for those that count before it.
+ * Describes the side effects of a delivery: earlier messages that it skips (`after the loss of
+ * Entry {n: 1}`), and votes counted along with it (`with the votes of node2, node3`).
  */
 export const besidesOf = ({ lost = [], counted = [] }: Step): readonly string[] =>
   [
@@ -31,19 +31,19 @@ export const besidesOf = ({ lost = [], counted = [] }: Step): readonly string[] 
     ...(counted.length === 0 ? [] : [`with the votes of ${counted.join(", ")}`]),
   ].map(together);
 
-/** `with node2, node3`: the other nodes of a joint step. */
+/** Names the other nodes of a joint (multi-node atomic) step: `with node2, node3`. */
 export const partnersText = (partners: Step["partners"]): string =>
   partners.length === 0 ? "alone" : `with ${partners.map(({ node }) => node).join(", ")}`;
 
-/** Maximum length of one value in a change; the states at the end of a trace show more. */
+/** Maximum printed length of one value in a state diff; the final states show more. */
 const MAX_VALUE = 240;
 /** Maximum number of members to show when a set or a list changes. */
 const MAX_MEMBERS = 6;
 
 /**
- * `phase: working -> prepared; yes: + p2`, or null if nothing has changed.
- * @param kinds of the arrays in it, if they are known.
- * @param most characters of one value.
+ * Formats a state diff: `phase: working -> prepared; yes: + p2`; null if nothing changed.
+ * @param kinds which arrays in the state are lists or maps, if known.
+ * @param most the maximum printed length of one value.
  */
 export const changesText = (
   before: Json,
@@ -76,14 +76,12 @@ const changeText = (
 const valueText = (value: Json | undefined, most: number): string =>
   value === undefined ? "nothing" : printShort(value, most);
 
-/** Returns the distinct source places of rules. */
+/** Returns the distinct source locations of rules. */
 export const placesOfRules = (rules: readonly Pick<Step, "source">[]): readonly string[] => [
   ...new Set(rules.flatMap(({ source }) => (source === null ? [] : [source]))),
 ];
 
-/**
- * Returns the distinct source places of rules, each with the section of the paper that it follows.
- */
+/** Returns the distinct source locations of rules, each with the paper section that it cites. */
 export const placesOf = (rules: readonly Pick<Step, "source" | "section">[]): readonly string[] => {
   const places = rules.map(({ source, section }) => {
     const cited = section === null ? null : `(${section})`;

@@ -1,4 +1,4 @@
-/** Describes a step as a sentence: who does what, and what it changes. */
+/** Describes a trace step in a sentence: the acting node, its action, and its state changes. */
 import { match } from "ts-pattern";
 import { groupedBy } from "../../base/grouped.ts";
 import { printShort } from "../../model/schema/cut.ts";
@@ -22,8 +22,8 @@ type States = Readonly<Record<string, Json>>;
 type Opening = Pick<Counterexample, "chosen" | "down" | "apart" | "sent" | "initial">;
 
 /**
- * Renders what a reader cannot assume before the first step: the choice among initial states, nodes
- * that are down or apart, and messages in flight. Most models have none of them.
+ * Renders the non-default initial conditions of a trace: the chosen initial states, nodes that are
+ * down or partitioned, and messages in flight. Empty for most models.
  */
 export const openingText = (
   { chosen, down = [], apart = [], sent, initial }: Opening,
@@ -31,22 +31,24 @@ export const openingText = (
 ): readonly string[] =>
   [
     ...chosenTexts(chosen),
-    ...(down.length === 0 ? [] : [`down at first: ${rangesOf(down)}`]),
-    ...(apart.length === 0 ? [] : [`apart from all others at first: ${rangesOf(apart)}`]),
-    ...inFlightTexts(sent, Object.keys(initial).length).map((one) => `on its way at first ${one}`),
+    ...(down.length === 0 ? [] : [`initially down: ${rangesOf(down)}`]),
+    ...(apart.length === 0 ? [] : [`initially partitioned from all others: ${rangesOf(apart)}`]),
+    ...inFlightTexts(sent, Object.keys(initial).length).map((one) => `initially in flight ${one}`),
   ].map((text) => wrapped("  ", text, 6, width));
 
-/** Maximum length of the part of an initial state that is shown. */
+/** Maximum printed length of the chosen fields of an initial state. */
 const MAX_CHOSEN = 240;
 
-/** `reader starts with {bears: 1}`, once for all nodes that start alike. */
+/**
+ * Describes the chosen initial states, grouping equal ones: `reader starts with {tolerates: 1}`.
+ */
 export const chosenTexts = (chosen: Counterexample["chosen"] = {}): readonly string[] =>
   [...groupedBy(Object.keys(chosen), (node) => printShort(chosen[node]!, MAX_CHOSEN))].map(
     ([fields, nodes]) =>
       `${rangesOf(nodes)} ${nodes.length > 1 ? "start" : "starts"} with ${fields}`,
   );
 
-/** Actions that run a rule. Only for these is it worth a remark that nothing changes. */
+/** Action kinds that run a protocol rule. Only these get the remark "changes nothing". */
 const RULES_FIRE: ReadonlySet<Step["action"]> = new Set([
   "deliver",
   "timer",
@@ -81,7 +83,7 @@ export const describeAction = (
   };
 };
 
-/** `participant1 receives Yes from coordinator`: the action without its effects. */
+/** Describes an action without its effects: `participant1 receives Yes from coordinator`. */
 export const sentenceOf = (step: Step): string => `${step.node ?? "the network"} ${doingOf(step)}`;
 
 /** Describes a crash in the middle of a step, with the messages that were not sent. */
@@ -100,15 +102,15 @@ const doingOf = ({ action, message, from, side, partners }: Step): string => {
     .with("timer", () => `on expiry of ${what}`)
     .with("request", () => `on request ${what}`)
     .with("crash", () => "crashes")
-    .with("power-loss", () => "loses power, and what was not on disk")
-    .with("restart", () => "starts again")
-    .with("suspect", () => `on expiry of ${what}, which errs`)
-    .with("drop", () => `loses ${whose} on its way`)
-    .with("duplicate", () => `gets a second ${whose} on its way`)
+    .with("power-loss", () => "loses power and its unsynced state")
+    .with("restart", () => "restarts")
+    .with("suspect", () => `on expiry of ${what} (a false suspicion)`)
+    .with("drop", () => `misses ${whose} (dropped by the network)`)
+    .with("duplicate", () => `has a duplicate of ${whose} in flight`)
     .with("joint", () => `takes step ${what} ${partnersText(partners)}`)
-    .with("partition", () => `parts ${side.join(", ")} from all others`)
-    .with("one-way", () => `lets nothing pass from ${side.join(", ")} to the others`)
-    .with("heal", () => "heals: every link is there again")
+    .with("partition", () => `partitions ${side.join(", ")} from all others`)
+    .with("one-way", () => `blocks messages from ${side.join(", ")} to the others`)
+    .with("heal", () => "heals: all links are restored")
     .with("turn", () => "has its turn")
     .exhaustive();
 };

@@ -1,4 +1,4 @@
-/** Renders a trace as text without colours, for the message of a test or for a file. */
+/** Renders a trace as plain text without colours, for a test failure message or a file. */
 import { stripVTControlCharacters } from "node:util";
 import type { Counterexample } from "../../results/report.ts";
 import { traceText, type TraceCaptions } from "./counterexample-text.ts";

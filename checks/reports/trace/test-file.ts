@@ -6,10 +6,10 @@ import type { Trace } from "../../semantics/traces/recorded.ts";
 import { counted } from "../../base/counted.ts";
 import { comment, literal, quoted } from "./literal.ts";
 
-/** The counterexample that the test replays, and what the test says of it. */
+/** Input for a generated regression test: the counterexample to replay, and its origin. */
 export interface Pinned {
   readonly model: string;
-  /** Specifier from which the file imports the model. */
+  /** Module specifier from which the generated test imports the model. */
   readonly module: string;
   readonly trace: Trace;
   /** Length of the counterexample. */
@@ -52,7 +52,7 @@ const headerOf = (
     `Found by: ${command}`,
     "The test fails for as long as these steps violate it. It passes once the property holds " +
       "after them, or they cannot happen any more.",
-    ...(bug === null ? [] : ["Without the line `bug`, it asks the model itself."]),
+    ...(bug === null ? [] : ["Without the line `bug`, it tests the unmodified model."]),
   ];
   return sentences.flatMap(comment);
 };

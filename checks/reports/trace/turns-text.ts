@@ -1,6 +1,6 @@
 /**
- * Describes a turn in rounds: what the node reads and does. The source places of its rules are
- * given only the first time, since the same few rules fire again and again.
+ * Describes a node's turn in a synchronous round: the messages read, state changes and sends.
+ * Source locations are printed only once, since the same few rules fire repeatedly.
  */
 import type { Read, Step } from "../../results/report.ts";
 import { grouped } from "../../base/counted.ts";
@@ -9,7 +9,7 @@ import { broadcastsOf, changesText, placesOf, sendsOf } from "./phrases.ts";
 import type { StepDescriber } from "./swimlane/swimlane.ts";
 import { paint, TIED, tied, together } from "../text/terminal.ts";
 
-/** Maximum number of messages to list in a turn. Of more, only the lies are listed. */
+/** Maximum number of messages to list in a turn. Above that, only the lies are listed. */
 const MAX_LISTED = 6;
 
 /**
@@ -65,7 +65,7 @@ const readsOf = (reads: readonly Read[]): readonly string[] => {
     : [`${countText(reads)}:`, ...lies.map((lie) => `  ${readText(lie)}`)];
 };
 
-/** Describes reads without marking the lies. */
+/** Describes the messages read in a turn, without marking the lies. */
 const readsWithoutMarks = (reads: readonly Read[]): readonly string[] =>
   reads.length <= MAX_LISTED
     ? reads.map((read) => readText({ ...read, lie: false }))
@@ -74,18 +74,18 @@ const readsWithoutMarks = (reads: readonly Read[]): readonly string[] =>
 const countText = (reads: readonly Read[]): string => {
   const lies = reads.filter(({ lie }) => lie).length;
   const some = lies === 1 ? "1 of them a lie" : `${grouped(lies)} of them lies`;
-  const among = lies === 0 ? "all of them true" : some;
+  const among = lies === 0 ? "none of them a lie" : some;
   return `reads ${grouped(reads.length)} messages, ${among}`;
 };
 
 const readText = (read: Read): string => {
   const { from, message, rule } = read;
-  if (message === null) return `hears nothing from${TIED}${from}${lieText(read)}`;
+  if (message === null) return `receives nothing from${TIED}${from}${lieText(read)}`;
   const ignored = rule === null ? ", and ignores it" : "";
   return `reads ${messageText(message)} from${TIED}${from}${ignored}${lieText(read)}`;
 };
 
-/** Marks a lie in words, not only in colour: it has to be found on paper, and by a text search. */
+/** Marks a traitor's lie in words, not only in colour, so that it survives printing and grep. */
 const lieText = ({ lie, message, truth }: Read): string => {
   if (!lie) return "";
   const loyal = `${tied("a loyal node would say")} ${together(truthText(truth, message))}`;

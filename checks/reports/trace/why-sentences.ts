@@ -1,4 +1,4 @@
-/** Sentences that explain the end of a trace, shared by terminal and page. */
+/** Sentences that explain the outcome of a trace, shared by terminal and HTML reports. */
 import { asksForWitness, isLiveness } from "../../model/kinds.ts";
 import { actorsOf } from "../../semantics/explanation/causality.ts";
 import { FAULTS } from "../../semantics/actions.ts";
@@ -8,10 +8,12 @@ import { messageText } from "./message-text.ts";
 import { sentenceOf } from "./steps-text.ts";
 import { truthText } from "./turns-text.ts";
 
-/** Maximum number of changes to list. Of more, only the first ones and the last are shown. */
+/**
+ * Maximum number of changes of a property's truth value to list; those in the middle are elided.
+ */
 const MAX_CHANGES = 5;
 
-/** Describes in which steps a property holds: `holds until step 4, and step 5 breaks it`. */
+/** Describes a property's truth over a trace: `holds until step 4, and step 5 violates it`. */
 export const courseText = (holds: readonly boolean[], kind: string): string => {
   const unmet = isLiveness(kind) ? "is pending" : "fails";
   const [yes, no] = asksForWitness(kind) ? ["met", "not met"] : ["holds", unmet];
@@ -23,14 +25,14 @@ export const courseText = (holds: readonly boolean[], kind: string): string => {
   const last = holds.length - 1;
   if (others.length === 0 && isFirst && only === last && no === "fails")
     return only === 1
-      ? "holds at first, and step 1 breaks it"
-      : `holds until step ${only - 1}, and step ${only} breaks it`;
+      ? "holds initially, and step 1 violates it"
+      : `holds until step ${only - 1}, and step ${only} violates it`;
   if (others.length === 0 && !isFirst) return `${yes} from step ${only} on`;
   const told = changes.map((at) => `${say(holds[at] ?? false)} from step ${at}`);
   const left = told.length - MAX_CHANGES;
   const short =
     left > 0 ? [...told.slice(0, MAX_CHANGES - 1), `… ${left} more`, ...told.slice(-1)] : told;
-  return `${[`${say(isFirst)} at first`, ...short].join(", ")} on`;
+  return `${[`${say(isFirst)} initially`, ...short].join(", ")} on`;
 };
 
 /** Describes the faults of a trace, including crashes in the middle of a step. */
@@ -53,15 +55,15 @@ export const lieTexts = (steps: readonly Step[]): readonly string[] =>
     }),
   );
 
-/** Maximum number of nodes whose knowledge is described. */
+/** Maximum number of nodes whose causal past is described. */
 const MAX_ASKED = 6;
 
 /** Maximum number of similar nodes to list; more are counted or grouped. */
 export const MAX_LISTED = 4;
 
 /**
- * Describes how far nodes have heard of the steps of others: the nodes that break the property, or
- * all that have acted if none is singled out.
+ * Describes the causal past (vector clock) of the nodes involved in the violation, or of all nodes
+ * that acted if none is singled out.
  */
 export const heardTexts = (
   { steps, initial, traitors }: Counterexample,
@@ -73,30 +75,30 @@ export const heardTexts = (
     .filter((node) => !traitors.includes(node))
     .slice(0, MAX_ASKED)
     .flatMap((node) => {
-      // Traitors take no steps to hear of. Their messages are listed among the lies.
+      // Traitors take no steps, so they have no clock entry. Their messages are listed as lies.
       const clock = Object.entries(heard[node] ?? {}).filter(
         ([other]) => other !== node && !traitors.includes(other),
       );
       const senders = sendersBefore(steps, { ...heard[node], [node]: steps.length });
       const unheard = clock.flatMap(([other, step]) => (step === 0 ? [other] : []));
       const told = [
-        ...clock.flatMap(([other, step]) => (step === 0 ? [] : [`of ${other} up to step ${step}`])),
+        ...clock.flatMap(([other, step]) => (step === 0 ? [] : [`${other} up to step ${step}`])),
         ...ofAll(
           unheard.filter((other) => senders.has(other)),
-          "only what was sent at the start",
+          "only the initial messages",
         ),
         ...ofAll(
           unheard.filter((other) => !senders.has(other)),
           "nothing",
         ),
       ];
-      return told.length === 0 ? [] : [`${node} has heard ${told.join(", ")}`];
+      return told.length === 0 ? [] : [`causal past of ${node}: ${told.join(", ")}`];
     });
 };
 
 const ofAll = (nodes: readonly string[], what: string): readonly string[] => {
   const named = nodes.length > MAX_LISTED ? `${nodes.length} others` : listed(nodes);
-  return nodes.length === 0 ? [] : [`of ${named} ${what}`];
+  return nodes.length === 0 ? [] : [`${what} of ${named}`];
 };
 
 /** The senders of the messages that were received in the causal past given by a vector clock. */

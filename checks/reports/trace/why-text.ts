@@ -1,6 +1,6 @@
 /**
- * Renders the end of a trace: the property and since when it is violated, faults, lies, final
- * states, and how far nodes know of each other.
+ * Renders the summary below a trace: the violated property and since which step, faults, lies,
+ * final states, and each node's causal past.
  */
 import { asksForWitness } from "../../model/kinds.ts";
 import { groupedBy } from "../../base/grouped.ts";
@@ -16,12 +16,12 @@ import { listed } from "../text/listed.ts";
 import { courseText, faultTexts, heardTexts, lieTexts, MAX_LISTED } from "./why-sentences.ts";
 
 /**
- * Maximum length of a final state in rounds, and of a value that the property sees. The JSON
- * document has all of it.
+ * Maximum printed length of a value that the property observes, and of a final state in a
+ * synchronous model. The JSON output has them in full.
  */
 const MAX_STATE = 400;
 
-/** @param end such as `violates atomicity`, with its colour. */
+/** @param end the coloured outcome of the trace, such as `violates atomicity`. */
 export const endText = (
   trace: Counterexample,
   end: string,
@@ -39,12 +39,14 @@ export const endText = (
     ...truthsText(why, width),
     ...wrong,
     "",
-    `${loyal} in the end:`,
+    `final states of ${loyal}:`,
     ...states,
   ];
 };
 
-/** Says which property a trace violates or meets, and what that property sees in the end. */
+/**
+ * Renders the property that a trace violates or satisfies, and the final values that it observes.
+ */
 export const outcomeText = (why: Why, end: string, width: number): readonly string[] => [
   ...folded(`${end}${sourceText(why)}${brokenText(why)}`, 2, width),
   ...seenText(why, width),
@@ -53,14 +55,14 @@ export const outcomeText = (why: Why, end: string, width: number): readonly stri
 const sourceText = ({ source }: Why): string => (source === null ? "" : ` (${source})`);
 
 const brokenText = ({ nodes, kind, seen }: Why): string => {
-  const verb = asksForWitness(kind) ? "met" : "broken";
-  const who = nodes.length === 0 ? "" : `, ${verb} by ${listed(nodes)}`;
+  const verb = asksForWitness(kind) ? "met by" : "involving";
+  const who = nodes.length === 0 ? "" : `, ${verb} ${listed(nodes)}`;
   return `${who}${seen.length === 0 ? "" : ":"}`;
 };
 
 const seenText = ({ seen }: Why, width: number): readonly string[] =>
   table(
-    seen.map(({ node, value }) => [node ?? "the history", printShort(value, MAX_STATE)]),
+    seen.map(({ node, value }) => [node ?? "history variable", printShort(value, MAX_STATE)]),
     width,
   );
 
@@ -71,7 +73,7 @@ const truthsText = ({ truths, property }: Why, width: number): readonly string[]
   if (told.length === 0) return [];
   return [
     "",
-    "step by step:",
+    "properties, step by step:",
     ...table(
       told.map((truth) => [truth.property, courseText(truth.holds, truth.kind)]),
       width,
@@ -122,9 +124,9 @@ const statesText = (trace: Counterexample, inRounds: boolean, width: number): re
     ...alike.flatMap((rows) =>
       below(`${rangesOf(rows.map(([node]) => node))}: ${rows[0]![1]}`, width),
     ),
-    ...(isPartedAfter(trace) ? ["  (links are cut)"] : []),
+    ...(isPartedAfter(trace) ? ["  (the network is partitioned)"] : []),
     ...inFlightTexts(trace.pending, states.length).flatMap((one) =>
-      below(`on its way ${one}`, width),
+      below(`in flight ${one}`, width),
     ),
     ...(why === null ? [] : heardTexts(trace, why).flatMap((one) => below(one, width))),
   ];

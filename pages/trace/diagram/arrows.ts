@@ -1,7 +1,4 @@
-/**
- * Lays out messages as arrows. A turn that reads several messages gets one arrowhead below the
- * other.
- */
+/** Lays out messages as arrows. If a turn reads several messages, the arrowheads are stacked. */
 import type { Flight } from "../../../checks/semantics/explanation/flight.ts";
 import type { TraceView } from "../../../checks/reports/page/document.ts";
 import { labelOf } from "./label.ts";
@@ -13,12 +10,12 @@ export interface Arrow {
   readonly to: Point;
   /** Whether a node sends to itself: the arrow leaves its lane and returns. */
   readonly isLoop: boolean;
-  /** The text of the message; empty if there is no room for it. */
+  /** The arrow's label; empty if it would overlap other labels. */
   readonly label: string;
   readonly isPast: boolean;
 }
 
-/** The most arrows into one step that get labels. Lies are counted separately. */
+/** Maximum number of arrows into one step that get labels. Lies are counted separately. */
 const MAX_LABELLED = 8;
 const HEAD_GAP = 15;
 
@@ -38,14 +35,14 @@ export const arrowsOf = ({ flights, trace }: TraceView, places: Places): readonl
       isPast: places.rows[flight.ended ?? flight.sent ?? 0]!.isPast,
     };
   });
-  // Lies come last, so that they are drawn on top.
+  // Sort the arrows of traitors' lies last, so that they are drawn on top.
   return withoutCrowds(arrows).toSorted((a, b) => Number(a.flight.lie) - Number(b.flight.lie));
 };
 
-/** Pixels by which every other pending message ends higher, so that labels do not overlap. */
+/** Vertical offset in pixels of every second undelivered message, so that labels do not overlap. */
 const RAISED = 13;
 
-/** The least distance in pixels between two labels on the same side of a lane. */
+/** Minimum distance in pixels between two labels on the same side of a lane. */
 const LABEL = 11;
 
 /** Removes labels that would overlap the previous one. */
@@ -60,7 +57,9 @@ const withoutCrowds = (arrows: readonly Arrow[]): readonly Arrow[] => {
   });
 };
 
-/** The arrowheads. Those of one row are spread over its height; the last is where the node acts. */
+/**
+ * Positions the arrowheads. Those of one row are spread over its height, ending at the step's mark.
+ */
 const headsOf = (flights: readonly Flight[], places: Places): readonly Point[] => {
   const arriving = new Map<number, Flight[]>();
   for (const flight of flights)
@@ -87,7 +86,7 @@ const headsOf = (flights: readonly Flight[], places: Places): readonly Point[] =
   });
 };
 
-/** Whether the receiver is a traitor. Traitors read between rounds. */
+/** Whether a message goes to a traitor. Such arrows end between two rounds, not at a step. */
 const isToTraitor = ({ to }: Flight, { lanes }: Places): boolean =>
   lanes.some(({ node, isTraitor }) => isTraitor && node === to);
 
@@ -95,8 +94,8 @@ const isToTraitor = ({ to }: Flight, { lanes }: Places): boolean =>
 export const isCutShort = ({ fate }: Flight): boolean => fate === "lost" || fate === "replaced";
 
 /**
- * The start of an arrow. Lies have no sending step, so they start at the beginning of the round in
- * which they are read.
+ * Returns the start of an arrow. A traitor's lie has no sending step, so it starts at the top of
+ * the round in which it is read.
  */
 const tailOf = (flight: Flight, head: Point, places: Places): Point => {
   const x = xOf(flight.from, places);

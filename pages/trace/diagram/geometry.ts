@@ -9,16 +9,17 @@ import { spansOf, type Span } from "./spans.ts";
 export interface Diagram extends Places {
   readonly arrows: readonly Arrow[];
   readonly spans: readonly Span[];
-  /** The heights between which steps repeat for ever; null if none do. */
+  /** Vertical extent of the cycle of a lasso, in pixels; null if the trace has no cycle. */
   readonly loop: { readonly top: number; readonly bottom: number } | null;
   readonly width: number;
-  /** The height of tilted names; null if there is room for horizontal ones. */
+  /** Height of the header if node names are tilted; null if they fit horizontally. */
   readonly tilted: number | null;
 }
 
 const LANE = { least: 36, most: 150, letter: 8, between: 18 } as const;
 /**
- * The greatest width with horizontal names. In wider diagrams names are tilted, and lanes closer.
+ * Maximum diagram width with horizontal node names. Wider diagrams get tilted names and narrower
+ * lanes.
  */
 const WIDE = 620;
 const ROW = {
@@ -32,7 +33,7 @@ const ROW = {
   end: 38,
   heading: 22,
 } as const;
-/** The most messages that a turn can read at full spacing. */
+/** Maximum number of messages in a turn whose arrows are drawn at full spacing. */
 const MAX_APART = 8;
 
 export const diagramOf = (view: TraceView): Diagram => {
@@ -74,7 +75,7 @@ const loopOf = ({ trace: { loop, steps } }: TraceView, rows: readonly Row[]): Di
 /** Approximate widths of a character and of a mark, in pixels. */
 const SIGN = { letter: 6.5, mark: 16 } as const;
 
-/** Space right of the last lane for the names of its timers and requests. */
+/** Returns the margin right of the last lane that its timer and request labels need. */
 const signsBeside = ({ trace: { steps } }: TraceView, last: string | undefined): number => {
   const signs = steps.flatMap(({ node, action, message }) =>
     node === last && action !== "deliver" ? [(message?.tag ?? action).length] : [],

@@ -1,4 +1,4 @@
-/** Short texts for arrows. */
+/** Short labels for the message arrows of a space-time diagram. */
 import type { Flight } from "../../../checks/semantics/explanation/flight.ts";
 import { isRecord } from "../../../checks/base/records.ts";
 import { print } from "../../../checks/model/schema/print.ts";

@@ -1,4 +1,4 @@
-/** Lanes and rows, which position everything else in a diagram. */
+/** Coordinates of the lanes (nodes) and rows (steps) of a space-time diagram. */
 import type { Step } from "../../../checks/results/trace.ts";
 
 export interface Places {
@@ -21,16 +21,16 @@ export interface Row {
   readonly number: number;
   readonly top: number;
   readonly height: number;
-  /** The height at which the node acts, and its messages start. */
+  /** The y coordinate of the step's mark, where the arrows of its sends start. */
   readonly y: number;
   /** The round that begins with this step; null if none does. */
   readonly round: number | null;
   /** The text above the step, where a round or a loop begins; null if none does. */
   readonly heading: string | null;
   readonly step: Step | null;
-  /** Whether the end depends on it. */
+  /** Whether the step is in the causal past of the trace's outcome. */
   readonly isPast: boolean;
-  /** Whether it is a turn without any effect. */
+  /** Whether the step is a turn without any effect. */
   readonly isIdle: boolean;
 }
 
@@ -39,6 +39,6 @@ export interface Point {
   readonly y: number;
 }
 
-/** The position of a node's lane; 0 for a node without one. */
+/** Returns the x coordinate of a node's lane; 0 for a node without a lane. */
 export const xOf = (node: string | null, { lanes }: Pick<Places, "lanes">): number =>
   lanes.find((lane) => lane.node === node)?.x ?? 0;

@@ -1,4 +1,4 @@
-/** Draws the mark of a step on the lanes of its nodes, with a word for faults. */
+/** Draws the mark of a step on the lanes of its nodes, with a label for faults. */
 import type { Step } from "../../../checks/results/trace.ts";
 import { xOf, type Places, type Row } from "./places.ts";
 
@@ -32,7 +32,7 @@ const Mark = ({ step, y, places, isIdle }: Props & Pick<Row, "isIdle">) => {
     case "request":
       return <Sign x={x} y={y} glyph="square" word={step.message?.tag} />;
     case "suspect":
-      return <Fault x={x} y={y} glyph="question" word={`${step.message?.tag ?? ""} errs`} />;
+      return <Fault x={x} y={y} glyph="question" word={`false ${step.message?.tag ?? ""}`} />;
     case "crash":
       return <Fault x={x} y={y} glyph="cross" word="crash" />;
     case "power-loss":
@@ -75,7 +75,7 @@ const Sign = ({ x, y, glyph, word }: Signed & { readonly glyph: "clock" | "squar
   </g>
 );
 
-/** SVG paths, since not every font has such characters. */
+/** Fault icons as SVG paths, since not every font has these symbols. */
 const GLYPHS = {
   cross: "M -3.5 -3.5 l 7 7 m 0 -7 l -7 7",
   bolt: "M 1 -5 l -4 6 h 5 l -3 5",
@@ -114,7 +114,7 @@ const Joint = ({ step, y, places }: Props) => {
   );
 };
 
-const WORDS = { partition: "partition", "one-way": "one-way cut", heal: "heal" } as const;
+const WORDS = { partition: "partition", "one-way": "one-way partition", heal: "heal" } as const;
 
 const Cut = ({ step, y, places }: Props) => {
   const xs = places.lanes.map(({ x }) => x);

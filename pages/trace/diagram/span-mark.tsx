@@ -1,7 +1,7 @@
-/** Shades the lane of a node that is down or cut off. */
+/** Shades the lane of a node while it is down or partitioned. */
 import type { Span } from "./spans.ts";
 
-/** A hatching, so that shades do not depend on colour. */
+/** An SVG hatch pattern, so that shaded areas are recognisable without colour. */
 export const Hatch = () => (
   <pattern
     id="hatch"
@@ -14,7 +14,11 @@ export const Hatch = () => (
   </pattern>
 );
 
-const WORDS = { down: "down", "cut-off": "cut off", "one-way": "not heard" } as const;
+const WORDS = {
+  down: "down",
+  "cut-off": "partitioned",
+  "one-way": "unable to reach the others",
+} as const;
 
 export const SpanMark = ({ span }: { readonly span: Span }) => {
   const { kind, node, x, width, top, bottom } = span;

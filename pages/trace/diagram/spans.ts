@@ -1,4 +1,4 @@
-/** Computes the periods in which nodes are down or cut off. */
+/** Computes the intervals in which nodes are down or partitioned. */
 import { downBy } from "../../../checks/semantics/explanation/endings.ts";
 import type { Counterexample } from "../../../checks/results/trace.ts";
 import { xOf, type Places } from "./places.ts";
@@ -11,11 +11,11 @@ export interface Span {
   readonly width: number;
   readonly top: number;
   readonly bottom: number;
-  /** The step that begins it; 0: the start of the trace. */
+  /** The step at which the interval begins; 0 for the start of the trace. */
   readonly step: number;
 }
 
-/** @param trace says which nodes are down or cut off before the first step. */
+/** @param trace gives the nodes that are down or partitioned before the first step. */
 export const spansOf = (
   places: Places,
   { down = [], apart = [] }: Pick<Counterexample, "down" | "apart">,
@@ -37,7 +37,7 @@ const downIn = (places: Places, first: readonly string[]): readonly Span[] => {
   return spans;
 };
 
-/** Periods in which nodes are cut off. Cuts accumulate until a heal ends all of them. */
+/** Returns the intervals in which nodes are partitioned. One heal ends all open partitions. */
 const cutIn = (places: Places, first: readonly string[]): readonly Span[] => {
   const spans: Span[] = [];
   let open: { kind: "cut-off" | "one-way"; side: readonly string[]; since: number }[] = [

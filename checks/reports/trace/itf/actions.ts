@@ -1,15 +1,15 @@
-/** Encodes a step of a trace as the variable `action` of an ITF state. */
+/** Encodes a trace step as the variable `action` of a state in ITF (Apalache's trace format). */
 import type { Instance, Node } from "../../../model/instance.ts";
 import type { Json, Message, Read, Sent, Step } from "../../../results/trace.ts";
 import { integer, itfOf, NOTHING, recordOf, setOf, variantOf, type Itf } from "./values.ts";
 
-/** The action of the state before the first step. */
+/** The value of the ITF variable `action` in the initial state. */
 export const START: Itf = variantOf("init", NOTHING);
 
 type Said = { readonly tag: string; readonly payload: Json };
 type Fields = readonly (readonly [name: string, value: Itf])[];
 
-/** Encodes a step as a variant named by its kind, with only the fields that this kind has. */
+/** Encodes a step as an ITF variant tagged with its action kind, with only that kind's fields. */
 export const actionOf = (instance: Instance, step: Step): Itf => {
   const { action, node, from, side, partners, unsent } = step;
   const sent = (some: readonly Sent[]): Itf => some.map((one) => sentOf(instance, one));
@@ -26,7 +26,7 @@ export const actionOf = (instance: Instance, step: Step): Itf => {
   return variantOf(action, recordOf(fields));
 };
 
-/** Encodes a message in flight. */
+/** Encodes a message in flight as an ITF record. */
 export const messageOf = (instance: Instance, message: Message): Itf =>
   recordOf([
     ["from", message.from],
@@ -65,7 +65,7 @@ const toldOf = (instance: Instance, { action, node }: Step, said: Said): Itf => 
   return typed(said, inputs.find(({ tag }) => tag === said.tag)?.shape);
 };
 
-/** Encodes a message by the schema of its receiver. */
+/** Encodes a message in ITF, using the schema that its receiver declares for it. */
 const saidOf = (instance: Instance, to: string | null, said: Said): Itf => {
   const receives = nodeOf(instance, to)?.receives ?? [];
   return typed(said, receives.find(({ tag }) => tag === said.tag)?.shape);

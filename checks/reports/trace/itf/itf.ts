@@ -1,4 +1,6 @@
-/** Renders a trace in ITF: one state before the first step, and one after each. */
+/**
+ * Renders a trace in Apalache's Informal Trace Format (ITF): the initial state, and one per step.
+ */
 import { follow, messageOf as messageIn } from "../../../semantics/traces/counterexample.ts";
 import { Interpreter } from "../../../semantics/interpreter/interpreter.ts";
 import { endOf } from "../../../semantics/traces/replay.ts";
@@ -15,7 +17,7 @@ import { integer, itfOf, mapOf, setOf, tupleOf, type Itf } from "./values.ts";
 
 type Variables = Readonly<Record<string, Itf>>;
 
-/** Renders the trace of an instance. The description is free text for readers. */
+/** Renders a trace as ITF JSON. `description` is free text for its metadata. */
 export const itfText = (instance: Instance, trace: Counterexample, description: string): string => {
   const [first = {}, ...others] = statesOf(instance, trace);
   const states = [{ ...parametersOf(instance), ...first }, ...others];
@@ -72,13 +74,13 @@ const localsOf = ({ nodes }: Instance, { initial, steps }: Counterexample): read
 };
 
 /**
- * Replays the trace to derive what its steps do not contain: messages in flight, cut links, which
- * nodes are up, and the history.
+ * Replays the trace to derive the state that its steps do not record: messages in flight,
+ * partitioned links, which nodes are up, and the history variable.
  */
 const surroundingsOf = (instance: Instance, trace: Counterexample): readonly Variables[] => {
   const claims = trace.why === null ? [] : claimsOf(instance, [trace.why.property], false);
-  // Run recorders only if the property reads the history: otherwise the search never ran them, and
-  // they may throw.
+  // Update the history variable only if the property reads it: otherwise the search never ran its
+  // recorders, and they may throw.
   const interpreter = new Interpreter(instance, readsHistory(instance, claims));
   const taken = follow(interpreter, endOf(interpreter, trace));
   return taken.map(({ world }) => surroundingOf(interpreter, world));

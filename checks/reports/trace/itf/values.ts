@@ -16,7 +16,7 @@ export type Itf = string | boolean | readonly Itf[] | { readonly [field: string]
  */
 export const NOTHING: Itf = { "#tup": [] };
 
-/** Encodes every integer as a big one, however small, so that readers need not handle two forms. */
+/** Encodes every integer as an ITF `#bigint`, so that parsers need not handle two forms. */
 export const integer = (value: number): Itf => ({ "#bigint": String(BigInt(value)) });
 
 export const setOf = (members: readonly Itf[]): Itf => ({ "#set": members });
@@ -31,8 +31,8 @@ export const tupleOf = (items: readonly Itf[]): Itf => ({ "#tup": items });
 export const variantOf = (tag: string, value: Itf): Itf => ({ tag, value });
 
 /**
- * Encodes a record; as a map, if it could be mistaken for something else. Field names with a
- * leading # mark sets and numbers, and a record of just `tag` and `value` is a variant.
+ * Encodes a record in ITF, or as a map if it would be ambiguous: field names that start with `#`
+ * mark sets and numbers, and a record of just `tag` and `value` is a variant.
  */
 export const recordOf = (fields: readonly (readonly [name: string, value: Itf])[]): Itf =>
   fields.some(([name]) => name.startsWith("#")) || isLikeVariant(fields.map(([name]) => name))
@@ -42,7 +42,7 @@ export const recordOf = (fields: readonly (readonly [name: string, value: Itf])[
 const isLikeVariant = (names: readonly string[]): boolean =>
   names.length === 2 && names.includes("tag") && names.includes("value");
 
-/** Encodes a JSON value by its schema. */
+/** Encodes a JSON value in ITF, using its schema to distinguish sets, maps, tuples and lists. */
 export const itfOf = (shape: Shape, json: Json): Itf => {
   switch (shape.kind) {
     case "literal":

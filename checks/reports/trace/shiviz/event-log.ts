@@ -1,10 +1,11 @@
 /**
- * Converts the steps of a trace to events with one host each, as vector clocks require. A node's
- * first event is its start, which sends the messages that are in flight at first. A joint step is
- * an event of the node that takes it, and then one of each partner; later events follow all of
- * them. Steps of no node, such as a loss or a partition, are events of the host `network`, in
- * sequence. A traitor takes no steps: what it says in a turn is an event before that turn. An idle
- * turn has no event.
+ * Converts the steps of a trace to events with one host each, as vector clocks require.
+ * - A node's first event is its start, which sends the messages that are initially in flight.
+ * - A joint step is an event of its initiator, then one of each partner; later events follow all of
+ *   them.
+ * - Network steps, such as drops and partitions, are sequential events of the host `network`.
+ * - A traitor takes no steps; its messages are events just before the turn that reads them.
+ * - An idle turn has no event.
  */
 import { actorsOf, causesOf } from "../../../semantics/explanation/causality.ts";
 import { circumstancesOf } from "../../../semantics/explanation/circumstances.ts";
@@ -13,11 +14,11 @@ import type { Counterexample, Step } from "../../../results/trace.ts";
 import { startText, eventDescriber, type EventTexts } from "./event-texts.ts";
 
 export interface Event {
-  /** Index of its host: that of the node, or the number of nodes for the network. */
+  /** Index of the event's host: the node's index, or the number of nodes for the network. */
   readonly host: number;
-  /** Number of events of its host up to this one. */
+  /** The host's own vector clock entry: the number of its events up to and including this one. */
   readonly count: number;
-  /** Numbers, from 1, of the events that directly precede it. */
+  /** 1-based numbers of the event's direct predecessors in happens-before order. */
   readonly follows: readonly number[];
   readonly text: string;
 }
@@ -40,8 +41,8 @@ export const eventsOf = (instance: Instance, trace: Counterexample): readonly Ev
 };
 
 /**
- * Adds the events of a step.
- * @returns the events that have to precede whatever follows the step.
+ * Adds the events of a step to the log.
+ * @returns the events that every causally later step must follow.
  */
 const enterStep = (
   log: EventLog,
@@ -59,8 +60,8 @@ const enterStep = (
 };
 
 /**
- * Represents the start of a node as a step that sends the messages in flight at first, so that
- * their delivery follows it.
+ * Represents the start of a node as a step that sends its initially in-flight messages, so that
+ * their deliveries happen after it.
  */
 const startOf = ({ sent }: Counterexample, node: string): Step => ({
   action: "request",
@@ -90,7 +91,7 @@ class EventLog {
     this.#nodes = nodes;
   }
 
-  /** Adds an event, which also follows the last one of its host. Returns its number, from 1. */
+  /** Appends an event after the previous one of its host. Returns its 1-based number. */
   enter(node: string | null, follows: readonly number[], text: string): number {
     const host = node === null ? this.#nodes.length : this.#nodes.indexOf(node);
     const before = this.#last.get(host);

@@ -12,7 +12,7 @@ import type { StepDescription } from "../swimlane/swimlane.ts";
 import { harmless, plain, untied } from "../../text/terminal.ts";
 import { turnDescriber } from "../turns-text.ts";
 
-/** Texts of all events of one step. */
+/** Descriptions of the ShiViz events that one trace step produces. */
 export interface EventTexts {
   readonly text: string;
   /** Events of the traitors whose messages are read in the step. */
@@ -21,7 +21,7 @@ export interface EventTexts {
   readonly joined: readonly string[];
 }
 
-/** Maximum length of an initial state. */
+/** Maximum printed length of a node's initial state. */
 const MAX_STATE = 240;
 /** Maximum number of messages to list; more are counted. */
 const MAX_LISTED = 6;
@@ -29,23 +29,23 @@ const MAX_LISTED = 6;
 export const startText = (trace: Counterexample, node: string): string => {
   const sent = trace.sent
     .filter(({ from }) => from === node)
-    .map((message) => `${messageText(message)} to ${message.to} is on its way`);
+    .map((message) => `${messageText(message)} to ${message.to} is in flight`);
   const isDown = trace.down?.includes(node) === true;
   const start = trace.traitors.includes(node)
     ? `${node} is a traitor`
     : `${node} is ${isDown ? "down: " : ""}${printShort(trace.initial[node] ?? null, MAX_STATE)}`;
-  return lineOf("at first", [start, ...cutText(trace, node), ...sent].join("; "));
+  return lineOf("initially", [start, ...cutText(trace, node), ...sent].join("; "));
 };
 
 const cutText = ({ apart = [], initial }: Counterexample, node: string): readonly string[] => {
   if (!apart.includes(node)) return [];
   const others = Object.keys(initial).filter((one) => !apart.includes(one));
-  return [`cut off from ${rangesOf(others)}`];
+  return [`partitioned from ${rangesOf(others)}`];
 };
 
 /**
- * Returns a function to be called for each step of the trace, in order. It returns null for an idle
- * turn.
+ * Returns a stateful function that describes each step of the trace; call it in step order. That
+ * function returns null for an idle turn.
  */
 export const eventDescriber = (
   trace: Counterexample,
@@ -66,7 +66,7 @@ export const eventDescriber = (
       text: lineOf(number, joinedText(description)),
       said: sayingsOf(step, trace.traitors, number),
       joined: step.partners.map(({ node }) =>
-        lineOf(number, `${node} takes part in what ${step.node ?? "nobody"} does`),
+        lineOf(number, `${node} takes part in the joint step of ${step.node ?? "nobody"}`),
       ),
     };
   };

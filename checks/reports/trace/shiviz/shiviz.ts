@@ -10,10 +10,10 @@ import { eventsOf } from "./event-log.ts";
 
 /** Default regular expression of ShiViz for events. */
 const PARSER = String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`;
-/** Separator of executions. The log has only one, so it is empty. */
+/** ShiViz's separator between executions; empty, since the log has only one. */
 const DELIMITER = "";
 
-/** Renders the trace of an instance. `end` says how it ends, such as "violates agreement". */
+/** Renders a trace as a ShiViz log. `end` is its outcome, such as "violates agreement". */
 export const shivizText = (instance: Instance, trace: Counterexample, end: string): string => {
   const hosts = hostsFor([...Object.keys(trace.initial), "network"]);
   const events = eventsOf(instance, trace);

@@ -5,20 +5,20 @@ export interface Lanes {
   readonly nodes: readonly string[];
   /** Columns from one lane to the next. */
   readonly gap: number;
-  /** Columns before the lanes, for the number of the step and its mark. */
+  /** Width of the left margin, which holds the step number and its `~` mark. */
   readonly start: number;
-  /** Columns that are left for the sentence. */
+  /** Width available for the description of a step. */
   readonly room: number;
-  /** Whether sentences stand below the lanes, for lack of room beside them. */
+  /** Whether step descriptions go below the lanes, because they do not fit beside them. */
   readonly isBelow: boolean;
 }
 
-/** Minimum width of a sentence: a narrower one breaks up into single words. */
+/** Minimum width of a step description; any narrower, and it wraps at almost every word. */
 const MIN_ROOM = 32;
 const PREFERRED_ROOM = 50;
 const GAPS = [6, 5, 4, 3, 2] as const;
 const USUAL_GAP = 4;
-/** Indentation of a sentence below the lanes. */
+/** Indentation of a step description that is printed below the lanes. */
 const BELOW = 6;
 
 export const lanesFor = (nodes: readonly string[], steps: number, width: number): Lanes => {
@@ -43,12 +43,12 @@ export const widthOf = (nodes: readonly string[], gap: number): number =>
 
 export const columnOf = (at: number, gap: number): number => 1 + at * gap;
 
-/** Maximum number of long names that are staggered, each on a line of its own above its lane. */
+/** Maximum number of long node names to stagger above their lanes, one per line. */
 const MAX_STAGGERED = 7;
 
 /**
- * Renders node names above their lanes. If there are too many, the prefixes that they share come
- * first, and their numbers below.
+ * Renders node names above their lanes. With many nodes, shared name prefixes are printed once,
+ * with the node numbers below.
  */
 export const headingOf = (
   { nodes, gap, start }: Lanes,
@@ -72,13 +72,13 @@ export const headingOf = (
   });
 };
 
-/** Staggers the prefixes, each above the first lane of those that share it. */
+/** Staggers shared name prefixes, each above the first lane that has it. */
 const staggeredPrefixes = (prefixes: readonly string[]): readonly (readonly string[])[] =>
   prefixes.flatMap((prefix, at) =>
     prefix === prefixes[at - 1] ? [] : [[...prefixes.slice(0, at).map(() => "│"), prefix]],
   );
 
-/** Writes numbers vertically, so that those of adjacent lanes never run together. */
+/** Writes node numbers vertically, so that those of adjacent lanes never run together. */
 const verticalNumbers = (numbers: readonly string[]): readonly (readonly string[])[] => {
   const longest = Math.max(1, ...numbers.map(({ length }) => length));
   return Array.from({ length: longest }, (_, row) =>
@@ -91,9 +91,7 @@ const prefixOf = (node: string): string => node.replace(/\d+$/, "");
 const cut = (line: string, width: number): string =>
   line.length <= width ? line : `${line.slice(0, width - 1)}…`;
 
-/**
- * Longest run of numbered names that is listed; a longer one is shown by its first and last name.
- */
+/** Maximum number of consecutively numbered names to list; more are shown as `first ... last`. */
 export const MAX_NAMED = 3;
 
 /** Lists names, and abbreviates long runs: `lieutenant5 ... lieutenant19`. */

@@ -24,11 +24,11 @@ const MARKS = {
   otherSide: "░",
 } as const;
 
-/** Draws lanes without a step: a line for each node, or a dot if it is down. */
+/** Draws a swimlane row without a step: a line for each node, or a dot if it is down. */
 export const drawLanes = (lanes: Lanes, down: ReadonlySet<string>): string =>
   emptyPicture(lanes, down).join("");
 
-/** Draws the nodes that are apart before the first step, as a partition. */
+/** Draws the initial network partition as a swimlane row. */
 export const drawCut = (lanes: Lanes, side: readonly string[]): string => {
   const picture = emptyPicture(lanes, new Set());
   drawPartition(picture, lanes, side, MARKS.otherSide);
@@ -36,7 +36,7 @@ export const drawCut = (lanes: Lanes, side: readonly string[]): string => {
 };
 
 /**
- * Draws a step.
+ * Draws a step as a swimlane row.
  * @param down nodes that are down before the step.
  */
 export const drawStep = (step: Step, lanes: Lanes, down: ReadonlySet<string>): string => {
@@ -88,7 +88,7 @@ const put = (picture: Picture, column: number | null, glyph: string): void => {
   if (column !== null) picture[column] = glyph;
 };
 
-/** The end of a message's flight. Its glyph stands just before the lane of the receiver. */
+/** The fate of a message, which selects the arrowhead drawn next to the receiver's lane. */
 type ArrowHead = "reaches" | "ignored" | "lost" | "copied";
 
 const headOf = (head: ArrowHead, isRightward: boolean): string =>
@@ -119,8 +119,8 @@ const drawArrow = (
 };
 
 /**
- * Draws all reads of a turn. Arrows can share a head, and only one of a sender's messages may be a
- * lie, so the more important mark is drawn last.
+ * Draws the arrows of all messages read in a turn. Marks can overlap, so the more important ones
+ * are drawn last: accepted over ignored, and lies over honest messages.
  */
 const drawReads = (
   picture: Picture,
@@ -136,9 +136,7 @@ const drawReads = (
   for (const { lie, from } of reads) if (lie) put(picture, column(from), paint("bad", MARKS.lie));
 };
 
-/**
- * Draws a line between two columns, across the lanes in between. Marks that are there already stay.
- */
+/** Draws a horizontal line between two columns, crossing lanes but keeping existing marks. */
 const drawLine = (picture: Picture, a: number, b: number, line: string, crossing: string): void => {
   for (let at = Math.min(a, b) + 1; at < Math.max(a, b); at++) {
     if (picture[at] === MARKS.lane) picture[at] = crossing;

@@ -18,7 +18,7 @@ import { LOOP_HEADING } from "../../text/loop-heading.ts";
 import { headingOf, lanesFor, rangesOf, type Lanes } from "./lanes.ts";
 import { drawCut, drawLanes, drawStep } from "./marks.ts";
 
-/** Description of a step: a sentence, further clauses, and the source places of its rules. */
+/** Description of a step: a sentence, further clauses, and the source locations of its rules. */
 export interface StepDescription {
   readonly sentence: string;
   readonly details: readonly string[];
@@ -33,7 +33,8 @@ export type StepDescriber = (
 ) => StepDescription | null;
 
 /**
- * The part of a trace that is drawn. If `why` is null, no step is marked as irrelevant to the end.
+ * The trace fields that a swimlane diagram needs. If `why` is null, no step is marked as causally
+ * irrelevant.
  */
 type Drawn = Pick<
   Counterexample,
@@ -66,7 +67,12 @@ export const swimlane = (
   const past = trace.why === null ? null : new Set(trace.why.past);
   const isBeside = rows.some(({ number }) => past !== null && !past.has(number));
   const others = wrapped("  others: ", idleText(idle, trace.down), 4, width);
-  const aside = wrapped("  ", "~ marks a step on which the end does not depend.", 4, width);
+  const aside = wrapped(
+    "  ",
+    "~ marks a step on which the outcome does not causally depend.",
+    4,
+    width,
+  );
   const idleTurns = wrapped("  ", "Turns in which nothing happens are left out.", 4, width);
   let round: number | null = null;
   return [
@@ -87,13 +93,13 @@ export const swimlane = (
   ];
 };
 
-/** A row above the first step that shows who is apart. */
+/** Renders a row above the first step that shows the initial partition, if any. */
 const cutAtFirst = ({ apart }: Drawn, lanes: Lanes): readonly string[] =>
   apart === undefined || lanes.nodes.length === 0
     ? []
     : [`${" ".repeat(lanes.start)}${drawCut(lanes, apart)}`.trimEnd()];
 
-/** Lists the nodes without a lane. Those that were down at first have never been up. */
+/** Lists the nodes that have no lane: idle ones, and those that are down throughout the trace. */
 const idleText = (idle: readonly string[], down: readonly string[] = []): string => {
   const [up, never] = [
     idle.filter((node) => !down.includes(node)),
