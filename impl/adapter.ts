@@ -1,26 +1,27 @@
 /**
- * Connects an implementation to its model. For each role, an adapter starts a node, translates the
- * events of the model for it, and shows its state as a value of the model's schema.
+ * Connects an implementation to its model, for conformance checking. For each role, an adapter
+ * starts a node, translates the model's events for it, and reports its state as a value of the
+ * model's schema.
  *
  * The implementation itself does not depend on the model or the adapter.
  */
 import type { Context, NodeId, Send } from "../models/language/protocol.ts";
 
 /**
- * Starts the nodes of an implementation, by role of the model. A module exports its adapter as
- * default.
+ * Starts the nodes of an implementation, keyed by the model's role names. An adapter module exports
+ * it as default.
  *
- * Roles that are only the environment, such as clients, may be left to `"model"`: their nodes
- * follow the rules, and are not compared.
+ * Roles that are only part of the environment, such as clients, may be set to `"model"`: their
+ * nodes follow the model's rules and are not compared.
  */
 export interface Adapter {
   readonly roles: Readonly<Record<string, StartNode | "model">>;
 }
 
 /**
- * Starts a node. Write `StartNode<{ seats: number }>` to type the parameters of the model.
- * `initial` is the state in which the model starts the node: use it if there are several, as with
- * an order to give or an input.
+ * Starts a node of the implementation. Write `StartNode<{ seats: number }>` to type the model's
+ * parameters. `initial` is the node's initial state in the model: use it if the model has several
+ * initial states, for example one per input value.
  */
 export type StartNode<Parameters = Readonly<Record<string, unknown>>> =
   Starting<Parameters>["start"];
@@ -41,19 +42,19 @@ export interface RunningNode {
   /** Returns the state of the node, as a value of the role's schema in the model. */
   readonly state: () => object;
   /**
-   * Returns a node restarted from nothing but what this one has written to its disk; for a loss of
-   * `"unsynced"`, only from what was synced. Messages sent during the restart are its `sent`. This
-   * node continues to run afterwards, so the two must not share a disk.
+   * Returns a node recovered from this node's disk alone; if `loss` is `"unsynced"`, only from the
+   * data that was fsynced. Messages sent during recovery go in the new node's `sent`. The original
+   * node keeps running, so the two must not share a disk.
    *
-   * Needed if the role has durable fields or the scenario restarts it.
+   * Required if the role has durable fields or the scenario restarts it.
    */
   readonly restarted?: (loss: Loss) => RunningNode;
 }
 
-/** Data that a stopping node loses in addition to its memory. */
+/** The disk data that a crashing node loses, in addition to its memory. */
 export type Loss = "nothing" | "unsynced";
 
-/** An event, named as in the model. */
+/** An input to a node (message, timer, request or end of round), named as in the model. */
 export interface NodeEvent {
   readonly kind: "message" | "timer" | "request" | "round";
   /** The name of the message, timer or request; `Round` at the end of a round. */

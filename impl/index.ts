@@ -1,4 +1,4 @@
-/** The adapter of each implementation that the package ships, by the name of its model. */
+/** The conformance adapters of the bundled implementations, by model name. */
 import type { Adapter } from "./adapter.ts";
 import bully from "./adapters/elections/bully.ts";
 import changRoberts from "./adapters/elections/chang-roberts.ts";

@@ -1,16 +1,16 @@
-/** Helpers for adapters: cores number their sites, and models have ids of nodes. */
+/** Adapter helpers that map an implementation's site numbers to the model's node ids. */
 import type { Context, NodeId, Send } from "../models/language/protocol.ts";
 import type { Addressed, Output } from "./output.ts";
 
 interface Sites {
-  /** The id of each site, by its number. */
+  /** The model's node id for each site number. */
   readonly ids: readonly NodeId[];
-  /** Returns -1 for anything but the id of a node. */
+  /** Returns the site number of a node id, or -1 for any other value. */
   readonly siteOf: (id: unknown) => number;
   readonly idsOf: (sites: readonly number[]) => readonly NodeId[];
 }
 
-/** Numbers the nodes from 0 on, one role after the other. */
+/** Numbers the model's nodes from 0, in the given order of roles. */
 export const sitesOf = ({ nodes }: Context, ...roles: readonly string[]): Sites => {
   const ids = roles.flatMap((role) => nodes[role] ?? []);
   return {
@@ -20,7 +20,7 @@ export const sitesOf = ({ nodes }: Context, ...roles: readonly string[]): Sites 
   };
 };
 
-/** Writes the records to the log, then returns the messages to send. */
+/** Appends an output's records to the log, and returns its messages translated for the model. */
 export const carryOut = <Message extends Addressed, Record>(
   { records, messages }: Output<Message, Record>,
   log: Record[],

@@ -1,19 +1,19 @@
 /**
- * A message table without I/O: an outbox for a service that changes its database and has to tell
- * others, and an inbox for those that it tells. The table is that of Pritchett, "BASE: An Acid
- * Alternative" (2008).
+ * Transactional outbox and inbox, without I/O: the outbox is for a service that updates its
+ * database and must notify other services, the inbox for the receivers. This is the message table
+ * of Pritchett, "BASE: An Acid Alternative" (2008).
  *
- * The host writes the records of an answer in the same transaction as its own changes: with the
- * rows of the business in the outbox, and with the effect of the message in the inbox. After a
- * crash, or where its database refuses that transaction, it starts again from the tables.
+ * The host writes the returned records in the same transaction as its own changes: outbox records
+ * with the business rows, inbox records with the effect of the message. After a crash, or if the
+ * database rejects that transaction, the host rebuilds both objects from the tables.
  *
- * Site 0 is the broker. It may get a message several times, and deliver it several times.
+ * Site 0 is the broker. It may receive and deliver a message more than once.
  */
 import { type Addressed, NOTHING, type Output, send } from "../output.ts";
 
 /**
- * No two letters ever have the same id: the inbox ignores the second one. So the host cannot number
- * them by the rows of the table, which is often empty.
+ * An application message. Its id must be unique forever, since the inbox drops duplicates. Do not
+ * derive ids from the rows of the outbox table, which is often empty.
  */
 export interface Letter {
   readonly id: string;
@@ -25,7 +25,7 @@ export interface Message extends Addressed {
   readonly letter: Letter;
 }
 
-/** A change of the message table. */
+/** An insert into, or a delete from, the outbox table. */
 export type Change =
   | { readonly kind: "insert"; readonly letter: Letter }
   | { readonly kind: "delete"; readonly id: string };
@@ -33,12 +33,12 @@ export type Change =
 const BROKER = 0;
 
 export class Outbox {
-  /** Letters that the broker has not acknowledged, the oldest first. */
+  /** Messages that the broker has not acknowledged, oldest first. */
   readonly #rows: Map<string, Letter>;
-  /** Letters of the running transaction. */
+  /** Messages written by the open database transaction, not yet committed. */
   #drafts: readonly Letter[] = [];
 
-  /** Takes the rows of the table, in the order in which they were inserted. */
+  /** @param rows the rows of the outbox table, in insertion order */
   constructor(rows: readonly Letter[] = []) {
     this.#rows = new Map(rows.map((letter) => [letter.id, letter]));
   }
@@ -51,12 +51,12 @@ export class Outbox {
     return [...this.#rows.keys()];
   }
 
-  /** Adds a letter to the running transaction. Nobody hears of it before the commit. */
+  /** Adds a message to the open transaction. It is not published before the commit. */
   write(letter: Letter): void {
     this.#drafts = [...this.#drafts, letter];
   }
 
-  /** Call it as the last step of the transaction: its records are part of it. */
+  /** Returns the outbox inserts of the open transaction. Call it as the transaction's last step. */
   commit(): Output<never, Change> {
     const letters = this.#drafts;
     this.#drafts = [];
@@ -68,13 +68,13 @@ export class Outbox {
     this.#drafts = [];
   }
 
-  /** Call it at regular intervals: it publishes the oldest letters, again if need be. */
+  /** Publishes up to `limit` unacknowledged messages, oldest first. Call it periodically. */
   relay(most: number): Output<Message> {
     const letters = [...this.#rows.values()].slice(0, most);
     return send(...letters.map((letter) => ({ to: [BROKER], kind: "publish" as const, letter })));
   }
 
-  /** The broker has stored a letter. Until then the table may be the only place that has it. */
+  /** Handles the broker's acknowledgement: only now is it safe to delete the outbox row. */
   stored(id: string): Output<never, Change> {
     return this.#rows.delete(id) ? { records: [{ kind: "delete", id }], messages: [] } : NOTHING;
   }
@@ -83,7 +83,7 @@ export class Outbox {
 export class Inbox {
   readonly #seen: Set<string>;
 
-  /** Takes the ids of all letters that have had their effect. */
+  /** @param seen the ids of all messages that have already been processed */
   constructor(seen: readonly string[] = []) {
     this.#seen = new Set(seen);
   }
@@ -92,7 +92,10 @@ export class Inbox {
     return [...this.#seen];
   }
 
-  /** Returns the letter as a record if its effect is due: the host writes both, or neither. */
+  /**
+   * Deduplicates: returns the message as a record only if it is new. The host writes that record
+   * and the message's effect in one transaction.
+   */
   receive(letter: Letter): Output<never, Letter> {
     if (this.#seen.has(letter.id)) return NOTHING;
     this.#seen.add(letter.id);

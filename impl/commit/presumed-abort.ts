@@ -3,9 +3,9 @@
  * section 7.4 of Bernstein, Hadzilacos & Goodman, "Concurrency Control and Recovery in Database
  * Systems" (1987), and with the presumption of Mohan, Lindsay & Obermarck (1986).
  *
- * A method takes one input and returns what its host has to do. After a crash the host makes a node
- * from the log, and calls its `wake`. An input that does not fit (a repeat, a latecomer, a
- * stranger) has no output and changes nothing.
+ * Each method takes one input and returns the records to log and the messages to send. After a
+ * crash the host recovers the node from its log and calls `wake`. Unexpected inputs (duplicate,
+ * stale, or from an unknown site) are ignored.
  *
  * Sites are numbered: 0 is the coordinator, 1 to n are the participants.
  */
@@ -21,13 +21,18 @@ const COORDINATOR = 0;
 
 const reply = (to: number, kind: Kind): Output<Message> => send({ to: [to], kind });
 
-/** After `end` nobody will ask for the decision, so the log of the transaction can be deleted. */
+/**
+ * A coordinator log record. After `end` no participant needs the decision, so the transaction's log
+ * can be deleted.
+ */
 export type CoordinatorRecord = "commit" | "end";
 
 export class Coordinator {
   readonly #participants: readonly number[];
   #phase: "idle" | "collecting" | "committed" | "aborted" | "forgotten" = "idle";
-  /** While it collects: participants without a vote. Once it has committed: without an ack. */
+  /**
+   * Participants whose vote (while collecting) or acknowledgement (after commit) is outstanding.
+   */
   readonly #missing: Set<number>;
 
   constructor(participants: number) {
@@ -35,7 +40,7 @@ export class Coordinator {
     this.#missing = new Set(this.#participants);
   }
 
-  /** Without a logged commit, an abort is presumed: every inquiry is answered with it. */
+  /** Recovers from the log. Without a commit record, the coordinator presumes abort. */
   static recover(participants: number, log: readonly CoordinatorRecord[]): Coordinator {
     const coordinator = new Coordinator(participants);
     coordinator.#phase = log.at(-1) === "commit" ? "committed" : "forgotten";
@@ -46,12 +51,12 @@ export class Coordinator {
     return this.#phase;
   }
 
-  /** Participants that have voted yes, or, once it has committed, acknowledged. */
+  /** Participants that have voted yes (while collecting) or acknowledged (after commit). */
   get answered(): readonly number[] {
     return this.#participants.filter((site) => !this.#missing.has(site));
   }
 
-  /** Call it after recovery: a commit may not have reached every participant. */
+  /** Resends a logged commit, which may not have reached every participant. Call after recovery. */
   wake(): Output<Message> {
     return this.#phase === "committed" ? this.#tell("commit") : NOTHING;
   }
@@ -89,7 +94,7 @@ export class Coordinator {
     return { records: ["end"], messages: [] };
   }
 
-  /** An abort needs no record, since no record means abort. */
+  /** Aborts without logging: under presumed abort, a missing record means abort. */
   #giveUp(): Output<Message, CoordinatorRecord> {
     this.#settle("aborted");
     return this.#tell("abort");
@@ -121,7 +126,7 @@ const REACHED: Readonly<Record<ParticipantRecord, ParticipantPhase>> = {
 };
 
 export class Participant {
-  /** Sites that may know the decision. */
+  /** The coordinator and the other participants: the sites that may know the decision. */
   readonly #others: readonly number[];
   #phase: ParticipantPhase = "working";
 
@@ -129,7 +134,9 @@ export class Participant {
     this.#others = [...Array(participants + 1).keys()].filter((site) => site !== self);
   }
 
-  /** Without a logged yes it has promised nothing, and its work is lost: it aborts. */
+  /**
+   * Recovers from the log. A participant without a logged yes vote has lost its work and aborts.
+   */
   static recover(self: number, participants: number, log: readonly ParticipantRecord[]) {
     const participant = new Participant(self, participants);
     participant.#phase = REACHED[log.at(-1) ?? "abort"];
@@ -140,12 +147,15 @@ export class Participant {
     return this.#phase;
   }
 
-  /** Call it after recovery and at each timeout: an uncertain participant asks all others. */
+  /**
+   * Cooperative termination: an uncertain participant requests the decision from all other sites.
+   * Call after recovery and on each timeout.
+   */
   wake(): Output<Message> {
     return this.#phase === "ready" ? send({ to: this.#others, kind: "inquiry" }) : NOTHING;
   }
 
-  /** Aborts alone, which is allowed until it has voted yes, and needs no record. */
+  /** Aborts unilaterally, which is allowed before voting yes and needs no log record. */
   giveUp(): Output<Message, ParticipantRecord> {
     if (this.#phase === "working") this.#phase = "aborted";
     return NOTHING;
@@ -163,7 +173,10 @@ export class Participant {
     return this.#phase === "aborted" ? reply(COORDINATOR, "no") : NOTHING;
   }
 
-  /** Asked before it has voted, it aborts, so that it can never vote yes afterwards. */
+  /**
+   * Handles a decision request. A participant that has not voted aborts, so that it can never vote
+   * yes afterwards.
+   */
   #inform(asker: number): Output<Message, ParticipantRecord> {
     if (this.#phase === "ready") return NOTHING;
     if (this.#phase === "committed") return reply(asker, "commit");

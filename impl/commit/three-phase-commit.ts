@@ -2,14 +2,14 @@
  * Three-phase commit without I/O: the coordinator and a participant of one transaction, with the
  * termination protocol of Skeen, "Nonblocking Commit Protocols" (1981).
  *
- * A method takes one input and returns what its host has to send. A site replies to those before
- * it, and announces to those after it. An announcement may leave one message at a time; what is
- * left of it is void once there is a newer one. `stopped` is for a perfect failure detector: the
- * site that it names never runs again, and nothing from it is in flight. There are no records,
- * since no site recovers.
+ * Each method takes one input and returns the messages to send. A site replies to lower-numbered
+ * sites and broadcasts to higher-numbered ones. The host may send a broadcast one message at a
+ * time; a newer broadcast cancels the unsent remainder. `stopped` assumes a perfect failure
+ * detector: the reported site never runs again and has no messages in flight. Nothing is logged,
+ * since sites do not recover.
  *
  * Sites are numbered: 0 is the coordinator, 1 to n are the participants, in the order in which they
- * take its place.
+ * take over as backup coordinator.
  */
 import { type Addressed, NOTHING, type Output, send } from "../output.ts";
 
@@ -35,7 +35,7 @@ const reply = (to: number, kind: Kind): Output<Message> => send({ to: [to], kind
 const announce = (to: readonly number[], kind: Kind): Output<Message> =>
   to.length === 0 ? NOTHING : send({ to, kind });
 
-/** All sites from one number to another, both included. */
+/** Returns the site numbers from `first` to `last`, inclusive. */
 const range = (first: number, last: number): readonly number[] =>
   Array.from({ length: Math.max(0, last - first + 1) }, (_, index) => first + index);
 
@@ -52,7 +52,7 @@ export class Coordinator {
     return this.#phase;
   }
 
-  /** Participants that it does not wait for any more in its phase. */
+  /** Participants that the coordinator no longer waits for in the current phase. */
   get heard(): readonly number[] {
     const isWaiting = this.#phase === "waiting" || this.#phase === "prepared";
     return isWaiting ? this.#participants.filter((site) => !this.#pending.has(site)) : [];
@@ -68,7 +68,7 @@ export class Coordinator {
     return this.#phase === "prepared" && kind === "ack" ? this.#tick(from) : NOTHING;
   }
 
-  /** Without its vote the transaction aborts; without its acknowledgement it goes on. */
+  /** Handles a participant's crash: a missing vote aborts; a missing pre-commit ack is skipped. */
   stopped(site: number): Output<Message> {
     if (!this.#pending.has(site)) return NOTHING;
     return this.#phase === "waiting" ? this.#enter("aborted", "abort") : this.#tick(site);
@@ -91,11 +91,11 @@ export class Coordinator {
 
 export class Participant {
   readonly #self: number;
-  /** The sites after it, which it leads as a backup. */
+  /** The higher-numbered sites, which this participant leads if it becomes backup coordinator. */
   readonly #successors: readonly number[];
   #phase: Phase = "initial";
   #leader = 0;
-  /** Successors that have neither moved to the phase of this backup nor stopped. */
+  /** Sites that have neither adopted this backup coordinator's phase nor crashed. */
   #pending = new Set<number>();
 
   constructor(self: number, participants: number) {
@@ -111,7 +111,7 @@ export class Participant {
     return this.#leader;
   }
 
-  /** Successors that have moved to the phase of this backup, or stopped. */
+  /** Sites that have adopted this backup coordinator's phase, or crashed. */
   get moved(): readonly number[] {
     return this.#isMoving ? this.#successors.filter((site) => !this.#pending.has(site)) : [];
   }
@@ -125,7 +125,7 @@ export class Participant {
     return this.#phase === "aborted" ? "abort" : null;
   }
 
-  /** Aborts alone, which is allowed until it has voted. */
+  /** Aborts unilaterally, which a participant may do until it has voted. */
   refuse(): Output<Message> {
     if (this.#phase === "initial") this.#phase = "aborted";
     return NOTHING;
@@ -155,7 +155,10 @@ export class Participant {
     }
   }
 
-  /** Input of the failure detector. Followers monitor their leader, and a leader its successors. */
+  /**
+   * Handles a crash reported by the failure detector. Participants monitor the current coordinator;
+   * a backup coordinator monitors the higher-numbered sites.
+   */
   stopped(site: number): Output<Message> {
     if (this.#leader === this.#self) return this.#isMoving ? this.#tick(site) : NOTHING;
     if (site !== this.#leader) return NOTHING;
@@ -172,7 +175,7 @@ export class Participant {
 
   #follow(backup: number, phase: Phase): Output<Message> {
     if (this.#decision) return reply(backup, this.#decision);
-    // A former leader that is slow, or was suspected falsely, is not obeyed any more.
+    // Ignore a former coordinator that is slow or was falsely suspected.
     if (backup < this.#leader) return NOTHING;
     this.#leader = backup;
     this.#phase = phase;

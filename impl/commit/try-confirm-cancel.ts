@@ -1,10 +1,11 @@
 /**
- * Try, confirm, cancel without I/O: the manager of one transaction, and a branch, whose account
- * takes part in any number of them. The branch keeps a fence as Apache Seata does in its table
- * `tcc_fence_log`. Here a row has its amount, too, so that the rows alone tell what is available.
+ * Try-confirm-cancel (TCC) without I/O: the manager of one transaction, and a branch, whose account
+ * takes part in any number of transactions. The branch keeps a fence table like Apache Seata's
+ * `tcc_fence_log`. Here each row also stores its amount, so the available balance follows from the
+ * rows.
  *
- * A method takes one input and returns what its host has to do. An input that does not fit (a
- * repeat, a latecomer, a stranger) changes nothing.
+ * Each method takes one input and returns the records to log and the messages to send. Unexpected
+ * inputs (duplicate, stale, or from an unknown site) do not change the state.
  *
  * Sites are numbered: 1 to n are the branches. Managers have other numbers.
  */
@@ -25,7 +26,7 @@ const reply = (to: number, kind: Answer["kind"], transaction: string): Output<An
 
 export type Phase = "idle" | "trying" | "confirming" | "cancelling" | "confirmed" | "cancelled";
 
-/** The answer that each phase waits for, and the phase that follows when all have given it. */
+/** For each phase: the reply expected from every branch, and the phase that follows. */
 const STEPS: Readonly<Partial<Record<Phase, readonly [Answer["kind"], Phase]>>> = {
   trying: ["reserved", "confirming"],
   confirming: ["done", "confirmed"],
@@ -34,20 +35,23 @@ const STEPS: Readonly<Partial<Record<Phase, readonly [Answer["kind"], Phase]>>> 
 
 export class Manager {
   readonly #transaction: string;
-  /** The amount that each branch has to pay, by its site. */
+  /** The amount that each branch must pay, by site number. */
   readonly #amounts: ReadonlyMap<number, number>;
   #phase: Phase = "idle";
-  /** Branches without the answer that this phase waits for. */
+  /** Branches that have not yet replied in the current phase. */
   #missing: Set<number>;
 
-  /** @param amounts what each branch has to pay, from site 1 on */
+  /** @param amounts the amount that each branch must pay, starting with site 1 */
   constructor(transaction: string, amounts: readonly number[]) {
     this.#transaction = transaction;
     this.#amounts = new Map(amounts.map((amount, index) => [index + 1, amount]));
     this.#missing = new Set(this.#amounts.keys());
   }
 
-  /** Answers are lost with the memory: the host arms both timers again, and they lead to an end. */
+  /**
+   * Recovers the phase from the log. Replies received before the crash are lost: the host must
+   * re-arm the try and retry timers, which then finish the transaction.
+   */
   static recover(transaction: string, amounts: readonly number[], log: readonly Phase[]): Manager {
     const manager = new Manager(transaction, amounts);
     manager.#phase = log.at(-1) ?? "idle";
@@ -58,7 +62,7 @@ export class Manager {
     return this.#phase;
   }
 
-  /** Branches that have given the answer that this phase waits for. */
+  /** Branches that have sent the expected reply in the current phase. */
   get answered(): readonly number[] {
     return [...this.#amounts.keys()].filter((site) => !this.#missing.has(site));
   }
@@ -67,12 +71,15 @@ export class Manager {
     return this.#phase === "idle" ? this.#enter("trying") : NOTHING;
   }
 
-  /** Call it if an answer to a try is missing for long: the transaction is cancelled. */
+  /** Cancels the transaction. Call it when a reply to a try request times out. */
   tryTimeout(): Output<Call, Phase> {
     return this.#phase === "trying" ? this.#enter("cancelling") : NOTHING;
   }
 
-  /** Call it now and then until the transaction has ended, since calls and answers may be lost. */
+  /**
+   * Resends confirm or cancel, since messages may be lost. Call it periodically until the
+   * transaction ends.
+   */
   retry(): Output<Call> {
     return this.#phase === "trying" ? NOTHING : send(...this.#calls());
   }
@@ -92,7 +99,7 @@ export class Manager {
     return { records: [phase], messages: this.#calls() };
   }
 
-  /** Returns the calls of this phase to all branches that have not answered. */
+  /** Returns the current phase's requests to all branches that have not replied. */
   #calls(): readonly Call[] {
     const transaction = this.#transaction;
     const to = [...this.#missing];
@@ -110,7 +117,7 @@ export class Manager {
 
 type Status = "tried" | "committed" | "rollbacked" | "suspended";
 
-/** A row of the fence. Its key is the transaction. */
+/** A row of the TCC fence table, keyed by transaction. */
 export interface Row {
   readonly transaction: string;
   readonly status: Status;
@@ -119,11 +126,11 @@ export interface Row {
 
 export class Branch {
   readonly #deposit: number;
-  /** A row may go once no try of its transaction can arrive any more. */
+  /** The fence table. A row may be deleted once no try of its transaction can still arrive. */
   readonly #fence = new Map<string, Row>();
   readonly #sums: Record<Status, number> = { tried: 0, committed: 0, rollbacked: 0, suspended: 0 };
 
-  /** @param rows those that the branch has written before, the oldest first */
+  /** @param rows the fence table rows that the branch wrote before a restart, oldest first */
   constructor(deposit: number, rows: Iterable<Row> = []) {
     this.#deposit = deposit;
     for (const row of rows) this.#write(row);
@@ -166,7 +173,7 @@ export class Branch {
 
   #cancel(from: number, transaction: string): Output<Answer, Row> {
     const row = this.#fence.get(transaction);
-    // Its try has not arrived yet, and may not reserve anything when it does.
+    // The cancel overtook its try: record it, so that the late try reserves nothing.
     if (row === undefined)
       return this.#enter(from, "done", { transaction, status: "suspended", amount: 0 });
     if (row.status === "tried") return this.#enter(from, "done", { ...row, status: "rollbacked" });

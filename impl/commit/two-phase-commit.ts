@@ -1,11 +1,11 @@
 /**
- * Two-phase commit without I/O: the coordinator and a participant of one transaction, as in
- * section 7.4 of Bernstein, Hadzilacos & Goodman, "Concurrency Control and Recovery in Database
- * Systems" (1987).
+ * Two-phase commit without I/O: the coordinator and a participant of one transaction, as in section
+ * 7.4 of Bernstein, Hadzilacos & Goodman, "Concurrency Control and Recovery in Database Systems"
+ * (1987).
  *
- * A method takes one input and returns what its host has to do. Timers and disks belong to the
- * host. An input that does not fit (a repeat, a latecomer, a stranger) has no output and changes
- * nothing.
+ * Each method takes one input and returns the records to log and the messages to send. The host
+ * provides timers and the disk. Unexpected inputs (duplicate, stale, or from an unknown site) are
+ * ignored.
  *
  * Sites are numbered: 0 is the coordinator, 1 to n are the participants.
  */
@@ -20,7 +20,7 @@ export interface Message extends Addressed {
 const COORDINATOR: readonly number[] = [0];
 const ACKNOWLEDGED: Output<Message> = send({ to: COORDINATOR, kind: "ack" });
 
-/** A set of participants that knows when it is complete. */
+/** A set of participants, with a constant-time check that it contains all of them. */
 class RollCall {
   readonly #seen: Uint8Array;
   #missing: number;
@@ -72,9 +72,8 @@ export class Coordinator {
   }
 
   /**
-   * Restores the coordinator from its log; what was only in memory is lost. If it was collecting,
-   * votes may be missing: the host arms the vote timer again, and the transaction aborts when it
-   * expires.
+   * Recovers the coordinator from its log. If it was collecting votes, those are lost: the host
+   * re-arms the vote timer, and the transaction aborts when it expires.
    */
   static recover(participants: number, log: Iterable<CoordinatorRecord>): Coordinator {
     const coordinator = new Coordinator(participants);
@@ -94,17 +93,17 @@ export class Coordinator {
     return this.#acks.present();
   }
 
-  /** Every participant knows the decision, so the log of the transaction can be deleted. */
+  /** Whether all participants have acknowledged the decision, so that the log can be deleted. */
   get isForgettable(): boolean {
     return this.#acks.isComplete;
   }
 
-  /** Step 1: asks all participants for a vote. */
+  /** Two-phase commit, step 1: sends a vote request to all participants. */
   begin(): Output<Message, CoordinatorRecord> {
     return this.#phase === "idle" ? this.#enter("begin", "prepare") : NOTHING;
   }
 
-  /** The timeout action of step 3: a missing vote counts as a no. */
+  /** Two-phase commit, timeout action of step 3: a missing vote counts as a no. */
   voteTimeout(): Output<Message, CoordinatorRecord> {
     return this.#phase === "collecting" ? this.#enter("abort", "abort") : NOTHING;
   }
@@ -115,7 +114,7 @@ export class Coordinator {
     return this.#phase === "collecting" ? this.#count(from, kind) : NOTHING;
   }
 
-  /** Step 3: commits if all vote yes, and aborts at the first no. */
+  /** Two-phase commit, step 3: commits if all vote yes, and aborts on the first no. */
   #count(from: number, kind: Kind): Output<Message, CoordinatorRecord> {
     if (kind === "no") return this.#enter("abort", "abort");
     if (kind !== "yes") return NOTHING;
@@ -136,7 +135,9 @@ export class Participant {
   #phase: ParticipantPhase = "working";
   #vote: boolean | null = null;
 
-  /** An uncertain participant is still uncertain: the log has its vote, and no decision. */
+  /**
+   * Recovers from the log. A participant that logged a yes vote but no decision stays uncertain.
+   */
   static recover(log: Iterable<ParticipantRecord>): Participant {
     const participant = new Participant();
     for (const record of log) participant.#apply(record);
@@ -151,12 +152,15 @@ export class Participant {
     return this.#vote;
   }
 
-  /** The timeout action of step 2. Once it has voted yes, it may not decide alone. */
+  /**
+   * Two-phase commit, timeout action of step 2: aborts if no vote request has arrived. After voting
+   * yes, a participant must not decide unilaterally.
+   */
   prepareTimeout(): Output<Message, ParticipantRecord> {
     return this.#phase === "working" ? this.#enter("abort", null) : NOTHING;
   }
 
-  /** Step 2: the vote of the site's transaction manager. */
+  /** Two-phase commit, step 2: casts the vote of the site's local transaction manager. */
   castVote(isYes: boolean): Output<Message, ParticipantRecord> {
     if (this.#phase !== "asked") return NOTHING;
     return isYes ? this.#enter("yes", "yes") : this.#enter("no", "no");
@@ -165,7 +169,7 @@ export class Participant {
   receive(from: number, kind: Kind): Output<Message, ParticipantRecord> {
     if (from !== COORDINATOR[0]) return NOTHING;
     if (kind === "prepare" && this.#phase === "working") return this.#enter("asked", null);
-    // Step 4. An abort needs no vote: another may have refused before this site was asked.
+    // Step 4, the decision. An abort can precede this site's vote if another site voted no.
     if (kind === "commit" && this.#phase === "uncertain") return this.#enter("commit", "ack");
     if (kind !== "abort" || this.#phase === "committed") return NOTHING;
     // The abort is logged already, but the coordinator still waits for the acknowledgement.

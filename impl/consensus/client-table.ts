@@ -1,11 +1,11 @@
 /**
- * The last request of each client that a replicated service has applied. A client waits for the
- * answer to a request before it sends the next one.
+ * Deduplication table: the number of the last applied request of each client. Assumes that a client
+ * has at most one outstanding request.
  */
 export class ClientTable {
   readonly #last: Map<number, number>;
 
-  /** @param entries of another table, of which this one becomes a copy */
+  /** @param entries the (client, request number) pairs of a table to copy */
   constructor(entries: Iterable<readonly [client: number, number: number]> = []) {
     this.#last = new Map(entries);
   }
@@ -18,7 +18,7 @@ export class ClientTable {
     return number <= (this.#last.get(client) ?? 0);
   }
 
-  /** Returns whether the request is new, and has to be applied now. */
+  /** Records a request. Returns true if it is new and must be applied, false for a duplicate. */
   add(client: number, number: number): boolean {
     if (this.has(client, number)) return false;
     this.#last.set(client, number);

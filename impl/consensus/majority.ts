@@ -1,4 +1,4 @@
-/** The highest value that a majority of the sites has reached; there is none without sites. */
+/** Returns the highest value that a majority of the sites has reached; undefined without sites. */
 export const reachedByMajority = (
   sites: readonly number[],
   valueOf: (site: number) => number,

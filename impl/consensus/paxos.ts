@@ -1,10 +1,10 @@
 /**
- * Paxos without I/O: clients, proposers, acceptors and learners that choose one value. Numbers in
- * brackets are sections of Lamport, "Paxos Made Simple" (2001).
+ * Single-decree Paxos without I/O: clients, proposers, acceptors and learners that choose one
+ * value. Numbers in parentheses are sections of Lamport, "Paxos Made Simple" (2001).
  *
- * A method takes one input and returns what its host has to do. After a crash the host makes a node
- * from its records, of which the last one is enough. An input that does not fit (a repeat, a
- * latecomer, a stranger) changes nothing. What is lost is made good by the next ballot.
+ * Each method takes one input and returns the records to log and the messages to send. Recovery
+ * after a crash needs only a node's last record. Unexpected inputs (duplicate, stale, or from an
+ * unknown site) do not change the state. The next ballot compensates for lost messages.
  */
 import { type Addressed, NOTHING, type Output, send } from "../output.ts";
 
@@ -20,7 +20,7 @@ export type Content =
   | { readonly kind: "prepare"; readonly ballot: number }
   | { readonly kind: "promise"; readonly ballot: number; readonly accepted: Proposal | null }
   | ({ readonly kind: "accept" | "accepted" } & Proposal)
-  /** Tells a proposer which ballot it has to exceed. */
+  /** A rejection, with the promised ballot that the proposer must exceed. */
   | { readonly kind: "refused"; readonly promised: number }
   | { readonly kind: "learned"; readonly value: Value };
 
@@ -30,15 +30,15 @@ export type Message = Addressed & Content;
 export interface Cluster {
   readonly proposers: readonly number[];
   readonly acceptors: readonly number[];
-  /** The learners that hear of every acceptor. */
+  /** The distinguished learners, to which every acceptor reports the proposals it accepts. */
   readonly learners: readonly number[];
-  /** The clients and learners that other learners tell. */
+  /** The clients and other learners that the distinguished learners notify of the chosen value. */
   readonly audience: readonly number[];
-  /** Numbers of acceptors. Together they have to be more than there are. */
+  /** The quorum sizes of the two phases. Their sum must exceed the number of acceptors. */
   readonly quorums: { readonly prepare: number; readonly accept: number };
 }
 
-/** May ask again, and other proposers, until it has an answer. */
+/** A Paxos client. It may resend its request to the proposers until it learns the chosen value. */
 export class Client {
   readonly #cluster: Cluster;
   #answer: Value | null = null;
@@ -47,7 +47,7 @@ export class Client {
     this.#cluster = cluster;
   }
 
-  /** The value that was chosen, which may be that of another client; null: not known yet. */
+  /** The chosen value, which may be another client's; null until it is learned. */
   get answer(): Value | null {
     return this.#answer;
   }
@@ -66,7 +66,7 @@ export class Proposer {
   readonly #self: number;
   readonly #cluster: Cluster;
   #ballot = 0;
-  /** The highest ballot that it knows of, whoever has used it. */
+  /** The highest ballot that this proposer has used or seen. */
   #highest = 0;
   #phase: "idle" | "preparing" | "proposing" = "idle";
   #value: Value | null = null;
@@ -76,14 +76,14 @@ export class Proposer {
     [this.#self, this.#cluster] = [self, cluster];
   }
 
-  /** @param records the ballots that it has used */
+  /** @param records the ballots that the proposer used before the crash */
   static recover(self: number, cluster: Cluster, records: readonly number[]): Proposer {
     const proposer = new Proposer(self, cluster);
     proposer.#highest = proposer.#ballot = records.at(-1) ?? 0;
     return proposer;
   }
 
-  /** The last ballot that it has used; 0: none. */
+  /** The last ballot that this proposer used; 0 if none. */
   get ballot(): number {
     return this.#ballot;
   }
@@ -92,17 +92,17 @@ export class Proposer {
     return this.#phase;
   }
 
-  /** Proposed unless the promises tell of another one; null: nobody has asked for any. */
+  /** The value to propose unless a promise reports an accepted one; null before any request. */
   get value(): Value | null {
     return this.#value;
   }
 
-  /** The proposal that each acceptor had accepted when it promised, by its site. */
+  /** For each acceptor that has promised, the proposal that it had last accepted, or null. */
   get promises(): ReadonlyMap<number, Proposal | null> {
     return this.#promises;
   }
 
-  /** No other proposer uses this ballot (2.5). */
+  /** This proposer's next ballot. Proposers draw from disjoint sets of ballots (section 2.5). */
   get nextBallot(): number {
     const { proposers } = this.#cluster;
     const first = proposers.indexOf(this.#self) + 1;
@@ -111,10 +111,10 @@ export class Proposer {
   }
 
   /**
-   * Begins a ballot, unless there is nothing to propose. Call it again when nothing was learned for
-   * a while, which differs by site.
+   * Starts a new ballot, unless there is no value to propose. If no value is learned, call it again
+   * after a timeout that differs between proposers.
    *
-   * @param value by default what the first client has asked for
+   * @param value defaults to the first value requested by a client
    */
   propose(value = this.#value): Output<Message, number> {
     if (value === null) return NOTHING;
@@ -135,7 +135,10 @@ export class Proposer {
     return this.#promises.size < this.#cluster.quorums.prepare ? NOTHING : this.#ask();
   }
 
-  /** A value that may have been chosen already is proposed again, instead of its own (2.2). */
+  /**
+   * Paxos phase 2a: proposes the highest-ballot value among the promises, which may already be
+   * chosen, or else the proposer's own value (section 2.2).
+   */
   #ask(): Output<Message> {
     const [latest] = [...this.#promises.values()]
       .filter((accepted) => accepted !== null)
@@ -148,7 +151,7 @@ export class Proposer {
 }
 
 export interface AcceptorRecord {
-  /** It takes part in no ballot below this one. */
+  /** The highest promised ballot. The acceptor rejects lower ballots. */
   readonly promised: number;
   readonly accepted: Proposal | null;
 }
@@ -197,18 +200,18 @@ export class Acceptor {
   }
 }
 
-/** Writes nothing: a learner that has crashed learns the value again from the next ballot. */
+/** A Paxos learner. It has no durable state: after a crash it relearns from the next ballot. */
 export class Learner {
   readonly #cluster: Cluster;
   #learned: Value | null = null;
-  /** The acceptors of each proposal, by its ballot. */
+  /** For each ballot, the proposed value and the acceptors that have accepted it. */
   readonly #votes = new Map<number, { readonly value: Value; readonly sites: Set<number> }>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
   }
 
-  /** The value that was chosen; null while this learner does not know it. */
+  /** The chosen value; null until this learner has learned it. */
   get learned(): Value | null {
     return this.#learned;
   }

@@ -1,29 +1,31 @@
-/** Reads of a replicated log that need no entry of their own. */
+/** Linearizable reads by ReadIndex, without a log entry. Shared by Raft and Multi-Paxos. */
 
 export interface Read {
   readonly site: number;
   readonly id: number;
-  /** The log has to be applied up to here before the read is answered. */
+  /** The read index: the log must be applied up to it before the read is served. */
   readonly index: number;
 }
 
-/** A follower asks up to where it has to apply the log before it may answer a read. */
+/** A follower's request to the leader for a read index, or the leader's response. */
 export type ReadMessage =
   | { readonly kind: "read-request"; readonly id: number }
   | { readonly kind: "read-index"; readonly id: number; readonly index: number };
 
-/** Reads that wait until a quorum has shown that nobody else was elected before they came. */
+/**
+ * Pending reads. Each waits for a quorum to confirm that no newer leader existed when it arrived.
+ */
 export class Reads {
   #waiting: (Read & { readonly round: number })[] = [];
   #round = 1;
   #awaited = 0;
 
-  /** Every message of a leader carries its latest round, and the answer repeats it. */
+  /** The latest heartbeat round. The leader's messages carry it, and responses echo it. */
   get round(): number {
     return this.#round;
   }
 
-  /** The round that a quorum has to answer before no read waits. */
+  /** The heartbeat round that a quorum must acknowledge to confirm all pending reads. */
   get awaited(): number {
     return this.#awaited;
   }
@@ -41,7 +43,7 @@ export class Reads {
     return this.#waiting.length === 0;
   }
 
-  /** @param answered the latest round that a quorum has answered */
+  /** @param ackedRound the latest heartbeat round that a quorum has acknowledged */
   takeConfirmed(answered: number): readonly Read[] {
     const confirmed = this.#waiting.filter(({ round }) => round <= answered);
     this.#waiting = this.#waiting.filter(({ round }) => round > answered);
@@ -49,7 +51,7 @@ export class Reads {
   }
 }
 
-/** Confirmed reads of one server, which may be answered once its log is applied far enough. */
+/** Reads confirmed by the leader, which wait for this server to apply up to their read index. */
 export class ConfirmedReads {
   #reads: readonly Omit<Read, "site">[] = [];
 
@@ -57,7 +59,7 @@ export class ConfirmedReads {
     this.#reads = [...this.#reads, ...reads];
   }
 
-  /** Returns the ids of reads that may be answered. */
+  /** Removes and returns the ids of the reads whose read index has been applied. */
   takeReady(applied: number): readonly number[] {
     const ready = this.#reads.filter(({ index }) => index <= applied);
     if (ready.length > 0) this.#reads = this.#reads.filter(({ index }) => index > applied);

@@ -1,10 +1,10 @@
 /**
  * The bully election (Tanenbaum & Van Steen, "Distributed Systems", 2nd ed., section 6.5.1) without
- * I/O: one contender among sites that are numbered from 0 on. The greatest site that is up leads.
+ * I/O: one node of a group numbered from 0. The highest-numbered live node becomes leader.
  *
- * The host watches three kinds of silence, and reports each that lasts too long: that of the
- * leader, that of a site which was asked, and that of a site which has taken the election over.
- * These reports have to be right: if one errs, or the network is cut, two sites may lead.
+ * The host reports three timeouts: on the leader, on a node that was sent `Election`, and on a node
+ * that has taken over the election. They must be accurate: a false suspicion or a network partition
+ * can produce two leaders.
  */
 import { type Addressed, NOTHING, type Output, send } from "../output.ts";
 
@@ -17,9 +17,9 @@ export class Contender {
   readonly #greater: readonly number[];
   readonly #others: readonly number[];
   #leader: number | null;
-  /** Greater sites that were asked, and have neither answered nor been reported. */
+  /** Higher-numbered nodes that were sent `Election` and have neither responded nor timed out. */
   #asked: ReadonlySet<number> = new Set();
-  /** The greater site that has answered, and goes on with the election. */
+  /** The higher-numbered node that responded `Alive` and has taken over the election. */
   #deputy: number | null = null;
 
   constructor(site: number, sites: number) {
@@ -30,7 +30,7 @@ export class Contender {
     this.#leader = sites - 1;
   }
 
-  /** Null during an election. */
+  /** The current leader; null during an election. */
   get leader(): number | null {
     return this.#leader;
   }
@@ -43,7 +43,7 @@ export class Contender {
     return this.#deputy;
   }
 
-  /** Begins an election. The host calls it after a restart, too. */
+  /** Starts an election. The host also calls this after a restart. */
   elect(): Output<Message> {
     if (this.#greater.length === 0) return this.#lead();
     this.#leader = null;
@@ -80,7 +80,7 @@ export class Contender {
     return send({ to: [from], kind: "Alive" }, ...messages);
   }
 
-  /** Other answers to the same question, and late ones, change nothing. */
+  /** Yields the election to the first node that responds `Alive`. Later responses are ignored. */
   #yieldTo(site: number): void {
     if (this.#asked.size === 0) return;
     this.#asked = new Set();

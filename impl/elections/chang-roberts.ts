@@ -1,15 +1,15 @@
 /**
- * The election of Chang & Roberts (CACM 22, 1979) without I/O: one station of a ring on which ids
- * travel in one direction, and the least id of those that stand for election wins.
+ * The Chang-Roberts election (CACM 22, 1979) without I/O: one station of a unidirectional ring. The
+ * smallest id among the initiators wins.
  *
- * A method answers the id that its host has to pass to the next station, or `null`. The host starts
- * its station before it hands it anything that has arrived.
+ * Each method returns the id that the host must forward to the next station, or `null`. The host
+ * must start the station before it delivers any message.
  */
 export class Station {
   readonly #own: number;
   readonly #stands: boolean;
   #isAwake = false;
-  /** Its own id is in flight, and no smaller one has arrived. */
+  /** Whether this station is still a candidate: it sent its id and has seen no smaller one. */
   #isInTheRace = false;
   #isElected = false;
 
@@ -42,7 +42,7 @@ export class Station {
   }
 
   receive(id: number): number | null {
-    // Ids that still reach a leader have lost.
+    // An elected leader drops the losing ids that are still circulating.
     if (!this.#isAwake || this.#isElected) return null;
     if (!this.#isInTheRace) return id;
     if (id > this.#own) return null;

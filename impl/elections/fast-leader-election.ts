@@ -1,19 +1,19 @@
 /**
- * Fast Leader Election of ZooKeeper without I/O: the part of a server that finds out who leads.
+ * ZooKeeper's Fast Leader Election without I/O: the election logic of one server.
  *
- * Its host calls `look` when the server starts, when a follower loses its leader, and when a
- * leader loses its followers. While the server looks, the host calls `elapse` whenever nothing was
- * received for `timeout_ms`. It may forget a notification that waits to be sent once there is a
- * newer one for the same server.
+ * The host calls `look` when the server starts, when a follower loses its leader, and when a leader
+ * loses its followers. While the server is looking, the host calls `elapse` whenever nothing has
+ * been received for `timeout_ms`. The host may drop a queued notification once there is a newer one
+ * for the same server.
  */
 import { type Addressed, NOTHING, type Output, send } from "../output.ts";
 import type { Quorums } from "./quorums.ts";
 
-/** The shortest and the longest time to wait for a notification. */
+/** The bounds of the exponential backoff while waiting for a notification. */
 const LEAST_MS = 200;
 const MOST_MS = 60_000;
 
-/** The end of a log: the epoch of the last leader that was followed, and the last transaction. */
+/** The end of a server's log: the epoch of the last leader it followed, and its last zxid. */
 export interface LogEnd {
   readonly epoch: number;
   readonly zxid: number;
@@ -30,7 +30,7 @@ export interface Notification {
 }
 export type Message = Addressed & Notification;
 
-/** An observer proposes nobody, until it hears of a server. */
+/** The empty vote, which an observer holds until it receives a vote for some server. */
 export const NOBODY: Vote = { leader: -1, epoch: -1, zxid: -1 };
 
 export class Elector {
@@ -40,11 +40,14 @@ export class Elector {
   #round = 0;
   #own = NOBODY;
   #vote = NOBODY;
-  /** Votes of this round, by the server that has given them. */
+  /** The votes of the current election round, by sender (ZooKeeper's `recvset`). */
   readonly #ballots = new Map<number, Vote>();
-  /** The last word of servers that have ended their election, in this round or in another. */
+  /**
+   * The last notification from each server that is following or leading, in any round (ZooKeeper's
+   * `outofelection`).
+   */
   readonly #settled = new Map<number, Notification>();
-  /** Whether it has enough votes, and only waits for a better one. */
+  /** Whether the vote has a quorum, and the server is in the finalize wait for a better vote. */
   #isFinal = false;
   #timeout_ms = LEAST_MS;
 
@@ -61,7 +64,7 @@ export class Elector {
     return this.#round;
   }
 
-  /** The server that it proposes, or follows. */
+  /** The current vote: the proposed leader while looking, afterwards the elected one. */
   get vote(): Vote {
     return this.#vote;
   }
@@ -82,7 +85,7 @@ export class Elector {
     return this.#isFinal ? LEAST_MS : this.#timeout_ms;
   }
 
-  /** Begins the next round. */
+  /** Starts the next election round. */
   look(log: LogEnd): Output<Message> {
     this.#state = "looking";
     this.#own = this.#quorums.isVoter(this.#sid) ? { leader: this.#sid, ...log } : NOBODY;
@@ -127,7 +130,7 @@ export class Elector {
     return NOTHING;
   }
 
-  /** Joins a leader that enough servers follow, unless only they believe that it leads. */
+  /** Joins an existing leader if a quorum follows it and it reports that it is leading. */
   #join(from: number, heard: Notification): void {
     const { round, vote } = heard;
     if (round === this.#round) {
@@ -191,6 +194,6 @@ export class Elector {
   }
 }
 
-/** The first field in which two votes differ, in the order in which they are compared. */
+/** Returns the most significant field in which two votes differ: epoch, zxid, then leader id. */
 const differ = (one: Vote, other: Vote) =>
   (["epoch", "zxid", "leader"] as const).find((field) => one[field] !== other[field]);

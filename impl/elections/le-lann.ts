@@ -1,9 +1,10 @@
 /**
- * The election of Le Lann (IFIP Congress 1977) without I/O: one station of a ring on which ids
- * travel in one direction, and in order. Every id goes round once, and the greatest wins.
+ * Le Lann's election (IFIP Congress 1977) without I/O: one station of a unidirectional FIFO ring.
+ * Every id travels around the ring once, and the highest wins.
  *
- * A method answers the ids that its host has to pass to the next station, the first one first. What
- * arrives before the station starts is kept, and what arrives after its own id is dropped.
+ * Each method returns the ids that the host must forward to the next station, in order. Ids that
+ * arrive before the station starts are buffered; ids that arrive after its own has returned are
+ * dropped.
  */
 export class Station {
   readonly #own: number;
@@ -20,7 +21,7 @@ export class Station {
     return this.#laps !== "none";
   }
 
-  /** Its own id has come back, so all others have passed. */
+  /** Whether the station's own id has returned, so that it has seen every id on the ring. */
   get isDone(): boolean {
     return this.#laps === "over";
   }

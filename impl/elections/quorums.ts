@@ -1,7 +1,7 @@
 /**
- * Quorums of servers that have weights and groups, as ZooKeeper's `QuorumHierarchical` has them:
- * more than half of the groups, each with more than half of its weight. Groups without weight do
- * not count. One group of equal weights makes majorities.
+ * Hierarchical quorums, as in ZooKeeper's `QuorumHierarchical`: more than half of the groups, each
+ * with more than half of its weight. Groups of zero weight do not count. A single group with equal
+ * weights gives plain majorities.
  */
 export interface Share {
   readonly weight: number;
@@ -10,7 +10,7 @@ export interface Share {
 
 export class Quorums {
   readonly #shares: ReadonlyMap<number, Share>;
-  /** The weight of each group that counts. */
+  /** The total weight of each group, omitting groups of zero weight. */
   readonly #groups = new Map<number, number>();
 
   constructor(shares: ReadonlyMap<number, Share>) {
@@ -23,7 +23,7 @@ export class Quorums {
     return [...this.#shares.keys()];
   }
 
-  /** Observers and strangers have no vote. That of a voter without weight counts for nothing. */
+  /** Whether a server is a voter, even of zero weight. Observers and unknown servers are not. */
   isVoter(sid: number): boolean {
     return this.#shares.has(sid);
   }

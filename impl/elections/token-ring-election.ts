@@ -1,11 +1,12 @@
 /**
  * The ring election of Tanenbaum & Van Steen ("Distributed Systems", 2nd ed., section 6.5.1)
- * without I/O: one member of a ring whose places are numbered from 0 on. The greatest place leads.
+ * without I/O: one member of a ring with positions numbered from 0. The highest live position
+ * becomes leader.
  *
- * A method answers where its host has to send which frame, or `null`. The host has a failure
- * detector that does not err: it reports a place once it is down for good and all that it has sent
- * has been received. A member remembers the frame that it has sent last, and sends it again, one
- * place further, when the receiver is reported: that frame's lap makes good for all before it.
+ * Each method returns a frame and its receiver, or `null`. The host needs a perfect failure
+ * detector: it reports a member only after that has crashed permanently and all its messages have
+ * been received. When its successor is reported, a member resends its last frame to the next
+ * position; that frame supersedes all earlier ones.
  */
 export type Frame =
   | { readonly kind: "election"; readonly members: readonly number[] }
@@ -42,7 +43,7 @@ export class Member {
     return [...this.#isDown.keys()].filter((place) => this.#isDown[place]);
   }
 
-  /** Input of the failure detector. */
+  /** Handles the failure detector's report that a ring member has crashed. */
   reportDown(place: number): Posting | null {
     if (place === this.#place || this.#isDown[place] !== false) return null;
     this.#isDown[place] = true;
@@ -65,7 +66,9 @@ export class Member {
       : this.#post({ kind: "election", members: [...members, this.#place] });
   }
 
-  /** A leader that crashed before it was announced is replaced at once. */
+  /**
+   * Adopts and announces the leader, or starts a new election if that leader has already crashed.
+   */
   #follow(leader: number, told: readonly number[]): Posting {
     if (this.#isDown[leader]) return this.#elect();
     this.#leader = leader;

@@ -1,15 +1,15 @@
 /**
- * The election of Elasticsearch 7 without I/O, after its class `CoordinationState`: a node that
- * elects a master with others, and accepts the cluster states that the master publishes.
+ * The master election of Elasticsearch 7 without I/O, modelled on its class `CoordinationState`: a
+ * node that elects a master and accepts the cluster states that the master publishes.
  *
- * A method takes one input and returns what its host has to do. A host that looks for a master asks
- * all nodes, itself too, to `join` it in a term that is higher than any it knows. After a crash it
- * makes a node from its records, of which the last one is enough. An input that does not fit (a
- * repeat, a latecomer, a stranger) changes nothing.
+ * Each method takes one input and returns the records to log and the messages to send. A
+ * candidate's host requests all nodes, including its own, to `join` it in a term higher than any it
+ * has seen. Recovery after a crash needs only the last record. Unexpected inputs (duplicate, stale,
+ * or from an unknown node) are ignored.
  */
 import { type Addressed, NOTHING, type Output } from "../output.ts";
 
-/** Says which of two cluster states is newer: that of the later term, then the higher version. */
+/** Orders cluster states: by term, then by version. */
 export interface Stamp {
   readonly term: number;
   readonly version: number;
@@ -28,7 +28,7 @@ export type Message<T> = Addressed & Content<T>;
 
 export interface Saved<T> {
   readonly term: number;
-  /** The newest cluster state that it has accepted. */
+  /** The last cluster state that this node accepted. */
   readonly state: ClusterState<T>;
 }
 
@@ -41,12 +41,14 @@ export class Coordinator<T> {
   readonly #site: number;
   readonly #voters: readonly number[];
   #saved: Saved<T>;
-  /** The nodes that have joined it in this term; null unless it may still be elected. */
+  /**
+   * The nodes that have voted for (joined) this node in this term; null if it cannot be elected.
+   */
   #joins: Set<number> | null = null;
   #published: ClusterState<T> | null = null;
   readonly #holders = new Set<number>();
 
-  /** @param saved its last record, or an agreed first state of term 0 */
+  /** @param saved the node's last durable record, or the agreed initial state of term 0 */
   constructor(site: number, voters: readonly number[], saved: Saved<T>) {
     [this.#site, this.#voters, this.#saved] = [site, voters, saved];
   }
@@ -59,22 +61,22 @@ export class Coordinator<T> {
     return this.#joins;
   }
 
-  /** The last state that it has published as a master; null if it is none. */
+  /** The last cluster state that this node published as master; null if it is not the master. */
   get published(): ClusterState<T> | null {
     return this.#published;
   }
 
-  /** The nodes that have accepted what it has published. */
+  /** The nodes that have accepted this master's latest published cluster state. */
   get holders(): ReadonlySet<number> {
     return this.#holders;
   }
 
-  /** Whether a majority has accepted what it has published, so that its client may be told. */
+  /** Whether a majority has accepted the published state, so the client may be acknowledged. */
   get isCommitted(): boolean {
     return this.#isMajority(this.#holders);
   }
 
-  /** Helps a candidate, perhaps itself, to become master. It does so once in a term. */
+  /** Votes for a candidate, possibly this node, as master. A node votes at most once per term. */
   join(candidate: number, term: number): Answer<T> {
     const { state } = this.#saved;
     if (term <= this.#saved.term) return NOTHING;
@@ -90,7 +92,7 @@ export class Coordinator<T> {
     );
   }
 
-  /** Publishes the next cluster state. A master does so once it has accepted the one before. */
+  /** Publishes the next cluster state. Ignored until this master has accepted the previous one. */
   publish(contents: T): Answer<T> {
     const { term, state } = this.#saved;
     if (this.#published?.version !== state.version) return NOTHING;
@@ -109,7 +111,9 @@ export class Coordinator<T> {
     return NOTHING;
   }
 
-  /** A node that has accepted a newer state may know of a change that was acknowledged. */
+  /**
+   * Counts a vote, unless the voter has a newer state, which may contain an acknowledged change.
+   */
   #count(from: number, last: Stamp): void {
     const { state } = this.#saved;
     if (this.#joins === null || isAfter(last, state)) return;

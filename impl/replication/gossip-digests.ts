@@ -1,19 +1,19 @@
 /**
- * Gossip without I/O: every site writes a small state of its own, such as its address and its load,
- * and learns those of all others. States are compared by digests, as in section 3.2 of van Renesse
- * et al., "Efficient Reconciliation and Flow Control for Anti-Entropy Protocols" (2008).
+ * Anti-entropy gossip without I/O: every site owns a small key-value state, such as its address and
+ * load, and learns the states of all others. Sites reconcile by digests, as in section 3.2 of van
+ * Renesse et al., "Efficient Reconciliation and Flow Control for Anti-Entropy Protocols" (2008).
  *
- * A host calls `beat` at regular intervals, then `ask` with a peer that it has drawn, and hands
- * each message that arrives to `receive`. Messages may be lost, late, or arrive twice. A site that
- * starts again has forgotten its versions, and needs a new number. If one stops before its last
- * change of a key has left it, the others may keep different older values of that key.
+ * The host periodically calls `beat`, then `gossipWith` a random peer, and passes every incoming
+ * message to `receive`. Messages may be lost, delayed or duplicated. A restarted site has lost its
+ * versions and needs a new number. If a site crashes before sending its last change of a key, the
+ * others may keep different older values of that key.
  */
 import { type Addressed, NOTHING, type Output, send } from "../output.ts";
 
-/** The last version that a site knows of each site, by number. */
+/** A version vector: the highest known version of each site, indexed by site number. */
 export type Digest = readonly number[];
 
-/** A site numbers its changes from 1 on. */
+/** A write to one key of a site's gossiped state. Each site numbers its versions from 1. */
 export interface Change {
   readonly site: number;
   readonly key: string;
@@ -29,20 +29,20 @@ export type Content =
 export type Message = Addressed & Content;
 
 export interface Options {
-  /** The number of changes of each site that one message has at most. */
+  /** The maximum number of changes per site in one gossip message. */
   readonly room: number;
-  /** The number of own heartbeats without news of a site after which it is suspected. */
+  /** The number of local heartbeats without an update from a site after which it is suspected. */
   readonly patience: number;
 }
 
-/** The key that `beat` writes. */
+/** The gossip key that each heartbeat writes. */
 export const HEARTBEAT = "heartbeat";
 
-/** All that is known of a site. */
+/** The local copy of one site's gossiped state. */
 interface Known {
   version: number;
   silence: number;
-  /** The last change of each key, the oldest first. */
+  /** The latest change of each key, in version order. */
   readonly changes: Map<string, Change>;
 }
 
@@ -65,12 +65,12 @@ export class Gossip {
     return this.#sites.flatMap(({ changes }) => [...changes.values()]);
   }
 
-  /** The number of own heartbeats since there was news of a site. */
+  /** Returns the number of local heartbeats since the last update from a site. */
   silenceOf(site: number): number {
     return this.#sites[site]?.silence ?? 0;
   }
 
-  /** A suspicion may be wrong, and ends with the next news of the site. */
+  /** Whether the failure detector suspects a site. It may be wrong; the next update clears it. */
   isSuspected(site: number): boolean {
     return this.silenceOf(site) >= this.#options.patience;
   }
@@ -109,8 +109,8 @@ export class Gossip {
   }
 
   /**
-   * A digest claims all changes up to its versions. So where there is no room for all, the oldest
-   * go first: a later one alone would hide them for ever.
+   * Returns the changes newer than a digest. If they do not all fit, the oldest are sent first: a
+   * digest implies all lower versions, so a skipped change would never be requested again.
    */
   #changesAfter(digest: Digest): readonly Change[] {
     return this.#sites.flatMap(({ changes }, site) => {
@@ -119,7 +119,7 @@ export class Gossip {
     });
   }
 
-  /** Ignores what others say of this site, and what it has heard before. */
+  /** Applies a gossiped change, unless it is stale or concerns this site's own state. */
   #learn(change: Change): void {
     if (this.#isPeer(change.site) && change.version > this.#sites[change.site]!.version)
       this.#keep(change);
@@ -129,7 +129,7 @@ export class Gossip {
     const known = this.#sites[change.site]!;
     known.version = change.version;
     known.silence = 0;
-    // Moves it to the end, so that changes stay in the order of their versions.
+    // Reinsert the key, so that the map stays in version order.
     known.changes.delete(change.key);
     known.changes.set(change.key, change);
   }

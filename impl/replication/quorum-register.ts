@@ -1,22 +1,22 @@
 /**
- * A value on several replicas without I/O, read and written by quorums, as in Attiya, Bar-Noy &
- * Dolev, "Sharing Memory Robustly in Message-Passing Systems" (1995), but for any number of
- * writers.
+ * A replicated register without I/O, read and written by quorums: the ABD algorithm of Attiya,
+ * Bar-Noy & Dolev, "Sharing Memory Robustly in Message-Passing Systems" (1995), extended to
+ * multiple writers.
  *
- * A host makes a coordinator for each client that it serves, calls `read` or `write`, and hands
- * each message that arrives to `receive`. The call is done once the coordinator is idle again.
- * Messages may be lost, late, or arrive twice: the host calls `retry` at regular intervals.
+ * The host creates one coordinator per client, calls `read` or `write`, and passes every incoming
+ * message to `receive`. The operation is complete when the coordinator is idle again. Messages may
+ * be lost, delayed or duplicated: the host calls `retry` periodically.
  */
 import { type Addressed, NOTHING, type Output, send } from "../output.ts";
 
-/** A value with its version: a number, and the site that has written it. */
+/** A register value with its version: a sequence number, and the writer's site as tie-breaker. */
 export interface Copy {
   readonly number: number;
   readonly by: number;
   readonly value: string | null;
 }
 
-/** The copy of a replica before the first write. */
+/** A replica's register value before the first write. */
 export const BLANK: Copy = { number: 0, by: -1, value: null };
 
 export type Content =
@@ -29,12 +29,14 @@ export type Message = Addressed & Content;
 
 export interface Options {
   readonly replicas: readonly number[];
-  /** The numbers of replicas to wait for: linearizable if together they exceed all replicas. */
+  /**
+   * The read and write quorum sizes. Linearizability needs their sum to exceed the replica count.
+   */
   readonly read: number;
   readonly write: number;
   /**
-   * When a read stores the value that it returns. Unless it does so before, a later read may
-   * return an older value, as long as a write goes on.
+   * Read repair: when a read writes back the value that it returns. Unless that is before
+   * returning, a later read may return an older value while a write is in progress.
    */
   readonly repair: "none" | "after" | "before";
 }
@@ -48,11 +50,11 @@ export class Coordinator {
   readonly #answers = new Set<number>();
   #phase: "idle" | "asking" | "storing" = "idle";
   #call = 0;
-  /** The value to write; null in a read. */
+  /** The value being written; null during a read. */
   #input: string | null = null;
   #copy = BLANK;
 
-  /** @param self a number that no coordinator had before, not even this one before a restart. */
+  /** @param self a unique coordinator id, which must not be reused even after a restart */
   constructor(self: number, options: Options) {
     this.#self = self;
     this.#options = options;
@@ -66,17 +68,17 @@ export class Coordinator {
     return this.#input !== null;
   }
 
-  /** The number of calls so far. */
+  /** The number of operations started so far, which also identifies the current one. */
   get call(): number {
     return this.#call;
   }
 
-  /** The replicas that have answered in this phase. */
+  /** The replicas that have responded in the current phase. */
   get answers(): ReadonlySet<number> {
     return this.#answers;
   }
 
-  /** The copy that the last call has read or written, once it is done. */
+  /** The value and version that the last operation read or wrote, once it has completed. */
   get copy(): Copy {
     return this.#copy;
   }
@@ -89,7 +91,7 @@ export class Coordinator {
     return this.#begin(value);
   }
 
-  /** Asks all replicas again whose answer is missing. */
+  /** Resends the current request to the replicas that have not responded. */
   retry(): Output<Message> {
     const to = this.#options.replicas.filter((site) => !this.#answers.has(site));
     return this.#phase === "idle" ? NOTHING : send({ to, ...this.#question() });

@@ -1,11 +1,11 @@
 /**
- * OM(m) without I/O: one general of Lamport, Shostak & Pease, "The Byzantine Generals Problem"
- * (1982), section 3. The host keeps the rounds: it says in which round a report arrived and when
- * the round is over, and it vouches for the sender.
+ * Oral Messages, OM(m), without I/O: one general of Lamport, Shostak & Pease, "The Byzantine
+ * Generals Problem" (1982), section 3. The host runs the synchronous rounds: it supplies the round
+ * of each report, signals the end of each round, and authenticates the sender.
  *
- * The recursion of the paper is a tree, in which a node is a path: who passed the order on, one
- * after the other. Level r holds the paths of r relays in lexicographic order, each at its rank, so
- * that a level is a stretch of one array and the children of a node are neighbours one level below.
+ * The paper's recursion is stored as a tree whose nodes are paths: the sequence of lieutenants that
+ * relayed the order. Level r is an array of the paths of r relays, indexed by lexicographic rank,
+ * so the children of a node are contiguous in the next level.
  *
  * Generals are numbered: 0 is the commander, 1 to n are the lieutenants.
  */
@@ -17,7 +17,7 @@ export type Order = typeof RETREAT | typeof ATTACK;
 
 export interface Report {
   readonly to: readonly number[];
-  /** The lieutenants who passed the order on; empty: the commander gives it. */
+  /** The lieutenants that relayed the order; empty if it comes directly from the commander. */
   readonly path: readonly number[];
   readonly order: Order;
 }
@@ -34,7 +34,7 @@ export class Commander {
     this.#lieutenants = Array.from({ length: lieutenants }, (_, index) => index + 1);
   }
 
-  /** OM(m), step 1. */
+  /** OM(m), step 1: the commander sends its order to every lieutenant. */
   endRound(round: number): readonly Report[] {
     return round === 0 ? [{ to: this.#lieutenants, path: [], order: this.order }] : [];
   }
@@ -48,7 +48,7 @@ export class Lieutenant {
   readonly #levels: readonly Uint8Array[];
   #decision: Order | null = null;
 
-  /** @param relays is the m of OM(m). */
+  /** @param relays the m of OM(m): the number of relay rounds */
   constructor(self: number, lieutenants: number, relays: number) {
     this.#self = self;
     this.#relays = relays;
@@ -61,7 +61,9 @@ export class Lieutenant {
     return this.#decision;
   }
 
-  /** Takes a report. One that is late, early, repeated or impossible is ignored. */
+  /**
+   * Records a relayed order. Ignores it if it is late, early, a duplicate, or has an invalid path.
+   */
   receive(round: number, from: number, path: readonly number[], order: Order): void {
     if (this.#decision !== null || round !== path.length + 1) return;
     if (from !== (path.at(-1) ?? COMMANDER)) return;
@@ -71,8 +73,8 @@ export class Lieutenant {
   }
 
   /**
-   * OM(m), steps 2 and 3: what has not come by now is a retreat. Up to round m, each report of the
-   * round is passed on to all who are not in its path; then there is nothing left to wait for.
+   * OM(m), steps 2 and 3: missing orders default to retreat. Up to round m, each order of the round
+   * is relayed to all lieutenants not on its path; after that the lieutenant decides.
    */
   endRound(round: number): readonly Report[] {
     const level = this.#levels[round - 1];
@@ -83,7 +85,7 @@ export class Lieutenant {
     return [];
   }
 
-  /** Every report that was received or assumed, in the order of rounds. */
+  /** Yields every order that was received or defaulted, with its relay path, in round order. */
   *heard(): Generator<Omit<Report, "to">> {
     for (const [depth, level] of this.#levels.entries())
       for (const [rank, order] of level.entries())
@@ -101,8 +103,8 @@ export class Lieutenant {
   }
 
   /**
-   * Folds the tree from its leaves. A node of OM(k) weighs what it says itself and what each of its
-   * children came to; no majority is a retreat, as silence is.
+   * Decides by recursive majority, from the leaves of the relay tree up. Each node takes the
+   * majority of its own value and its children's results; a tie defaults to retreat.
    */
   #decide(): Order {
     let below = this.#levels[this.#relays]!;
@@ -120,7 +122,7 @@ export class Lieutenant {
     return below[0] === ATTACK ? ATTACK : RETREAT;
   }
 
-  /** The rank of a path among those of its length, or `NOWHERE` if it is impossible. */
+  /** Returns a relay path's lexicographic rank among paths of its length; `NOWHERE` if invalid. */
   #rankOf(path: readonly number[]): number {
     let rank = 0;
     for (let step = 0; step < path.length; step++) {
@@ -136,7 +138,7 @@ export class Lieutenant {
     return rank;
   }
 
-  /** The path of a rank, and the lieutenants that are not on it. */
+  /** Returns the relay path with a given rank, and the lieutenants that are not on it. */
   #pathAt(depth: number, rank: number): { path: number[]; others: number[] } {
     const places: number[] = [];
     let rest = rank;
@@ -151,7 +153,7 @@ export class Lieutenant {
   }
 }
 
-/** One level for each number of relays. Beyond the number of peers there are no paths. */
+/** Allocates one tree level per relay path length. Levels deeper than `peers` are empty. */
 const levelsOf = (peers: number, relays: number): readonly Uint8Array[] => {
   const levels = [new Uint8Array(1)];
   for (let depth = 0; depth < relays; depth++)

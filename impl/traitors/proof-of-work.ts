@@ -1,31 +1,31 @@
 /**
- * Proof of work without I/O: one miner, after Nakamoto, "Bitcoin" (2008), sections 4 and 5. It
- * keeps all blocks that it knows, and works on top of the longest chain.
+ * Proof of work without I/O: one miner, following Nakamoto, "Bitcoin" (2008), sections 4 and 5. It
+ * stores every valid block and mines on the longest chain.
  *
- * The host hands over the blocks of others. It keeps one whose predecessor is unknown, and hands it
- * over again once that has come. What a block contains besides is up to the host, too.
+ * The host delivers other miners' blocks. It must buffer an orphan block and redeliver it once the
+ * parent has arrived. Block payloads are also left to the host.
  */
 import { createHash } from "node:crypto";
 import { type Addressed, NOTHING, type Output, send } from "../output.ts";
 
 export interface Block {
-  /** The hash of the block before it. */
+  /** The hash of the parent block. */
   readonly previous: string;
-  /** The site that has found it. */
+  /** The site number of the miner that found the block. */
   readonly finder: number;
-  /** Solves the puzzle: with it, the hash of the block begins with enough zeros. */
+  /** The proof of work: a value that gives the block's hash enough leading zeros. */
   readonly nonce: number;
 }
 export type Message = Addressed & { readonly block: Block };
 
 export interface Rules {
-  /** The zeros with which the hash of a block begins, in hexadecimal digits. */
+  /** The difficulty: the number of leading hexadecimal zeros required in a block's hash. */
   readonly zeros: number;
-  /** Whether a miner switches to a chain that is as long as its own. */
+  /** Whether a miner switches to a chain that is as long as its current one. */
   readonly switchesOnTies: boolean;
 }
 
-/** The hash before the first block. */
+/** The genesis hash, which is the parent of the first block. */
 export const START: string = "0".repeat(64);
 
 export const hashOf = ({ previous, finder, nonce }: Block): string =>
@@ -34,7 +34,7 @@ export const hashOf = ({ previous, finder, nonce }: Block): string =>
 const isSolved = (block: Block, zeros: number): boolean =>
   hashOf(block).startsWith("0".repeat(zeros));
 
-/** Tries one nonce after the other. Each further zero takes 16 times as long. */
+/** Mines a block by trying nonces in order. Each additional zero takes 16 times as long. */
 export const solved = (previous: string, finder: number, zeros: number): Block => {
   let nonce = 0;
   while (!isSolved({ previous, finder, nonce }, zeros)) nonce++;
@@ -46,7 +46,7 @@ export class Miner {
   readonly #others: readonly number[];
   readonly #rules: Rules;
   readonly #blocks = new Map<string, Block>();
-  /** The number of blocks up to each hash. */
+  /** The height of each block, by hash. */
   readonly #heights = new Map([[START, 0]]);
   #last = START;
 
@@ -56,17 +56,17 @@ export class Miner {
     this.#rules = rules;
   }
 
-  /** The hash of the last block of its chain. */
+  /** The hash of the tip of this miner's chain. */
   get last(): string {
     return this.#last;
   }
 
-  /** The hashes of all blocks that it knows, and the start. */
+  /** The hashes of all stored blocks, including the genesis hash. */
   get known(): readonly string[] {
     return [...this.#heights.keys()];
   }
 
-  /** The blocks up to this hash, the first one first. */
+  /** Returns the chain that ends at this hash, oldest block first. */
   chainTo(hash: string): readonly Block[] {
     const chain: Block[] = [];
     let block = this.#blocks.get(hash);
@@ -77,14 +77,14 @@ export class Miner {
     return chain.toReversed();
   }
 
-  /** Finds the next block of its chain, however long that takes. */
+  /** Mines the next block on this miner's chain and broadcasts it. Runs until a nonce is found. */
   find(): Output<Message> {
     const block = solved(this.#last, this.#self, this.#rules.zeros);
     this.#last = this.#keep(block);
     return send({ to: this.#others, block });
   }
 
-  /** Checks a block of another miner, and switches to its chain if that is longer. */
+  /** Validates another miner's block, and switches to its chain if that is longer. */
   receive(block: Block): Output<Message> {
     if (!this.#heights.has(block.previous) || !isSolved(block, this.#rules.zeros)) return NOTHING;
     const hash = this.#keep(block);

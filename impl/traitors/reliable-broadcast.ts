@@ -1,12 +1,11 @@
 /**
  * Reliable broadcast without I/O: one site in one broadcast of Bracha, "Asynchronous Byzantine
- * Agreement Protocols" (1987), section 3. All loyal sites deliver the same value, or none does, as
- * long as fewer than a third of the sites are faulty.
+ * Agreement Protocols" (1987), section 3. All correct sites deliver the same value, or none
+ * delivers, as long as fewer than a third of the sites are faulty.
  *
- * The host vouches for the sender of a message, and delivers what loyal sites send, in any order.
- * It makes one object for each broadcast, and may drop it after the value was delivered. A site is
- * heard once about each step, so that nobody can fill the memory; what it repeats changes nothing.
- * One that crashes and forgets its votes is faulty.
+ * The host authenticates senders and delivers all messages of correct sites, in any order. It
+ * creates one object per broadcast, and may drop it after delivery. Only a site's first message of
+ * each kind counts, which bounds memory. A site that crashes and loses its votes counts as faulty.
  */
 import { type Addressed, NOTHING, type Output, send } from "../output.ts";
 
@@ -19,15 +18,15 @@ export interface Content {
 export type Message = Addressed & Content;
 
 export interface Group {
-  /** The number of sites, which are numbered from 0 on. */
+  /** The number of sites, which are numbered from 0. */
   readonly sites: number;
   /** The site that broadcasts. */
   readonly source: number;
-  /** The most sites that may be faulty. */
+  /** The maximum number of Byzantine sites, f. */
   readonly faulty: number;
 }
 
-/** The first vote of each site. */
+/** Tallies votes, keeping only the first vote of each site. */
 class Poll {
   readonly #votes = new Map<number, Value>();
   #isOver = false;
@@ -36,7 +35,7 @@ class Poll {
     return this.#votes;
   }
 
-  /** Returns the votes for this value, or 0 if the vote does not count. */
+  /** Records a vote. Returns the number of votes for its value, or 0 if the vote is ignored. */
   cast(site: number, value: Value): number {
     if (this.#isOver || this.#votes.has(site)) return 0;
     this.#votes.set(site, value);
@@ -66,27 +65,27 @@ export class ReliableBroadcast {
     this.#others = everyone.filter((site) => site !== self);
   }
 
-  /** The value that it has passed on; null: none yet. */
+  /** The value that this site has echoed; null if none yet. */
   get echoed(): Value | null {
     return this.#echoed;
   }
 
-  /** The only value that it can deliver; null: still open. */
+  /** The value for which this site has sent `ready`, the only one it can deliver; null if none. */
   get ready(): Value | null {
     return this.#ready;
   }
 
-  /** The value of this broadcast; null: not known yet. */
+  /** The delivered value of the broadcast; null until delivery. */
   get delivered(): Value | null {
     return this.#delivered;
   }
 
-  /** The votes that still matter: echoes until it is ready, and readies until it delivers. */
+  /** The votes still needed: echoes until this site sends `ready`, readies until it delivers. */
   get votes(): Readonly<Record<"echoes" | "readies", ReadonlyMap<number, Value>>> {
     return { echoes: this.#echoes.votes, readies: this.#readies.votes };
   }
 
-  /** Begins the broadcast, at its source. It cannot be taken back: a second value is ignored. */
+  /** Starts the broadcast at the source. A second call is ignored. */
   broadcast(value: Value): Output<Message> {
     if (this.#self !== this.#group.source || this.#echoed !== null) return NOTHING;
     return send(this.#tell("initial", value), ...this.#echo(value));
@@ -109,13 +108,16 @@ export class ReliableBroadcast {
     return [this.#tell("echo", value), ...this.#countEcho(this.#self, value)];
   }
 
-  /** Two values cannot both have so many echoes, since a loyal site echoes one of them. */
+  /**
+   * Sends `ready` after more than (n + f) / 2 matching echoes. At most one value gets that many,
+   * since a correct site echoes only once.
+   */
   #countEcho(from: number, value: Value): readonly Message[] {
     const { sites, faulty } = this.#group;
     return 2 * this.#echoes.cast(from, value) > sites + faulty ? this.#getReady(value) : [];
   }
 
-  /** One loyal site among those that are ready is reason enough to join them. */
+  /** Amplification: sends `ready` after f + 1 readies, at least one of them from a correct site. */
   #countReady(from: number, value: Value): readonly Message[] {
     const { faulty } = this.#group;
     const readies = this.#readies.cast(from, value);
@@ -129,7 +131,7 @@ export class ReliableBroadcast {
     return [this.#tell("ready", value), ...this.#countReady(this.#self, value)];
   }
 
-  /** With so many ready, enough of them are loyal to make all others join. */
+  /** Delivers after 2f + 1 readies: f + 1 are from correct sites, so all correct sites follow. */
   #deliver(value: Value): void {
     this.#delivered = value;
     this.#readies.close();

@@ -1,7 +1,8 @@
 /**
- * SM(m) without I/O: one general of Lamport, Shostak & Pease, "The Byzantine Generals Problem"
- * (1982), section 4. The host keeps the rounds: it says in which round a message arrived and when
- * the round is over. It need not vouch for the sender, since signatures do.
+ * Signed Messages, SM(m), without I/O: one general of Lamport, Shostak & Pease, "The Byzantine
+ * Generals Problem" (1982), section 4. The host runs the synchronous rounds: it supplies the round
+ * of each message and signals the end of each round. It need not authenticate senders, since orders
+ * are signed.
  *
  * Generals are numbered: 0 is the commander, 1 to n are the lieutenants.
  */
@@ -16,9 +17,9 @@ export interface Message extends Addressed {
   readonly bytes: Uint8Array;
 }
 
-/** Knowledge that a general has from the start. */
+/** A general's static configuration: its number and the keys. */
 export interface Orders {
-  /** No two campaigns have the same name, or orders of one could be repeated in the other. */
+  /** A unique name for this protocol run, so that signed orders cannot be replayed in another. */
   readonly campaign: string;
   readonly self: number;
   readonly privateKey: KeyObject;
@@ -35,7 +36,7 @@ export class Commander {
     this.order = order;
   }
 
-  /** SM(m), step 1. */
+  /** SM(m), step 1: the commander signs its order and sends it to every lieutenant. */
   endRound(round: number): Output<Message> {
     if (round > 0) return NOTHING;
     const { campaign, privateKey, keys } = this.#known;
@@ -51,7 +52,7 @@ export class Lieutenant {
   readonly #orders = new Set<Order>();
   #decision: Order | null = null;
 
-  /** @param relays is the m of SM(m). */
+  /** @param relays the m of SM(m): the number of relay rounds */
   constructor(known: Orders, relays: number) {
     this.#known = known;
     this.#relays = relays;
@@ -66,8 +67,8 @@ export class Lieutenant {
   }
 
   /**
-   * SM(m), step 2: notes an order that is new, and passes it on with a signature of its own.
-   * Whatever is malformed, late or not signed as it should be is ignored.
+   * SM(m), step 2: records a new order, countersigns it and relays it. Ignores messages that are
+   * malformed, late or incorrectly signed.
    */
   receive(round: number, bytes: Uint8Array): Output<Message> {
     const { campaign, self, privateKey, keys } = this.#known;
@@ -75,7 +76,7 @@ export class Lieutenant {
     if (read === null || this.#orders.has(read.order)) return NOTHING;
     const { order, signatures } = read;
     if (signatures.size !== round || !signatures.has(COMMANDER)) return NOTHING;
-    // Last, since it takes far longer than everything else.
+    // Verify the signatures last, since that is by far the slowest check.
     for (const [general, signature] of signatures) {
       const key = keys[general];
       if (key === undefined || !isGenuine(campaign, order, signature, key)) return NOTHING;
@@ -88,7 +89,7 @@ export class Lieutenant {
     return send({ to, bytes: encode(signed) });
   }
 
-  /** SM(m), step 3: by now all loyal lieutenants know the same orders. */
+  /** SM(m), step 3: decides after round m + 1, when all loyal lieutenants have the same orders. */
   endRound(round: number): void {
     if (round !== this.#relays + 1) return;
     const [order = RETREAT, another] = this.#orders;

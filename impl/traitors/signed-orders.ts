@@ -1,8 +1,8 @@
 /**
- * Orders with Ed25519 signatures, as bytes: the order, and then number and signature of each
- * signer, in ascending order. So there is only one way to write an order with its signers.
+ * The wire format of orders with Ed25519 signatures: the order byte, then each signer's number and
+ * signature, sorted by signer. The encoding is canonical.
  *
- * A signature covers the order and the name of the campaign, and is worth nothing in another one.
+ * A signature covers the order and the campaign (run) name, so it is invalid in any other run.
  */
 import { type KeyObject, sign, verify } from "node:crypto";
 import { ATTACK, type Order, RETREAT } from "./oral-messages.ts";
@@ -10,7 +10,7 @@ import { ATTACK, type Order, RETREAT } from "./oral-messages.ts";
 const SIGNATURE = 64;
 const ENTRY = 1 + SIGNATURE;
 
-/** The signatures under an order, by the number of the general. */
+/** The signatures of an order, by the signing general's number. */
 type Signatures = ReadonlyMap<number, Uint8Array>;
 
 export interface SignedOrder {
@@ -42,7 +42,7 @@ export const encode = ({ order, signatures }: SignedOrder): Uint8Array => {
   return bytes;
 };
 
-/** Reads what `encode` writes; null for anything else. It does not look at the signatures. */
+/** Parses a signed order; null if it is malformed. Does not verify the signatures. */
 export const decode = (bytes: Uint8Array): SignedOrder | null => {
   const [order] = bytes;
   if ((order !== ATTACK && order !== RETREAT) || (bytes.length - 1) % ENTRY !== 0) return null;

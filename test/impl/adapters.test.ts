@@ -9,7 +9,7 @@ import { root } from "../cli/strategos.ts";
 import { isNightly, sized } from "../support/night.ts";
 
 const folder = join(root, "impl/adapters");
-/** What is deeper belongs to the adapter of the same name. */
+/** The adapter files. Files in deeper folders are helpers of the adapter with the folder's name. */
 const adapters = readdirSync(folder, { encoding: "utf8", recursive: true })
   .filter((file) => /^[\w-]+\/[\w-]+\.ts$/.test(file))
   .map((file) => [basename(file, ".ts"), join(folder, file)] as const);
@@ -17,8 +17,8 @@ const adapters = readdirSync(folder, { encoding: "utf8", recursive: true })
 const statesOf = ({ expect: expected }: Scenario): number =>
   expected?.verdict === "holds-within-bounds" ? (expected.states ?? 0) : 0;
 
-describe("the implementations", () => {
-  it("are those that have an adapter, each by the name of its file", async () => {
+describe("the bundled implementations", () => {
+  it("are exactly the adapter files, each registered under its file name", async () => {
     expect(Object.keys(implementations).toSorted()).toEqual(
       adapters.map(([name]) => name).toSorted(),
     );
@@ -29,7 +29,7 @@ describe("the implementations", () => {
   it.for(Object.entries(implementations))("conform to the model %s", async ([name, adapter]) => {
     const model = catalogue.find((known) => known.name === name);
     expect(Object.keys(adapter.roles)).toEqual(Object.keys(model!.vocabulary.roles));
-    // Where votes are counted, `conform` delivers them one by one, and has many more states to see.
+    // Skip vote-counting scenarios: `conform` delivers votes singly, which takes far more states.
     const scenario = Object.keys(model!.scenarios).find(
       (one) =>
         !isNightly(model!, { scenario: one }) &&

@@ -1,8 +1,8 @@
-/** A network that loses, repeats and delays messages, and that can cut links between its sites. */
+/** A simulated network that drops, duplicates and delays packets, and can be partitioned. */
 import type { Addressed } from "../../impl/output.ts";
 import type { Dice } from "../fuzz/dice.ts";
 
-/** The probability of each mishap for a message. */
+/** The per-packet probability of each network fault. */
 export interface Mishaps {
   readonly loss: number;
   readonly delay: number;
@@ -17,7 +17,7 @@ interface Posted<Message> {
   readonly isLost: boolean;
 }
 
-/** No message of `some` reaches the `others`. In a mutual cut, none of theirs reaches `some`. */
+/** A partition: packets from `some` to `others` are dropped; if symmetric, in both directions. */
 interface Cut {
   readonly some: readonly number[];
   readonly others: readonly number[];
@@ -35,7 +35,7 @@ export class BadNetwork<Message extends Addressed> {
     this.#dice = dice;
   }
 
-  /** Cuts some of the sites off, often a leader alone, from all others or from a part of them. */
+  /** Partitions random sites, often a single leader, from all or some of the other sites. */
   cut(sites: readonly number[], leaders: readonly number[]): void {
     const dice = this.#dice;
     const isAimed = leaders.length > 0 && dice.chance(0.5);
@@ -55,7 +55,9 @@ export class BadNetwork<Message extends Addressed> {
     for (const to of message.to) this.#post(from, to, message, now, mishaps);
   }
 
-  /** Returns the messages whose time is over, with those that do not arrive. */
+  /**
+   * Removes and returns the packets whose delay has elapsed; dropped ones have `arrives: false`.
+   */
   takeDue(now: number): readonly (Posted<Message> & { readonly arrives: boolean })[] {
     const due = this.#posted.filter((one) => one.due <= now);
     this.#posted = this.#posted.filter((one) => one.due > now);

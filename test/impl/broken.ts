@@ -1,4 +1,4 @@
-/** A promise of a protocol that its cores have not kept. */
+/** Thrown when a simulated cluster violates a safety invariant of its protocol. */
 export class Broken extends Error {
-  override name = "Broken";
+  override name = "InvariantViolation";
 }

@@ -7,15 +7,15 @@ const election = (...to: number[]): Message => ({ to, kind: "Election" });
 const alive = (to: number): Message => ({ to: [to], kind: "Alive" });
 const victory = (...to: number[]): Message => ({ to, kind: "Victory" });
 
-describe("a contender", () => {
-  it("follows the greatest site, and asks all greater ones when that is missed", () => {
+describe("a node in the bully election", () => {
+  it("follows the highest node, and sends Election to all higher nodes when that times out", () => {
     const contender = new Contender(1, 4);
     expect(contender.leader).toBe(3);
     expect(contender.missLeader(3)).toEqual(send(election(2, 3)));
     expect([contender.leader, contender.asked]).toEqual([null, [2, 3]]);
   });
 
-  it("leads once all greater sites are silent, and tells everybody", () => {
+  it("becomes leader and broadcasts Victory once all higher nodes time out", () => {
     const contender = new Contender(1, 4);
     contender.missLeader(3);
     expect(contender.missAnswer(2)).toEqual(NOTHING);
@@ -23,7 +23,7 @@ describe("a contender", () => {
     expect(contender.leader).toBe(1);
   });
 
-  it("leaves the election to the first that answers, and begins again when that is missed", () => {
+  it("yields to the first node that responds, and restarts the election if that times out", () => {
     const contender = new Contender(0, 3);
     contender.missLeader(2);
     expect(contender.receive(1, "Alive")).toEqual(NOTHING);
@@ -35,18 +35,18 @@ describe("a contender", () => {
     expect([contender.asked, contender.deputy]).toEqual([[1, 2], null]);
   });
 
-  it("answers, and holds an election of its own unless it is in one", () => {
+  it("responds to Election, and starts an election unless one is in progress", () => {
     const contender = new Contender(1, 3);
     expect(contender.receive(0, "Election")).toEqual(send(alive(0), election(2)));
     expect(contender.receive(0, "Election")).toEqual(send(alive(0)));
   });
 
-  it("is elected again if it is asked while it leads", () => {
+  it("broadcasts Victory again if it receives Election as the leader", () => {
     const greatest = new Contender(2, 3);
     expect(greatest.receive(0, "Election")).toEqual(send(alive(0), victory(0, 1)));
   });
 
-  it("follows a greater winner, and disputes the victory of a lesser one", () => {
+  it("follows a higher winner, and starts an election on a lower node's Victory", () => {
     const contender = new Contender(1, 3);
     contender.missLeader(2);
     expect(contender.receive(2, "Victory")).toEqual(NOTHING);
@@ -55,21 +55,24 @@ describe("a contender", () => {
     expect(contender.leader).toBeNull();
   });
 
-  it("ignores answers that come after the election", () => {
+  it("ignores Alive messages outside an election", () => {
     const contender = new Contender(0, 3);
     expect(contender.receive(1, "Alive")).toEqual(NOTHING);
     expect([contender.leader, contender.deputy]).toEqual([2, null]);
   });
 
-  it.each([0, 1, -1, 3, 1.5])("knows better than a report that site %d is silent", (site) => {
-    const contender = new Contender(1, 3);
-    expect(contender.missLeader(site)).toEqual(NOTHING);
-    expect(contender.missAnswer(site)).toEqual(NOTHING);
-    expect(contender.missVictory(site)).toEqual(NOTHING);
-    expect(contender.leader).toBe(2);
-  });
+  it.each([0, 1, -1, 3, 1.5])(
+    "ignores a timeout on site %d, which it is not waiting for",
+    (site) => {
+      const contender = new Contender(1, 3);
+      expect(contender.missLeader(site)).toEqual(NOTHING);
+      expect(contender.missAnswer(site)).toEqual(NOTHING);
+      expect(contender.missVictory(site)).toEqual(NOTHING);
+      expect(contender.leader).toBe(2);
+    },
+  );
 
-  it("does not miss itself", () => {
+  it("ignores a leader timeout on itself", () => {
     const alone = new Contender(0, 2);
     alone.missLeader(1);
     alone.missAnswer(1);
@@ -115,8 +118,8 @@ const begin = (sites: number) => {
   return { sites: contenders, options };
 };
 
-describe("contenders of any number", () => {
-  it("all follow the greatest that is left, whoever crashes when", () => {
+describe("a bully election of any size", () => {
+  it("elects the highest surviving node under any crash schedule", () => {
     expectGreatestToLead(begin, { most: 6, seed: 1982, numRuns: 300 });
   });
 });

@@ -1,4 +1,4 @@
-/** OM(m) twice: as the cores play it in rounds, and as the paper writes it down. */
+/** Runs OM(m) both on the round-based implementation and as the paper's recursion, to compare. */
 import {
   ATTACK,
   Commander,
@@ -12,11 +12,11 @@ export interface Campaign {
   readonly lieutenants: number;
   readonly relays: number;
   readonly order: Order;
-  /** What arrives of what somebody should say; null: nothing. */
+  /** The order that is delivered in place of the correct one; null if the message is dropped. */
   readonly says: (from: number, to: number, path: readonly number[], order: Order) => Order | null;
 }
 
-/** What the lieutenants decide, each in its place; the one at 0 is missing. */
+/** Runs the OM(m) implementation, and returns the decisions of lieutenants 1 to n in order. */
 export const decisionsOf = (campaign: Campaign): readonly (Order | null)[] => {
   const { lieutenants, relays, order, says } = campaign;
   const generals = [
@@ -39,7 +39,7 @@ export const decisionsOf = (campaign: Campaign): readonly (Order | null)[] => {
   return generals.flatMap((general) => (general instanceof Lieutenant ? [general.decision] : []));
 };
 
-/** Section 3, word for word: what each lieutenant uses after OM(m) of this commander. */
+/** Reference OM(m), transcribed from section 3 of the paper: returns each lieutenant's value. */
 export const obtained = (
   says: Campaign["says"],
   commander: number,

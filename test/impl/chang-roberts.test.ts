@@ -8,34 +8,34 @@ const awake = (own: number, stands = true): Station => {
   return station;
 };
 
-describe("a station", () => {
-  it("sends its id once, if it stands", () => {
+describe("a Chang-Roberts station", () => {
+  it("sends its id once, if it is an initiator", () => {
     const [standing, idle] = [new Station(7, true), new Station(7, false)];
     expect([standing.start(), standing.start()]).toEqual([7, null]);
     expect(idle.start()).toBeNull();
     expect([standing.isInTheRace, idle.isInTheRace]).toEqual([true, false]);
   });
 
-  it("answers nothing before it has started", () => {
+  it("ignores messages before it has started", () => {
     const station = new Station(7, true);
     expect([station.receive(3), station.receive(7)]).toEqual([null, null]);
     expect([station.isAwake, station.isElected]).toEqual([false, false]);
   });
 
-  it("swallows greater ids, and gives up at the first smaller one", () => {
+  it("drops higher ids, and withdraws on the first lower one", () => {
     const station = awake(7);
     expect([station.receive(9), station.isInTheRace]).toEqual([null, true]);
     expect([station.receive(3), station.isInTheRace]).toEqual([3, false]);
   });
 
-  it("passes everything on when it has given up, or never stood", () => {
+  it("forwards every id if it has withdrawn or is not an initiator", () => {
     const beaten = awake(7);
     beaten.receive(3);
     for (const station of [beaten, awake(7, false)])
       expect([9, 1, 8].map((id) => station.receive(id))).toEqual([9, 1, 8]);
   });
 
-  it("is elected by its own id, and swallows all that comes later", () => {
+  it("is elected when its own id returns, and drops all later ids", () => {
     const station = awake(7);
     expect([station.receive(7), station.isElected]).toEqual([null, true]);
     expect([9, 7].map((id) => station.receive(id))).toEqual([null, null]);
@@ -43,8 +43,8 @@ describe("a station", () => {
   });
 });
 
-describe("a ring of any ids", () => {
-  /** Messages arrive in an order that the dice give; stations start first. */
+describe("a ring with arbitrary ids", () => {
+  /** Runs an election: starts all stations, then delivers the messages in random order. */
   const elected = (ids: readonly number[], stands: readonly boolean[], dice: () => number) => {
     const stations = ids.map((id, at) => new Station(id, stands[at]!));
     const posted: (readonly [at: number, id: number])[] = [];
@@ -60,7 +60,7 @@ describe("a ring of any ids", () => {
     return { messages, leaders: ids.filter((_, at) => stations[at]!.isElected) };
   };
 
-  it("elects the least that stands, in n(n+1)/2 messages at the most", () => {
+  it("elects the lowest initiator in at most n(n+1)/2 messages", () => {
     const rings = fc.uniqueArray(fc.nat(), { minLength: 1, maxLength: 12 });
     fc.assert(
       fc.property(rings, fc.func(fc.boolean()), fc.infiniteStream(fc.nat()), (ids, who, rolls) => {
@@ -78,7 +78,7 @@ describe("a ring of any ids", () => {
   it.each([
     [Array.from({ length: 100 }, (_, at) => at), 5_050],
     [Array.from({ length: 100 }, (_, at) => 100 - at), 199],
-  ])("needs most messages where ids rise with the ring, and least where they fall", (ids, most) => {
+  ])("sends the most messages if ids ascend, and the fewest if they descend", (ids, most) => {
     const stands = ids.map(() => true);
     expect(elected(ids, stands, () => 0).messages).toBe(most);
   });

@@ -7,14 +7,17 @@ import { PaxosReplica, RaftReplica } from "./service/replica.ts";
 const WORDS = ["a", "b", "c", "d"];
 const runs = Array.from({ length: sized(20, 500) }, (_, run) => run);
 
-describe.each([0, 0.1, 0.3])("clients that repeat their requests, with a loss of %d", (loss) => {
-  it("get the same answers from Raft and from Multi-Paxos", () => {
-    for (const run of runs) {
-      const raft = new Cluster((...sites) => new RaftReplica(...sites), diceOf(1, run), loss);
-      const paxos = new Cluster((...sites) => new PaxosReplica(...sites), diceOf(1, run), loss);
-      const answers = paxos.serve(WORDS, 2_000);
-      expect(answers.get("2: d"), `run ${run}`).toEqual(["a b c d ", "a b c d ", "a b c d "]);
-      expect(answers, `run ${run}`).toEqual(raft.serve(WORDS, 2_000));
-    }
-  });
-});
+describe.each([0, 0.1, 0.3])(
+  "clients that retry their requests, at packet loss probability %d",
+  (loss) => {
+    it("get the same responses from Raft and from Multi-Paxos", () => {
+      for (const run of runs) {
+        const raft = new Cluster((...sites) => new RaftReplica(...sites), diceOf(1, run), loss);
+        const paxos = new Cluster((...sites) => new PaxosReplica(...sites), diceOf(1, run), loss);
+        const answers = paxos.serve(WORDS, 2_000);
+        expect(answers.get("2: d"), `run ${run}`).toEqual(["a b c d ", "a b c d ", "a b c d "]);
+        expect(answers, `run ${run}`).toEqual(raft.serve(WORDS, 2_000));
+      }
+    });
+  },
+);

@@ -1,13 +1,13 @@
-/** Timers of a server on a clock that is a little wrong, and what its leases rest on. */
+/** A server's simulated clock with bounded drift: drives its timers and dates its leases. */
 import type { Dice } from "../fuzz/dice.ts";
 
-/** How much a clock counts in one tick of the true time. Each keeps its speed. */
+/** The possible clock rates, in clock units per tick of real time. A clock's rate is constant. */
 const SPEEDS = [9, 10, 11] as const;
 const [SLOWEST, , FASTEST] = SPEEDS;
 
-/** The shortest time without a leader after which a server may help another one: 20 ticks. */
+/** The minimum election timeout, during which a follower honours the lease: about 20 ticks. */
 const LEASE = 200;
-/** Even with the slowest clock, a leader counts on a follower no longer than the fastest does. */
+/** The leader's lease, shortened so that it expires first even under the worst clock drift. */
 const LEASE_OF_LEADER = (LEASE * SLOWEST) / FASTEST;
 
 export class Clock {
@@ -16,7 +16,7 @@ export class Clock {
   #now = 0;
   #lease = 0;
   #election = 0;
-  /** The term or ballot in which this server leads, and when each of its rounds began. */
+  /** The term or ballot in which this server leads, and the start time of each heartbeat round. */
   #leads = 0;
   #starts = new Map<number, number>();
 
@@ -31,7 +31,7 @@ export class Clock {
     this.#election = this.#lease + FASTEST + this.#dice.below(LEASE);
   }
 
-  /** One tick passes. Returns which timer expires then. */
+  /** Advances the clock by one tick. Returns the timer that expires, if any. */
   pass(): "lease" | "election" | null {
     const before = this.#now;
     this.#now += this.#speed;
@@ -49,7 +49,7 @@ export class Clock {
     this.#starts = new Map();
   }
 
-  /** The first round that began so lately that its answers are a lease. */
+  /** Returns the oldest heartbeat round recent enough for its acks to grant a lease. */
   freshFrom(): number {
     const fresh = [...this.#starts].find(([, start]) => this.#now < start + LEASE_OF_LEADER);
     return fresh?.[0] ?? Infinity;

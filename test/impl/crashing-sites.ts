@@ -1,21 +1,21 @@
-/** Random runs of an election in which some sites crash for ever, and none is missed before. */
+/** Random runs of a leader election with crash-stop faults and a perfect failure detector. */
 import fc from "fast-check";
 import { expect } from "vitest";
 
 interface Election {
   readonly sites: readonly { readonly leader: number | null }[];
-  /** Lists what may happen next: a message arrives, or a site that has crashed is missed. */
+  /** Lists the enabled events: message deliveries and detections of crashed sites. */
   readonly options: (isUp: readonly boolean[]) => readonly (() => void)[];
 }
 
 interface Runs {
-  /** The most sites that take part. */
+  /** The maximum number of sites in a run. */
   readonly most: number;
   readonly seed: number;
   readonly numRuns: number;
 }
 
-/** Expects that all sites that are left follow the greatest of them once nothing can happen. */
+/** Asserts that, at quiescence, all surviving sites follow the highest-numbered survivor. */
 export const expectGreatestToLead = (
   begin: (sites: number) => Election,
   { most, ...runs }: Runs,

@@ -14,22 +14,22 @@ import { NOTHING, type Output, send } from "../../impl/output.ts";
 import model from "../../models/elections/fast-leader-election.ts";
 import { sized } from "../support/night.ts";
 
-/** Voters 1, 2 and so on, each with its weight, in groups of so many. */
+/** Builds quorums of voters 1, 2, ... with the given weights, in groups of `size` servers. */
 const voting = (weights: readonly number[], size = weights.length): Quorums =>
   new Quorums(
     new Map(weights.map((weight, at) => [at + 1, { weight, group: Math.floor(at / size) }])),
   );
 
-describe("quorums", () => {
+describe("a hierarchical quorum", () => {
   it.each([
-    ["more than half of four servers", [1, 1, 1, 1], 4, [1, 2, 3], [1, 2]],
-    ["more than half of the weight", [3, 1, 1], 3, [1], [2, 3]],
-    ["no servers without weight", [1, 1, 0, 0, 0], 5, [1, 2], [1, 3, 4, 5]],
-    ["two of three groups", [1, 1, 1, 1, 1, 1, 1, 1, 1], 3, [1, 2, 4, 5], [1, 2, 3, 4, 7]],
-    ["no groups without weight", [1, 1, 1, 0, 0, 0], 3, [1, 2], [1, 4, 5, 6]],
-    ["nobody twice", [1, 1, 1], 3, [1, 2], [1, 1]],
-    ["no strangers", [1, 1, 1], 3, [1, 3, 9], [1, 8, 9]],
-  ])("need %s", (_, weights, size, enough, few) => {
+    ["needs more than half of four servers", [1, 1, 1, 1], 4, [1, 2, 3], [1, 2]],
+    ["needs more than half of the weight", [3, 1, 1], 3, [1], [2, 3]],
+    ["ignores servers of zero weight", [1, 1, 0, 0, 0], 5, [1, 2], [1, 3, 4, 5]],
+    ["needs two of three groups", [1, 1, 1, 1, 1, 1, 1, 1, 1], 3, [1, 2, 4, 5], [1, 2, 3, 4, 7]],
+    ["ignores groups of zero weight", [1, 1, 1, 0, 0, 0], 3, [1, 2], [1, 4, 5, 6]],
+    ["counts each server once", [1, 1, 1], 3, [1, 2], [1, 1]],
+    ["ignores unknown servers", [1, 1, 1], 3, [1, 3, 9], [1, 8, 9]],
+  ])("%s", (_, weights, size, enough, few) => {
     const quorums = voting(weights, size);
     expect([quorums.areEnough(enough), quorums.areEnough(few)]).toEqual([true, false]);
   });
@@ -42,8 +42,8 @@ const looking = (round: number, leader: number, end = log): Notification => ({
   vote: { leader, ...end },
 });
 
-describe("a server that looks for a leader", () => {
-  it("waits twice as long each time that it hears nothing, up to a minute", () => {
+describe("a server that is looking for a leader", () => {
+  it("doubles its timeout each time it expires, up to a minute", () => {
     const elector = new Elector(1, voting([1, 1, 1]));
     elector.look(log);
     const waits = Array.from({ length: 10 }, () => {
@@ -57,14 +57,14 @@ describe("a server that looks for a leader", () => {
     expect([elector.isFinal, elector.timeout_ms]).toEqual([true, 200]);
   });
 
-  it("leads alone where it is the only one", () => {
+  it("elects itself in a single-server ensemble", () => {
     const elector = new Elector(1, voting([1]));
     expect(elector.look(log)).toEqual(send({ to: [], ...looking(1, 1) }));
     expect(elector.elapse()).toEqual(NOTHING);
     expect(elector.state).toBe("leading");
   });
 
-  it("hears nothing before it starts, and no votes for strangers", () => {
+  it("ignores notifications before it starts, and votes for unknown servers", () => {
     const elector = new Elector(1, voting([1, 1, 1]));
     expect(elector.receive(2, looking(1, 2))).toEqual(NOTHING);
     elector.look(log);
@@ -73,7 +73,7 @@ describe("a server that looks for a leader", () => {
   });
 });
 
-it("a late server joins the leader of others, though they tell different transactions", () => {
+it("a late server joins the existing leader, although the notifications differ in zxid", () => {
   const elector = new Elector(5, voting([1, 1, 1, 1, 1]));
   const follows = (sid: number, zxid: number) =>
     ({
@@ -98,7 +98,7 @@ it("conforms to its model in random runs of five servers and two observers", asy
   expect(verdict).toBe("no-difference-found");
 });
 
-it("an observer finds out who leads, and nobody counts it", () => {
+it("an observer learns the leader, and its vote is not counted", () => {
   const quorums = voting([1, 1, 1]);
   const [observer, voter] = [new Elector(4, quorums), new Elector(3, quorums)];
   voter.look(log);
@@ -112,7 +112,7 @@ it("an observer finds out who leads, and nobody counts it", () => {
 });
 
 describe("an ensemble of any size", () => {
-  /** Servers and their links, each with the newest notification. */
+  /** Builds servers connected by links, each of which holds only the newest notification. */
   const ensembleOf = (quorums: Quorums, logs: readonly LogEnd[]) => {
     const servers = logs.map((_, at) => new Elector(at + 1, quorums));
     const links = new Map<string, () => void>();
@@ -134,7 +134,7 @@ describe("an ensemble of any size", () => {
   };
   type Ensemble = ReturnType<typeof ensembleOf>;
 
-  /** Whether a server has reason to look again: its leader does not lead, or too few follow it. */
+  /** Whether a server must restart the election: its leader is not leading or has no quorum. */
   const isDeserted = ({ servers }: Ensemble, quorums: Quorums, at: number): boolean => {
     const { state, vote } = servers[at]!;
     if (state === "looking") return false;
@@ -147,8 +147,8 @@ describe("an ensemble of any size", () => {
   const settle = (ensemble: Ensemble, quorums: Quorums): void => {
     const { servers, links, deliver, look, elapse } = ensemble;
     for (let turn = 0; turn < 100; turn++) {
-      // An observer that has found a leader and a voter that looks for one answer each other as
-      // long as the voter looks, so the links may never be empty.
+      // An observer with a leader and a looking voter keep replying to each other until the voter
+      // stops looking, so the links may never drain.
       for (let left = 10 * servers.length ** 2; left > 0 && links.size > 0; left--)
         deliver([...links.keys()][0]!);
       const isLooking = servers.map(({ state }) => state === "looking");
@@ -158,12 +158,12 @@ describe("an ensemble of any size", () => {
       if (deserted.length === 0) return;
       deserted.forEach(look);
     }
-    throw new Error("nobody is elected");
+    throw new Error("the election did not converge");
   };
 
   const ends = fc.record({ epoch: fc.nat(2), zxid: fc.nat(2) });
 
-  it("agrees on one leader with all that a quorum has, whatever happened before", () => {
+  it("converges on one leader whose log is as new as a quorum's, after any schedule", () => {
     const sizes = fc.record({
       logs: fc.array(ends, { minLength: 1, maxLength: 7 }),
       observers: fc.nat(2),

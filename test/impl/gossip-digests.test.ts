@@ -5,15 +5,16 @@ import {
   Gossip,
   HEARTBEAT,
   type Message,
+  type Options,
 } from "../../impl/replication/gossip-digests.ts";
 import { diceOf } from "../fuzz/dice.ts";
 import { sized } from "../support/night.ts";
-import { BadNetwork } from "./bad-network.ts";
+import { BadNetwork, type Mishaps } from "./bad-network.ts";
 
 const valuesIn = (site: Gossip): readonly string[] =>
   site.changes.map(({ site: by, key, value }) => `${by} ${key}=${value}`);
 
-/** Hands each message on at once, until nobody answers any more. Returns the number of messages. */
+/** Delivers messages immediately until quiescence. Returns the number of messages. */
 const talk = (sites: readonly Gossip[], from: number, { messages }: Output<Message>): number => {
   let count = 0;
   for (const message of messages)
@@ -22,12 +23,12 @@ const talk = (sites: readonly Gossip[], from: number, { messages }: Output<Messa
 };
 
 const pair = (room: number): readonly [Gossip, Gossip] => {
-  const options = { room, patience: 2 };
+  const options: Options = { room, patience: 2 };
   return [new Gossip(0, 2, options), new Gossip(1, 2, options)];
 };
 
-describe("two sites that compare their digests", () => {
-  it("learn what the other has written, whoever asks", () => {
+describe("two sites that exchange gossip digests", () => {
+  it("learn each other's writes in one exchange", () => {
     const sites = pair(9);
     sites[0].write("load", "low");
     sites[1].write("load", "high");
@@ -36,7 +37,7 @@ describe("two sites that compare their digests", () => {
     expect(talk(sites, 1, sites[1].ask(0))).toBe(1);
   });
 
-  it("need more messages where few changes fit into one, and miss none", () => {
+  it("need more exchanges under a small message limit, and miss no change", () => {
     const sites = pair(2);
     for (const key of ["a", "b", "c", "a", "d"]) sites[0].write(key, "new");
     const known = [0, 1, 2].map(() => {
@@ -47,10 +48,10 @@ describe("two sites that compare their digests", () => {
   });
 });
 
-describe("a site", () => {
+describe("a gossip site", () => {
   const change: Change = { site: 1, key: "load", value: "low", version: 2 };
 
-  it("ignores old news, strangers, and what others say of it", () => {
+  it("ignores stale changes, unknown sites, and changes to its own state", () => {
     const [site] = pair(9);
     site.receive(1, { kind: "news", changes: [change] });
     const old = { ...change, value: "high", version: 1 };
@@ -61,14 +62,14 @@ describe("a site", () => {
     expect(site.changes).toEqual([change]);
   });
 
-  it("tells all that it knows to a site whose digest is short", () => {
+  it("treats entries missing from a digest as version 0", () => {
     const [site] = pair(9);
     site.receive(1, { kind: "news", changes: [change] });
     const answer = { to: [1], kind: "answer", digest: [0, 2], changes: [change] } as const;
     expect(site.receive(1, { kind: "ask", digest: [] })).toEqual(send(answer));
   });
 
-  it("suspects a silent one after its patience, until there is news of it", () => {
+  it("suspects a silent site after the timeout, until its next update", () => {
     const [site] = pair(9);
     const suspicions = [1, 2, 3].map(() => (site.beat(), site.isSuspected(1)));
     expect(suspicions).toEqual([false, true, true]);
@@ -78,13 +79,13 @@ describe("a site", () => {
   });
 });
 
-describe("many sites on a bad network", () => {
+describe("gossip among many sites on a faulty network", () => {
   const SITES = 9;
   const STOPPED = 4;
-  const mishaps = { loss: 0.3, delay: 0.2, repetition: 0.2 };
+  const mishaps: Mishaps = { loss: 0.3, delay: 0.2, repetition: 0.2 };
 
   it.each(Array.from({ length: sized(12, 200) }, (_, run) => run))(
-    "know all that was written, and who has stopped, in run %i",
+    "spreads all writes and detects the crashed site, in run %i",
     (run) => {
       const dice = diceOf(1, run);
       const network = new BadNetwork<Message>(dice);
@@ -112,7 +113,7 @@ describe("many sites on a bad network", () => {
         sites[site]!.changes.filter((change) => change.site === of);
       const written = (site: number, of: number) =>
         known(site, of).filter(({ key }) => key !== HEARTBEAT);
-      // The last changes of the site that has stopped may never have left it.
+      // The crashed site may never have sent its last changes.
       const heard = Math.max(...running.map((site) => known(site, STOPPED).at(-1)!.version));
       const spread = known(STOPPED, STOPPED).filter(({ version }) => version <= heard);
       const ofRunning = (site: number) =>

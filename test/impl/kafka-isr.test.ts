@@ -6,11 +6,11 @@ import type { DiskRecord, Effects, Fetched } from "../../impl/replication/kafka-
 
 const SITES = [0, 1, 2];
 const CONTROLLER = 3;
-/** Followers fetch for ever: after so many steps they only repeat themselves. */
+/** A step limit: followers fetch forever, but make no more progress after this many steps. */
 const ENOUGH = 60;
 const FIRST = { leader: 0, epoch: 1, isr: SITES, version: 1 };
 
-/** Three replicas and their controller. A message to a site that is cut off is lost. */
+/** Builds three replicas and their controller. Messages to or from a partitioned site are lost. */
 const partitionOf = (options: Partial<Options> = {}) => {
   const controller = new Controller(SITES, FIRST);
   const replicas = SITES.map((site) => new Replica(site, CONTROLLER, options));
@@ -41,8 +41,8 @@ const partitionOf = (options: Partial<Options> = {}) => {
 
 const dataOf = (replica: Replica) => replica.log.entries.map(({ data }) => data);
 
-describe("a partition of Kafka", () => {
-  it("acknowledges a record once all replicas in sync have it", () => {
+describe("a Kafka partition", () => {
+  it("acknowledges a record once all in-sync replicas have it", () => {
     const { replicas, cut, carryOut, refetch } = partitionOf();
     cut.add(2);
     carryOut(0, replicas[0]!.produce("a"));
@@ -51,12 +51,12 @@ describe("a partition of Kafka", () => {
     cut.clear();
     refetch();
     expect(replicas[0]!.log.highWatermark).toBe(1);
-    // A follower learns that with its next fetch.
+    // A follower learns the new high watermark from its next fetch.
     refetch();
     expect(replicas.map(({ log }) => log.highWatermark)).toEqual([1, 1, 1]);
   });
 
-  it("goes on without a replica that lags, and takes it back", () => {
+  it("removes a lagging replica from the ISR, and adds it back when it catches up", () => {
     const { controller, replicas, cut, carryOut, refetch } = partitionOf();
     cut.add(2);
     carryOut(0, replicas[0]!.lag(2));
@@ -68,7 +68,7 @@ describe("a partition of Kafka", () => {
     expect([controller.partition.isr, dataOf(replicas[2]!)]).toEqual([SITES, ["a"]]);
   });
 
-  it("drops what only an old leader had", () => {
+  it("truncates records that only the old leader had", () => {
     const { controller, replicas, cut, carryOut, refetch } = partitionOf();
     cut.add(0);
     replicas[0]!.produce("lost");
@@ -80,13 +80,13 @@ describe("a partition of Kafka", () => {
     expect(replicas.map(dataOf)).toEqual([["kept"], ["kept"], ["kept"]]);
   });
 
-  it("elects nobody who is not in sync", () => {
+  it("does not elect a replica outside the ISR", () => {
     const controller = new Controller(SITES, { ...FIRST, isr: [0, 1] });
     expect(controller.elect(2).messages).toEqual([]);
     expect(controller.partition.leader).toBe(0);
   });
 
-  it("accepts no record while too few are in sync", () => {
+  it("rejects records while the ISR is below its minimum size", () => {
     const { replicas, cut, carryOut } = partitionOf({ minInSync: 3 });
     cut.add(2);
     carryOut(0, replicas[0]!.lag(2));
@@ -94,8 +94,8 @@ describe("a partition of Kafka", () => {
   });
 });
 
-describe("a replica of Kafka", () => {
-  it("comes back with its log, and leads in another epoch only", () => {
+describe("a Kafka replica", () => {
+  it("recovers its log, and leads again only in a new epoch", () => {
     const { replicas, disks, carryOut, refetch } = partitionOf();
     carryOut(0, replicas[0]!.produce("a"));
     refetch();
@@ -110,7 +110,7 @@ describe("a replica of Kafka", () => {
     expect(leader!.leadership?.isr).toEqual(new Set(SITES));
   });
 
-  it("answers a fetch with as much as it may, and with one record at least", () => {
+  it("fills a fetch response up to the size limit, with at least one record", () => {
     const leader = new Replica(0, CONTROLLER, { fetchLengthMax: 3 });
     leader.receive(CONTROLLER, { kind: "partition", ...FIRST });
     for (const data of ["a", "bc", "d", "too long"]) leader.produce(data);
@@ -123,8 +123,8 @@ describe("a replica of Kafka", () => {
   });
 });
 
-describe("a cache of epochs", () => {
-  it("knows where each epoch ends, and forgets those that are truncated", () => {
+describe("the leader epoch cache", () => {
+  it("returns the end offset of each epoch, and drops truncated epochs", () => {
     const epochs = new EpochCache();
     for (const [offset, epoch] of [1, 1, 3, 3, 4].entries()) epochs.append(epoch, offset);
     expect([0, 1, 2, 3, 4, 5].map((epoch) => epochs.endOf(epoch, 5))).toEqual([

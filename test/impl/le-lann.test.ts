@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Station } from "../../impl/elections/le-lann.ts";
 
-describe("a station", () => {
-  it("sends its own id first, then what came before it started", () => {
+describe("a station in Le Lann's election", () => {
+  it("sends its own id first, then the ids buffered before it started", () => {
     const station = new Station(2);
     expect([station.receive(1), station.receive(3)]).toEqual([[], []]);
     expect([station.backlog, station.isAwake]).toEqual([[1, 3], false]);
@@ -12,7 +12,7 @@ describe("a station", () => {
     expect(station.start()).toEqual([]);
   });
 
-  it("passes every id on, smaller ones too, and remembers that it was beaten", () => {
+  it("forwards every id, even lower ones, and records having seen a higher one", () => {
     const station = new Station(2);
     station.start();
     expect([station.receive(1), station.isBeaten]).toEqual([[1], false]);
@@ -20,7 +20,7 @@ describe("a station", () => {
     expect([station.receive(1), station.isBeaten]).toEqual([[1], true]);
   });
 
-  it("ends when its own id is back, and drops what comes then", () => {
+  it("finishes when its own id returns, and drops later ids", () => {
     const station = new Station(2);
     station.start();
     expect([station.receive(2), station.isDone, station.isBeaten]).toEqual([[], true, false]);
@@ -28,8 +28,8 @@ describe("a station", () => {
   });
 });
 
-describe("a ring of any ids", () => {
-  /** Queues between neighbours; who starts or reads next is for the dice. */
+describe("a ring with arbitrary ids", () => {
+  /** Runs an election over FIFO channels, choosing at random which station starts or receives. */
   const run = (ids: readonly number[], dice: () => number) => {
     const stations = ids.map((id) => new Station(id));
     const queues = ids.map((): number[] => []);
@@ -47,7 +47,7 @@ describe("a ring of any ids", () => {
     return { messages, stations };
   };
 
-  it("elects the greatest in n\u00B2 messages, and all others end beaten", () => {
+  it("elects the highest id in n² messages, and all other stations lose", () => {
     const rings = fc.uniqueArray(fc.nat(), { minLength: 1, maxLength: 12 });
     fc.assert(
       fc.property(rings, fc.infiniteStream(fc.nat()), (ids, rolls) => {

@@ -8,8 +8,8 @@ const [first, second, third] = [letter("a"), letter("b"), letter("c")];
 const relayed = (outbox: Outbox, most = 9): readonly Letter[] =>
   outbox.relay(most).messages.map((message) => message.letter);
 
-describe("an outbox", () => {
-  it("publishes nothing of a transaction before its commit, and then all of it", () => {
+describe("a transactional outbox", () => {
+  it("publishes a transaction's messages only after it commits", () => {
     const outbox = new Outbox();
     outbox.write(first);
     outbox.write(second);
@@ -24,7 +24,7 @@ describe("an outbox", () => {
     expect(relayed(outbox)).toEqual([first, second]);
   });
 
-  it("forgets what is rolled back, and keeps what was committed before", () => {
+  it("discards rolled-back messages, and keeps committed ones", () => {
     const outbox = new Outbox([first]);
     outbox.write(second);
     outbox.rollBack();
@@ -32,7 +32,7 @@ describe("an outbox", () => {
     expect(relayed(outbox)).toEqual([first]);
   });
 
-  it("publishes again until the broker has stored it, the oldest first", () => {
+  it("republishes messages, oldest first, until the broker acknowledges them", () => {
     const outbox = new Outbox([first, second, third]);
     expect(relayed(outbox, 2)).toEqual([first, second]);
     expect(relayed(outbox, 2)).toEqual([first, second]);
@@ -40,7 +40,7 @@ describe("an outbox", () => {
     expect(relayed(outbox, 2)).toEqual([second, third]);
   });
 
-  it("deletes a row once, however often it is acknowledged", () => {
+  it("deletes a row once, despite duplicate acknowledgements", () => {
     const outbox = new Outbox([first]);
     outbox.stored("a");
     expect([outbox.stored("a"), outbox.stored("unknown")]).toEqual([NOTHING, NOTHING]);
@@ -48,7 +48,7 @@ describe("an outbox", () => {
 });
 
 describe("an inbox", () => {
-  it("has each effect once, in any order and after a restart", () => {
+  it("processes each message once, in any order and across restarts", () => {
     const inbox = new Inbox();
     const effects = [second, first, second, first].flatMap((one) => inbox.receive(one).records);
     expect(effects).toEqual([second, first]);

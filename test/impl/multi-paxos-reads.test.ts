@@ -10,8 +10,8 @@ const led = (): Cluster => {
   return cluster;
 };
 
-describe("a read of Multi-Paxos", () => {
-  it("is answered after one round to the others, without a slot", () => {
+describe("a Multi-Paxos read", () => {
+  it("is served after one heartbeat round, without using a slot", () => {
     const cluster = led();
     const { firstUnknown } = cluster.host(1).core.log;
     const sent = cluster.tell(1, (core) => core.read(7));
@@ -20,7 +20,7 @@ describe("a read of Multi-Paxos", () => {
     expect(cluster.host(1).core.log.firstUnknown).toBe(firstUnknown);
   });
 
-  it("shares a round with all that come while another one is under way", () => {
+  it("shares a heartbeat round with all reads that arrive during the previous round", () => {
     const cluster = led();
     const { core } = cluster.host(1);
     const [first] = core.read(1).messages;
@@ -32,7 +32,7 @@ describe("a read of Multi-Paxos", () => {
     expect(core.receive(3, next).reads).toEqual([2, 3]);
   });
 
-  it("is answered by a follower once it has applied as much as its leader", () => {
+  it("is served by a follower once it has applied up to the leader's read index", () => {
     const cluster = led();
     cluster.tell(3, (core) => core.read(7));
     cluster.cutOff = [3];
@@ -45,7 +45,7 @@ describe("a read of Multi-Paxos", () => {
     expect(cluster.reads.get(3)).toEqual([7, 8]);
   });
 
-  it("waits for all that others may have applied, though its leader has a hole before it", () => {
+  it("waits for the highest chosen slot, even if the leader's log has a gap before it", () => {
     const core = new MultiPaxos(1, [1, 2, 3]);
     for (const _ of [1, 2]) core.leaderTimeout();
     const accepted = [{ slot: 1, ballot: 1, batch: [] }];
@@ -57,7 +57,7 @@ describe("a read of Multi-Paxos", () => {
     expect(messages).toEqual([{ to: [3], kind: "read-index", id: 7, index: 2 }]);
   });
 
-  it("is not answered by a deposed leader", () => {
+  it("is not served by a deposed leader", () => {
     const cluster = led();
     cluster.cutOff = [1];
     cluster.elect(2);
@@ -69,7 +69,7 @@ describe("a read of Multi-Paxos", () => {
     expect([cluster.host(1).core.phase, cluster.reads.get(1)]).toEqual(["follower", []]);
   });
 
-  it("is not answered thanks to a round of an earlier ballot", () => {
+  it("is not confirmed by a heartbeat ack from an earlier ballot", () => {
     const cluster = led();
     const late = { kind: "heard", ballot: 1, round: 100 } as const;
     cluster.elect(2);
@@ -81,8 +81,8 @@ describe("a read of Multi-Paxos", () => {
   });
 });
 
-describe("a lease of Multi-Paxos", () => {
-  it("lets a leader answer without messages, until its rounds are old", () => {
+describe("a Multi-Paxos lease", () => {
+  it("lets the leader serve reads without messages until it expires", () => {
     const cluster = led();
     const { round } = cluster.host(1).core;
     cluster.cutOff = [1];
@@ -91,7 +91,7 @@ describe("a lease of Multi-Paxos", () => {
     expect(cluster.reads.get(1)).toEqual([7]);
   });
 
-  it("does not begin before a majority has answered", () => {
+  it("does not start until a majority has acknowledged a heartbeat", () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.cutOff = [1];
@@ -99,7 +99,7 @@ describe("a lease of Multi-Paxos", () => {
     expect(cluster.reads.get(1)).toEqual([]);
   });
 
-  it("is of no use where servers help others at any time", () => {
+  it("is not used without checkQuorum", () => {
     const core = new MultiPaxos(1, [1, 2, 3], { checkQuorum: false });
     core.leaderTimeout();
     core.receive(2, { kind: "promise", ballot: 1, snapshot: null, accepted: [] });
@@ -109,20 +109,23 @@ describe("a lease of Multi-Paxos", () => {
     expect(core.read(7, round).reads).toEqual([]);
   });
 
-  it.each(["runs on", "restarts"])("keeps a server that %s from helping another leader", (how) => {
-    const cluster = led();
-    cluster.cutOff = [1];
-    if (how === "restarts") cluster.host(2).restart();
-    const phaseAfterTimeout = () => {
-      cluster.tell(3, (core) => core.leaderTimeout());
-      return cluster.host(3).core.phase;
-    };
-    expect(phaseAfterTimeout()).toBe("preparing");
-    cluster.tell(2, (core) => core.leaseTimeout());
-    expect(phaseAfterTimeout()).toBe("leading");
-  });
+  it.each(["keeps running", "restarts"])(
+    "stops a server that %s from promising to another leader",
+    (how) => {
+      const cluster = led();
+      cluster.cutOff = [1];
+      if (how === "restarts") cluster.host(2).restart();
+      const phaseAfterTimeout = () => {
+        cluster.tell(3, (core) => core.leaderTimeout());
+        return cluster.host(3).core.phase;
+      };
+      expect(phaseAfterTimeout()).toBe("preparing");
+      cluster.tell(2, (core) => core.leaseTimeout());
+      expect(phaseAfterTimeout()).toBe("leading");
+    },
+  );
 
-  it("outlasts news of a later ballot", () => {
+  it("is honoured even after a server learns of a higher ballot", () => {
     const { core } = led().host(2);
     core.receive(3, { kind: "refused", promised: 5 });
     const prepare = { kind: "prepare", ballot: 6, first: 1 } as const;
@@ -131,7 +134,7 @@ describe("a lease of Multi-Paxos", () => {
     expect(core.receive(3, prepare).messages).toMatchObject([{ kind: "promise" }]);
   });
 
-  it("ends with a leader that nobody answers", () => {
+  it("ends when the leader loses its quorum and steps down", () => {
     const cluster = led();
     cluster.tell(1, (core) => core.leaderTimeout());
     cluster.cutOff = [1];

@@ -2,7 +2,10 @@ import { describe, expect, it } from "vitest";
 import { MultiPaxos } from "../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { Cluster } from "./multi-paxos/cluster.ts";
 
-/** Server 1 leads, server 3 misses slots 2 to 4, and the others have only a snapshot of them. */
+/**
+ * Builds a cluster led by server 1, where server 3 lacks slots 2 to 4 and the others have compacted
+ * them.
+ */
 const oneBehind = (): Cluster => {
   const cluster = new Cluster();
   cluster.elect(1);
@@ -16,7 +19,7 @@ const oneBehind = (): Cluster => {
 
 const histories = ({ hosts }: Cluster) => hosts.map(({ applied }) => applied);
 
-/** Site 3 applies the same as the others, and knows which requests are old. */
+/** Asserts that all servers apply the same requests, and skip a duplicate of a compacted one. */
 const expectAlike = (cluster: Cluster, leader: number): void => {
   cluster.submit(leader, 1, 4);
   cluster.submit(leader, 1, 5);
@@ -24,21 +27,21 @@ const expectAlike = (cluster: Cluster, leader: number): void => {
   expect(histories(cluster)).toEqual([all, all, all]);
 };
 
-describe("a server of Multi-Paxos that was cut off while the others took snapshots", () => {
-  it("gets the snapshot from its leader", () => {
+describe("a Multi-Paxos server that was partitioned while the others took snapshots", () => {
+  it("receives the snapshot from the leader", () => {
     const cluster = oneBehind();
     const sent = cluster.tell(1, (core) => core.heartbeat());
     expect(sent.filter(({ kind }) => kind === "install")).toHaveLength(1);
     expectAlike(cluster, 1);
   });
 
-  it("gets the snapshot with the promise of another one when it leads itself", () => {
+  it("receives the snapshot in a promise when it becomes leader", () => {
     const cluster = oneBehind();
     cluster.elect(3);
     expectAlike(cluster, 3);
   });
 
-  it("has the snapshot after a restart", () => {
+  it("keeps the snapshot across a restart", () => {
     const cluster = oneBehind();
     cluster.tell(1, (core) => core.heartbeat());
     const { applied } = cluster.host(3);
@@ -47,7 +50,7 @@ describe("a server of Multi-Paxos that was cut off while the others took snapsho
     expectAlike(cluster, 1);
   });
 
-  it("gets no second snapshot while the first one is on its way", () => {
+  it("is sent no second snapshot while the first is in flight", () => {
     const cluster = oneBehind();
     const { core } = cluster.host(1);
     const question = { kind: "behind", firstUnknown: 2 } as const;
@@ -58,7 +61,7 @@ describe("a server of Multi-Paxos that was cut off while the others took snapsho
   });
 });
 
-it("a leader that lacks slots gets the vote of a server that has forgotten them", () => {
+it("an acceptor acknowledges a lagging leader's proposal for a compacted slot", () => {
   const cluster = oneBehind();
   const proposal = { slot: 2, ballot: 2, batch: [{ client: 1, number: 2, command: "" }] };
   const { messages, records } = cluster
@@ -68,8 +71,8 @@ it("a leader that lacks slots gets the vote of a server that has forgotten them"
   expect(records).toEqual([]);
 });
 
-describe("a server of Multi-Paxos that has forgotten slots", () => {
-  it("tells of them with its snapshot, where a new leader asks for one of them", () => {
+describe("a Multi-Paxos server with compacted slots", () => {
+  it("includes its snapshot in a promise if the prepare covers a compacted slot", () => {
     const { core } = oneBehind().host(2);
     core.leaseTimeout();
     const { snapshot } = core.log;
@@ -80,13 +83,13 @@ describe("a server of Multi-Paxos that has forgotten slots", () => {
     expect(answerTo(3, 5)).toMatchObject([{ kind: "promise", snapshot: null }]);
   });
 
-  it("does not learn them again", () => {
+  it("ignores a chosen value for a compacted slot", () => {
     const { core } = oneBehind().host(2);
     core.receive(1, { kind: "chosen", slot: 2, batch: [] });
     expect(core.log.chosen.size).toBe(0);
   });
 
-  it("does not propose in them, though a later leader was the first to use them", () => {
+  it("does not propose in compacted slots that a later leader filled", () => {
     const cluster = new Cluster();
     cluster.elect(1);
     const { core } = cluster.host(1);
@@ -96,7 +99,7 @@ describe("a server of Multi-Paxos that has forgotten slots", () => {
     expect(messages).toMatchObject([{ kind: "accept", slot: 3 }]);
   });
 
-  it("keeps its open slots when a snapshot comes late", () => {
+  it("keeps its pending proposals as leader when a stale snapshot arrives", () => {
     const cluster = oneBehind();
     cluster.cutOff = [1];
     cluster.submit(1, 1, 5);
@@ -110,7 +113,7 @@ describe("a server of Multi-Paxos that has forgotten slots", () => {
   });
 });
 
-it("memory and disks of Multi-Paxos stay small over 10,000 requests", () => {
+it("compaction bounds the memory and disk use of Multi-Paxos over 10,000 requests", () => {
   const cluster = new Cluster();
   cluster.elect(1);
   let [slots, records] = [0, 0];
@@ -125,11 +128,11 @@ it("memory and disks of Multi-Paxos stay small over 10,000 requests", () => {
   }
   expect(new Set(cluster.hosts.map(({ applied }) => applied.length))).toEqual(new Set([10_000]));
   expect(slots).toBeLessThanOrEqual(100);
-  // The promise and the snapshot have records, too.
+  // Two more disk records hold the promised ballot and the snapshot.
   expect(records).toBeLessThanOrEqual(102);
 });
 
-it("a snapshot of slots that are not applied is refused", () => {
+it("compacting slots that are not yet applied throws", () => {
   expect(() => new MultiPaxos(1, [1]).compact(1, "")).toThrow(
     new RangeError("slot 1 is not applied yet"),
   );

@@ -5,12 +5,12 @@ import { RIVALRY, Weather } from "./multi-paxos/weather.ts";
 
 const RUNS = sized(30, 2_000);
 
-describe("five Multi-Paxos cores", () => {
+describe("five simulated Multi-Paxos servers", () => {
   it.each([
     { checkQuorum: true },
     { checkQuorum: false },
     { checkQuorum: true, window: 1, batchSizeMax: 2 },
-  ])("keep every promise in bad weather, and agree after it: %j", (options) => {
+  ])("stay safe under faults, and converge afterwards: %j", (options) => {
     const count = { applied: 0, reads: 0, installed: 0 };
     for (let run = 0; run < RUNS; run++) {
       const weather = new Weather(diceOf(1, run), options);
@@ -23,7 +23,7 @@ describe("five Multi-Paxos cores", () => {
     expect(count.installed).toBeGreaterThan(RUNS);
   });
 
-  it("never read by a lease that is over", () => {
+  it("never serve a stale read under an expired lease", () => {
     for (let run = 0; run < RUNS; run++) {
       const weather = new Weather(diceOf(1, run), {});
       weather.storm(600, RIVALRY);

@@ -8,7 +8,7 @@ const request = (client: number, number = 1): Request => ({ client, number, comm
 
 const promise = { kind: "promise", ballot: 1, snapshot: null, accepted: [] } as const;
 
-/** Server 1 of three, which leads with ballot 1. */
+/** Returns server 1 of three, as the leader of ballot 1. */
 const leader = (options?: Partial<Options>): MultiPaxos => {
   const server = new MultiPaxos(1, [1, 2, 3], options);
   server.leaderTimeout();
@@ -18,8 +18,8 @@ const leader = (options?: Partial<Options>): MultiPaxos => {
 
 const accepted = (slot: number) => ({ kind: "accepted", ballot: 1, slot }) as const;
 
-describe("a leader of Multi-Paxos", () => {
-  it("puts requests that come while all slots are open into one batch", () => {
+describe("a Multi-Paxos leader", () => {
+  it("batches the requests that arrive while its window is full", () => {
     const server = leader({ window: 1 });
     server.submit([request(1)]);
     for (const client of [2, 3]) expect(server.submit([request(client)]).messages).toEqual([]);
@@ -34,7 +34,7 @@ describe("a leader of Multi-Paxos", () => {
     });
   });
 
-  it("applies slots in their order, and a repeated request once", () => {
+  it("applies slots in order, and a duplicate request only once", () => {
     const server = leader();
     server.submit([request(1)]);
     server.submit([request(1), request(2)]);
@@ -43,7 +43,7 @@ describe("a leader of Multi-Paxos", () => {
     expect(server.submit([request(1)]).messages).toEqual([]);
   });
 
-  it("repeats a proposal to those who have not accepted it", () => {
+  it("resends a proposal to the servers that have not accepted it", () => {
     const server = new MultiPaxos(1, [1, 2, 3, 4, 5]);
     server.leaderTimeout();
     for (const site of [2, 3]) server.receive(site, promise);
@@ -60,7 +60,7 @@ describe("a leader of Multi-Paxos", () => {
     ]);
   });
 
-  it("gives way to a later ballot that it is told of, and exceeds it", () => {
+  it("steps down on learning of a higher ballot, and exceeds it in its next prepare", () => {
     const server = leader();
     server.receive(3, { kind: "refused", promised: 7 });
     expect(server.phase).toBe("follower");
@@ -70,7 +70,7 @@ describe("a leader of Multi-Paxos", () => {
   });
 });
 
-it("a server of Multi-Paxos that lags behind asks its leader, and is told", () => {
+it("a lagging Multi-Paxos server catches up from the leader after a heartbeat", () => {
   const cluster = new Cluster();
   cluster.elect(1);
   cluster.cutOff = [3];
@@ -86,6 +86,6 @@ it("a single server is a majority", () => {
   expect(server.submit([request(1)]).applied).toEqual([request(1)]);
 });
 
-it.each([{ window: 0 }, { batchSizeMax: Number.NaN }])("limits are at least 1: %j", (options) => {
-  expect(() => new MultiPaxos(1, [1], options)).toThrow(/not at least 1$/);
+it.each([{ window: 0 }, { batchSizeMax: Number.NaN }])("rejects a limit below 1: %j", (options) => {
+  expect(() => new MultiPaxos(1, [1], options)).toThrow(/must be at least 1/);
 });

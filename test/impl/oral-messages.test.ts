@@ -8,7 +8,7 @@ import {
 } from "../../impl/traitors/oral-messages.ts";
 import { type Campaign, decisionsOf, obtained } from "./campaign.ts";
 
-/** Everybody says what they should, but for those of the table. */
+/** Builds the generals' behaviour: those in the table are traitors, all others relay correctly. */
 const liars =
   (table: Readonly<Record<number, Campaign["says"]>>): Campaign["says"] =>
   (from, to, path, order) =>
@@ -17,7 +17,7 @@ const liars =
 const loyal = liars({});
 
 describe("OM(0)", () => {
-  it("obeys whatever it was told, and retreats when told nothing", () => {
+  it("obeys the order received, and defaults to retreat without one", () => {
     const says = liars({ 0: (_, to) => (to === 1 ? A : to === 2 ? R : null) });
     expect(decisionsOf({ lieutenants: 3, relays: 0, order: A, says })).toEqual([A, R, R]);
   });
@@ -32,30 +32,30 @@ describe("OM(1)", () => {
     ]);
   });
 
-  it("outvotes a lieutenant who lies, as in the third figure of the paper", () => {
+  it("outvotes a traitorous lieutenant, as in figure 3 of the paper", () => {
     const says = liars({ 3: () => R });
     const decisions = decisionsOf({ lieutenants: 3, relays: 1, order: A, says });
     expect(decisions.slice(0, 2)).toEqual([A, A]);
   });
 
-  it("agrees whatever a commander says, as in the fourth figure of the paper", () => {
+  it("reaches agreement despite a traitorous commander, as in figure 4 of the paper", () => {
     const says = liars({ 0: (_, to) => (to === 2 ? R : A) });
     expect(decisionsOf({ lieutenants: 3, relays: 1, order: R, says })).toEqual([A, A, A]);
   });
 
-  it("takes a tie for no majority: among three generals, one lie undoes an order", () => {
+  it("retreats on a tie, so one traitor among three generals defeats an order", () => {
     const says = liars({ 2: () => R });
     expect(decisionsOf({ lieutenants: 2, relays: 1, order: A, says })[0]).toBe(R);
   });
 
-  it("takes silence for a retreat", () => {
+  it("treats a missing order as retreat", () => {
     const says = liars({ 0: () => null });
     expect(decisionsOf({ lieutenants: 3, relays: 1, order: A, says })).toEqual([R, R, R]);
   });
 });
 
 describe("OM(2)", () => {
-  /** Half of six lieutenants are told to attack, and 6, who lies too, is the one that tips it. */
+  /** A traitorous commander splits six lieutenants evenly; traitor 6 decides the outcome. */
   const divided = (sixth: Campaign["says"]): Campaign => ({
     lieutenants: 6,
     relays: 2,
@@ -63,34 +63,34 @@ describe("OM(2)", () => {
     says: liars({ 0: (_, to) => (to <= 3 ? A : R), 6: sixth }),
   });
 
-  it("obeys a loyal commander in spite of two liars", () => {
+  it("obeys a loyal commander despite two traitors", () => {
     const says = liars({ 5: () => R, 6: (_, to) => (to % 2 === 0 ? R : null) });
     const decisions = decisionsOf({ lieutenants: 6, relays: 2, order: A, says });
     expect(decisions.slice(0, 4)).toEqual([A, A, A, A]);
   });
 
-  it("finds three to three where the sixth says retreat, and so retreats", () => {
+  it("retreats on a 3-3 tie when the sixth lieutenant relays retreat", () => {
     expect(decisionsOf(divided(() => R)).slice(0, 5)).toEqual([R, R, R, R, R]);
   });
 
-  it("finds four to two where the sixth tells most to attack, and so attacks", () => {
+  it("attacks by 4 to 2 when the sixth lieutenant relays attack to most others", () => {
     const sixth: Campaign["says"] = (_, to) => (to <= 3 ? A : R);
     expect(decisionsOf(divided(sixth)).slice(0, 5)).toEqual([A, A, A, A, A]);
   });
 });
 
-describe("a commander", () => {
-  it("gives its order once", () => {
+describe("an OM(m) commander", () => {
+  it("sends its order once", () => {
     const commander = new Commander(2, A);
     expect(commander.endRound(0)).toEqual([{ to: [1, 2], path: [], order: A }]);
     expect(commander.endRound(1)).toEqual([]);
   });
 });
 
-describe("a lieutenant", () => {
+describe("an OM(m) lieutenant", () => {
   const heardBy = (lieutenant: Lieutenant) => [...lieutenant.heard()];
 
-  it("passes on all that it was told in a round, to those who do not know", () => {
+  it("relays each order of a round to the lieutenants not on its path", () => {
     const lieutenant = new Lieutenant(2, 4, 2);
     lieutenant.receive(1, 0, [], A);
     expect(lieutenant.endRound(1)).toEqual([{ to: [1, 3, 4], path: [2], order: A }]);
@@ -107,15 +107,15 @@ describe("a lieutenant", () => {
   it.each<[string, ...Parameters<Lieutenant["receive"]>]>([
     ["is early", 1, 3, [3], A],
     ["is late", 3, 3, [3], A],
-    ["is repeated", 2, 1, [1], A],
-    ["comes from somebody else than its path says", 2, 4, [3], A],
+    ["is a duplicate", 2, 1, [1], A],
+    ["has a sender that does not match its path", 2, 4, [3], A],
     ["is relayed by its receiver", 2, 2, [2], A],
     ["is relayed by the commander", 2, 0, [0], A],
-    ["is relayed by a stranger", 2, 5, [5], A],
-    ["has come round to one of its path", 3, 3, [3, 3], A],
-    ["has come round to its receiver", 3, 3, [2, 3], A],
+    ["is relayed by an unknown general", 2, 5, [5], A],
+    ["has a general twice in its path", 3, 3, [3, 3], A],
+    ["has its receiver in its path", 3, 3, [2, 3], A],
     ["was relayed too often", 4, 4, [1, 3, 4], A],
-    ["is an order by somebody who does not command", 1, 3, [], A],
+    ["is a direct order from a lieutenant", 1, 3, [], A],
   ])("ignores a report that %s", (_, ...report) => {
     const lieutenant = new Lieutenant(2, 4, 2);
     lieutenant.receive(2, 1, [1], R);
@@ -123,14 +123,14 @@ describe("a lieutenant", () => {
     expect(heardBy(lieutenant)).toEqual([{ path: [1], order: R }]);
   });
 
-  it("hears nothing after its decision", () => {
+  it("ignores reports after it has decided", () => {
     const lieutenant = new Lieutenant(1, 2, 0);
     lieutenant.endRound(1);
     lieutenant.receive(1, 0, [], A);
     expect([lieutenant.decision, heardBy(lieutenant)]).toEqual([R, [{ path: [], order: R }]]);
   });
 
-  it("keeps apart every path that there may be", () => {
+  it("stores every possible relay path separately", () => {
     const lieutenant = new Lieutenant(3, 5, 4);
     const peers = [1, 2, 4, 5];
     const paths: number[][] = [[]];
@@ -144,7 +144,7 @@ describe("a lieutenant", () => {
   });
 });
 
-describe("lieutenants of any number", () => {
+describe("the OM(m) implementation with any number of lieutenants", () => {
   const campaigns = fc.record({
     lieutenants: fc.integer({ min: 1, max: 6 }),
     relays: fc.integer({ min: 0, max: 7 }),
@@ -153,7 +153,7 @@ describe("lieutenants of any number", () => {
     lies: fc.func(fc.constantFrom(A, R, null)),
   });
 
-  it("decide what the recursion of the paper does, however anybody lies", () => {
+  it("decides like the paper's recursive algorithm, for arbitrary traitors", () => {
     fc.assert(
       fc.property(campaigns, ({ lieutenants, relays, order, traitors, lies }) => {
         const says = liars(Object.fromEntries(traitors.map((traitor) => [traitor, lies])));

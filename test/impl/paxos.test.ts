@@ -10,8 +10,8 @@ const CLUSTER: Cluster = {
   quorums: { prepare: 2, accept: 2 },
 };
 
-describe("a proposer", () => {
-  it("exceeds the ballot that has refused it, by one that is its own", () => {
+describe("a Paxos proposer", () => {
+  it("retries after a rejection with a higher ballot from its own set", () => {
     const proposer = new Proposer(2, CLUSTER);
     proposer.propose("x");
     proposer.receive(1, { kind: "refused", promised: 9 });
@@ -21,11 +21,11 @@ describe("a proposer", () => {
     });
   });
 
-  it("goes on after the last ballot that it has written", () => {
+  it("resumes after the last ballot in its log", () => {
     expect(Proposer.recover(3, CLUSTER, [3, 6]).nextBallot).toBe(9);
   });
 
-  it("counts neither repeated promises nor those of strangers", () => {
+  it("ignores duplicate promises and promises from unknown sites", () => {
     const proposer = new Proposer(1, CLUSTER);
     const promise = { kind: "promise", ballot: 1, accepted: null } as const;
     proposer.propose("x");
@@ -36,14 +36,14 @@ describe("a proposer", () => {
   });
 });
 
-it("an acceptor tells late proposers what it has promised, and writes nothing for that", () => {
+it("an acceptor rejects a lower ballot with its promised ballot, without writing to disk", () => {
   const acceptor = Acceptor.recover(CLUSTER, [{ promised: 5, accepted: null }]);
   const refusal = send({ to: [1], kind: "refused", promised: 5 });
   expect(acceptor.receive(1, { kind: "prepare", ballot: 4 })).toEqual(refusal);
   expect(acceptor.receive(1, { kind: "accept", ballot: 4, value: "x" })).toEqual(refusal);
 });
 
-it("a learner needs the votes of enough acceptors for one ballot", () => {
+it("a learner needs a quorum of acceptors in the same ballot", () => {
   const learner = new Learner(CLUSTER);
   for (const [site, ballot] of [
     [1, 1],

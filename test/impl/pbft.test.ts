@@ -1,4 +1,4 @@
-/** PBFT beyond its model: batches, real signatures, and a memory that others cannot fill. */
+/** Tests the parts of PBFT that the model omits: batches, real signatures and bounded memory. */
 import { describe, expect, it } from "vitest";
 import type { Output } from "../../impl/output.ts";
 import type {
@@ -26,12 +26,12 @@ import { Cluster, keysFor, Log } from "./pbft/cluster.ts";
 
 const group = { replicas: 4, faulty: 1, window: 4, interval: 2, batchLengthMax: 100 };
 
-/** Whether one list begins with the other. */
+/** Whether one list is a prefix of the other. */
 const areAlike = (one: readonly string[], other: readonly string[]): boolean =>
   one.every((line, at) => line === (other[at] ?? line));
 
-describe("loyal servers", () => {
-  it("execute the same, and answer everybody, whatever traitors with two faces do", () => {
+describe("correct PBFT servers", () => {
+  it("execute the same requests and reply to all clients, despite equivocating replicas", () => {
     const ends = new Set<string>();
     for (let run = 0; run < sized(20, 200); run++) {
       const dice = diceOf(1, run);
@@ -45,7 +45,7 @@ describe("loyal servers", () => {
         for (let time = 0; cluster.clients.some(({ result }) => result === null); time++) {
           expect(time, `run ${run}`).toBeLessThan(20);
           if (time > 0) cluster.timeout();
-          // Some give up too early, while the primary is still at work.
+          // Fire some view-change timers prematurely, while the primary is still making progress.
           if (dice.chance(0.3)) {
             cluster.deliver(dice.below(60));
             cluster.timeout();
@@ -93,8 +93,8 @@ const changeBy = (by: number, certificate: Certificate, view = 1): ViewChange =>
 const kindsOf = ({ messages }: Output<Message>): readonly string[] =>
   messages.map(({ kind }) => kind);
 
-describe("a replica", () => {
-  it("orders a batch, and executes all of its requests once a quorum has committed them", () => {
+describe("a PBFT replica", () => {
+  it("executes all requests of a batch once a quorum has committed it", () => {
     const log = new Log();
     const replica = new Replica(1, group, keys[1]!, log);
     const batch = [requestOf("a"), requestOf("b", 1, 5)];
@@ -117,15 +117,15 @@ describe("a replica", () => {
     ["with one wrong bit", { ...good, signature: good.signature.with(9, good.signature[9]! ^ 1) }],
     ["with a truncated signature", { ...good, signature: good.signature.slice(0, -1) }],
     ["without a signature", { ...good, signature: new Uint8Array() }],
-    ["of another replica", { ...good, by: 3 }],
-    ["of a client", prepareBy(CLIENT, 0, BATCH)],
-    ["of a site that there is not", { ...good, by: 99 }],
-    ["of another group", prepareBy(2, 0, BATCH, "elsewhere")],
+    ["attributed to another replica", { ...good, by: 3 }],
+    ["from a client", prepareBy(CLIENT, 0, BATCH)],
+    ["from an unknown site", { ...good, by: 99 }],
+    ["from another group", prepareBy(2, 0, BATCH, "elsewhere")],
     ["signed for another view", { ...prepareBy(2, 1, BATCH), view: 0 }],
     ["signed for another slot", { ...good, slot: 2 }],
     ["for a later view", prepareBy(2, 1, BATCH)],
-    ["for half a slot", { ...good, slot: 1.5 }],
-  ])("counts no vote %s", (_, vote) => {
+    ["for a fractional slot", { ...good, slot: 1.5 }],
+  ])("ignores a prepare %s", (_, vote) => {
     const replica = replicaAt(1);
     replica.receive(2, vote);
     const votes = [...replica.agreements.values()].flatMap(({ prepares }) => [...prepares.votes]);
@@ -134,7 +134,7 @@ describe("a replica", () => {
     expect(replica.agreements.get(1)!.prepares.votes.size).toBe(1);
   });
 
-  it("counts a vote once that is repeated", () => {
+  it("counts a duplicate vote once", () => {
     const replica = replicaAt(1);
     replica.receive(0, { kind: "pre-prepare", view: 0, slot: 1, batch: BATCH });
     for (let time = 0; time < 5; time++) expect(kindsOf(replica.receive(2, good))).toEqual([]);
@@ -143,16 +143,16 @@ describe("a replica", () => {
   const [request] = BATCH as [Request];
   it.each<readonly [string, Batch]>([
     ["that is empty", []],
-    ["with an operation that nobody has asked for", [{ ...request, operation: "b" }]],
-    ["with a request of a replica", [requestOf("a", 1, 0)]],
-    ["with two requests of one client", [request, requestOf("b", 2)]],
+    ["with a forged operation", [{ ...request, operation: "b" }]],
+    ["with a request from a replica", [requestOf("a", 1, 0)]],
+    ["with two requests from one client", [request, requestOf("b", 2)]],
     ["that is too long", [requestOf("a".repeat(101))]],
-  ])("accepts no batch %s", (_, batch) => {
+  ])("rejects a batch %s", (_, batch) => {
     const order = { kind: "pre-prepare", view: 0, slot: 1, batch } as const;
     expect(replicaAt(1).receive(0, order).messages).toEqual([]);
   });
 
-  it("begins a view with what a quorum has prepared, and with nothing that fewer have", () => {
+  it("accepts a new view only if its prepared certificates have a quorum", () => {
     const enter = (...signers: readonly number[]) => {
       const changes = [1, 2, 3].map((by) => changeBy(by, certificateBy(...signers)));
       const replica = replicaAt(0);
@@ -164,7 +164,7 @@ describe("a replica", () => {
       expect(enter(...signers)).toEqual([0, undefined]);
   });
 
-  it("enters no view for which fewer than a quorum have signed", () => {
+  it("rejects a new view without a quorum of valid view-change messages", () => {
     const proof = certificateBy(0, 2, 3);
     const of = (...changes: readonly ViewChange[]) => {
       const replica = replicaAt(0);
@@ -183,7 +183,7 @@ describe("a replica", () => {
     expect(of(one, two, changeBy(3, proof, 2))).toBe(0);
   });
 
-  it("takes over no state but the one that a quorum has signed", () => {
+  it("installs only a snapshot that matches the stable checkpoint", () => {
     const state = new State(new Log());
     state.execute(BATCH);
     state.execute([]);
@@ -207,8 +207,8 @@ describe("a replica", () => {
   });
 });
 
-describe("a server", () => {
-  it("puts the requests into one batch that come while its window is full", () => {
+describe("a PBFT server", () => {
+  it("batches the requests that arrive while its window is full", () => {
     const cluster = new Cluster({ ...group, window: 1, interval: 1 }, [], 6, diceOf(1, 0));
     for (const client of cluster.clients.keys()) cluster.ask(client, `${client}`);
     cluster.deliverAll();
@@ -217,7 +217,7 @@ describe("a server", () => {
     expect([slot > 1, slot < 6]).toEqual([true, true]);
   });
 
-  it("repeats its reply to a client that asks again, and executes nothing twice", () => {
+  it("resends the cached reply to a duplicate request, without executing it again", () => {
     const cluster = new Cluster(group, [], 1, diceOf(1, 0));
     const [asked] = cluster.clients[0]!.ask("a").messages;
     const { request } = asked!;
@@ -231,7 +231,7 @@ describe("a server", () => {
     expect(cluster.logs.map(({ lines }) => lines)).toEqual(everyone.map(() => ["a"]));
   });
 
-  it("remembers one vote of a site for each slot and kind, whatever the site says", () => {
+  it("stores at most one vote per site, slot and kind, even under flooding", () => {
     const server = new Server(1, group, keys[1]!, new Log());
     const [liar, near] = [2, 2 * group.window];
     const say = (content: Content) => server.receive(liar, content);
@@ -253,7 +253,8 @@ describe("a server", () => {
     const polls = [...agreements.values()].flatMap(({ prepares, commits }) => [prepares, commits]);
     const votes = [...polls, ...checkpoints.polls.values()].map((poll) => poll.votes.size);
     expect(votes).toEqual(Array.from({ length: 3 * near }, () => 1));
-    // Of two later views a change and two votes for each slot, and the orders of the one it leads.
+    // For each of two future views: one view-change, and a prepare and a commit per slot. Also the
+    // pre-prepares of the view in which the faulty replica is primary.
     expect(server.early.size).toBe(2 * (1 + 2 * near) + near);
   });
 });

@@ -16,8 +16,8 @@ const committed = (participants: number): Coordinator => {
   return node;
 };
 
-describe("a coordinator", () => {
-  it("writes nothing before its commit, and its commit before it leaves", () => {
+describe("a presumed-abort coordinator", () => {
+  it("logs nothing until it commits, and logs the commit before sending it", () => {
     const node = new Coordinator(2);
     expect(node.begin()).toEqual(send({ to: [1, 2], kind: "prepare" }));
     expect(node.receive(2, "yes")).toEqual(NOTHING);
@@ -28,16 +28,16 @@ describe("a coordinator", () => {
   });
 
   it.each([
-    ["a no", (node: Coordinator) => node.receive(2, "no")],
+    ["a no vote", (node: Coordinator) => node.receive(2, "no")],
     ["the timeout", (node: Coordinator) => node.voteTimeout()],
-  ])("aborts without a record at %s", (_, refuse) => {
+  ])("aborts without a log record on %s", (_, refuse) => {
     const node = new Coordinator(2);
     node.begin();
     expect(refuse(node)).toEqual(send({ to: [1, 2], kind: "abort" }));
     expect(node.phase).toBe("aborted");
   });
 
-  it("forgets when the last acknowledgement is there, and then presumes an abort", () => {
+  it("forgets the transaction after the last ack, and then presumes abort", () => {
     const node = committed(2);
     expect(node.receive(1, "inquiry")).toEqual(send({ to: [1], kind: "commit" }));
     for (let time = 0; time < 3; time++) expect(node.receive(1, "ack")).toEqual(NOTHING);
@@ -45,7 +45,7 @@ describe("a coordinator", () => {
     expect(node.receive(1, "inquiry")).toEqual(send({ to: [1], kind: "abort" }));
   });
 
-  it("does not answer who asks while it collects", () => {
+  it("ignores an inquiry while it is collecting votes", () => {
     const node = new Coordinator(1);
     node.begin();
     expect(node.receive(1, "inquiry")).toEqual(NOTHING);
@@ -55,13 +55,13 @@ describe("a coordinator", () => {
     [[], "forgotten", NOTHING],
     [["commit"], "committed", send({ to: [1, 2], kind: "commit" })],
     [["commit", "end"], "forgotten", NOTHING],
-  ] as const)("comes back from the log %j as %s", (log, phase, output) => {
+  ] as const)("recovers from the log %j as %s", (log, phase, output) => {
     const node = Coordinator.recover(2, log);
     expect([node.phase, node.wake()]).toEqual([phase, output]);
     expect([node.begin(), node.voteTimeout()]).toEqual([NOTHING, NOTHING]);
   });
 
-  it("hears no strangers, and no votes after its decision", () => {
+  it("ignores unknown sites, and votes after its decision", () => {
     const node = committed(1);
     for (const stranger of [-1, 0, 2, Number.NaN])
       expect(node.receive(stranger, "inquiry")).toEqual(NOTHING);
@@ -72,14 +72,14 @@ describe("a coordinator", () => {
   });
 });
 
-describe("a participant", () => {
+describe("a presumed-abort participant", () => {
   const ready = (): Participant => {
     const node = new Participant(1, 2);
     node.receive(0, "prepare");
     return node;
   };
 
-  it("logs its promise with its yes, and then asks all others until it knows", () => {
+  it("logs its yes vote, then queries all other sites until it learns the decision", () => {
     const node = new Participant(1, 2);
     const yes = { to: [0], kind: "yes" };
     expect(node.receive(0, "prepare")).toEqual({ records: ["yes"], messages: [yes] });
@@ -88,7 +88,7 @@ describe("a participant", () => {
     expect(node.wake()).toEqual(NOTHING);
   });
 
-  it("acknowledges every commit to the coordinator, and writes it once", () => {
+  it("acknowledges every commit to the coordinator, and logs it once", () => {
     const node = ready();
     const ack = { to: [0], kind: "ack" };
     expect(node.receive(2, "commit")).toEqual({ records: ["commit"], messages: [ack] });
@@ -97,14 +97,14 @@ describe("a participant", () => {
     expect(node.phase).toBe("committed");
   });
 
-  it("tells a peer what it knows, and gives up where it has not voted", () => {
+  it("aborts on a peer's inquiry before voting, and ignores one while uncertain", () => {
     const node = new Participant(1, 2);
     expect(node.receive(2, "inquiry")).toEqual(send({ to: [2], kind: "abort" }));
     expect(node.receive(0, "prepare")).toEqual(send({ to: [0], kind: "no" }));
     expect(ready().receive(2, "inquiry")).toEqual(NOTHING);
   });
 
-  it("may give up until it has promised", () => {
+  it("cannot abort unilaterally after voting yes", () => {
     const node = ready();
     expect(node.giveUp()).toEqual(NOTHING);
     expect(node.phase).toBe("ready");
@@ -115,7 +115,7 @@ describe("a participant", () => {
     [["yes"], "ready"],
     [["yes", "commit"], "committed"],
     [["yes", "abort"], "aborted"],
-  ] as const)("comes back from the log %j as %s", (log, phase) => {
+  ] as const)("recovers from the log %j as %s", (log, phase) => {
     const node = Participant.recover(1, 2, log);
     expect(node.phase).toBe(phase);
     expect(node.wake()).toEqual(
@@ -123,15 +123,15 @@ describe("a participant", () => {
     );
   });
 
-  it("hears no strangers", () => {
+  it("ignores unknown sites", () => {
     const node = ready();
     for (const stranger of [-1, 1, 3]) expect(node.receive(stranger, "commit")).toEqual(NOTHING);
     expect(node.receive(2, "prepare")).toEqual(NOTHING);
   });
 });
 
-describe("a transaction", () => {
-  /** Delivers in order of sending; one site starts again from its log after so many messages. */
+describe("a presumed-abort transaction", () => {
+  /** Runs with FIFO delivery, restarting one site from its log after `after` messages. */
   const phasesOf = (site: number, after: number): readonly string[] => {
     let coordinator = new Coordinator(3);
     const participants = [1, 2, 3].map((self) => new Participant(self, 3));
@@ -171,7 +171,7 @@ describe("a transaction", () => {
     return participants.map(({ phase }) => phase);
   };
 
-  it("ends alike for all, whoever starts again in its course", () => {
+  it("ends atomically, whichever site restarts and whenever", () => {
     const ends = new Set<string>();
     for (let site = 0; site <= 3; site++)
       for (let after = 0; after < 12; after++) {

@@ -7,7 +7,7 @@ const findersOf = (miner: Miner): readonly number[] =>
 const found = (miner: Miner): Block => miner.find().messages[0]!.block;
 
 describe("a miner", () => {
-  it("finds blocks that begin with enough zeros, each with the hash of the one before", () => {
+  it("mines blocks that meet the difficulty, each linked to its parent's hash", () => {
     const miner = new Miner(0, [1, 2], rules);
     const [first, second] = [found(miner), found(miner)];
     expect([hashOf(first), hashOf(second)].map((hash) => hash.slice(0, 2))).toEqual(["00", "00"]);
@@ -15,7 +15,7 @@ describe("a miner", () => {
     expect(miner.find().messages[0]!.to).toEqual([1, 2]);
   });
 
-  it("gives up its own blocks for a longer chain, and for no other", () => {
+  it("abandons its own chain only for a longer one", () => {
     const [miner, other] = [new Miner(0, [1], rules), new Miner(1, [0], rules)];
     miner.find();
     miner.receive(found(other));
@@ -26,7 +26,7 @@ describe("a miner", () => {
     expect(findersOf(miner)).toEqual([1, 1, 0]);
   });
 
-  it("refuses a block without work, and one that was changed", () => {
+  it("rejects a block with an invalid nonce, and a tampered block", () => {
     const miner = new Miner(0, [1], rules);
     const block = solved(START, 1, rules.zeros);
     const stolen = { ...block, finder: 2 };
@@ -37,7 +37,7 @@ describe("a miner", () => {
     expect(miner.last).toBe(hashOf(block));
   });
 
-  it("leaves a block alone until it knows the one before it", () => {
+  it("ignores a block until its parent has arrived", () => {
     const [miner, other] = [new Miner(0, [1], rules), new Miner(1, [0], rules)];
     const [first, second] = [found(other), found(other)];
     miner.receive(second);

@@ -17,14 +17,14 @@ import {
 } from "../../models/language/protocol.ts";
 import { diceOf } from "../fuzz/dice.ts";
 import { sized } from "../support/night.ts";
-import { BadNetwork } from "./bad-network.ts";
+import { BadNetwork, type Mishaps } from "./bad-network.ts";
 
 const OPTIONS: Options = { replicas: [3, 4, 5], read: 2, write: 2, repair: "before" };
 
-describe("a coordinator", () => {
+describe("a quorum register coordinator", () => {
   const holds = { kind: "holds", call: 1, copy: BLANK } as const;
 
-  it("counts neither repeated answers nor those of strangers", () => {
+  it("ignores duplicate responses and responses from unknown sites", () => {
     const coordinator = new Coordinator(0, OPTIONS);
     coordinator.write("x");
     for (const site of [3, 3, 1]) expect(coordinator.receive(site, holds)).toEqual(NOTHING);
@@ -34,7 +34,7 @@ describe("a coordinator", () => {
     );
   });
 
-  it("asks only those again whose answer is missing, and nobody when it is idle", () => {
+  it("retries only the replicas that have not responded, and none when idle", () => {
     const coordinator = new Coordinator(0, OPTIONS);
     expect(coordinator.retry()).toEqual(NOTHING);
     coordinator.read();
@@ -42,7 +42,7 @@ describe("a coordinator", () => {
     expect(coordinator.retry()).toEqual(send({ to: [3, 5], kind: "ask", call: 1 }));
   });
 
-  it("begins no second call before the first one is done", () => {
+  it("ignores a second operation while the first is pending", () => {
     const coordinator = new Coordinator(0, OPTIONS);
     coordinator.read();
     expect(coordinator.write("x")).toEqual(NOTHING);
@@ -51,10 +51,10 @@ describe("a coordinator", () => {
 });
 
 const COORDINATORS = [0, 1, 2] as const;
-const mishaps = { loss: 0.2, delay: 0.2, repetition: 0.2 };
+const mishaps: Mishaps = { loss: 0.2, delay: 0.2, repetition: 0.2 };
 const clients = linearizable(register<string | null>(null), registerOf(S.NullOr(S.String)));
 
-/** Lets three clients read and write while replicas restart, and returns what they have seen. */
+/** Runs three clients against restarting replicas, and checks the history for linearizability. */
 const play = (run: number, options: Options) => {
   const dice = diceOf(1, run);
   const network = new BadNetwork<Message>(dice);
@@ -101,16 +101,16 @@ const play = (run: number, options: Options) => {
   return { unexplained: history.unexplained, answers };
 };
 
-describe("clients on a bad network", () => {
+describe("register clients on a faulty network", () => {
   const runs = Array.from({ length: sized(5, 200) }, (_, run) => run);
 
-  it.each(runs)("see one order of calls, in run %i", (run) => {
+  it.each(runs)("observe a linearizable history, in run %i", (run) => {
     const { unexplained, answers } = play(run, OPTIONS);
     expect(unexplained).toBeNull();
     expect(answers).toBeGreaterThan(25);
   });
 
-  it("see old values if a read may miss the last write", () => {
+  it("observe stale reads if read and write quorums need not intersect", () => {
     const seen = runs.map((run) => play(run, { ...OPTIONS, read: 1 }).unexplained);
     expect(seen.some((unexplained) => unexplained !== null)).toBe(true);
   });

@@ -2,12 +2,12 @@ import { describe, expect, it } from "vitest";
 import { Play } from "./raft/script.ts";
 
 /**
- * Server 3 hears server 1 no more, and writes if it can. Server 1 counts on server 2, which has
- * answered its round 2.
+ * Runs a script in which server 3 is partitioned from leader 1, and tries to be elected and write.
+ * Server 1's lease depends on server 2, which acknowledged heartbeat round 2.
  */
 const played = (...meanwhile: readonly string[]): string => {
   const [request, answer] = ["deliver 3>2", "deliver 2>3"];
-  // Both have heard nobody for a while. Server 3 is in term 2 now, and server 2 will learn of it.
+  // Servers 2 and 3 time out. Server 3 moves to term 2; server 2 learns of that term later.
   const rivals = ["2 lease-timeout", "3 election-timeout", request, answer, "lose 3>1"];
   const late = ["2 election-timeout", answer];
   const lease = ["1 heartbeat", "lose 1>3", "deliver 1>2", "deliver 2>1"];
@@ -19,24 +19,24 @@ const played = (...meanwhile: readonly string[]): string => {
 };
 
 const WRITTEN = /3 applies .* x/;
-const READ = "1 answers read 7";
+const READ = "1 serves read 7";
 
-describe("a read by lease from a Raft leader", () => {
+describe("a lease read on a Raft leader", () => {
   it.each([
-    ["has heard of a newer term", ["deliver 3>2"]],
+    ["learns of a newer term", ["deliver 3>2"]],
     [
-      "has heard of it, and gets an old request of that term",
+      "learns of a newer term and gets a duplicate vote request",
       ["repeat 3>2", "deliver 3>2", "deliver 2>3"],
     ],
-    ["has started again", ["2 restart"]],
-    ["has started again, and heard of a newer term", ["2 restart", "deliver 3>2"]],
-  ])("is not out of date, though a follower %s", (_, meanwhile) => {
+    ["restarts", ["2 restart"]],
+    ["restarts and learns of a newer term", ["2 restart", "deliver 3>2"]],
+  ])("is not stale when a follower %s", (_, meanwhile) => {
     const log = played(...meanwhile);
     expect(log).toContain(READ);
     expect(log).not.toMatch(WRITTEN);
   });
 
-  it("has to be over before a follower helps another leader", () => {
+  it("must stop before a follower's lease timer fires, since a new leader can then write", () => {
     expect(played("deliver 3>2", "2 lease-timeout")).toMatch(WRITTEN);
   });
 });

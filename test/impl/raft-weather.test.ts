@@ -6,7 +6,7 @@ import { RIVALRY, Weather } from "./raft/weather.ts";
 
 const RUNS = sized(20, 1_000);
 
-/** Every combination of what can be on or off. */
+/** Every combination of Raft's optional extensions. */
 const choices: readonly Partial<Options>[] = [true, false].flatMap((preVote) =>
   [true, false].flatMap((checkQuorum) =>
     [true, false].flatMap((noOp) =>
@@ -24,8 +24,8 @@ const choices: readonly Partial<Options>[] = [true, false].flatMap((preVote) =>
   ),
 );
 
-describe("five Raft cores", () => {
-  it.each(choices)("keep every promise in bad weather, and agree after it: %j", (options) => {
+describe("five simulated Raft servers", () => {
+  it.each(choices)("stay safe under faults, and converge afterwards: %j", (options) => {
     let [committed, reads] = [0, 0];
     for (let run = 0; run < RUNS; run++) {
       const weather = new Weather(diceOf(1, run), options);
@@ -37,11 +37,14 @@ describe("five Raft cores", () => {
     expect(Math.min(committed, reads)).toBeGreaterThan(10 * RUNS);
   });
 
-  it.each([true, false])("never read by a lease that is over, preVote: %s", (preVote) => {
-    for (let run = 0; run < RUNS; run++) {
-      const weather = new Weather(diceOf(1, run), { preVote });
-      weather.storm(600, RIVALRY);
-      expect(weather.clear(2_000), `run ${run}`).toBe(true);
-    }
-  });
+  it.each([true, false])(
+    "never serve a stale read under an expired lease, preVote: %s",
+    (preVote) => {
+      for (let run = 0; run < RUNS; run++) {
+        const weather = new Weather(diceOf(1, run), { preVote });
+        weather.storm(600, RIVALRY);
+        expect(weather.clear(2_000), `run ${run}`).toBe(true);
+      }
+    },
+  );
 });

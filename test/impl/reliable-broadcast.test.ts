@@ -12,15 +12,15 @@ const group = { sites: 4, source: 0, faulty: 1 };
 const kindsOf = ({ messages }: { readonly messages: readonly Message[] }): readonly string[] =>
   messages.map(({ kind, value }) => `${kind} ${value}`);
 
-describe("a site", () => {
-  it("begins a broadcast once, and only at its source", () => {
+describe("a site in Bracha's reliable broadcast", () => {
+  it("starts a broadcast only once, and only at the source", () => {
     const [source, other] = [new ReliableBroadcast(0, group), new ReliableBroadcast(1, group)];
     expect(kindsOf(source.broadcast("a"))).toEqual(["initial a", "echo a"]);
     expect(kindsOf(source.broadcast("b"))).toEqual([]);
     expect(kindsOf(other.broadcast("a"))).toEqual([]);
   });
 
-  it("is ready after three of four echoes, and delivers when three are ready", () => {
+  it("sends ready after three of four echoes, and delivers after three readies", () => {
     const site = new ReliableBroadcast(1, group);
     expect(kindsOf(site.receive(0, { kind: "initial", value: "a" }))).toEqual(["echo a"]);
     expect(kindsOf(site.receive(0, { kind: "echo", value: "a" }))).toEqual([]);
@@ -31,13 +31,13 @@ describe("a site", () => {
     expect(site.delivered).toBe("a");
   });
 
-  it("delivers at once where it is alone", () => {
+  it("delivers immediately in a group of one", () => {
     const site = new ReliableBroadcast(0, { sites: 1, source: 0, faulty: 0 });
     site.broadcast("a");
     expect(site.delivered).toBe("a");
   });
 
-  it("ignores strangers, and keeps two votes of a site that says a thousand things", () => {
+  it("ignores unknown sites, and stores only two votes of a flooding site", () => {
     const site = new ReliableBroadcast(1, group);
     for (let time = 0; time < 1_000; time++)
       for (const kind of ["echo", "ready"] as const)
@@ -47,7 +47,7 @@ describe("a site", () => {
   });
 });
 
-/** The liars are the last sites. They send these messages to anybody, each at some time. */
+/** A random run. The highest-numbered sites are Byzantine, and send the forged messages `lies`. */
 interface Run {
   readonly faulty: number;
   readonly isSourceLoyal: boolean;
@@ -55,7 +55,7 @@ interface Run {
   readonly order: readonly number[];
 }
 
-/** Plays a run until nothing is on its way, and returns what each loyal site has delivered. */
+/** Runs a broadcast until quiescence, and returns the value that each correct site delivered. */
 const deliveredIn = ({ faulty, isSourceLoyal, lies, order }: Run): readonly (Value | null)[] => {
   const sites = 3 * faulty + 1;
   const loyal = sites - faulty;
@@ -79,7 +79,7 @@ const deliveredIn = ({ faulty, isSourceLoyal, lies, order }: Run): readonly (Val
   return cores.map((core) => core.delivered);
 };
 
-describe("loyal sites", () => {
+describe("correct sites", () => {
   const said = fc.record({
     kind: fc.constantFrom("initial", "echo", "ready"),
     value: fc.constantFrom("a", "b"),
@@ -91,7 +91,7 @@ describe("loyal sites", () => {
     order: fc.array(fc.nat(), { minLength: 1, maxLength: 50 }),
   });
 
-  it("deliver the same value or none, and that of a loyal source, whatever others say", () => {
+  it("all deliver the same value or none, and always the value of a correct source", () => {
     const ends = new Set<string>();
     fc.assert(
       fc.property(run, (one) => {
@@ -102,7 +102,7 @@ describe("loyal sites", () => {
       }),
       { numRuns: sized(500, 20_000), seed: 1 },
     );
-    // Not only because nothing was delivered.
+    // Guard against a vacuous pass: some runs deliver each value, and some deliver none.
     expect([...ends].toSorted()).toEqual(["", "a", "b"]);
   });
 });

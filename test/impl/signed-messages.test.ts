@@ -1,4 +1,4 @@
-/** Generals with real signatures: what a lieutenant believes, and what it throws away. */
+/** Tests SM(m) with real signatures: which messages a lieutenant accepts and which it rejects. */
 import { generateKeyPairSync } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { ATTACK, type Order, RETREAT } from "../../impl/traitors/oral-messages.ts";
@@ -25,8 +25,8 @@ const signedBy = (signers: readonly number[], order: Order, campaign = CAMPAIGN)
 
 const changed = (bytes: Uint8Array, at: number): Uint8Array => bytes.with(at, bytes[at]! ^ 1);
 
-describe("a lieutenant", () => {
-  it("obeys a signed order, and passes it on with its own signature", () => {
+describe("an SM(m) lieutenant", () => {
+  it("obeys a signed order, and relays it with its own signature added", () => {
     const [node, other] = [lieutenant(), new Lieutenant(general(2), 1)];
     const [order] = new Commander(general(0), ATTACK).endRound(0).messages;
     const [relay, ...more] = node.receive(1, order!.bytes).messages;
@@ -36,7 +36,7 @@ describe("a lieutenant", () => {
     expect([node.decision, other.decision]).toEqual([ATTACK, ATTACK]);
   });
 
-  it("retreats where the commander has signed two orders", () => {
+  it("retreats if the commander has signed two different orders", () => {
     const node = lieutenant();
     node.receive(1, signedBy([0], ATTACK));
     node.receive(2, signedBy([0, 2], RETREAT));
@@ -49,21 +49,21 @@ describe("a lieutenant", () => {
     ["another order under the same signature", 1, good.with(0, RETREAT)],
     ["a signature with one wrong bit", 1, changed(good, 40)],
     ["an order that only a lieutenant has signed", 1, signedBy([2], ATTACK)],
-    ["an order that is repeated in a later round", 2, good],
-    ["an order of another campaign", 1, signedBy([0], ATTACK, "Sparta")],
+    ["an order replayed in a later round", 2, good],
+    ["an order from another campaign", 1, signedBy([0], ATTACK, "Sparta")],
     ["a truncated message", 1, good.slice(0, -1)],
-    ["a message with something behind it", 1, Uint8Array.of(...good, 0)],
+    ["a message with trailing bytes", 1, Uint8Array.of(...good, 0)],
     ["an empty message", 1, new Uint8Array()],
-    ["signers in another order", 2, swapped(signedBy([0, 2], ATTACK))],
-    ["a signer that there is not", 2, signedBy([0, 2], ATTACK).with(66, 9)],
-  ])("throws away %s", (_, round, bytes) => {
+    ["unsorted signers", 2, swapped(signedBy([0, 2], ATTACK))],
+    ["an unknown signer", 2, signedBy([0, 2], ATTACK).with(66, 9)],
+  ])("rejects %s", (_, round, bytes) => {
     const node = lieutenant();
     expect(node.receive(round, bytes).messages).toEqual([]);
     expect(node.orders.size).toBe(0);
   });
 });
 
-/** The two entries behind the order, the other way round. */
+/** Swaps the two signature entries of an encoded order. */
 function swapped(bytes: Uint8Array): Uint8Array {
   const middle = 1 + (bytes.length - 1) / 2;
   return Uint8Array.of(bytes[0]!, ...bytes.slice(middle), ...bytes.slice(1, middle));

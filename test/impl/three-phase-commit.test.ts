@@ -10,7 +10,7 @@ import { NOTHING, type Output, send } from "../../impl/output.ts";
 const reply = (to: number, kind: Kind) => send({ to: [to], kind });
 const announce = (to: readonly number[], kind: Kind) => send({ to, kind });
 
-describe("a coordinator", () => {
+describe("a three-phase commit coordinator", () => {
   const waiting = (participants: number): Coordinator => {
     const node = new Coordinator(participants);
     node.begin();
@@ -23,7 +23,7 @@ describe("a coordinator", () => {
     return node;
   };
 
-  it("asks, prepares and commits, each when all have answered", () => {
+  it("sends canCommit, preCommit and commit, each after all participants have responded", () => {
     const node = new Coordinator(2);
     expect(node.begin()).toEqual(announce([1, 2], "canCommit"));
     expect(node.receive(1, "yes")).toEqual(NOTHING);
@@ -34,25 +34,25 @@ describe("a coordinator", () => {
     expect([node.phase, node.heard]).toEqual(["committed", []]);
   });
 
-  it("aborts at a no, and when a vote will not come", () => {
+  it("aborts on a no vote, or if a participant crashes before voting", () => {
     expect(waiting(2).receive(2, "no")).toEqual(announce([1, 2], "abort"));
     expect(waiting(2).stopped(2)).toEqual(announce([1, 2], "abort"));
   });
 
-  it("needs no acknowledgement of one that has stopped", () => {
+  it("commits without the ack of a crashed participant", () => {
     const node = preparing();
     expect([node.stopped(1), node.stopped(1)]).toEqual([NOTHING, NOTHING]);
     expect(node.receive(2, "ack")).toEqual(announce([1, 2], "commit"));
   });
 
-  it("takes the vote of one that has stopped since", () => {
+  it("counts the vote of a participant that crashed after voting", () => {
     const node = waiting(2);
     node.receive(1, "yes");
     expect(node.stopped(1)).toEqual(NOTHING);
     expect(node.receive(2, "yes")).toEqual(announce([1, 2], "preCommit"));
   });
 
-  it("counts repeats and strangers not at all", () => {
+  it("ignores duplicate votes and unknown sites", () => {
     const node = waiting(2);
     for (const site of [1, 1, 0, 3, -1]) expect(node.receive(site, "yes")).toEqual(NOTHING);
     expect([node.stopped(0), node.stopped(3), node.begin()]).toEqual([NOTHING, NOTHING, NOTHING]);
@@ -60,7 +60,7 @@ describe("a coordinator", () => {
   });
 });
 
-describe("a participant", () => {
+describe("a three-phase commit participant", () => {
   const after = (self: number, ...steps: readonly ((node: Participant) => Output<Message>)[]) => {
     const node = new Participant(self, 3);
     for (const step of steps) step(node);
@@ -70,7 +70,7 @@ describe("a participant", () => {
   const prepared = (node: Participant) => node.receive(0, "preCommit");
   const alone = (node: Participant) => node.stopped(0);
 
-  it("goes through all phases with its coordinator", () => {
+  it("follows its coordinator through all phases", () => {
     const node = new Participant(1, 3);
     expect(asked(node)).toEqual(reply(0, "yes"));
     expect(prepared(node)).toEqual(reply(0, "ack"));
@@ -78,13 +78,13 @@ describe("a participant", () => {
     expect(node.phase).toBe("committed");
   });
 
-  it("may refuse until it has voted", () => {
+  it("may abort unilaterally until it has voted", () => {
     const node = after(1, (it) => it.refuse());
     expect([asked(node), node.phase]).toEqual([reply(0, "no"), "aborted"]);
     expect(after(1, asked, (it) => it.refuse()).phase).toBe("waiting");
   });
 
-  it("takes over as the first in line, and moves the others to where it is", () => {
+  it("takes over as the first backup coordinator, and moves the others to its phase", () => {
     expect(alone(after(1, asked))).toEqual(announce([2, 3], "moveToWaiting"));
     expect(alone(after(1, asked, prepared))).toEqual(announce([2, 3], "moveToPrepared"));
     expect(alone(after(1))).toEqual(announce([2, 3], "abort"));
@@ -93,31 +93,34 @@ describe("a participant", () => {
   it.each([
     ["commits", [asked, prepared], "commit"],
     ["aborts", [asked], "abort"],
-  ] as const)("%s as a backup when all have moved or stopped", (_, steps, decision) => {
-    const node = after(1, ...steps, alone);
-    expect([node.receive(3, "moved"), node.moved]).toEqual([NOTHING, [3]]);
-    expect(node.stopped(2)).toEqual(announce([2, 3], decision));
-  });
+  ] as const)(
+    "%s as backup coordinator once all others have moved or crashed",
+    (_, steps, decision) => {
+      const node = after(1, ...steps, alone);
+      expect([node.receive(3, "moved"), node.moved]).toEqual([NOTHING, [3]]);
+      expect(node.stopped(2)).toEqual(announce([2, 3], decision));
+    },
+  );
 
-  it("adopts as a backup what another has decided, and passes it on", () => {
+  it("as backup coordinator adopts and broadcasts another site's decision", () => {
     const node = after(1, asked, alone);
     expect(node.receive(2, "commit")).toEqual(announce([2, 3], "commit"));
   });
 
-  it("moves where a backup says, or says what is decided", () => {
+  it("moves to the backup coordinator's phase, or replies with its decision", () => {
     expect(after(2, asked).receive(1, "moveToPrepared")).toEqual(reply(1, "moved"));
     expect(after(2, asked, prepared).receive(1, "moveToWaiting")).toEqual(reply(1, "moved"));
     const committed = after(2, asked, prepared, (it) => it.receive(0, "commit"));
     expect(committed.receive(1, "moveToWaiting")).toEqual(reply(1, "commit"));
   });
 
-  it("does not listen to a former leader", () => {
+  it("ignores a former coordinator", () => {
     const node = after(3, asked, (it) => it.receive(2, "moveToWaiting"));
     expect([prepared(node), node.receive(1, "moveToPrepared")]).toEqual([NOTHING, NOTHING]);
     expect([node.phase, node.leader]).toEqual(["waiting", 2]);
   });
 
-  it("watches one leader after the other, and leads alone when it is the last", () => {
+  it("monitors each coordinator in turn, and decides alone as the last survivor", () => {
     const node = after(3, asked, prepared);
     expect([node.stopped(1), node.leader]).toEqual([NOTHING, 0]);
     expect([node.stopped(0), node.stopped(1), node.leader]).toEqual([NOTHING, NOTHING, 2]);
@@ -125,8 +128,10 @@ describe("a participant", () => {
   });
 });
 
-describe("a transaction", () => {
-  /** The coordinator stops after so many messages have left it; the detector speaks in the end. */
+describe("a three-phase commit transaction", () => {
+  /**
+   * Crashes the coordinator after it sends `left` messages; the crash is detected at quiescence.
+   */
   const phasesOf = (left: number): readonly string[] => {
     const coordinator = new Coordinator(3);
     const participants = [1, 2, 3].map((self) => new Participant(self, 3));
@@ -153,7 +158,7 @@ describe("a transaction", () => {
     return participants.map(({ phase }) => phase);
   };
 
-  it("ends alike for all, wherever the coordinator stops", () => {
+  it("ends atomically, whenever the coordinator crashes", () => {
     const ends = Array.from({ length: 10 }, (_, left) => new Set(phasesOf(left)));
     expect(ends.map(({ size }) => size)).toEqual(Array.from({ length: 10 }, () => 1));
     expect(ends.map(([phase]) => phase)).toEqual([

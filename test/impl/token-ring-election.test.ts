@@ -9,26 +9,26 @@ const told = (leader: number, ...places: number[]): Frame => ({
   told: places,
 });
 
-describe("a member", () => {
-  it("follows the greatest place, until that is reported", () => {
+describe("a member of the ring election", () => {
+  it("follows the highest position until that is reported down", () => {
     const member = new Member(0, 4);
     expect([member.leader, member.latest, member.down()]).toEqual([3, null, []]);
     expect(member.reportDown(3)).toEqual({ to: 1, frame: list(0) });
     expect([member.leader, member.down()]).toEqual([null, [3]]);
   });
 
-  it("takes notice of another that is reported, and does nothing", () => {
+  it("records the crash of a member other than the leader, and sends nothing", () => {
     const member = new Member(0, 4);
     expect([member.reportDown(2), member.reportDown(2)]).toEqual([null, null]);
     expect([member.leader, member.down()]).toEqual([3, [2]]);
   });
 
-  it.each([0, -1, 4, 1.5])("knows better than a report of place %d", (place) => {
+  it.each([0, -1, 4, 1.5])("ignores an invalid crash report for position %d", (place) => {
     const member = new Member(0, 4);
     expect([member.reportDown(place), member.down()]).toEqual([null, []]);
   });
 
-  it("adds itself to a list, and follows the greatest of one that has been round", () => {
+  it("appends itself to an election message, and elects the highest once it returns", () => {
     const member = new Member(1, 4);
     expect(member.receive(list(0))).toEqual({ to: 2, frame: list(0, 1) });
     expect(member.leader).toBe(3);
@@ -36,18 +36,18 @@ describe("a member", () => {
     expect(member.leader).toBe(2);
   });
 
-  it("ends a lap that another has begun", () => {
+  it("completes an election that another member started", () => {
     const member = new Member(2, 4);
     expect(member.receive(list(1, 2, 0))).toEqual({ to: 3, frame: told(2, 2) });
   });
 
-  it("tells of a leader once", () => {
+  it("forwards a coordinator message once", () => {
     const member = new Member(2, 4);
     expect(member.receive(told(2, 0, 1))).toEqual({ to: 3, frame: told(2, 0, 1, 2) });
     expect(member.receive(told(2, 0, 1, 2, 3))).toBeNull();
   });
 
-  it("skips all places that were reported, and round the end of the ring", () => {
+  it("skips all crashed members, wrapping around the ring", () => {
     const member = new Member(2, 5);
     member.reportDown(0);
     member.reportDown(3);
@@ -58,7 +58,7 @@ describe("a member", () => {
     expect(member.leader).toBe(2);
   });
 
-  it("sends its latest frame again if the receiver is reported, and once for each", () => {
+  it("resends its latest frame each time its successor is reported down", () => {
     const member = new Member(0, 5);
     member.receive(list(4));
     member.receive(list(3));
@@ -67,7 +67,7 @@ describe("a member", () => {
     expect(member.reportDown(3)).toEqual({ to: 4, frame: list(3, 0) });
   });
 
-  it("holds another election if it is told of a leader that was reported", () => {
+  it("starts a new election if the announced leader has crashed", () => {
     const member = new Member(0, 4);
     member.reportDown(3);
     member.reportDown(2);
@@ -103,7 +103,7 @@ describe("a ring of any size", () => {
     return { sites: members, options };
   };
 
-  it("ends with all who are left following the greatest of them, whoever crashes when", () => {
+  it("elects the highest surviving member under any crash schedule", () => {
     expectGreatestToLead(begin, { most: 8, seed: 2007, numRuns: 500 });
   });
 });

@@ -10,20 +10,20 @@ import {
 import { NOTHING, type Output, send } from "../../impl/output.ts";
 import { diceOf } from "../fuzz/dice.ts";
 import { sized } from "../support/night.ts";
-import { BadNetwork } from "./bad-network.ts";
+import { BadNetwork, type Mishaps } from "./bad-network.ts";
 
 const transaction = "order 7";
 const answer = (kind: Answer["kind"]): Answer => ({ to: [0], kind, transaction });
 
-describe("a manager", () => {
-  /** The order of an article: 200 of its price come from a voucher, and 800 from the account. */
+describe("a TCC manager", () => {
+  /** Starts a purchase that reserves 200 from a voucher and 800 from an account. */
   const trying = (): Manager => {
     const manager = new Manager(transaction, [200, 800]);
     manager.begin();
     return manager;
   };
 
-  it("asks each branch for its part, and writes its decision before it tells it", () => {
+  it("sends each branch its try, and logs its decision before sending it", () => {
     const manager = new Manager(transaction, [200, 800]);
     expect(manager.begin()).toEqual({
       records: ["trying"],
@@ -41,13 +41,13 @@ describe("a manager", () => {
 
   it.each([
     ["a branch refuses", (manager: Manager) => manager.receive(2, answer("refused"))],
-    ["an answer is missing", (manager: Manager) => manager.tryTimeout()],
-  ])("cancels everywhere if %s", (_, fail) => {
+    ["a try times out", (manager: Manager) => manager.tryTimeout()],
+  ])("cancels on all branches if %s", (_, fail) => {
     const cancel = { to: [1, 2], kind: "cancel", transaction };
     expect(fail(trying())).toEqual({ records: ["cancelling"], messages: [cancel] });
   });
 
-  it("repeats a call to those who have not answered, and ends when all have", () => {
+  it("retries the branches that have not replied, and finishes when all have", () => {
     const manager = trying();
     manager.tryTimeout();
     expect(manager.receive(1, answer("done"))).toEqual(NOTHING);
@@ -56,13 +56,13 @@ describe("a manager", () => {
     expect(manager.retry()).toEqual(NOTHING);
   });
 
-  it("comes back from its log, and repeats its decision", () => {
+  it("recovers from its log and resends its decision", () => {
     const manager = Manager.recover(transaction, [200, 800], ["trying", "confirming"]);
     expect([manager.begin(), manager.tryTimeout()]).toEqual([NOTHING, NOTHING]);
     expect(manager.retry()).toEqual(send({ to: [1, 2], kind: "confirm", transaction }));
   });
 
-  it("hears no strangers, and nothing of other transactions", () => {
+  it("ignores unknown sites and other transactions", () => {
     const manager = trying();
     for (const stranger of [-1, 0, 3, Number.NaN])
       expect(manager.receive(stranger, answer("refused"))).toEqual(NOTHING);
@@ -71,7 +71,7 @@ describe("a manager", () => {
   });
 });
 
-describe("a branch", () => {
+describe("a TCC branch", () => {
   const call = (kind: "confirm" | "cancel"): Call => ({ to: [1], kind, transaction });
   const tryFor = (amount: number): Call => ({ to: [1], kind: "try", transaction, amount });
   const amountsOf = ({ available, reserved, spent }: Branch) => [available, reserved, spent];
@@ -79,7 +79,7 @@ describe("a branch", () => {
   it.each([
     ["confirm", [200, 0, 800]],
     ["cancel", [1000, 0, 0]],
-  ] as const)("obeys a %s once, and answers each", (kind, amounts) => {
+  ] as const)("applies a %s once, and replies to duplicates", (kind, amounts) => {
     const branch = new Branch(1000);
     branch.receive(0, tryFor(800));
     expect(amountsOf(branch)).toEqual([200, 800, 0]);
@@ -88,7 +88,7 @@ describe("a branch", () => {
     expect(amountsOf(branch)).toEqual(amounts);
   });
 
-  it("cancels what it was never asked for, and lets in no try afterwards", () => {
+  it("accepts a cancel before its try, and ignores the late try", () => {
     const branch = new Branch(1000);
     const row: Row = { transaction, status: "suspended", amount: 0 };
     expect(branch.receive(0, call("cancel"))).toEqual({
@@ -105,7 +105,7 @@ describe("a branch", () => {
     expect(branch.statusOf(transaction)).toBeNull();
   });
 
-  it("does not turn an end into the other one", () => {
+  it("ignores a cancel after a confirm, and a confirm after a cancel", () => {
     const [paid, released] = [new Branch(1000), new Branch(1000)];
     for (const branch of [paid, released]) branch.receive(0, tryFor(800));
     paid.receive(0, call("confirm"));
@@ -115,15 +115,15 @@ describe("a branch", () => {
   });
 });
 
-describe("many payments from the same accounts on a bad network", () => {
-  const mishaps = { loss: 0.1, delay: 0.2, repetition: 0.3 };
+describe("concurrent payments from shared accounts on a faulty network", () => {
+  const mishaps: Mishaps = { loss: 0.1, delay: 0.2, repetition: 0.3 };
   const DEPOSITS = [100, 60, 30];
   const PAYMENTS = 8;
-  /** Longer than any message is on its way. */
+  /** A number of ticks that exceeds the maximum packet delay. */
   const LAST_DELAY = 60;
 
   it.each(Array.from({ length: sized(5, 500) }, (_, run) => run))(
-    "are made in full or not at all, although sites start again, in run %i",
+    "are atomic despite restarts, in run %i",
     (run) => {
       const dice = diceOf(1, run);
       const [calls, answers] = [new BadNetwork<Call>(dice), new BadNetwork<Answer>(dice)];
@@ -162,7 +162,7 @@ describe("many payments from the same accounts on a bad network", () => {
 
       let isCovered = true;
       for (let now = 0, calm = 0; calm < LAST_DELAY; now++) {
-        if (now === 2_000) expect.fail("some payment does not end");
+        if (now === 2_000) expect.fail("a payment did not terminate");
         if (payments.every(hasEnded)) calm++;
         deliver(now);
         for (const index of payments.keys()) wake(index, now);

@@ -9,7 +9,7 @@ import {
 } from "../../impl/commit/two-phase-commit.ts";
 import { NOTHING, type Output } from "../../impl/output.ts";
 
-/** A participant that was told and asked so, and what it answered last. */
+/** Feeds inputs to a new participant. Returns the participant, its log and its last output. */
 const participantAfter = (
   ...steps: readonly ((node: Participant) => Output<Message, ParticipantRecord>)[]
 ) => {
@@ -28,14 +28,14 @@ const committed = (node: Participant) => node.receive(0, "commit");
 const aborted = (node: Participant) => node.receive(0, "abort");
 const timedOut = (node: Participant) => node.prepareTimeout();
 
-describe("a coordinator", () => {
+describe("a two-phase commit coordinator", () => {
   const collecting = (participants: number): Coordinator => {
     const node = new Coordinator(participants);
     node.begin();
     return node;
   };
 
-  it("asks all, commits when the last yes is there, and may forget when all know", () => {
+  it("commits on the last yes vote, and may forget the transaction after the last ack", () => {
     const node = new Coordinator(2);
     expect(node.begin()).toEqual({
       records: ["begin"],
@@ -54,9 +54,9 @@ describe("a coordinator", () => {
   });
 
   it.each([
-    ["a no", (node: Coordinator) => node.receive(2, "no")],
+    ["a no vote", (node: Coordinator) => node.receive(2, "no")],
     ["the timeout", (node: Coordinator) => node.voteTimeout()],
-  ])("aborts for all at %s, whoever has said yes", (_, refuse) => {
+  ])("sends abort to all participants on %s, despite earlier yes votes", (_, refuse) => {
     const node = collecting(3);
     node.receive(1, "yes");
     expect(refuse(node)).toEqual({
@@ -66,13 +66,13 @@ describe("a coordinator", () => {
     expect(node.phase).toBe("aborted");
   });
 
-  it("counts a repeated yes once", () => {
+  it("counts a duplicate yes vote once", () => {
     const node = collecting(2);
     for (let time = 0; time < 3; time++) expect(node.receive(1, "yes")).toEqual(NOTHING);
     expect(node.phase).toBe("collecting");
   });
 
-  it("counts no votes of strangers", () => {
+  it("ignores votes from unknown sites", () => {
     const node = collecting(1);
     for (const stranger of [-1, 0, 2, 1.5])
       for (const kind of ["yes", "no", "ack"] as const)
@@ -80,7 +80,7 @@ describe("a coordinator", () => {
     expect([node.phase, node.yes, node.acknowledged]).toEqual(["collecting", [], []]);
   });
 
-  it("decides once, and hears no vote before it has asked", () => {
+  it("decides once, and ignores votes before it has sent prepare", () => {
     const idle = new Coordinator(1);
     expect([idle.receive(1, "yes"), idle.receive(1, "no"), idle.voteTimeout()]).toEqual(
       Array.from({ length: 3 }, () => NOTHING),
@@ -93,7 +93,7 @@ describe("a coordinator", () => {
     expect(decided.phase).toBe("committed");
   });
 
-  it("counts the votes of thousands", () => {
+  it("counts the votes of thousands of participants", () => {
     const node = collecting(5_000);
     for (let site = 5_000; site > 1; site--) node.receive(site, "yes");
     expect(node.phase).toBe("collecting");
@@ -109,47 +109,47 @@ describe("a coordinator", () => {
     expect(phases).toEqual(["idle", "collecting", "committed"]);
   });
 
-  it("aborts after a crash that lost its votes", () => {
+  it("aborts after a crash that lost the collected votes", () => {
     const node = Coordinator.recover(2, ["begin"]);
     node.receive(1, "yes");
     expect(node.voteTimeout().messages).toEqual([{ to: [1, 2], kind: "abort" }]);
   });
 });
 
-describe("a participant", () => {
-  it("promises, and keeps its promise", () => {
+describe("a two-phase commit participant", () => {
+  it("logs its yes vote, then commits and acknowledges", () => {
     const { node, log, last } = participantAfter(prepared, yes, committed);
     expect(log).toEqual(["asked", "yes", "commit"]);
     expect(last.messages).toEqual([{ to: [0], kind: "ack" }]);
     expect([node.phase, node.vote]).toEqual(["committed", true]);
   });
 
-  it("aborts at once when it refuses", () => {
+  it("aborts immediately when it votes no", () => {
     const { node, last } = participantAfter(prepared, no);
     expect(last).toEqual({ records: ["no"], messages: [{ to: [0], kind: "no" }] });
     expect([node.phase, node.vote]).toEqual(["aborted", false]);
   });
 
-  it("acknowledges every abort, and writes it once", () => {
+  it("acknowledges an abort after its no vote, without logging again", () => {
     const { log, last } = participantAfter(prepared, no, aborted);
     expect(log).toEqual(["asked", "no"]);
     expect(last).toEqual({ records: [], messages: [{ to: [0], kind: "ack" }] });
   });
 
-  it("may abort alone until it is asked, and waits once it has promised", () => {
+  it("may abort unilaterally before prepare, and blocks after voting yes", () => {
     expect(participantAfter(timedOut).node.phase).toBe("aborted");
     const { node, last } = participantAfter(prepared, yes, timedOut);
     expect([node.phase, last]).toEqual(["uncertain", NOTHING]);
   });
 
   it.each([
-    ["a vote before it is asked", [yes]],
+    ["a vote before prepare", [yes]],
     ["a second vote", [prepared, yes, no]],
     ["a vote after an abort", [prepared, aborted, yes]],
     ["a commit without its vote", [prepared, committed]],
     ["a second commit", [prepared, yes, committed, committed]],
     ["an abort after the commit", [prepared, yes, committed, aborted]],
-    ["a request after the abort", [aborted, prepared]],
+    ["a prepare after the abort", [aborted, prepared]],
   ])("ignores %s", (_, steps) => {
     const before = participantAfter(...steps.slice(0, -1)).node;
     const { node, last } = participantAfter(...steps);
@@ -157,7 +157,7 @@ describe("a participant", () => {
     expect([node.phase, node.vote]).toEqual([before.phase, before.vote]);
   });
 
-  it("obeys nobody but its coordinator", () => {
+  it("ignores messages from any site but the coordinator", () => {
     const node = new Participant();
     expect([node.receive(1, "prepare"), node.receive(-1, "abort")]).toEqual([NOTHING, NOTHING]);
     expect(node.phase).toBe("working");
@@ -187,10 +187,10 @@ describe("a participant", () => {
   });
 });
 
-describe("a transaction", () => {
+describe("a two-phase commit transaction", () => {
   /**
-   * Runs it with messages in order of sending, and lets one site stop and recover from its log
-   * after so many messages. What is on its way then is still delivered.
+   * Runs a transaction with FIFO delivery, restarting one site from its log after a given number of
+   * messages. Messages in flight at the crash are still delivered.
    */
   const phasesOf = (votes: readonly boolean[], crash: { site: number; after: number }) => {
     let coordinator = new Coordinator(votes.length);
@@ -236,7 +236,7 @@ describe("a transaction", () => {
       ["committed", "aborted"],
     ],
     [[true, false, true], ["aborted"]],
-  ])("with votes %j ends alike for all, whoever recovers in its course", (votes, ends) => {
+  ])("with votes %j ends atomically, whichever site restarts and whenever", (votes, ends) => {
     const seen = new Set<string>();
     for (let site = 0; site <= votes.length; site++)
       for (let after = 0; after < 12; after++) {

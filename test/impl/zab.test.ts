@@ -11,7 +11,7 @@ import { Zab } from "../../impl/consensus/zab/zab.ts";
 
 const SITES = [0, 1, 2];
 
-/** Three servers whose messages all arrive, with the steps on their disks and what they deliver. */
+/** Builds three ZAB servers on a reliable network, and records their disks and deliveries. */
 const cluster = () => {
   const servers = SITES.map((site) => new Zab(site, SITES));
   const disks: DiskRecord[][] = SITES.map(() => []);
@@ -30,8 +30,8 @@ const cluster = () => {
   return { servers, disks, databases, carryOut };
 };
 
-describe("servers of ZAB", () => {
-  it("hand each transaction to their databases once, whoever leads", () => {
+describe("ZAB servers", () => {
+  it("deliver each transaction exactly once across leader changes", () => {
     const { servers, databases, carryOut } = cluster();
     for (const [leader, data] of ["a", "b", "c"].entries()) {
       for (const [site, server] of servers.entries()) carryOut(site, server.resign());
@@ -41,7 +41,7 @@ describe("servers of ZAB", () => {
     expect(databases).toEqual(SITES.map(() => ["a", "b", "c"]));
   });
 
-  it("deliver their history anew when they start again", () => {
+  it("redeliver their history after a restart", () => {
     const { servers, disks, databases, carryOut } = cluster();
     carryOut(0, servers[0]!.lead());
     carryOut(0, servers[0]!.propose("a"));
@@ -52,7 +52,7 @@ describe("servers of ZAB", () => {
   });
 });
 
-describe("a follower of ZAB", () => {
+describe("a ZAB follower", () => {
   const transaction = { zxid: zxidOf(1, 1), data: "a" };
   const tell = (server: Zab, ...messages: readonly Content[]): readonly DiskRecord[] =>
     messages.flatMap((message) => server.receive(0, message).records);
@@ -63,7 +63,7 @@ describe("a follower of ZAB", () => {
     { kind: "new-leader", epoch: 2 },
   ];
 
-  it("is in no epoch without its history, wherever the power fails between two steps", () => {
+  it("never persists an epoch without its history, whenever the power fails", () => {
     const records = tell(new Zab(1, SITES), ...lessons);
     const left = [...records.keys(), records.length].map((steps) => {
       const { ledger } = Zab.recover(1, SITES, forcedOf(records.slice(0, steps)));
@@ -73,7 +73,7 @@ describe("a follower of ZAB", () => {
     expect(left.at(-1)).toEqual([2, 1]);
   });
 
-  it("stops if it lacks what it has to deliver", () => {
+  it("throws if a committed transaction is missing from its log", () => {
     const server = new Zab(1, SITES);
     tell(server, ...lessons);
     const committed = zxidOf(1, 2);

@@ -4,7 +4,7 @@ import { NOTHING } from "../../impl/output.ts";
 
 const first = { term: 0, version: 0, contents: "none" };
 
-/** Node 0 of three, as the master of term 1. */
+/** Returns node 0 of three, as the master of term 1. */
 const master = () => {
   const node = new Coordinator(0, [0, 1, 2], { term: 0, state: first });
   node.join(0, 1);
@@ -12,8 +12,8 @@ const master = () => {
   return node;
 };
 
-describe("a master", () => {
-  it("may tell its client of a change once a majority has accepted it", () => {
+describe("an Elasticsearch master", () => {
+  it("commits a cluster state once a majority has accepted it", () => {
     const node = master();
     const [message] = node.publish("index").messages;
     expect(message).toMatchObject({ to: [0, 1, 2], state: { term: 1, version: 1 } });
@@ -23,7 +23,7 @@ describe("a master", () => {
     expect(node.isCommitted).toBe(true);
   });
 
-  it("counts nobody who has no vote", () => {
+  it("ignores acknowledgements from non-voters", () => {
     const node = master();
     node.publish("index");
     for (const stranger of [7, 8])

@@ -1,4 +1,4 @@
-/** A message table in the words of its model: a letter for each order, and the databases. */
+/** Conformance adapter for the transactional outbox: one message per order, in-memory tables. */
 import type { Context, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import {
@@ -15,7 +15,7 @@ type Parameters = { readonly orders: number };
 const letterOf = (order: unknown): Letter => ({ id: String(order), content: "" });
 const ordersOf = (ids: readonly string[]): ReadonlySet<number> => new Set(ids.map(Number));
 
-/** The letters that were inserted and not deleted. */
+/** Replays the change log: returns the outbox rows that were inserted and not deleted. */
 const rowsOf = (changes: readonly Change[]): readonly Letter[] => {
   const rows = new Map<string, Letter>();
   for (const change of changes)
@@ -32,7 +32,7 @@ const runProducer = (
   const most = context.parameters.orders;
   const disk = [...changes];
   const core = new Outbox(rowsOf(disk));
-  // Each order is committed together with its letter.
+  // Each order commits with its outbox row, so the number of inserts is the number of orders.
   const orders = (): number => disk.filter(({ kind }) => kind === "insert").length;
 
   const sendOf = ({ to, letter }: Message): Send => ({

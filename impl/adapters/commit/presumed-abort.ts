@@ -1,4 +1,4 @@
-/** Presumed abort in the words of its model: a log that outlives its node, names for numbers. */
+/** Conformance adapter for presumed abort: maps node ids, and keeps each log across restarts. */
 import type { Context, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import type { Output } from "../../output.ts";

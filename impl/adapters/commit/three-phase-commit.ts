@@ -1,4 +1,7 @@
-/** Three-phase commit in the words of its model: each message of an announcement is a step. */
+/**
+ * Conformance adapter for three-phase commit. In the model, a broadcast takes one step per
+ * receiver.
+ */
 import type { Context, NodeId, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import type { Output } from "../../output.ts";
@@ -33,7 +36,7 @@ const kindOf = ({ tag, fields }: NodeEvent): Kind => {
   return fields["phase"] === "prepared" ? "moveToPrepared" : "moveToWaiting";
 };
 
-/** A host that sends one message of an announcement at a time, when the model's `Tell` says so. */
+/** A host that buffers each broadcast and sends one message of it per `Tell` event of the model. */
 const hostOf = (context: Context) => {
   const { ids, siteOf, idsOf } = sitesOf(context, "coordinator", "participant");
   const self = siteOf(context.self);

@@ -1,4 +1,4 @@
-/** Try, confirm, cancel in the words of its model: one transaction, in which each branch pays 1. */
+/** Conformance adapter for try-confirm-cancel: one transaction, in which each branch pays 1. */
 import type { Context, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, RunningNode, StartNode } from "../../adapter.ts";
 import {

@@ -1,4 +1,4 @@
-/** Two-phase commit in the words of its model: names for numbers, sets for roll calls. */
+/** Conformance adapter for two-phase commit: maps site numbers to the model's node ids. */
 import type { Context, NodeId, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import type { Output } from "../../output.ts";
@@ -22,7 +22,9 @@ const TAGS: Readonly<Record<Kind, string>> = {
 };
 const KINDS = new Map(Object.entries(TAGS).map(([kind, tag]) => [tag, kind as Kind]));
 
-/** @param written what is in the log already. Every record is forced, so power loss loses none. */
+/**
+ * @param written the existing log records. Every record is fsynced, so a power failure loses none.
+ */
 const hostOf = <R>(context: Context, written: readonly R[]) => {
   const { ids, siteOf, idsOf } = sitesOf(context, "coordinator", "participant");
   const log = [...written];

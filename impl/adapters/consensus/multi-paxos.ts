@@ -1,4 +1,4 @@
-/** Multi-Paxos in the words of its model, where a slot has one command, and clients have no ids. */
+/** Conformance adapter for Multi-Paxos. The model has one command per slot and no client ids. */
 import type { Context, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import { MultiPaxos } from "../../consensus/multi-paxos/multi-paxos.ts";
@@ -14,12 +14,12 @@ import { sitesOf } from "../../sites.ts";
 
 type Parameters = Readonly<{ told: boolean }>;
 
-/** The fields of all messages of the model. Each message has some of them. */
+/** The union of the fields of the model's messages. Each message has a subset. */
 interface Fields extends Readonly<Record<"ballot" | "first" | "slot" | "command", number>> {
   readonly accepted: ReadonlyMap<number, { readonly ballot: number; readonly command: number }>;
 }
 
-/** Each command comes from a client of its own, so that they may be applied in any order. */
+/** Gives each command a separate client id, so that deduplication allows any order of commands. */
 const batchOf = (command: number): Batch =>
   command === 0 ? [] : [{ client: command, number: 1, command: "" }];
 const commandOf = (batch: Batch): number => batch[0]?.client ?? 0;
@@ -29,7 +29,10 @@ const proposalsOf = (proposals: Iterable<Proposal>): Fields["accepted"] =>
     [...proposals].map(({ slot, ballot, batch }) => [slot, { ballot, command: commandOf(batch) }]),
   );
 
-/** Returns nothing for refusals, since the model leaves them out, and for news if it has none. */
+/**
+ * Translates a message for the model. Drops rejections, which the model omits, and `chosen`
+ * messages unless the parameter `told` enables them.
+ */
 const toModel = (message: Message, { told }: Parameters): readonly Omit<Send, "to">[] => {
   switch (message.kind) {
     case "prepare": {
@@ -60,7 +63,7 @@ const toModel = (message: Message, { told }: Parameters): readonly Omit<Send, "t
     case "install":
     case "read-request":
     case "read-index":
-      // The model has no such message, and the comparison will say so.
+      // The model has no such message, so the conformance check will report a difference.
       return [{ tag: message.kind, payload: {} }];
   }
 };

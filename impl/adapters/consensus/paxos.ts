@@ -1,4 +1,4 @@
-/** Paxos in the words of its model, where the value of a client is its rank. */
+/** Conformance adapter for Paxos. In the model, client number i proposes the value i. */
 import type { Context, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import {
@@ -17,7 +17,7 @@ import { sitesOf } from "../../sites.ts";
 
 type Parameters = Readonly<Record<"ballots" | "prepare" | "accept" | "distinguished", number>>;
 
-/** A proposal as the model has it. */
+/** A Paxos proposal as the model represents it, with a number as its value. */
 interface Numbered {
   readonly ballot: number;
   readonly value: number;
@@ -30,7 +30,7 @@ const numbered = (proposal: Proposal): Numbered => ({
 
 const proposalOf = ({ ballot, value }: Numbered): Proposal => ({ ballot, value: String(value) });
 
-/** Returns nothing for a refusal, since the model leaves it out. */
+/** Translates a message for the model. Drops rejections, which the model omits. */
 const toModel = (message: Message): readonly Omit<Send, "to">[] => {
   switch (message.kind) {
     case "request":
@@ -116,7 +116,7 @@ const proposer: StartNode<Parameters> = (context) => {
     if (!isAsked) core.receive(site, { kind: "request", value: String(site + 1) });
     const answer = (event: NodeEvent) => {
       if (event.kind === "message") return core.receive(siteOf(event.from), fromModel(event));
-      // Only the model runs out of ballots.
+      // The model bounds the number of ballots; the implementation does not.
       if (core.nextBallot > context.parameters.ballots) return NOTHING;
       return core.propose();
     };

@@ -1,4 +1,4 @@
-/** Raft in the words of its model, which knows entries by their terms only. */
+/** Conformance adapter for Raft. The model represents a log entry by its term alone. */
 import type { Context } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import type { Options } from "../../consensus/raft/options.ts";
@@ -22,7 +22,7 @@ type Parameters = Readonly<{ told: boolean }>;
 
 type Numbers = "term" | "index" | "lastIndex" | "lastTerm" | "prevIndex" | "prevTerm" | "commit";
 
-/** The fields of all messages of the model. Each message has some of them. */
+/** The union of the fields of the model's messages. Each message has a subset. */
 type Fields = Readonly<Record<Numbers, number>> & { readonly entries: readonly number[] };
 
 interface Words {
@@ -30,7 +30,7 @@ interface Words {
   readonly payload: Partial<Fields>;
 }
 
-/** Returns nothing for an answer that only tells of a newer term, since the model leaves it out. */
+/** Translates a message for the model. Drops `newer-term` responses, which the model omits. */
 const toModel = (message: Message, { told }: Parameters): readonly Words[] => {
   const { term } = message;
   switch (message.kind) {
@@ -56,7 +56,7 @@ const toModel = (message: Message, { told }: Parameters): readonly Words[] => {
     case "timeout-now":
     case "read-request":
     case "read-index":
-      // The model has no such message, and the comparison will say so.
+      // The model has no such message, so the conformance check will report a difference.
       return [{ tag: message.kind, payload: {} }];
   }
 };
@@ -74,7 +74,7 @@ const fromModel = (tag: string, fields: Fields): Content => {
     case "Appended":
       return { kind: "appended", index, round };
     case "Refused":
-      // Without a hint, a leader steps back by one entry.
+      // The model's rejection has no hint: make the leader decrement its next index by one.
       return { kind: "refused", index, hint: { index: index - 1, term }, round };
     default: {
       const after = { index: prevIndex, term: prevTerm };

@@ -1,4 +1,4 @@
-/** ZAB in the words of its model, which writes transaction 3 of epoch 2 as 23. */
+/** Conformance adapter for ZAB. The model encodes the zxid (epoch 2, counter 3) as 23. */
 import type { Context, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, Loss, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import {
@@ -23,7 +23,7 @@ const transactionFrom = (number: number): Transaction => ({ zxid: zxidFrom(numbe
 const WAYS = { diff: "DIFF", truncation: "TRUNC", snapshot: "SNAP" } as const;
 const WAYS_BACK = { DIFF: "diff", TRUNC: "truncation", SNAP: "snapshot" } as const;
 
-/** The fields of all messages of the model. Each message has some of them. */
+/** The union of the fields of the model's messages. Each message has a subset. */
 interface Fields {
   readonly epoch: number;
   readonly acceptedEpoch: number;
@@ -98,7 +98,7 @@ const fromModel = (tag: string, fields: Fields): Content => {
   }
 };
 
-/** Leaves what outlasts a loss of power: transactions only up to where they were forced. */
+/** Returns the records that survive a power failure: drops transactions after the last fsync. */
 export const forcedOf = (records: readonly DiskRecord[]): readonly DiskRecord[] => {
   const forced = records.findLastIndex(({ kind }) => kind === "force");
   return records.filter(({ kind }, at) => kind !== "transactions" || at < forced);
@@ -136,7 +136,10 @@ const start = (context: Context, written: readonly DiskRecord[]): RunningNode =>
   };
 };
 
-/** The model has three lists of learners, for what a leader knows of them at each stage. */
+/**
+ * Projects a server's role onto the model's state. The model splits the leader's table of learners
+ * into three maps, one per stage.
+ */
 const roleOf = ({ ledger, leadership, following }: Zab, { self, nodes }: Context) => {
   const ids = nodes["server"]!;
   const learners = [...(leadership?.learners ?? [])].map(([site, learner]) => ({

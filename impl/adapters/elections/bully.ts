@@ -1,4 +1,4 @@
-/** The bully election in the words of its model: a phase for what a contender waits for. */
+/** Conformance adapter for the bully election: derives the model's phase from the node's state. */
 import type { Context, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode } from "../../adapter.ts";
 import { Contender, type Message } from "../../elections/bully.ts";

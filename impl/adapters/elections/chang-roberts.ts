@@ -1,4 +1,4 @@
-/** The election of Chang & Roberts in the words of its model: a phase for what a station knows. */
+/** Conformance adapter for the Chang-Roberts election: derives the model's phase from flags. */
 import type { Adapter, StartNode } from "../../adapter.ts";
 import { Station } from "../../elections/chang-roberts.ts";
 

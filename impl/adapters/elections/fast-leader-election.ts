@@ -1,4 +1,4 @@
-/** The election of ZooKeeper in the words of its model: ids for the numbers of servers. */
+/** Conformance adapter for ZooKeeper's Fast Leader Election: maps server numbers to node ids. */
 import type { Context, NodeId, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import {
@@ -34,7 +34,10 @@ const quorumsOf = ({ nodes, parameters }: Context<string, Parameters>): Quorums 
   return new Quorums(new Map(shares));
 };
 
-/** The host as the model has it: only some servers start, and a final wait may have to be long. */
+/**
+ * The model's restrictions on timing: only the first `running` servers start, and with `timely` the
+ * finalize wait ends only for the best candidate.
+ */
 const permitsOf = ({ nodes, parameters }: Context<string, Parameters>, quorums: Quorums) => {
   const { running, timely } = parameters;
   const logOf = (sid: number): LogEnd => ({

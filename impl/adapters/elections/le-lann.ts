@@ -1,4 +1,4 @@
-/** The election of Le Lann in the words of its model: a phase for what a station has seen. */
+/** Conformance adapter for Le Lann's ring election: derives the model's phase from flags. */
 import type { Adapter, StartNode } from "../../adapter.ts";
 import { Station } from "../../elections/le-lann.ts";
 

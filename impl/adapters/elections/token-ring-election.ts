@@ -1,4 +1,7 @@
-/** The ring election in the words of its model: names for places, a path for both kinds of lap. */
+/**
+ * Conformance adapter for the ring election: maps ring positions to node ids, and the member list
+ * of either message type to the model's `path`.
+ */
 import type { NodeId, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, StartNode } from "../../adapter.ts";
 import { type Frame, Member, type Posting } from "../../elections/token-ring-election.ts";

@@ -1,4 +1,7 @@
-/** The election of Elasticsearch 7 in the words of its model, where states are lists of changes. */
+/**
+ * Conformance adapter for Elasticsearch 7's election. In the model, a cluster state is a list of
+ * changes.
+ */
 import type { Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import {

@@ -1,4 +1,6 @@
-/** Gossip in the words of its model: ids for numbers, and versions for what was written. */
+/**
+ * Conformance adapter for digest gossip. The model tracks versions only, not the written values.
+ */
 import type { Context, NodeId, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, StartNode } from "../../adapter.ts";
 import {
@@ -64,7 +66,10 @@ const wordsOf = (context: Context) => {
 const node: StartNode<{ room: number; patience: number }> = (context) => {
   const { self, peers, parameters } = context;
   const { ids, siteOf, told, contentOf, sendOf } = wordsOf(context);
-  const core = new Gossip(siteOf(self), ids.length, parameters);
+  const core = new Gossip(siteOf(self), ids.length, {
+    room: parameters.room,
+    patience: parameters.patience,
+  });
 
   const take = (event: NodeEvent): readonly Send[] => {
     if (event.tag === "Write") core.write(VALUE, "");

@@ -1,4 +1,4 @@
-/** A partition of Kafka in the words of its model, which knows records by their epochs only. */
+/** Conformance adapter for a Kafka partition. The model represents a record by its epoch alone. */
 import type { Context, NodeId, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import { Controller } from "../../replication/kafka-isr/controller.ts";
@@ -16,7 +16,7 @@ import { carryOut, sitesOf } from "../../sites.ts";
 
 type Parameters = Readonly<{ minInSync: number }>;
 
-/** The fields of the model, where sites have ids, and sets are sets. */
+/** The partition state as the model represents it: node ids, and the ISR as a set. */
 interface Decision {
   readonly leader: NodeId;
   readonly epoch: number;

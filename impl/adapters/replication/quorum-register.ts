@@ -1,4 +1,6 @@
-/** A register in the words of its model: ids for numbers, and who has written for what. */
+/**
+ * Conformance adapter for the quorum register. The writer's node id serves as the written value.
+ */
 import type { Context, NodeId, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import {

@@ -1,4 +1,4 @@
-/** OM(m) in the words of its model: names for numbers, and a set of reports for the tree. */
+/** Conformance adapter for Oral Messages, OM(m): flattens the tree of relayed orders to a set. */
 import type { Context, NodeId, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import { sitesOf } from "../../sites.ts";

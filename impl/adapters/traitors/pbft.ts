@@ -1,6 +1,6 @@
 /**
- * PBFT in the words of its model. The adapter has all keys, so it can sign what the model calls
- * signed; and it has all snapshots, as a host that can ask other replicas for them.
+ * Conformance adapter for PBFT. It holds all private keys, so it can turn the model's abstract
+ * signatures into real ones, and all snapshots, so it can stand in for state transfer.
  */
 import type { NodeId } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, StartNode } from "../../adapter.ts";
@@ -29,7 +29,7 @@ const replica: StartNode<Parameters> = (context) => {
   const core = new Replica(site, words.group, words.keys[site]!, service);
   const idOf = (one: number): NodeId => ids[one]!;
 
-  /** Orders a request, if the model has it and a slot for it. */
+  /** Proposes a request, if the request and the next slot are within the model's bounds. */
   const order = (request: Letter): Output<Message> => {
     const slot = core.nextSlot;
     const isThere = request === "a" || parameters.requests > 1;
@@ -42,7 +42,7 @@ const replica: StartNode<Parameters> = (context) => {
     const content = heard(words, event, siteOf);
     return content === null ? NOTHING : core.receive(siteOf(event.from), content);
   };
-  /** The model has the state with its proof. */
+  /** Performs state transfer immediately, since a stable checkpoint in the model has its state. */
   const fetched = (): readonly Message[] =>
     core.missing === null ? [] : core.install(words.snapshotOf(core.missing.digest)).messages;
 
@@ -97,7 +97,7 @@ const stateOf = (
   };
 };
 
-/** The model speaks of slots, and a client of its requests: here it has one for each slot. */
+/** Runs one PBFT client per slot, since the model matches replies by slot, not by request. */
 const client: StartNode<Parameters> = (context) => {
   const { group, keys } = wordsOf(context.parameters);
   const { ids, siteOf } = sitesOf(context, "replica", "client");

@@ -1,13 +1,13 @@
 /**
- * A miner in the words of its model, which names the finders of all blocks of a chain where a block
- * has a hash. The attacker is left to the model.
+ * Conformance adapter for a proof-of-work miner. The model identifies a block by the list of miners
+ * along its chain, not by a hash. The attacker follows the model's rules.
  */
 import type { NodeId } from "../../../models/language/protocol.ts";
 import type { Adapter, StartNode } from "../../adapter.ts";
 import { carryOut, sitesOf } from "../../sites.ts";
 import { type Block, hashOf, Miner, solved, START } from "../../traitors/proof-of-work.ts";
 
-/** One zero takes 16 attempts on average. */
+/** Mining difficulty: one leading hex zero takes 16 hashes on average. */
 const ZEROS = 1;
 
 const miner: StartNode<{ tie: string }> = (context) => {
@@ -18,7 +18,7 @@ const miner: StartNode<{ tie: string }> = (context) => {
 
   const chainTo = (hash: string): readonly NodeId[] =>
     core.chainTo(hash).map(({ finder }) => ids[finder]!);
-  /** The last block of a chain. Every miner finds the same nonce for it. */
+  /** Rebuilds the last block of a chain. Mining is deterministic, so the nonce always matches. */
   const blockOf = (chain: readonly NodeId[]): Block => {
     const before = chain.slice(0, -1);
     const previous = before.length === 0 ? START : hashOf(blockOf(before));

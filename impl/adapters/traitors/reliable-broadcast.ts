@@ -1,4 +1,4 @@
-/** Reliable broadcast in the words of its model, whose source has one value to send. */
+/** Conformance adapter for Bracha's reliable broadcast. The source always broadcasts "a". */
 import type { Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, StartNode } from "../../adapter.ts";
 import { carryOut, sitesOf } from "../../sites.ts";

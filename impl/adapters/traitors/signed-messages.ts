@@ -1,6 +1,6 @@
 /**
- * SM(m) in the words of its model. A model knows who has signed, and cores want signatures: the
- * adapter has the keys of all generals, so it can turn the one into the other.
+ * Conformance adapter for Signed Messages, SM(m). The model records only the set of signers; the
+ * adapter holds every general's key, so it can turn that set into real signatures.
  */
 import { generateKeyPairSync, type KeyPairKeyObjectResult } from "node:crypto";
 import type { Context, NodeId, Send } from "../../../models/language/protocol.ts";
@@ -23,7 +23,7 @@ const keysOf = (general: number) => (KEYS[general] ??= generateKeyPairSync("ed25
 const wordOf = (order: Order): "attack" | "retreat" => (order === ATTACK ? "attack" : "retreat");
 const orderOf = (word: unknown): Order => (word === "attack" ? ATTACK : RETREAT);
 
-/** Signing takes long, and a comparison asks for the same signatures again and again. */
+/** Signature cache: signing is slow, and a conformance check repeats the same signatures. */
 const SIGNED = new Map<string, Uint8Array>();
 const signatureOf = (general: number, order: Order): Uint8Array => {
   const key = `${general} ${order}`;

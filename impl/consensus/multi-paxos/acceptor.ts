@@ -1,6 +1,6 @@
 /**
- * The durable part of a server: one promise for all slots, and the last proposal for each slot that
- * its snapshot does not cover.
+ * The durable acceptor state of a Multi-Paxos server: one promised ballot for all slots, and the
+ * last accepted proposal for each slot after the snapshot.
  */
 import type { DiskRecord, Proposal, Snapshot } from "./values.ts";
 
@@ -9,7 +9,7 @@ export class Acceptor {
   readonly #accepted = new Map<number, Proposal>();
   #unwritten: DiskRecord[] = [];
 
-  /** It takes part in no ballot below this one. */
+  /** The highest promised ballot. The acceptor rejects lower ballots. */
   get promised(): number {
     return this.#promised;
   }
@@ -18,7 +18,7 @@ export class Acceptor {
     return this.#accepted;
   }
 
-  /** Records that lead to the present promise and proposals. */
+  /** The disk records needed to restore the current promised ballot and accepted proposals. */
   get records(): readonly DiskRecord[] {
     const proposals = [...this.#accepted.values()];
     return [
@@ -39,7 +39,7 @@ export class Acceptor {
     this.#write({ kind: "accepted", slot, ballot, batch });
   }
 
-  /** Forgets the proposals for all slots that the snapshot covers. */
+  /** Discards the accepted proposals for all slots that the snapshot covers. */
   compact(snapshot: Snapshot): void {
     this.#write({ kind: "snapshot", snapshot });
   }

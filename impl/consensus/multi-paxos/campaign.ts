@@ -1,4 +1,4 @@
-/** The attempt of a server to lead with a new ballot. */
+/** Phase 1 of Multi-Paxos: collects the promises for a new ballot. */
 import { type Entry, NO_OP, type Proposal } from "./values.ts";
 
 export class Campaign {
@@ -10,12 +10,12 @@ export class Campaign {
     return this.#promises;
   }
 
-  /** The latest proposal that the promises tell of, for each slot. */
+  /** For each slot, the highest-ballot proposal reported in the promises. */
   get found(): ReadonlyMap<number, Proposal> {
     return this.#found;
   }
 
-  /** The last slot that a promise tells of. */
+  /** The highest slot reported in any promise. */
   get last(): number {
     return this.#last;
   }
@@ -30,10 +30,10 @@ export class Campaign {
   }
 
   /**
-   * All that a new leader has to propose: whatever may be chosen already, and no-ops between, so
-   * that what is behind them can be applied.
+   * Returns the entries that a new leader must propose: every value that may already be chosen,
+   * with no-ops in the gaps so that later slots can be applied.
    *
-   * @param last slot of which the leader knows
+   * @param last the highest slot known to the leader
    */
   entries(first: number, last: number): readonly Entry[] {
     const entries: Entry[] = [];

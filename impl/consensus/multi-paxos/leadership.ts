@@ -1,14 +1,14 @@
-/** The volatile state of a leader: its open slots, and the requests and reads that wait. */
+/** The volatile state of a Multi-Paxos leader: slots in flight, queued requests, pending reads. */
 import type { Options } from "./options.ts";
 import type { Rounds } from "./rounds.ts";
 import type { Batch, Request } from "./values.ts";
 
 export class Leadership {
   readonly #options: Options;
-  /** The last slot in which something may have been chosen before. */
+  /** The highest slot in which a value may have been chosen under an earlier leader. */
   readonly #inherited: number;
   #next: number;
-  /** The servers that have accepted the proposal for each open slot. */
+  /** For each open (proposed, not yet chosen) slot, the servers that have accepted the proposal. */
   readonly #open = new Map<number, Set<number>>();
   readonly #waiting: Request[] = [];
   readonly rounds: Rounds;
@@ -31,7 +31,7 @@ export class Leadership {
     for (const request of requests) this.#waiting.push(request);
   }
 
-  /** Whether requests wait, and the next slot may be opened. */
+  /** Whether requests are queued and the pipeline window allows another proposal. */
   get hasBatch(): boolean {
     return this.#waiting.length > 0 && this.#open.size < this.#options.window;
   }
@@ -45,7 +45,7 @@ export class Leadership {
     this.#next = Math.max(this.#next, slot + 1);
   }
 
-  /** Returns how many servers have accepted the proposal; 0 if its slot is not open. */
+  /** Records a vote for a slot. Returns the number of votes; 0 if the slot has no open proposal. */
   count(slot: number, site: number): number {
     return this.#open.get(slot)?.add(site).size ?? 0;
   }
@@ -54,16 +54,16 @@ export class Leadership {
     this.#open.delete(slot);
   }
 
-  /** It cannot propose in slots that are forgotten. Another leader may have used later ones. */
+  /** Skips compacted slots. A later leader may have used slots that this leader has not reached. */
   compact(slot: number): void {
     this.#next = Math.max(this.#next, slot + 1);
   }
 
   /**
-   * A read waits until all is applied that may have been confirmed to a client: what others have
-   * chosen before, and what is known to be chosen.
+   * Registers a linearizable read. Its read index covers every write that may have been
+   * acknowledged: slots inherited from earlier leaders, and slots known to be chosen.
    *
-   * @param lastChosen of which this leader knows
+   * @param lastChosen the highest slot that this leader knows to be chosen
    */
   read(site: number, id: number, lastChosen: number, freshFrom: number): void {
     const index = Math.max(lastChosen, this.#inherited);

@@ -1,6 +1,6 @@
 /**
- * The log of a server: a snapshot, the batches behind it that are known to be chosen, and the
- * requests in them that are not applied yet.
+ * The log of a Multi-Paxos server: a snapshot, the later batches known to be chosen, and the chosen
+ * requests not yet applied.
  */
 import { ClientTable } from "../client-table.ts";
 import { type Batch, type Entry, type Request, type Snapshot, START } from "./values.ts";
@@ -12,24 +12,24 @@ export class Log {
   #last = 0;
   #clients = new ClientTable();
   #unapplied: Request[] = [];
-  /** A snapshot that the state machine does not have yet. */
+  /** A received snapshot that the host has not yet installed in the state machine. */
   #installed: Snapshot | null = null;
 
   get snapshot(): Snapshot {
     return this.#snapshot;
   }
 
-  /** Without the slots that the snapshot covers. */
+  /** The chosen batches by slot, excluding the slots that the snapshot covers. */
   get chosen(): ReadonlyMap<number, Batch> {
     return this.#chosen;
   }
 
-  /** The first slot of which this server does not know what is chosen. */
+  /** The first slot whose chosen value this server has not learned. */
   get firstUnknown(): number {
     return this.#firstUnknown;
   }
 
-  /** The last slot that is known to be chosen. Slots before it may not be. */
+  /** The highest slot known to be chosen. There may be gaps below it. */
   get last(): number {
     return this.#last;
   }
@@ -45,7 +45,7 @@ export class Log {
     this.#advance();
   }
 
-  /** At most so many entries, without gaps. */
+  /** Returns at most `countMax` consecutive chosen entries, starting at slot `first`. */
   entriesFrom(first: number, countMax: number): readonly Entry[] {
     const count = Math.max(0, Math.min(countMax, this.#firstUnknown - first));
     return Array.from({ length: count }, (_, at) => first + at).map((slot) => ({
@@ -55,9 +55,9 @@ export class Log {
   }
 
   /**
-   * Returns the snapshot that now stands for all slots up to this one.
+   * Replaces all slots up to and including `slot` with a snapshot, and returns it.
    *
-   * @param state of the state machine after the slot
+   * @param state the state machine's state after that slot
    */
   compact(slot: number, state: Snapshot["state"]): Snapshot {
     const clients = new ClientTable(this.#snapshot.clients);
@@ -67,13 +67,13 @@ export class Log {
     return this.#snapshot;
   }
 
-  /** Begins with a snapshot that covers slots of which nothing is known here. */
+  /** Adopts a snapshot received from another server, and queues it for the state machine. */
   install(snapshot: Snapshot): void {
     this.restore(snapshot);
     this.#installed = snapshot;
   }
 
-  /** Begins with a snapshot that the state machine has. */
+  /** Resets the log to start from a snapshot, without queueing it for the state machine. */
   restore(snapshot: Snapshot): void {
     this.#begin(snapshot);
     this.#firstUnknown = snapshot.slot + 1;
@@ -99,7 +99,7 @@ export class Log {
     for (const slot of this.#chosen.keys()) if (slot <= snapshot.slot) this.#chosen.delete(slot);
   }
 
-  /** Applies all that is known without a gap. */
+  /** Queues the chosen requests for the state machine, up to the first gap, skipping duplicates. */
   #advance(): void {
     for (let next = this.#next; next !== undefined; next = this.#next) {
       this.#unapplied.push(...next.filter((one) => this.#clients.add(one.client, one.number)));

@@ -1,13 +1,13 @@
 /**
  * Multi-Paxos without I/O: one server of a cluster that agrees on a log of requests. Numbers in
- * brackets are sections of Lamport, "Paxos Made Simple" (2001).
+ * parentheses are sections of Lamport, "Paxos Made Simple" (2001).
  *
- * A method takes one input and returns what its host has to do. Clocks, disks, sockets and dice
- * belong to the host. An input that does not fit (a repeat, a latecomer, a stranger) changes
- * nothing.
+ * Each method takes one input and returns the effects for the host to perform. The host provides
+ * clocks, disk, network and randomness. Unexpected inputs (duplicate, stale, or from an unknown
+ * site) do not change the state.
  *
- * Any server may try any ballot. An acceptor promises each ballot to the first that asks for it, so
- * that at most one server leads with it.
+ * Any server may try any ballot. An acceptor promises each ballot only to the first server that
+ * requests it, so each ballot has at most one leader.
  */
 import type { Acceptor } from "./acceptor.ts";
 import type { Campaign } from "./campaign.ts";
@@ -20,15 +20,15 @@ import type { Content, DiskRecord, Effects, Request, Snapshot } from "./values.t
 export class MultiPaxos {
   readonly #server: Server;
 
-  /** @param servers all of the cluster, this one included */
+  /** @param servers all servers of the cluster, including this one */
   constructor(self: number, servers: readonly number[], options: Partial<Options> = {}) {
     this.#server = new Server(self, servers, completed(options));
   }
 
   /**
-   * Starts a server again with all that it has written. Its state machine begins with
-   * `log.snapshot`. It learns from the next leader what is chosen behind that, and applies it anew.
-   * If it leads before that, it proposes all of it again.
+   * Recovers a server from its disk records. The state machine restarts from `log.snapshot`. The
+   * server relearns later chosen slots from the next leader and reapplies them; if it becomes
+   * leader first, it proposes them again.
    */
   static recover(
     self: number,
@@ -42,7 +42,7 @@ export class MultiPaxos {
       acceptor.restore(record);
       if (record.kind === "snapshot") log.restore(record.snapshot);
     }
-    // It may have answered a leader just before it stopped, who still counts on that.
+    // The server may have acknowledged a leader just before the crash: honour that leader's lease.
     core.#server.hearsLeader = true;
     return core;
   }
@@ -52,7 +52,7 @@ export class MultiPaxos {
     return this.#server.campaign === null ? "follower" : "preparing";
   }
 
-  /** The server that leads, as far as it is known. Requests have to go there. */
+  /** The current leader, or null if unknown. Requests must be submitted to the leader. */
   get leader(): number | null {
     return this.#server.leader;
   }
@@ -65,24 +65,24 @@ export class MultiPaxos {
     return this.#server.log;
   }
 
-  /** The state of an attempt to lead; null if there is none. */
+  /** The state of phase 1 (collecting promises); null unless this server is trying to lead. */
   get campaign(): Pick<Campaign, "promises" | "found"> | null {
     return this.#server.campaign;
   }
 
-  /** The state of this server as leader; null if it does not lead. */
+  /** The leader-only state; null if this server is not the leader. */
   get leadership(): Pick<Leadership, "next" | "open"> | null {
     return this.#server.leadership;
   }
 
-  /** The number of the latest round of heartbeats, 0 before a leader has sent any; see `read`. */
+  /** The leader's latest heartbeat round, or 0 before the first. Used for leases; see `read`. */
   get round(): number {
     return this.#server.leadership?.rounds.sent ?? 0;
   }
 
   /**
-   * Enough to start this server again. After a snapshot, a host may put these records in the place
-   * of all that it has written, so that its disk does not fill up.
+   * The disk records needed to recover this server. After a snapshot, the host may replace its
+   * whole file with these to reclaim space.
    */
   get records(): readonly DiskRecord[] {
     const { acceptor, log } = this.#server;
@@ -94,8 +94,8 @@ export class MultiPaxos {
   }
 
   /**
-   * The shortest leader timeout has passed since the start, or since an output had `restartsTimer`.
-   * From now on, this server may help another one to lead.
+   * Ends the leader's lease, so that this server may promise to another one. Call it when the
+   * minimum leader timeout has passed since startup or the last `restartsTimer`.
    */
   leaseTimeout(): Effects {
     this.#server.hearsLeader = false;
@@ -103,8 +103,8 @@ export class MultiPaxos {
   }
 
   /**
-   * A longer, random time has passed since the start, or since an output had `restartsTimer`.
-   * Without a leader, this server tries to lead (3). A leader looks whether it is still heard.
+   * Call it when the longer, randomized leader timeout has passed since startup or the last
+   * `restartsTimer`. A follower starts phase 1 (3); a leader checks that it still has a quorum.
    */
   leaderTimeout(): Effects {
     this.#server.leaderTimeout();
@@ -112,8 +112,8 @@ export class MultiPaxos {
   }
 
   /**
-   * Proposes requests if this server leads. They can be lost with a leader, so clients repeat them.
-   * Those that were applied are left out: the host has their answers.
+   * Proposes requests if this server is the leader. A leader change can lose them, so clients must
+   * retry. Requests already applied are skipped: the host has their responses.
    */
   submit(requests: readonly Request[]): Effects {
     const { leadership, log } = this.#server;
@@ -121,7 +121,9 @@ export class MultiPaxos {
     return this.#effects();
   }
 
-  /** Call it more often than timers expire. Repeats the proposals that were not answered. */
+  /**
+   * Sends heartbeats and resends unacknowledged proposals. Call it more often than timers expire.
+   */
   heartbeat(): Effects {
     this.#server.heartbeat();
     return this.#effects();
@@ -133,12 +135,11 @@ export class MultiPaxos {
   }
 
   /**
-   * Asks for a read of all that was applied anywhere by now. Its id is among the `reads` of an
-   * output once it may be answered. It can be lost, with a message or a leader: then ask with a new
-   * id.
+   * Starts a linearizable read. Its id appears in the `reads` of an output once the read may be
+   * served. A lost message or a leader change can drop it: retry with a new id.
    *
-   * @param freshFrom for a read without messages, by lease: the first `round` that began less than
-   *   the time of `leaseTimeout` ago, by a clock that may be as wrong as any in the cluster
+   * @param freshFrom enables a lease read, which needs no messages: the first `round` that began
+   * less than the `leaseTimeout` duration ago, allowing for the worst clock drift in the cluster
    */
   read(id: number, freshFrom = Infinity): Effects {
     this.#server.read(id, freshFrom);
@@ -146,11 +147,11 @@ export class MultiPaxos {
   }
 
   /**
-   * Puts a snapshot in the place of all slots up to this one. A server that lacks one of them will
-   * get the snapshot: to keep some for slow servers, call this later.
+   * Replaces all slots up to and including `slot` with a snapshot. A server that lacks one of them
+   * is sent the snapshot; compact later to keep entries for slow servers.
    *
-   * @param slot at most `log.firstUnknown - 1`, up to which the outputs so far had all requests
-   * @param state of the state machine after that slot
+   * @param slot an applied slot: at most `log.firstUnknown - 1`
+   * @param state the state machine's state after that slot
    * @throws RangeError if the slot is not applied
    */
   compact(slot: number, state: Snapshot["state"]): Effects {
@@ -160,13 +161,13 @@ export class MultiPaxos {
     return this.#effects();
   }
 
-  /** The transfer of a snapshot has ended, well or not. Until then, the server gets no other. */
+  /** Reports that a snapshot transfer ended or failed. Until then the receiver is sent no other. */
   snapshotSent(site: number): Effects {
     this.#server.snapshotSent(site);
     return this.#effects();
   }
 
-  /** All that has changed since the last output, so that no message leaves without its records. */
+  /** Drains all pending effects together, so that no message is sent without its disk records. */
   #effects(): Effects {
     const { acceptor, log, outbox } = this.#server;
     this.#server.goOn();

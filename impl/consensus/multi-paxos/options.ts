@@ -1,22 +1,28 @@
-/** Extensions and limits of a server. All servers of a cluster need the same. */
+/**
+ * Extensions and limits of a Multi-Paxos server. They must be equal on all servers of a cluster.
+ */
 export interface Options {
   /**
-   * A leader steps down when no majority answers, and nobody helps another leader while it still
-   * hears one. Reads by lease need it.
+   * A leader steps down when no majority responds, and a server with a live leader ignores prepare
+   * requests. Required for lease reads.
    */
   readonly checkQuorum: boolean;
-  /** The number of slots that may be open at once. Requests that come meanwhile form a batch. */
+  /** The maximum number of slots in flight. Requests that arrive at the limit are batched. */
   readonly window: number;
-  /** The largest number of requests in one slot. */
+  /** The maximum number of requests in one slot. */
   readonly batchSizeMax: number;
 }
 
 const SHIPPED: Options = { checkQuorum: true, window: 16, batchSizeMax: 256 };
 
-/** @throws RangeError for a limit below 1, with which nothing would ever be proposed */
+/**
+ * Fills in default options.
+ *
+ * @throws RangeError for a limit below 1, which would block all proposals
+ */
 export const completed = (options: Partial<Options>): Options => {
   const all = { ...SHIPPED, ...options };
   for (const name of ["window", "batchSizeMax"] as const)
-    if (!(all[name] >= 1)) throw new RangeError(`${name} is ${all[name]}, and not at least 1`);
+    if (!(all[name] >= 1)) throw new RangeError(`${name} must be at least 1: ${all[name]}`);
   return all;
 };

@@ -1,4 +1,4 @@
-/** The messages that a server has to send. */
+/** Buffers a server's outgoing messages until the host takes them. */
 import type { Content, Message } from "./values.ts";
 
 export class Outbox {

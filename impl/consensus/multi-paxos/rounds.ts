@@ -1,6 +1,6 @@
 /**
- * Rounds of heartbeats. Once a majority has answered one, nobody else was leading when it began:
- * that confirms reads, and shows a leader that it is still heard.
+ * Numbered heartbeat rounds. A majority's acknowledgement of a round proves that there was no newer
+ * leader when it began. This confirms reads, and serves as the leader's quorum check.
  */
 import { reachedByMajority } from "../majority.ts";
 import { type Read, Reads } from "../reads.ts";
@@ -11,24 +11,26 @@ export class Rounds {
   readonly #reads = new Reads();
   readonly #answeredBy = new Map<number, number>();
   #sent = 0;
-  /** The last round that was sent when this leader last looked who answers. */
+  /** The latest heartbeat round at the time of the previous quorum check. */
   #checked = 0;
 
   constructor(self: number, servers: readonly number[]) {
     [this.#self, this.#servers] = [self, servers];
   }
 
-  /** The latest round that was sent; 0 before the first. */
+  /** The latest heartbeat round sent; 0 before the first. */
   get sent(): number {
     return this.#sent;
   }
 
-  /** Whether reads need another round. While one is under way, they wait for each other. */
+  /**
+   * Whether pending reads need a new heartbeat round. While one is in flight, reads are batched.
+   */
   get isDue(): boolean {
     return this.#reads.awaited > this.#sent && this.#answered >= this.#sent;
   }
 
-  /** Returns the number of the round, which the heartbeats carry. */
+  /** Starts a heartbeat round and returns its number. */
   begin(): number {
     this.#sent = this.#reads.beginRound();
     return this.#sent;
@@ -38,14 +40,14 @@ export class Rounds {
     this.#answeredBy.set(site, Math.max(round, this.#answeredBy.get(site) ?? 0));
   }
 
-  /** Whether a majority has answered any round since the last call. */
+  /** Quorum check: whether a majority has acknowledged a heartbeat since the previous check. */
   takeActivity(): boolean {
     const isActive = this.#answered >= this.#checked;
     this.#checked = this.#sent;
     return isActive;
   }
 
-  /** @param freshFrom the oldest round that began so lately that its answers are still a lease */
+  /** @param freshFrom the oldest heartbeat round recent enough for its acks to grant a lease */
   read(read: Read, freshFrom: number): void {
     const answered = this.#answered;
     const isLeased = answered > 0 && answered >= freshFrom;
@@ -56,7 +58,7 @@ export class Rounds {
     return this.#reads.isEmpty ? [] : this.#reads.takeConfirmed(this.#answered);
   }
 
-  /** The latest round that a majority has answered. */
+  /** The latest heartbeat round that a majority has acknowledged. */
   get #answered(): number {
     const answeredBy = (site: number) =>
       site === this.#self ? this.#sent : (this.#answeredBy.get(site) ?? 0);

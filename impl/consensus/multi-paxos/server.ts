@@ -1,4 +1,4 @@
-/** A server in its changing roles: what messages and timers do to it, and whom it follows. */
+/** The role logic of a Multi-Paxos server: handles messages and timers, and tracks the leader. */
 import { ConfirmedReads } from "../reads.ts";
 import { Acceptor } from "./acceptor.ts";
 import { Campaign } from "./campaign.ts";
@@ -9,7 +9,7 @@ import { Outbox } from "./outbox.ts";
 import { Rounds } from "./rounds.ts";
 import type { Content, Entry, Heartbeat, Promised, Proposal, Snapshot } from "./values.ts";
 
-/** A server that lags behind gets at most so many slots at once. */
+/** The maximum number of slots sent to a lagging server per catch-up request. */
 const CATCH_UP_MAX = 64;
 
 export class Server {
@@ -20,12 +20,12 @@ export class Server {
   readonly log = new Log();
   readonly outbox: Outbox;
   readonly #reads = new ConfirmedReads();
-  /** The servers to which a snapshot is on its way. */
+  /** The servers to which a snapshot transfer is in progress. */
   readonly #installing = new Set<number>();
   #campaign: Campaign | null = null;
   #leadership: Leadership | null = null;
   #leader: number | null = null;
-  /** A leader has been heard within the shortest leader timeout, and may count on that. */
+  /** Whether a leader may hold a lease: it made contact within the minimum leader timeout. */
   hearsLeader = false;
   #restartsTimer = false;
 
@@ -38,12 +38,12 @@ export class Server {
     return this.#leader;
   }
 
-  /** The state of an attempt to lead; null if there is none. */
+  /** The state of phase 1 (collecting promises); null unless this server is trying to lead. */
   get campaign(): Campaign | null {
     return this.#campaign;
   }
 
-  /** The state of this server as leader; null if it does not lead. */
+  /** The leader-only state; null if this server is not the leader. */
   get leadership(): Leadership | null {
     return this.#leadership;
   }
@@ -84,7 +84,7 @@ export class Server {
     this.#installing.delete(site);
   }
 
-  /** Begins what had to wait for the last input: proposals, and rounds for reads. */
+  /** Starts the work that the last input unblocked: queued proposals, and heartbeats for reads. */
   goOn(): void {
     while (this.#leadership?.hasBatch) {
       const { next: slot } = this.#leadership;
@@ -97,7 +97,7 @@ export class Server {
       else this.outbox.send(site, { kind: "read-index", id, index });
   }
 
-  /** The ids of reads for which the log is known far enough. */
+  /** Takes the ids of confirmed reads whose read index the log has reached. */
   takeReads(): readonly number[] {
     return this.#reads.takeReady(this.log.firstUnknown - 1);
   }
@@ -142,7 +142,7 @@ export class Server {
     }
   }
 
-  /** Phase 1 (a). */
+  /** Paxos phase 1a: sends a prepare request with a new ballot. */
   #prepare(): void {
     this.#follow(null);
     this.hearsLeader = false;
@@ -155,7 +155,7 @@ export class Server {
     this.#countPromise(this.#self, { kind: "promise", ballot, snapshot: null, accepted });
   }
 
-  /** Phase 1 (b), for all slots at once. */
+  /** Paxos phase 1b: responds to a prepare request with one promise for all slots. */
   #promise(from: number, ballot: number, first: number): void {
     const { promised } = this.acceptor;
     if (ballot < promised) this.outbox.send(from, { kind: "refused", promised });
@@ -183,7 +183,7 @@ export class Server {
       if (!this.log.chosen.has(entry.slot)) this.#propose(entry);
   }
 
-  /** Phase 2 (a). */
+  /** Paxos phase 2a: sends an accept request for one slot. */
   #propose(entry: Entry): void {
     const proposal = { ...entry, ballot: this.acceptor.promised };
     this.acceptor.accept(proposal);
@@ -192,7 +192,7 @@ export class Server {
     this.#countVote(this.#self, entry.slot);
   }
 
-  /** Follows a leader, unless another server has a promise for a later ballot. */
+  /** Follows the sender and returns true, unless a higher ballot was promised: then rejects it. */
   #obeys(from: number, ballot: number): boolean {
     const { promised } = this.acceptor;
     if (ballot < promised) this.outbox.send(from, { kind: "refused", promised });
@@ -205,8 +205,8 @@ export class Server {
   }
 
   /**
-   * Phase 2 (b). A proposal for a slot that the snapshot covers needs no record: it can only be
-   * chosen if it is what was chosen there.
+   * Paxos phase 2b: accepts a proposal. A proposal for a compacted slot needs no disk record: it
+   * can only be chosen if it equals the value already chosen there.
    */
   #accept(from: number, proposal: Proposal): void {
     const { ballot, slot } = proposal;
@@ -241,7 +241,7 @@ export class Server {
     if (firstUnknown < known) this.outbox.send(from, { kind: "behind", firstUnknown });
   }
 
-  /** Tells a server that lags behind what is chosen, by a snapshot where that is forgotten. */
+  /** Sends a lagging server the chosen entries, or the snapshot if they have been compacted. */
   #bringUpToDate(site: number, firstUnknown: number): void {
     const { snapshot } = this.log;
     if (this.#installing.has(site)) return;
@@ -253,7 +253,7 @@ export class Server {
       this.outbox.send(site, { kind: "chosen", ...entry });
   }
 
-  /** A leader knows what was chosen before, so that a snapshot can only be late. */
+  /** Installs a snapshot. A leader ignores it as stale: phase 1 already recovered earlier slots. */
   #install(snapshot: Snapshot): void {
     if (snapshot.slot < this.log.firstUnknown || this.#leadership !== null) return;
     this.log.install(snapshot);
@@ -264,19 +264,19 @@ export class Server {
     this.#leadership?.read(site, id, this.log.last, freshFrom);
   }
 
-  /** Another server may lead with a later ballot. */
+  /** Steps down on learning of a higher ballot, with which another server may be leading. */
   #giveWay(ballot: number): void {
     if (ballot <= this.acceptor.promised) return;
     this.acceptor.promise(ballot);
     this.#follow(null);
   }
 
-  /** @param leader null while none is known */
+  /** @param leader the new leader's site number; null if unknown */
   #follow(leader: number | null): void {
     [this.#leader, this.#campaign, this.#leadership] = [leader, null, null];
     if (leader === null) return;
     this.#restartsTimer = true;
-    // Only time ends this. A leader with a lease does not know of later ballots.
+    // Only a timeout ends the lease, since its holder may be unaware of higher ballots.
     if (leader !== this.#self) this.hearsLeader = true;
   }
 

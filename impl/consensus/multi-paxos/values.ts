@@ -1,10 +1,10 @@
-/** The values that a server of Multi-Paxos reads, writes and sends. Hosts may encode them. */
+/** Message, disk record and output types of Multi-Paxos. The host chooses their encoding. */
 import type { Addressed, Output } from "../../output.ts";
 import type { ReadMessage } from "../reads.ts";
 
 /**
- * A client numbers its requests from 1 on. It repeats each under its number until it is answered,
- * and only then sends the next one.
+ * A client request. Clients number their requests from 1, and retry each with the same number until
+ * they get a response; only then do they send the next.
  */
 export interface Request {
   readonly client: number;
@@ -12,7 +12,7 @@ export interface Request {
   readonly command: string | Uint8Array;
 }
 
-/** The requests that are chosen together for one slot. A batch without any is a no-op. */
+/** The requests chosen together for one slot. An empty batch is a no-op. */
 export type Batch = readonly Request[];
 
 export const NO_OP: Batch = [];
@@ -26,29 +26,29 @@ export interface Proposal extends Entry {
   readonly ballot: number;
 }
 
-/** Stands for all slots up to its own. */
+/** A snapshot, which replaces all log slots up to and including `slot`. */
 export interface Snapshot {
   readonly slot: number;
-  /** The number of the last request that was applied, for each client. */
+  /** The number of each client's last applied request, for deduplication. */
   readonly clients: readonly (readonly [client: number, number: number])[];
-  /** The state machine, or the name of a file that has it. */
+  /** The serialized state machine, or the name of a file that contains it. */
   readonly state: string | Uint8Array;
 }
 
-/** The snapshot of a server that has applied nothing. */
+/** The initial, empty snapshot. */
 export const START: Snapshot = { slot: 0, clients: [], state: "" };
 
 /**
- * A server restarts from all its records, in their order. Of these, the last promise, the last
- * snapshot and the last proposal for each slot behind it are enough.
+ * A durable record. Recovery replays the records in order; it needs only the last promise, the last
+ * snapshot, and the last proposal for each later slot.
  */
 export type DiskRecord =
   | { readonly kind: "promised"; readonly ballot: number }
   | ({ readonly kind: "accepted" } & Proposal)
-  /** Replaces the proposals for all slots that it covers. */
+  /** A snapshot record replaces the accepted proposals of all slots that it covers. */
   | { readonly kind: "snapshot"; readonly snapshot: Snapshot };
 
-/** Asks for a promise, and for all that was accepted in this slot or later. */
+/** Paxos phase 1a: requests a promise, and all proposals accepted in slot `first` or later. */
 interface Prepare {
   readonly kind: "prepare";
   readonly ballot: number;
@@ -58,7 +58,7 @@ interface Prepare {
 export interface Promised {
   readonly kind: "promise";
   readonly ballot: number;
-  /** Covers slots that were asked for; null if nothing of them is forgotten. */
+  /** The acceptor's snapshot, if some of the requested slots were compacted; otherwise null. */
   readonly snapshot: Snapshot | null;
   readonly accepted: readonly Proposal[];
 }
@@ -69,30 +69,32 @@ interface Accepted {
   readonly slot: number;
 }
 
-/** Tells an old leader of a later ballot. */
+/** A rejection, which notifies a stale leader of the higher promised ballot. */
 interface Refused {
   readonly kind: "refused";
   readonly promised: number;
 }
 
-/** Tells who leads, and the first slot of which the leader does not know what is chosen. */
+/**
+ * A leader's heartbeat. It carries the first slot whose chosen value the leader has not learned.
+ */
 export interface Heartbeat {
   readonly kind: "heartbeat";
   readonly ballot: number;
   readonly round: number;
   readonly firstUnknown: number;
-  /** Proposals that the receiver is not known to have accepted. It answers each of them. */
+  /** Retransmitted proposals that the receiver has not acknowledged. Each gets a response. */
   readonly open: readonly Proposal[];
 }
 
-/** Shows that the receiver of a heartbeat has promised nothing to a later leader. */
+/** Acknowledges a heartbeat: the sender has not promised a higher ballot. */
 interface Heard {
   readonly kind: "heard";
   readonly ballot: number;
   readonly round: number;
 }
 
-/** Asks for what is chosen in this slot and later ones. */
+/** A lagging server's request for the chosen values from slot `firstUnknown` onward. */
 interface Behind {
   readonly kind: "behind";
   readonly firstUnknown: number;
@@ -119,15 +121,17 @@ export type Content =
 export type Message = Addressed & Content;
 
 /**
- * Tells the host what to do, in this order: force the records to the disk, send the messages,
- * install the snapshot in the state machine, apply the requests, answer the reads.
+ * The effects that the host must perform, in this order: fsync the records, send the messages,
+ * install the snapshot in the state machine, apply the requests, serve the reads.
  */
 export interface Effects extends Output<Message, DiskRecord> {
   readonly installed: Snapshot | null;
-  /** Requests to apply, in their order. Each is among them once, however often it was chosen. */
+  /**
+   * Requests to apply, in log order. A request that was chosen more than once appears only once.
+   */
   readonly applied: readonly Request[];
-  /** The ids of reads that the state machine may answer now. */
+  /** The ids of reads that the state machine may serve now. */
   readonly reads: readonly number[];
-  /** Both timers have to start anew. */
+  /** Whether the host must reset the lease timer and the leader timer. */
   readonly restartsTimer: boolean;
 }

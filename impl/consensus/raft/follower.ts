@@ -1,4 +1,4 @@
-/** A follower takes over the log of its leader (3.5, 5). */
+/** A follower's handling of AppendEntries and InstallSnapshot (Raft thesis, 3.5 and 5). */
 import type { Log } from "./log.ts";
 import type { Append, Appended, Install, Refused } from "./values.ts";
 
@@ -11,12 +11,12 @@ export const takeEntries = (
   log.merge(entries);
   log.write();
   const index = after.index + entries.length;
-  // Behind the last of these entries, the log may still differ from that of the leader.
+  // Commit no further than these entries: after them, the log may differ from the leader's.
   log.commitTo(Math.min(commit, index));
   return { kind: "appended", index, round };
 };
 
-/** An old snapshot is not installed, but answered: its leader waits for that. */
+/** Installs a snapshot. A stale one is skipped but still acknowledged, since the leader waits. */
 export const takeSnapshot = (log: Log, { snapshot, round }: Install): Appended => {
   if (snapshot.index > log.commit) log.install(snapshot);
   return { kind: "appended", index: log.commit, round };

@@ -1,4 +1,4 @@
-/** The volatile state of a leader, and what it sends. It ends with its time in office. */
+/** The volatile state and replication logic of a Raft leader. Discarded when it steps down. */
 import { type Read, Reads } from "../reads.ts";
 import type { Log } from "./log.ts";
 import { changed, isJoint, type Members, membersOf, settled, votersOf } from "./membership.ts";
@@ -22,13 +22,16 @@ export class Leadership {
   readonly #term: number;
   readonly #log: Log;
   readonly #options: Options;
-  /** The first index of this term. All that was committed earlier is in the log before it. */
+  /** The first log index of this term. All entries committed in earlier terms precede it. */
   readonly #start: number;
   readonly #progress = new Map<number, Progress>();
   readonly #reads = new Reads();
-  /** The peer that is to lead next. */
+  /** The target of the leadership transfer in progress, if any. */
   #heir: { readonly site: number; readonly isTold: boolean } | null = null;
-  /** Lost for good once an heir was told: it may be elected at any time, in spite of a lease. */
+  /**
+   * Whether lease reads are safe. Permanently false once TimeoutNow is sent, since the transferee
+   * may then be elected at any time, despite the lease.
+   */
   #hasLease: boolean;
 
   constructor(self: number, term: number, log: Log, options: Options) {
@@ -45,7 +48,7 @@ export class Leadership {
     return this.#reads.round;
   }
 
-  /** It has removed itself, and that is committed. */
+  /** Whether a membership change that removes this leader from the voters has been committed. */
   get isOver(): boolean {
     const { membership, isMembershipCommitted } = this.#log;
     return isMembershipCommitted && !votersOf(membership).includes(this.#self);
@@ -59,19 +62,20 @@ export class Leadership {
     return progress;
   }
 
-  /** A new leader can commit older entries only together with one of its term. */
+  /** Appends a no-op: a new leader can commit older entries only along with one of its own term. */
   open(): void {
     if (this.#options.noOp) this.#append({ kind: "no-op" });
   }
 
-  /** While it hands over it accepts nothing, so that its heir can catch up. */
+  /** Appends a command. Drops it during a leadership transfer, so the transferee can catch up. */
   propose(command: Command): void {
     if (this.#heir === null) this.#append({ kind: "command", command });
   }
 
   /**
-   * Only one change at a time, and none before an entry of this term is committed: an older leader
-   * may have begun another change, whose majorities need not overlap with those of this one.
+   * Starts a membership change, only one at a time and only after an entry of this term is
+   * committed: an earlier leader may have started another change whose quorums do not overlap with
+   * this one's.
    */
   changeMembers(members: Members): void {
     const { membership, isMembershipCommitted, commit } = this.#log;
@@ -80,18 +84,18 @@ export class Leadership {
       this.#append({ kind: "membership", membership: changed(membership, members) });
   }
 
-  /** Whether a message would tell the peer something new, and can be sent now. */
+  /** Whether the peer lacks entries, the commit index or a read round, and may be sent them now. */
   hasNewsFor(peer: number): boolean {
     const { isInstalling, isPaused, next, told } = this.progressOf(peer);
     const { last, commit } = this.#log;
-    // Whatever the peer will answer, only a snapshot has the next entry.
+    // The peer's next entry has been compacted, so it needs the snapshot in any case.
     if (this.#placeOf(peer) === undefined) return !isInstalling;
     return (
       !isPaused && (next <= last.index || told.commit < commit || told.round < this.#reads.awaited)
     );
   }
 
-  /** At least one message, and as many as there is news for. */
+  /** Returns at least one message for the peer, and more while it lags and flow control allows. */
   replicate(peer: number): readonly Message[] {
     const messages = [this.#next(peer)];
     while (this.hasNewsFor(peer)) messages.push(this.#next(peer));
@@ -113,7 +117,7 @@ export class Leadership {
     return this.#tellHeir();
   }
 
-  /** Whether a quorum has answered since the last call. */
+  /** CheckQuorum: whether a quorum has responded since the previous check. */
   takeActivity(): boolean {
     const isActive = (site: number) => site === this.#self || this.progressOf(site).isActive;
     const hasQuorum = isQuorum(this.#log.membership, isActive);
@@ -121,7 +125,7 @@ export class Leadership {
     return hasQuorum;
   }
 
-  /** @param freshFrom the oldest round that began so lately that its answers are still a lease */
+  /** @param freshFrom the oldest heartbeat round recent enough for its acks to grant a lease */
   read(site: number, id: number, freshFrom: number): void {
     const answered = this.#answered;
     const isLeased = this.#hasLease && answered > 0 && answered >= freshFrom;
@@ -139,12 +143,12 @@ export class Leadership {
     return this.#tellHeir();
   }
 
-  /** The heir was not elected in time. */
+  /** Aborts a leadership transfer whose target was not elected within the election timeout. */
   keepOffice(): void {
     this.#heir = null;
   }
 
-  /** It has to have the whole log, or it could not win. */
+  /** Sends TimeoutNow to the transferee once its log is complete; before that it could not win. */
   #tellHeir(): readonly Message[] {
     if (this.#heir === null || this.#heir.isTold) return [];
     const { site } = this.#heir;
@@ -154,7 +158,7 @@ export class Leadership {
     return [this.#to(site, { kind: "timeout-now" })];
   }
 
-  /** The latest round that a quorum has answered. */
+  /** The latest heartbeat round that a quorum has acknowledged. */
   get #answered(): number {
     return this.#reachedBy(({ answered }) => answered, this.#reads.round);
   }
@@ -172,8 +176,8 @@ export class Leadership {
   }
 
   /**
-   * Commits what a quorum has on its disks, if that is of this term: older entries never count by
-   * number (3.6.2).
+   * Advances the commit index to the last entry that is durable on a quorum, if that entry is of
+   * the current term. Older entries are never committed by counting replicas (Raft thesis, 3.6.2).
    */
   commit(): void {
     const index = this.#reachedBy(({ match }) => match, this.#log.synced);
@@ -193,7 +197,9 @@ export class Leadership {
     return this.#entries(peer, after, entries);
   }
 
-  /** The place before the next entry for a peer, unless a snapshot stands there. */
+  /**
+   * Returns prevLogIndex and prevLogTerm for a peer; undefined if that entry has been compacted.
+   */
   #placeOf(peer: number): Position | undefined {
     const index = this.progressOf(peer).next - 1;
     const term = this.#log.termAt(index);

@@ -1,4 +1,4 @@
-/** The log of a server: a snapshot, the entries behind it, and how many of them are committed. */
+/** The log of a Raft server: a snapshot, the entries after it, and the commit index. */
 import {
   type Command,
   type DiskRecord,
@@ -13,22 +13,22 @@ type MembershipEntry = Extract<Entry, { readonly kind: "membership" }>;
 
 export class Log {
   #snapshot: Snapshot;
-  /** The entries behind the snapshot, without gaps. */
+  /** The consecutive log entries that follow the snapshot. */
   #entries: Entry[] = [];
-  /** The entries among them that change the membership. */
+  /** The membership-change entries that follow the snapshot. */
   #changes: MembershipEntry[] = [];
   #commit = 0;
-  /** Up to here, the host has been told to apply the log. */
+  /** The last log index returned to the host for applying. */
   #applied = 0;
-  /** Up to here, the log is on the disk before the next message is sent. */
+  /** The last log index guaranteed to be durable before the next message is sent. */
   #synced = 0;
-  /** Up to here, the host has records of the log. */
+  /** The last log index returned to the host for writing, whether fsynced yet or not. */
   #given = 0;
   #unwritten: DiskRecord[] = [];
-  /** A snapshot that the state machine does not have yet. */
+  /** A received snapshot that the host has not yet installed in the state machine. */
   #installed: Snapshot | null = null;
 
-  /** @param membership with which the cluster has begun */
+  /** @param membership the cluster's initial membership */
   constructor(membership: Membership) {
     this.#snapshot = { ...START, membership, state: "" };
   }
@@ -54,7 +54,7 @@ export class Log {
     return this.#synced;
   }
 
-  /** The latest membership is in force, even before it is committed. */
+  /** The latest membership in the log, which takes effect even before it is committed. */
   get membership(): Membership {
     return this.#latestChange.membership;
   }
@@ -63,31 +63,34 @@ export class Log {
     return this.#latestChange.index <= this.#commit;
   }
 
-  /** All memberships that may be in force at some server, since no later one is known to be. */
+  /** The last committed membership and all later ones: each may be in effect on some server. */
   get openMemberships(): readonly Membership[] {
     const open = this.#changes.filter(({ index }) => index > this.#commit);
     return [this.#membershipAt(this.#commit), ...open.map(({ membership }) => membership)];
   }
 
-  /** Returns undefined where there is no entry, or none any more. */
+  /** Returns the term of an entry; undefined if the index is past the end or compacted. */
   termAt(index: number): number | undefined {
     if (index === this.#snapshot.index) return this.#snapshot.term;
     return this.#entries[index - this.#snapshot.index - 1]?.term;
   }
 
-  /** Whether a leader has the same log up to there. Every leader has what a snapshot covers. */
+  /** The AppendEntries consistency check. Compacted entries are committed, so they always match. */
   agreesAt({ index, term }: Position): boolean {
     return index < this.#snapshot.index || this.termAt(index) === term;
   }
 
-  /** The last place up to the given one where the term is not higher: beyond it, logs differ. */
+  /**
+   * Finds the last entry at or before `index` whose term is at most `term`. The two logs cannot
+   * match beyond it. Like etcd's `findConflictByTerm`.
+   */
   lastCommon({ index, term }: Position): Position {
     let at = Math.min(index, this.last.index);
     while ((this.termAt(at) ?? 0) > term) at--;
     return { index: at, term: this.termAt(at) ?? 0 };
   }
 
-  /** The entries that one message can hold: at least one if there is any, however long it is. */
+  /** Returns the entries for one message, up to a size limit. The first entry may exceed it. */
   batchAfter(after: number, lengthMax: number): readonly Entry[] {
     const start = after - this.#snapshot.index;
     let [end, length] = [start, 0];
@@ -103,12 +106,12 @@ export class Log {
     this.#replaceAfter(entry.index - 1, [entry]);
   }
 
-  /** The disk has the entry at this position, and all before it. */
+  /** Records that the log is durable up to and including this entry. */
   sync({ index, term }: Position): void {
     if (this.termAt(index) === term) this.#synced = Math.max(this.#synced, index);
   }
 
-  /** Demands that all is on the disk before a message says so. */
+  /** Emits all unsynced entries as a record that the host must fsync before sending messages. */
   write(): void {
     const after = this.#synced;
     if (after === this.last.index) return;
@@ -117,28 +120,28 @@ export class Log {
   }
 
   /**
-   * Takes over the entries of a leader. Nothing is erased unless it is in conflict with them: the
-   * message may be older than what stands behind them.
+   * Appends a leader's entries. Truncates the log only on a conflict, since a delayed message may
+   * be older than the entries that follow.
    *
-   * @throws Error if a committed entry would be erased: a disk or a message has been damaged
+   * @throws Error if a committed entry would be truncated: the disk or the message is corrupt
    */
   merge(entries: readonly Entry[]): void {
     const first = entries.findIndex((entry) => !this.agreesAt(entry));
     if (first === -1) return;
     const { index, term } = entries[first]!;
     if (index <= this.#commit)
-      throw new Error(`entry ${index} is committed already, with another term than ${term}`);
+      throw new Error(`entry ${index} of term ${term} conflicts with a committed entry`);
     this.#replaceAfter(index - 1, entries.slice(first));
   }
 
-  /** Returns whether that is news. */
+  /** Raises the commit index. Returns whether it advanced. */
   commitTo(index: number): boolean {
     const isNews = index > this.#commit;
     if (isNews) this.#commit = index;
     return isNews;
   }
 
-  /** @param state of the state machine after the entry `index` */
+  /** @param state the state machine's state after applying the entry at `index` */
   compact(index: number, state: Command): void {
     const [term, membership] = [this.termAt(index)!, this.#membershipAt(index)];
     this.#begin({ index, term, membership, state });
@@ -150,15 +153,15 @@ export class Log {
   }
 
   /**
-   * Repeats what a record tells.
+   * Replays a disk record during recovery.
    *
-   * @throws Error if records before it are missing
+   * @throws Error if earlier records are missing
    */
   restore(record: DiskRecord): void {
     if (record.kind === "snapshot") this.#begin(record.snapshot);
     if (record.kind === "entries") {
       if (this.termAt(record.after) === undefined)
-        throw new Error(`entries follow entry ${record.after}, which no record has`);
+        throw new Error(`gap in the log records: entry ${record.after} is missing`);
       this.#replaceAfter(record.after, record.entries);
     }
     this.#synced = this.#given = this.last.index;
@@ -171,7 +174,7 @@ export class Log {
     return records;
   }
 
-  /** Returns the entries that may be written later. */
+  /** Takes the new entries that the host may write asynchronously, in parallel with replication. */
   takeLater(): readonly DiskRecord[] {
     const after = this.#given;
     if (after === this.last.index) return [];
@@ -192,7 +195,7 @@ export class Log {
     return entries;
   }
 
-  /** Keeps the entries behind the snapshot if they continue it. */
+  /** Starts the log at a snapshot. Keeps later entries if the log has the snapshot's last entry. */
   #begin(snapshot: Snapshot): void {
     const isContinued = this.termAt(snapshot.index) === snapshot.term;
     this.#entries = isContinued ? this.#entries.slice(snapshot.index - this.#snapshot.index) : [];

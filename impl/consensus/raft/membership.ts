@@ -1,7 +1,7 @@
-/** The members of a Raft cluster, and changes of them (4). */
+/** Raft cluster membership and membership changes (Raft thesis, chapter 4). */
 import type { Membership } from "./values.ts";
 
-/** The members that a change leads to. */
+/** The target of a membership change: the new voters and learners. */
 export type Members = Omit<Membership, "outgoing">;
 
 export const votersOf = ({ voters, outgoing }: Membership): readonly number[] => [
@@ -13,8 +13,8 @@ export const membersOf = (membership: Membership): readonly number[] => [
 ];
 
 /**
- * The next membership on the way to these members. Majorities that differ in one voter overlap. Any
- * other change is joint: it goes by a membership that needs the majorities of both.
+ * Returns the next membership on the way to the target. A change of one voter is applied directly,
+ * since the majorities overlap. A larger change goes through joint consensus.
  */
 export const changed = ({ voters }: Membership, to: Members): Membership => {
   const isNew = (site: number): boolean => !voters.includes(site);
@@ -25,5 +25,5 @@ export const changed = ({ voters }: Membership, to: Members): Membership => {
 
 export const isJoint = ({ outgoing }: Membership): boolean => outgoing.length > 0;
 
-/** The membership in which a joint one ends. */
+/** Leaves joint consensus: returns the membership without the outgoing voters. */
 export const settled = (joint: Membership): Membership => ({ ...joint, outgoing: [] });

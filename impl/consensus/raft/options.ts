@@ -1,22 +1,24 @@
-/** Extensions and limits of a Raft server. All servers of a cluster need the same. */
+/** Extensions and limits of a Raft server. They must be equal on all servers of a cluster. */
 export interface Options {
-  /** Before an election, a server asks whether it could win, and disturbs nobody if not. */
+  /** PreVote: a server checks that it could win before it increments its term for an election. */
   readonly preVote: boolean;
   /**
-   * A leader steps down when no quorum answers, and nobody votes against a leader that it still
-   * hears. Reads by lease need it.
+   * CheckQuorum: a leader steps down when no quorum responds, and a server with a live leader
+   * ignores vote requests. Required for lease reads.
    */
   readonly checkQuorum: boolean;
-  /** A new leader appends an entry without a command, so that older ones are committed at once. */
+  /** A new leader appends a no-op entry, so that entries of earlier terms commit promptly. */
   readonly noOp: boolean;
-  /** A leader sends its entries while its own disk still writes them (10.2.1). */
+  /**
+   * A leader replicates entries in parallel with writing them to its disk (Raft thesis, 10.2.1).
+   */
   readonly syncsLater: boolean;
   /**
-   * The number of messages with entries that may be on their way to a peer. With 0, each waits for
-   * the answer to the one before.
+   * The maximum number of AppendEntries messages in flight to a peer. 0 disables pipelining: each
+   * message waits for the response to the previous one.
    */
   readonly window: number;
-  /** The total length of the commands in one message; a longer command goes alone. */
+  /** The maximum total length of the commands in one message; a longer command is sent alone. */
   readonly batchLengthMax: number;
 }
 
@@ -29,10 +31,14 @@ const SHIPPED: Options = {
   batchLengthMax: 2 ** 20,
 };
 
-/** @throws RangeError for a number that is not at least 0 */
+/**
+ * Fills in default options.
+ *
+ * @throws RangeError if a limit is negative or NaN
+ */
 export const completed = (options: Partial<Options>): Options => {
   const all = { ...SHIPPED, ...options };
   for (const name of ["window", "batchLengthMax"] as const)
-    if (!(all[name] >= 0)) throw new RangeError(`${name} is ${all[name]}, and not at least 0`);
+    if (!(all[name] >= 0)) throw new RangeError(`${name} must be at least 0: ${all[name]}`);
   return all;
 };

@@ -1,33 +1,33 @@
-/** The progress of a peer: up to where it has the log of its leader, and what is on its way. */
+/** A leader's view of one follower, as in etcd: match index, next index, messages in flight. */
 export class Progress {
   #match = 0;
   #next: number;
   /**
-   * Probing, a leader looks for the last entry that both logs have, one message at a time.
-   * Replicating, it sends on without waiting. Installing, it waits for the end of a snapshot.
+   * The replication state. Probing: the leader searches for the last matching entry, one message at
+   * a time. Replicating: it pipelines entries. Installing: it waits for a snapshot transfer to end.
    */
   #phase: "probing" | "replicating" | "installing" = "probing";
-  /** The last index of each message on its way. */
+  /** The last log index of each AppendEntries message in flight. */
   #inFlight: readonly number[] = [];
   readonly #window: number;
-  /** The latest news that were sent to the peer, be they lost or not. */
+  /** The commit index and heartbeat round last sent to the peer, whether or not they arrived. */
   told = { commit: -1, round: 0 };
-  /** Whether it has answered since the leader last looked. A new peer gets time to do so. */
+  /** Whether the peer has responded since the last quorum check. A new peer counts as active. */
   isActive = true;
   #answered = 0;
 
-  /** @param window how many messages may be on their way; 0: `next` waits for each answer */
+  /** @param window the maximum number of messages in flight; 0 disables pipelining */
   constructor(next: number, window: number) {
     this.#next = next;
     this.#window = window;
   }
 
-  /** The peer is known to have the log up to here. */
+  /** Raft's matchIndex: the highest log index known to be replicated on the peer. */
   get match(): number {
     return this.#match;
   }
 
-  /** The index of the next entry to send. */
+  /** Raft's nextIndex: the index of the next entry to send to the peer. */
   get next(): number {
     return this.#next;
   }
@@ -40,12 +40,12 @@ export class Progress {
     return this.#phase === "replicating" && this.#inFlight.length >= this.#window;
   }
 
-  /** The latest round that the peer has answered. */
+  /** The latest heartbeat round that the peer has acknowledged. */
   get answered(): number {
     return this.#answered;
   }
 
-  /** Whether it waits for an answer, without which sending is of no use. */
+  /** Whether replication to the peer is paused by a full window, a snapshot or a pending probe. */
   get isPaused(): boolean {
     return this.isFull || this.isInstalling || (this.#phase === "probing" && this.#isProbeOut);
   }
@@ -54,14 +54,14 @@ export class Progress {
     return this.#inFlight.length > 0;
   }
 
-  /** An answer to anything shows that the next probe can arrive, even if the last one is lost. */
+  /** Records any response from the peer. It unpauses probing, in case the last probe was lost. */
   hear(round: number): void {
     this.isActive = true;
     this.#answered = Math.max(this.#answered, round);
     if (this.#phase === "probing") this.#inFlight = [];
   }
 
-  /** @param last index of the last entry of the message, or of the one before it if it has none */
+  /** @param last the index of the message's last entry, or its prevLogIndex if it has no entries */
   sent(last: number): void {
     if (this.#phase === "probing") this.#inFlight = [last];
     if (this.#phase !== "replicating" || last < this.#next) return;
@@ -86,7 +86,7 @@ export class Progress {
       this.#next = Math.max(this.#next, this.#match + 1);
       return;
     }
-    // Otherwise it answers an older message than the one that is waited for.
+    // Ignore a stale response to a message older than the pending probe or snapshot.
     if (index < this.#next - 1) return;
     this.probe();
     if (this.#window > 0) this.#phase = "replicating";
@@ -94,10 +94,10 @@ export class Progress {
   }
 
   /**
-   * Steps back, though never behind what the peer is known to have.
+   * Handles a rejected AppendEntries: lowers the next index, but keeps it above the match index.
    *
-   * @param index of the entry that the peer lacks
-   * @param common the last index up to which both logs may agree
+   * @param index the rejected prevLogIndex
+   * @param common the last index at which the two logs may match
    */
   refused(index: number, common: number): void {
     const isExpected = this.#phase === "probing" ? index === this.#next - 1 : index > this.#match;

@@ -1,8 +1,8 @@
-/** Majorities, and what they have in common while the membership changes. */
+/** Raft quorums: simple majorities, and joint majorities during a membership change. */
 import { reachedByMajority } from "../majority.ts";
 import type { Membership } from "./values.ts";
 
-/** The highest value that a quorum has reached. In a joint membership both majorities have to. */
+/** Returns the highest value that a quorum has reached; in joint consensus, both majorities. */
 export const reachedByQuorum = (
   { voters, outgoing }: Membership,
   valueOf: (site: number) => number,

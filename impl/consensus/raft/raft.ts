@@ -1,9 +1,9 @@
 /**
- * Raft without I/O: one server of a cluster. Numbers in brackets are sections of Ongaro,
+ * Raft without I/O: one server of a cluster. Section numbers refer to the Raft thesis: Ongaro,
  * "Consensus: Bridging Theory and Practice" (2014).
  *
- * A method takes one input and returns what its host has to do. Clocks, disks, sockets and dice
- * belong to the host. An input that does not fit (a repeat, a latecomer) changes nothing.
+ * Each method takes one input and returns the effects for the host to perform. The host provides
+ * clocks, disk, network and randomness. Duplicate and stale inputs do not change the state.
  */
 import { Log } from "./log.ts";
 import type { Members } from "./membership.ts";
@@ -17,8 +17,8 @@ export class Raft {
   readonly #server: Server;
 
   /**
-   * @param voters with which the cluster begins; none for a server that joins it later, and waits
-   *   until its leader writes to it
+   * @param voters the cluster's initial voters; empty for a server that joins later, which then
+   * waits to be contacted by the leader
    */
   constructor(self: number, voters: readonly number[], options: Partial<Options> = {}) {
     this.#log = new Log({ voters, outgoing: [], learners: [] });
@@ -26,8 +26,8 @@ export class Raft {
   }
 
   /**
-   * Starts a server again with all that it has written. It applies its log anew, from the snapshot
-   * on. A server that has lost its disk may only come back as a new one, under a new number.
+   * Recovers a server from its disk records. It reapplies its log, starting from the snapshot. A
+   * server that has lost its disk must rejoin as a new server, with a new id.
    */
   static recover(
     self: number,
@@ -41,7 +41,7 @@ export class Raft {
       voter.restore(record);
       raft.#log.restore(record);
     }
-    // It may have answered a leader just before it stopped, who still counts on that.
+    // The server may have acknowledged a leader just before the crash: honour that leader's lease.
     voter.hearsLeader = voter.term > 0;
     return raft;
   }
@@ -58,12 +58,12 @@ export class Raft {
     return this.#server.voter.votedFor;
   }
 
-  /** The servers that have voted for this one in an election that is not over. */
+  /** The servers that have voted for this candidate in the current election. */
   get votes(): readonly number[] {
     return this.#server.voter.votes;
   }
 
-  /** The leader of this term, as far as it is known. Proposals have to go there. */
+  /** The leader of the current term, or null if unknown. Proposals must be made on the leader. */
   get leader(): number | null {
     return this.#server.leader;
   }
@@ -72,24 +72,24 @@ export class Raft {
     return this.#log;
   }
 
-  /** The others in the cluster, if this server leads it. */
+  /** The other cluster members if this server is the leader; otherwise empty. */
   get peers(): readonly number[] {
     return this.#server.leadership?.peers ?? [];
   }
 
-  /** Up to where a peer has the log of this leader, and the next entry for it. */
+  /** Returns a peer's match index and next index; null if this server is not the leader. */
   progressOf(peer: number): { readonly match: number; readonly next: number } | null {
     return this.#server.leadership?.progressOf(peer) ?? null;
   }
 
-  /** The number of the latest round of messages, from 1 on if this server leads; see `read`. */
+  /** The leader's latest heartbeat round, from 1; 0 on other servers. For leases; see `read`. */
   get round(): number {
     return this.#server.leadership?.round ?? 0;
   }
 
   /**
-   * The shortest election timeout has passed since the start, or since an output had
-   * `restartsTimer`. From now on, this server may help to elect another leader.
+   * Ends the leader's lease, so that this server may vote for another one. Call it when the minimum
+   * election timeout has passed since startup or the last `restartsTimer`.
    */
   leaseTimeout(): Effects {
     if (this.#server.leadership === null) this.#server.voter.hearsLeader = false;
@@ -97,8 +97,8 @@ export class Raft {
   }
 
   /**
-   * A longer, random time has passed since the start, or since an output had `restartsTimer`. A
-   * follower stands for election. A leader looks whether it still has a quorum.
+   * Call it when the longer, randomized election timeout has passed since startup or the last
+   * `restartsTimer`. A follower starts an election; a leader checks that it still has a quorum.
    */
   electionTimeout(): Effects {
     return this.#effects(this.#server.electionTimeout());
@@ -109,8 +109,8 @@ export class Raft {
   }
 
   /**
-   * Appends a command to the log of a leader. The new entry is among the records of the output. If
-   * there is none, this server does not lead, or hands over.
+   * Appends a command to the leader's log; the new entry is in the output's records. The proposal
+   * is dropped if this server is not the leader or is transferring leadership.
    */
   propose(command: Command): Effects {
     this.#server.leadership?.propose(command);
@@ -118,11 +118,11 @@ export class Raft {
   }
 
   /**
-   * Changes who takes part (4). It can be refused, as a proposal can, and also while another change
-   * is under way, or before the leader has committed an entry of its term. New servers should be
-   * learners until they have caught up.
+   * Proposes a membership change (Raft thesis, chapter 4). It can be dropped like any proposal, and
+   * also while another change is in progress or before the leader has committed an entry of its
+   * term. Add new servers as learners until they have caught up.
    *
-   * @throws RangeError without voters
+   * @throws RangeError if there are no voters
    */
   changeMembers(members: Members): Effects {
     if (members.voters.length === 0) throw new RangeError("a cluster needs at least one voter");
@@ -130,57 +130,61 @@ export class Raft {
     return this.#effects();
   }
 
-  /** The peers for which `replicate` has news. A host may send it at once, or wait for more. */
+  /** The peers for which `replicate` has something to send. The host may delay it to batch more. */
   get awaited(): readonly number[] {
     const { leadership } = this.#server;
     return this.peers.filter((peer) => leadership?.hasNewsFor(peer));
   }
 
-  /** Sends all that is new for a peer; if nothing is, a message without entries. */
+  /** Sends a peer its pending entries, or an empty AppendEntries if there are none. */
   replicate(peer: number): Effects {
     return this.#effects(this.#server.leadership?.replicate(peer));
   }
 
-  /** Tells peers who leads, without entries. Their answers show which messages were lost. */
+  /** Sends heartbeats (empty AppendEntries). The responses reveal lost messages. */
   heartbeat(peers: readonly number[] = this.peers): Effects {
     return this.#effects(this.#server.leadership?.heartbeat(peers));
   }
 
-  /** The transfer of a snapshot has ended, well or not. Until then, the peer gets nothing new. */
+  /** Reports that a snapshot transfer ended or failed. Until then the peer is sent no entries. */
   snapshotSent(peer: number): Effects {
     this.#server.leadership?.progressOf(peer).probe();
     return this.#effects();
   }
 
   /**
-   * Asks for a read of all that is committed by now (6.4). Its id is among the `reads` of an output
-   * once it may be answered. It can be lost, with a message or a leader: then ask with a new id.
+   * Starts a linearizable read by ReadIndex (Raft thesis, 6.4). Its id appears in the `reads` of an
+   * output once the read may be served. A lost message or a leader change can drop it: retry with a
+   * new id.
    *
-   * @param freshFrom for a read without messages, by lease: the first `round` that began less than
-   *   the time of `leaseTimeout` ago, by a clock that may be as wrong as any in the cluster
+   * @param freshFrom enables a lease read, which needs no messages: the first `round` that began
+   * less than the `leaseTimeout` duration ago, allowing for the worst clock drift in the cluster
    */
   read(id: number, freshFrom = Infinity): Effects {
     return this.#effects(this.#server.read(id, freshFrom));
   }
 
-  /** The host has written all entries up to this position, which were `later` in an output. */
+  /** Reports that the host has fsynced the asynchronous (`later`) entries up to this position. */
   synced(last: Position): Effects {
     this.#log.sync(last);
     this.#server.leadership?.commit();
     return this.#effects();
   }
 
-  /** Lets another voter lead (3.10). If it is not elected by the next timeout, this one goes on. */
+  /**
+   * Transfers leadership to another voter (Raft thesis, 3.10). The transfer is aborted if the
+   * transferee is not elected by the next election timeout.
+   */
   handOver(heir: number): Effects {
     return this.#effects(this.#server.leadership?.handOver(heir));
   }
 
   /**
-   * Puts a snapshot in the place of all entries up to an index (5). A peer that lacks one of them
-   * will get the snapshot: to keep some for slow peers, call this later.
+   * Replaces all entries up to and including `index` with a snapshot (Raft thesis, chapter 5). A
+   * peer that lacks one of them is sent the snapshot; compact later to keep entries for slow peers.
    *
-   * @param state of the state machine after the entry with that index
-   * @throws RangeError if that is not committed
+   * @param state the state machine's state after applying that entry
+   * @throws RangeError if the entry is not committed
    */
   compact(index: number, state: Command): Effects {
     if (index > this.#log.commit) throw new RangeError(`entry ${index} is not committed yet`);
@@ -188,7 +192,7 @@ export class Raft {
     return this.#effects();
   }
 
-  /** All that has changed since the last output, so that no message leaves without its records. */
+  /** Drains all pending effects together, so that no message is sent without its disk records. */
   #effects(messages: readonly Message[] = []): Effects {
     const answers = this.#server.answerReads();
     this.#server.resignIfRemoved();

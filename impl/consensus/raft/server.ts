@@ -1,4 +1,4 @@
-/** A server in its changing roles: what messages and timers do to it, and whom it follows. */
+/** The role logic of a Raft server: handles messages and timers, and tracks the leader. */
 import { ConfirmedReads } from "../reads.ts";
 import { takeEntries, takeSnapshot } from "./follower.ts";
 import { Leadership } from "./leadership.ts";
@@ -34,7 +34,7 @@ export class Server {
     return this.#leader;
   }
 
-  /** The state of this server as leader; null if it does not lead. */
+  /** The leader-only state; null if this server is not the leader. */
   get leadership(): Leadership | null {
     return this.#leadership;
   }
@@ -58,7 +58,7 @@ export class Server {
     }
     if (message.kind === "vote-request") return this.#vote(from, message);
     if (message.kind === "append" || message.kind === "install") return this.#obey(from, message);
-    // Old answers are of no use.
+    // Drop responses from earlier terms.
     return message.term < this.voter.term ? [] : this.#hear(from, message);
   }
 
@@ -69,7 +69,7 @@ export class Server {
     return [];
   }
 
-  /** Tells followers which of their reads are confirmed. */
+  /** Queues this leader's confirmed reads, and sends followers the read index of theirs. */
   answerReads(): readonly Message[] {
     const confirmed = this.#leadership?.takeReads() ?? [];
     this.#reads.add(...confirmed.filter(({ site }) => site === this.#self));
@@ -78,7 +78,7 @@ export class Server {
       .map(({ site, id, index }) => this.#to(site, { kind: "read-index", id, index }));
   }
 
-  /** The ids of reads for which the log is committed far enough. */
+  /** Takes the ids of confirmed reads whose read index has been committed. */
   takeReads(): readonly number[] {
     return this.#reads.takeReady(this.#log.commit);
   }
@@ -89,7 +89,9 @@ export class Server {
     return restartsTimer;
   }
 
-  /** A leader that has removed itself leads until that is committed (4.2.2). */
+  /**
+   * Steps down once the membership change that removes this leader commits (Raft thesis, 4.2.2).
+   */
   resignIfRemoved(): void {
     if (this.#leadership?.isOver) this.#follow(null);
   }
@@ -97,7 +99,8 @@ export class Server {
   #vote(from: number, request: VoteRequest & Termed): readonly Message[] {
     const { ballot, term } = request;
     if (this.voter.grants(from, request)) {
-      // Whoever is refused must not keep this server from an election that it could win.
+      // Only a granted vote resets the election timer, so rejected candidates cannot delay an
+      // election.
       if (ballot !== "pre-vote") this.#restartsTimer = true;
       return [{ to: [from], term, kind: "vote", ballot }];
     }
@@ -105,8 +108,8 @@ export class Server {
   }
 
   #obey(from: number, message: (Append | Install) & Termed): readonly Message[] {
-    // Otherwise a server whose term is higher could never come back: those who hear a leader do not
-    // vote, and it would hear no leader.
+    // Report the newer term to a stale leader. Otherwise this server could never rejoin: it rejects
+    // that leader, and the leader's followers ignore its vote requests.
     if (message.term < this.voter.term) return [this.#to(from, { kind: "newer-term" })];
     if (this.#leadership !== null) return [];
     this.#follow(from);
@@ -161,11 +164,11 @@ export class Server {
     return [];
   }
 
-  /** @param leader null while none is known in this term */
+  /** @param leader the leader of the current term; null if unknown */
   #follow(leader: number | null): void {
     this.voter.withdraw();
-    // What a follower owes its leader ends with time only: a leader with a lease does not know of
-    // newer terms. A leader, who hears itself, is free once it has stepped down.
+    // On a follower only a timeout ends the lease, since its holder may be unaware of newer terms.
+    // A leader gives up its own lease when it steps down.
     if (this.#leadership !== null) this.voter.hearsLeader = false;
     if (leader !== null) this.voter.hearsLeader = true;
     this.#leader = leader;
@@ -177,6 +180,6 @@ export class Server {
   }
 }
 
-/** In a pre-vote, the term may be one that never comes. */
+/** Whether this is a pre-vote message. Its term is hypothetical and must not be adopted. */
 const isHypothetical = (message: Message): boolean =>
   (message.kind === "vote-request" || message.kind === "vote") && message.ballot === "pre-vote";

@@ -1,61 +1,67 @@
-/** The values that a Raft server reads, writes and sends. A host may encode them as it likes. */
+/** Message, disk record and output types of Raft. The host chooses their encoding. */
 import type { Addressed, Output } from "../../output.ts";
 import type { ReadMessage } from "../reads.ts";
 
-/** Chosen by a client, or encoded by the state machine. Only its length matters here. */
+/** An opaque client command or serialized state machine. Raft looks only at its length. */
 export type Command = string | Uint8Array;
 
-/** A place in a log. */
+/** The index and term that identify a log entry. */
 export interface Position {
   readonly index: number;
   readonly term: number;
 }
 
-/** The place before the first entry. */
+/** The log position before the first entry. */
 export const START: Position = { index: 0, term: 0 };
 
 export interface Membership {
   readonly voters: readonly number[];
-  /** The voters before a joint change, until it ends: it needs majorities of both. */
+  /**
+   * The old voters during joint consensus, which needs majorities of both sets; otherwise empty.
+   */
   readonly outgoing: readonly number[];
-  /** Servers that receive the log without a vote, such as new ones that still catch up. */
+  /** Non-voting servers that receive the log, such as new servers that are catching up. */
   readonly learners: readonly number[];
 }
 
 export type EntryContent =
   | { readonly kind: "command"; readonly command: Command }
   | { readonly kind: "membership"; readonly membership: Membership }
-  /** Lets a new leader commit what others have left behind. */
+  /** A no-op entry lets a new leader commit the entries of earlier terms. */
   | { readonly kind: "no-op" };
 
 export type Entry = Position & EntryContent;
 
-/** Stands for all entries up to its position. */
+/** A snapshot, which replaces all log entries up to and including its index. */
 export interface Snapshot extends Position {
   readonly membership: Membership;
-  /** The state machine, or the name of a file that has it. */
+  /** The serialized state machine, or the name of a file that contains it. */
   readonly state: Command;
 }
 
 /**
- * A server restarts from all its records, in their order. Of these, the last ballot, the last
- * snapshot and the entries behind it are enough.
+ * A durable record. Recovery replays the records in order; it needs only the last term and vote
+ * (kind `ballot`), the last snapshot, and the entries after it.
  */
 export type DiskRecord =
   | { readonly kind: "ballot"; readonly term: number; readonly votedFor: number | null }
-  /** Replaces every entry after the index `after`. */
+  /** Replaces all log entries after the index `after`. */
   | { readonly kind: "entries"; readonly after: number; readonly entries: readonly Entry[] }
-  /** Replaces the entries up to its position, and those behind it if that one is not in the log. */
+  /**
+   * Replaces the entries up to the snapshot, or the whole log if it lacks the snapshot's last
+   * entry.
+   */
   | { readonly kind: "snapshot"; readonly snapshot: Snapshot };
 
-/** A leader sends the number of its latest round, and the answer repeats it. */
+/** A leader's messages carry its latest heartbeat round number, and responses echo it. */
 interface Round {
   readonly round: number;
 }
 
 /**
- * A pre-vote asks whether a server would vote so in the term of the message, and changes nothing. A
- * transfer is an election that the leader has asked for.
+ * Raft's RequestVote. A `pre-vote` checks whether the receiver would grant its vote in the
+ * message's term, without changing any state. A `transfer` is an election started by a leadership
+ * transfer.
  */
 export interface VoteRequest {
   readonly kind: "vote-request";
@@ -63,18 +69,18 @@ export interface VoteRequest {
   readonly last: Position;
 }
 
-/** Votes are granted, or not answered. */
+/** A granted vote. A server that denies its vote sends no such message. */
 export interface Vote {
   readonly kind: "vote";
   readonly ballot: VoteRequest["ballot"];
 }
 
-/** Tells the sender of an old request that its term is over. */
+/** Notifies the sender of a stale request that there is a newer term. */
 interface NewerTerm {
   readonly kind: "newer-term";
 }
 
-/** Without entries it is a heartbeat. */
+/** Raft's AppendEntries. Without entries it is a heartbeat. */
 export interface Append extends Round {
   readonly kind: "append";
   readonly after: Position;
@@ -82,13 +88,16 @@ export interface Append extends Round {
   readonly commit: number;
 }
 
-/** Up to `index`, the log is now that of the leader. */
+/** A successful AppendEntries response: the follower's log matches the leader's up to `index`. */
 export interface Appended extends Round {
   readonly kind: "appended";
   readonly index: number;
 }
 
-/** The log has no such entry as the one before `index + 1`; it may agree up to `hint`. */
+/**
+ * An AppendEntries rejection: the follower has no matching entry at `index`. The logs may match up
+ * to `hint`.
+ */
 export interface Refused extends Round {
   readonly kind: "refused";
   readonly index: number;
@@ -100,7 +109,7 @@ export interface Install extends Round {
   readonly snapshot: Snapshot;
 }
 
-/** The leader asks for an election that its receiver is to win. */
+/** TimeoutNow: makes the target of a leadership transfer start an election immediately. */
 interface TimeoutNow {
   readonly kind: "timeout-now";
 }
@@ -116,7 +125,7 @@ export type Content =
   | TimeoutNow
   | ReadMessage;
 
-/** The term of the sender; in a pre-vote, the term that is asked about. */
+/** The sender's term; in a pre-vote, the term that the election would have. */
 export interface Termed {
   readonly term: number;
 }
@@ -124,21 +133,21 @@ export interface Termed {
 export type Message = Addressed & Termed & Content;
 
 /**
- * Tells the host what to do, in this order: force the records to the disk, send the messages,
- * install the snapshot in the state machine, apply the entries, answer the reads.
+ * The effects that the host must perform, in this order: fsync the records, send the messages,
+ * install the snapshot in the state machine, apply the entries, serve the reads.
  *
- * Outputs of several inputs may be carried out together, if all records are forced first.
+ * The effects of several inputs may be batched, provided that all records are fsynced first.
  */
 export interface Effects extends Output<Message, DiskRecord> {
   /**
-   * Records that need not be on the disk before the messages are sent. They are written in their
-   * place after the others; `synced` tells when that is done. Empty without `syncsLater`.
+   * Records that need not be durable before the messages are sent. The host writes them in order,
+   * after `records`, and then calls `synced`. Empty unless `syncsLater` is set.
    */
   readonly later: readonly DiskRecord[];
   readonly installed: Snapshot | null;
   readonly committed: readonly Entry[];
-  /** The ids of reads that the state machine may answer now. */
+  /** The ids of reads that the state machine may serve now. */
   readonly reads: readonly number[];
-  /** Both timers for elections have to start anew. */
+  /** Whether the host must reset the lease timer and the election timer. */
   readonly restartsTimer: boolean;
 }

@@ -1,14 +1,14 @@
-/** Elections as one server sees them: its term, its vote there, and those that it gets. */
+/** The election state of a Raft server: its term, its vote, and the votes it has received. */
 import type { Log } from "./log.ts";
 import { votersOf } from "./membership.ts";
 import type { Options } from "./options.ts";
 import { isQuorum } from "./quorum.ts";
 import type { DiskRecord, Termed, Vote, VoteRequest } from "./values.ts";
 
-/** An election in which this server stands. */
+/** An election in which this server is a candidate. */
 interface Campaign {
   readonly ballot: VoteRequest["ballot"];
-  /** In a pre-vote, the term that the election would have. */
+  /** The election's term; in a pre-vote, the term that the election would have. */
   readonly term: number;
   readonly votes: ReadonlySet<number>;
 }
@@ -21,7 +21,7 @@ export class Voter {
   #votedFor: number | null = null;
   #isWritten = true;
   #campaign: Campaign | null = null;
-  /** A leader has been heard within the shortest election timeout, and may count on that. */
+  /** Whether a leader may hold a lease: it made contact within the minimum election timeout. */
   hearsLeader = false;
 
   constructor(self: number, log: Log, options: Options) {
@@ -41,12 +41,15 @@ export class Voter {
     return this.#campaign.ballot === "pre-vote" ? "pre-candidate" : "candidate";
   }
 
-  /** The servers that have voted for this one in an election that is not over. */
+  /** The servers that have voted for this candidate in the current election. */
   get votes(): readonly number[] {
     return [...(this.#campaign?.votes ?? [])];
   }
 
-  /** A voter that is being removed may still be needed, until that is committed (4.2.2). */
+  /**
+   * Whether this server may be a candidate. A removed voter may, until its removal is committed
+   * (Raft thesis, 4.2.2).
+   */
   get mayStand(): boolean {
     return this.#log.openMemberships.some((one) => votersOf(one).includes(this.#self));
   }
@@ -64,7 +67,10 @@ export class Voter {
     this.#campaign = null;
   }
 
-  /** A pre-vote leaves the term alone, so that a server that cannot win disturbs nobody (9.6). */
+  /**
+   * Starts an election. A pre-vote does not increment the term, so a server that cannot win does
+   * not disrupt the cluster (Raft thesis, 9.6).
+   */
   stand(ballot: Campaign["ballot"]): VoteRequest & Termed {
     const term = this.#term + 1;
     if (ballot !== "pre-vote") this.#write(term, this.#self);
@@ -78,19 +84,22 @@ export class Voter {
     this.#campaign = { ...campaign, votes: new Set([...campaign.votes, from]) };
   }
 
-  /** A server that hears a leader elects no other, unless the leader asks for it (4.2.3, 9.6). */
+  /**
+   * Whether to ignore a vote request because there is a live leader. A leadership transfer
+   * overrides this (Raft thesis, 4.2.3 and 9.6).
+   */
   isBound(request: VoteRequest & Termed): boolean {
     const { ballot } = request;
     const isConcerned = ballot === "pre-vote" || (ballot === "vote" && this.#options.checkQuorum);
     return isConcerned && this.hearsLeader && !this.isOld(request);
   }
 
-  /** Whether its sender was in an older term than this server is. */
+  /** Whether a vote request was sent from an earlier term than this server's. */
   isOld({ ballot, term }: VoteRequest & Termed): boolean {
     return (ballot === "pre-vote" ? term - 1 : term) < this.#term;
   }
 
-  /** Votes for a candidate of this term, or says that it would in the term of a pre-vote. */
+  /** Decides whether to grant a vote, and records it. A pre-vote is granted without a record. */
   grants(from: number, { ballot, last, term }: VoteRequest & Termed): boolean {
     const mine = this.#log.last;
     const isUpToDate =

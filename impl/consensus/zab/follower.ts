@@ -1,4 +1,4 @@
-/** A server that learns from a leader. */
+/** The follower role of a ZAB server. */
 import type { Ledger } from "./ledger.ts";
 import {
   epochOf,
@@ -18,12 +18,14 @@ export class Follower {
     [this.leader, this.#ledger] = [leader, ledger];
   }
 
-  /** In `activation` it has the history of its leader, and may not serve clients yet. */
+  /**
+   * The follower's stage. In `activation` it has the leader's history but may not serve clients.
+   */
   get stage(): "discovery" | "synchronization" | "activation" | "broadcast" {
     return this.#stage;
   }
 
-  /** @throws Error if it lacks a transaction that is to be delivered next */
+  /** @throws Error if the leader commits a transaction that is missing from this follower's log */
   learn(lesson: Lesson): readonly Message[] {
     switch (lesson.kind) {
       case "leader-info":
@@ -64,7 +66,10 @@ export class Follower {
     return [{ to: [this.leader], kind: "epoch-accepted", ...answer }];
   }
 
-  /** An epoch on the disk without its history would let this server lead others that have it. */
+  /**
+   * Handles NEWLEADER. Fsyncs the history before the epoch: with the epoch alone on disk, this
+   * server could be elected over servers that have the history.
+   */
   #enter(epoch: number): readonly Message[] {
     this.#ledger.force();
     this.#ledger.enter(epoch);
@@ -101,5 +106,5 @@ export class Follower {
   }
 }
 
-/** The hexadecimal form in which ZooKeeper shows a zxid in its logs. */
+/** Formats a zxid in hexadecimal, as ZooKeeper's logs do. */
 const nameOf = (zxid: Zxid): string => `0x${zxid.toString(16)}`;

@@ -1,4 +1,4 @@
-/** A server that leads, or tries to, with those that learn from it. */
+/** The leader role of a ZAB server: discovery, synchronization and broadcast. */
 import { reachedByMajority } from "../majority.ts";
 import type { Ledger } from "./ledger.ts";
 import {
@@ -10,14 +10,14 @@ import {
   type Zxid,
 } from "./values.ts";
 
-/** A connection with a learner. When the learner connects anew, another one takes its place. */
+/** The leader's state for one learner connection. It is replaced when the learner reconnects. */
 export interface Learner {
   readonly acceptedEpoch: number;
-  /** The last transaction that it is known to have; null until it agrees to the epoch. */
+  /** The last zxid that the learner is known to have; null until it acknowledges the new epoch. */
   readonly last: Zxid | null;
-  /** Whether it has agreed to this epoch over this connection, and not before. */
+  /** Whether the learner's ACKEPOCH counts for the quorum: it had not accepted the epoch before. */
   readonly isCounted: boolean;
-  /** Whether it has the history with which the epoch begins. */
+  /** Whether the learner has acknowledged the initial history of the epoch (NEWLEADER). */
   readonly isReady: boolean;
 }
 
@@ -29,7 +29,7 @@ export class Leadership {
   readonly #servers: readonly number[];
   readonly #ledger: Ledger;
   readonly #learners = new Map<number, Learner>();
-  /** Null until a quorum has told which epochs are over. */
+  /** The new epoch; null until a quorum has reported its accepted epochs. */
   #epoch: number | null = null;
   #stage: Stage = "discovery";
 
@@ -60,13 +60,18 @@ export class Leadership {
     return [{ to: [...this.#learners.keys()], kind: "leader-info", epoch: this.#epoch }];
   }
 
-  /** A learner that has not agreed to the epoch yet is sent nothing until it does. */
+  /**
+   * Removes a learner. One that was offered the epoch but has not acknowledged it is kept, since it
+   * is sent nothing until it does.
+   */
   disconnect(learner: number): void {
     const last = this.#learners.get(learner)?.last ?? null;
     if (this.#epoch === null || last !== null) this.#learners.delete(learner);
   }
 
-  /** Whether a learner that agrees has a newer history, so that this server must not lead it. */
+  /**
+   * Whether a learner's ACKEPOCH shows a newer history, in which case this server must not lead.
+   */
   isBehind({ epoch, currentEpoch, last }: Agreement): boolean {
     if (this.#stage !== "discovery" || epoch !== this.#epoch || currentEpoch === null) return false;
     const lead = currentEpoch - this.#ledger.currentEpoch;
@@ -109,7 +114,7 @@ export class Leadership {
     const { last } = this.#ledger;
     const transaction = { zxid: (last > begin ? last : begin) + 1n, data };
     this.#ledger.append(transaction);
-    // Those that still get their history need it, too: it is not part of what they were sent.
+    // Learners that are still synchronizing need the proposal too: their history does not have it.
     const to = [...this.#learners].flatMap(([site, one]) => (one.last === null ? [] : [site]));
     return [{ to, kind: "proposal", transaction }, ...this.#commit()];
   }
@@ -118,12 +123,15 @@ export class Leadership {
     return [...this.#learners].flatMap(([site, { isReady }]) => (isReady ? [site] : []));
   }
 
-  /** Whether this server and such learners are a majority. */
+  /** Whether this leader and the learners that match the predicate form a majority. */
   #isQuorum(isOne: (learner: Learner) => boolean): boolean {
     return 2 * (1 + [...this.#learners.values()].filter(isOne).length) > this.#servers.length;
   }
 
-  /** The history up to this epoch comes as a whole, and what was proposed since as proposals. */
+  /**
+   * Synchronizes a learner: sends the earlier epochs' history, NEWLEADER, then this epoch's
+   * proposals.
+   */
   #teach(site: number, epoch: number, last: Zxid): readonly Message[] {
     const to = [site];
     const { missing, ...difference } = this.#ledger.differenceFrom(last);
@@ -140,7 +148,7 @@ export class Leadership {
     return { to, kind: "up-to-date", epoch, committed: this.#ledger.lastDelivered };
   }
 
-  /** Delivers all that is on the disks of a majority. */
+  /** Commits and delivers all transactions that are durable on a majority. */
   #commit(): readonly Message[] {
     const count = reachedByMajority(this.#servers, (site) => {
       if (site === this.#self) return this.#ledger.history.length;

@@ -1,4 +1,4 @@
-/** All that a server of ZAB has to remember: two epochs, and the history of transactions. */
+/** The durable state of a ZAB server: accepted epoch, current epoch and transaction history. */
 import {
   type Difference,
   type DiskRecord,
@@ -12,7 +12,7 @@ export class Ledger {
   #currentEpoch = 0;
   readonly #history: Transaction[] = [];
   #delivered = 0;
-  /** The number of delivered transactions that the host has been given. */
+  /** The number of delivered transactions already returned to the host. */
   #given = 0;
   #records: DiskRecord[] = [];
 
@@ -28,7 +28,7 @@ export class Ledger {
     return this.#history;
   }
 
-  /** The number of transactions that are delivered, from the first one on. */
+  /** The length of the delivered prefix of the transaction history. */
   get delivered(): number {
     return this.#delivered;
   }
@@ -41,23 +41,23 @@ export class Ledger {
     return this.#history[this.#delivered - 1]?.zxid ?? 0n;
   }
 
-  /** The number of transactions up to this one. */
+  /** Returns the number of transactions in the history up to and including this zxid. */
   countTo(zxid: Zxid): number {
     return this.#history.findLastIndex((one) => one.zxid <= zxid) + 1;
   }
 
-  /** Returns what gives this history to a server whose last transaction is `last`. */
+  /** Returns the DIFF, TRUNC or SNAP that synchronizes a learner whose last zxid is `last`. */
   differenceFrom(last: Zxid): Difference {
     const common = this.countTo(last);
     const after = this.#history[common - 1]?.zxid ?? 0n;
     if (after === last) return { by: "diff", after, missing: this.#history.slice(common) };
-    // Only a server of the same epoch is known to have the same transactions up to there.
+    // TRUNC is safe only within one epoch, where histories are known to share a prefix.
     if (epochOf(after) === epochOf(last))
       return { by: "truncation", after, missing: this.#history.slice(common) };
     return { by: "snapshot", after, missing: [...this.#history] };
   }
 
-  /** Repeats a step on the disk. */
+  /** Applies a disk record to the in-memory state. */
   restore(record: DiskRecord): void {
     if (record.kind === "accepted-epoch") this.#acceptedEpoch = record.epoch;
     if (record.kind === "current-epoch") this.#currentEpoch = record.epoch;
@@ -72,9 +72,9 @@ export class Ledger {
     this.#do({ kind: "current-epoch", epoch });
   }
 
-  /** Takes over the history of a leader, which a loss of power can undo until it is forced. */
+  /** Adopts the leader's history. A power failure can undo this until the next fsync. */
   learn({ by, after, missing }: Difference): void {
-    // An old `diff` may come late, to a server that has more by now. It must not take that away.
+    // A delayed DIFF must not remove transactions that this server has received since.
     const keep = { diff: this.last, truncation: after, snapshot: 0n }[by];
     const written = missing.filter(({ zxid }) => zxid > keep);
     this.#do({ kind: "transactions", after: keep, written });
@@ -89,7 +89,7 @@ export class Ledger {
     this.force();
   }
 
-  /** Delivers the first `count` transactions, as far as they are not delivered yet. */
+  /** Marks the first `count` transactions as delivered, and returns the newly delivered ones. */
   deliver(count: number): readonly Transaction[] {
     const before = this.#delivered;
     this.#delivered = Math.max(before, count);

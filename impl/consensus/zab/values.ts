@@ -1,7 +1,7 @@
-/** The values that a server of ZAB reads, writes and sends. A host may encode them as it likes. */
+/** Message, disk record and output types of ZAB. The host chooses their encoding. */
 import type { Addressed, Output } from "../../output.ts";
 
-/** The number of a transaction: 32 bits for the epoch of its leader, 32 for its place in it. */
+/** A ZooKeeper transaction id: the epoch in the high 32 bits, a counter in the low 32 bits. */
 export type Zxid = bigint;
 
 export const zxidOf = (epoch: number, counter: number): Zxid =>
@@ -11,68 +11,70 @@ export const epochOf = (zxid: Zxid): number => Number(zxid >> 32n);
 
 export interface Transaction {
   readonly zxid: Zxid;
-  /** Encoded by the database. */
+  /** The transaction's payload, opaque to ZAB. */
   readonly data: string | Uint8Array;
 }
 
 /**
- * A step on the disk. Each epoch has a small file of its own, which is forced to the disk at once.
- * Transactions are only written to their file, until a record of the kind `force` comes.
+ * A disk operation. Each of the two epochs is in a separate file, which is fsynced immediately.
+ * Transactions are written without fsync; a record of kind `force` requests the fsync.
  */
 export type DiskRecord =
-  /** Replaces all transactions that are later than `after`. */
+  /** Replaces all transactions after the zxid `after`. */
   | {
       readonly kind: "transactions";
       readonly after: Zxid;
       readonly written: readonly Transaction[];
     }
   | { readonly kind: "force" }
-  /** The last epoch that the server has agreed to, so that it follows no leader of an older one. */
+  /** ZAB's acceptedEpoch: the last epoch that the server accepted. It rejects older leaders. */
   | { readonly kind: "accepted-epoch"; readonly epoch: number }
-  /** The last epoch in which the server had the history of the leader. */
+  /** ZAB's currentEpoch: the last epoch in which the server synchronized with the leader. */
   | { readonly kind: "current-epoch"; readonly epoch: number };
 
-/** Brings a learner to the history of its leader. */
+/** The update that synchronizes a learner's history with the leader's. */
 export interface Difference {
-  /** A snapshot replaces the whole history, where the last epochs of the two differ. */
+  /** DIFF, TRUNC or SNAP. A snapshot replaces the whole history if the last epochs differ. */
   readonly by: "diff" | "truncation" | "snapshot";
-  /** The last transaction of the leader that is not later than the last one of the learner. */
+  /** The leader's highest zxid that does not exceed the learner's last zxid. */
   readonly after: Zxid;
   readonly missing: readonly Transaction[];
 }
 
-/** A message of a leader to those that learn from it. */
+/** A ZAB message from the leader to a learner. */
 export type Lesson =
   | { readonly kind: "leader-info"; readonly epoch: number }
   | ({ readonly kind: "difference"; readonly epoch: number } & Difference)
-  /** Ends the history with which the epoch begins. */
+  /** NEWLEADER: marks the end of the epoch's initial history. */
   | { readonly kind: "new-leader"; readonly epoch: number }
-  /** From now on the learner may serve clients. It delivers all up to `committed`. */
+  /** UPTODATE: the learner delivers all transactions up to `committed`, and may serve clients. */
   | { readonly kind: "up-to-date"; readonly epoch: number; readonly committed: Zxid }
   | { readonly kind: "proposal"; readonly transaction: Transaction }
   | { readonly kind: "commit"; readonly zxid: Zxid };
 
-/** A message of a learner to its leader. */
+/** A ZAB message from a learner to the leader. */
 export type Answer =
   | { readonly kind: "follower-info"; readonly acceptedEpoch: number }
   | {
       readonly kind: "epoch-accepted";
       readonly epoch: number;
-      /** Null if it had agreed to the epoch before: it must not be counted twice. */
+      /** Null if the learner had already accepted this epoch, so that it is not counted twice. */
       readonly currentEpoch: number | null;
       readonly last: Zxid;
     }
-  /** The learner has this transaction on its disk; number 0 of an epoch stands for its history. */
+  /**
+   * ACK: the transaction is durable on the learner. A zxid with counter 0 acknowledges NEWLEADER.
+   */
   | { readonly kind: "ack"; readonly zxid: Zxid };
 
-/** A server that leads asks all others to connect to it. */
+/** Any ZAB message. A prospective leader sends `leading` to make the other servers connect. */
 export type Content = { readonly kind: "leading" } | Lesson | Answer;
 
 export type Message = Addressed & Content;
 
 /**
- * Tells the host what to do, in this order: take the steps on the disk, one after the other; send
- * the messages; hand the delivered transactions to the database.
+ * The effects that the host must perform, in this order: execute the disk operations sequentially,
+ * send the messages, apply the delivered transactions to the database.
  */
 export interface Effects extends Output<Message, DiskRecord> {
   readonly delivered: readonly Transaction[];

@@ -1,11 +1,11 @@
 /**
- * ZAB without I/O: the part of a ZooKeeper server that gives all servers the same transactions, in
- * one order.
+ * ZAB without I/O: ZooKeeper's atomic broadcast, which delivers the same transactions in the same
+ * order on all servers.
  *
- * Its host calls `lead` when an election has found that this server should lead, and `resign` when
- * a follower has not heard its leader for a while, or a leader no majority. Messages between two
- * servers have to arrive in order; when a connection breaks, the host of the follower calls
- * `resign`, and that of the leader `disconnect`. The whole history stays in memory.
+ * The host calls `lead` when this server wins an election, and `resign` when a follower times out
+ * on its leader or a leader loses its majority. Channels must be FIFO. When a connection breaks,
+ * the follower's host calls `resign` and the leader's host calls `disconnect`. The whole history is
+ * kept in memory.
  */
 import { Follower } from "./follower.ts";
 import { Leadership } from "./leadership.ts";
@@ -16,15 +16,15 @@ export class Zab {
   readonly #self: number;
   readonly #servers: readonly number[];
   readonly #ledger = new Ledger();
-  /** Null while it looks for a leader. */
+  /** The server's current role; null while it is looking for a leader. */
   #role: Leadership | Follower | null = null;
 
-  /** @param servers all that vote, this one included */
+  /** @param servers all voting servers, including this one */
   constructor(self: number, servers: readonly number[]) {
     [this.#self, this.#servers] = [self, servers];
   }
 
-  /** Starts a server again with all steps on its disk. It delivers its history anew. */
+  /** Recovers a server from its disk records. It will deliver its whole history again. */
   static recover(self: number, servers: readonly number[], records: Iterable<DiskRecord>): Zab {
     const server = new Zab(self, servers);
     for (const record of records) server.#ledger.restore(record);
@@ -43,7 +43,7 @@ export class Zab {
     return this.#role instanceof Follower ? this.#role : null;
   }
 
-  /** Does nothing unless the server looks for a leader. */
+  /** Becomes the prospective leader. Does nothing if the server is already leading or following. */
   lead(): Effects {
     if (this.#role !== null) return this.#effects([]);
     this.#role = new Leadership(this.#self, this.#servers, this.#ledger);
@@ -51,24 +51,26 @@ export class Zab {
     return this.#effects([{ to, kind: "leading" }]);
   }
 
-  /** Looks for a leader again. */
+  /** Stops leading or following, and returns to looking for a leader. */
   resign(): Effects {
     this.#role = null;
     return this.#effects([]);
   }
 
-  /** Forgets a follower whose connection is broken, until it connects anew. */
+  /** Removes a follower whose connection broke, until it reconnects. */
   disconnect(follower: number): Effects {
     this.leadership?.disconnect(follower);
     return this.#effects([]);
   }
 
-  /** Broadcasts a transaction. Only a leader can, once a majority has its history. */
+  /** Broadcasts a transaction. Ignored unless this is a leader that has synchronized a majority. */
   propose(data: Transaction["data"]): Effects {
     return this.#effects(this.leadership?.propose(data) ?? []);
   }
 
-  /** @throws Error if the server lacks what it has to deliver: its disk has lost something */
+  /**
+   * @throws Error if a committed transaction is missing from the log, which means lost disk data
+   */
   receive(from: number, message: Content): Effects {
     return this.#effects(this.#answer(from, message));
   }

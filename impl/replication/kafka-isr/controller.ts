@@ -1,4 +1,4 @@
-/** Decides who leads a partition, and which replicas are in sync. */
+/** The Kafka controller: decides a partition's leader and its in-sync replica set (ISR). */
 import { NOTHING, type Output, send } from "../../output.ts";
 import type { AlterIsr, Message, Partition } from "./values.ts";
 
@@ -6,7 +6,10 @@ export class Controller {
   readonly #replicas: readonly number[];
   #partition: Partition;
 
-  /** @param partition the last decision, which the host keeps where all brokers can read it */
+  /**
+   * @param partition the latest partition state, which the host stores where all brokers can read
+   * it
+   */
   constructor(replicas: readonly number[], partition: Partition) {
     [this.#replicas, this.#partition] = [replicas, partition];
   }
@@ -15,18 +18,18 @@ export class Controller {
     return this.#partition;
   }
 
-  /** Tells all replicas the last decision, as a controller does that takes over from another. */
+  /** Sends the partition state to all replicas, as a new controller does after failover. */
   announce(): Output<Message> {
     return send({ to: this.#replicas, kind: "partition", ...this.#partition });
   }
 
-  /** Only a replica in sync has all that was acknowledged: any other one is refused. */
+  /** Elects a leader from the ISR only, since other replicas may lack acknowledged records. */
   elect(leader: number): Output<Message> {
     const { isr, epoch } = this.#partition;
     return isr.includes(leader) ? this.#decide({ leader, epoch: epoch + 1 }) : NOTHING;
   }
 
-  /** Refuses a leader that does not know the last decision. */
+  /** Applies a leader's ISR change, unless it is based on a stale partition version. */
   alterIsr({ isr, version }: AlterIsr): Output<Message> {
     return version === this.#partition.version ? this.#decide({ isr }) : NOTHING;
   }

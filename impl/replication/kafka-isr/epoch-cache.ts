@@ -1,16 +1,16 @@
-/** Where each epoch begins in a log, so that nobody has to search the log for it. */
+/** Kafka's leader epoch cache: the start offset of each epoch in the log. */
 import type { EpochEnd } from "./values.ts";
 
 export class EpochCache {
-  /** In order. Epochs without records are not there. */
+  /** The start offset of each epoch, in ascending order. Epochs without records are omitted. */
   readonly #starts: { readonly epoch: number; readonly offset: number }[] = [];
 
-  /** That of the last record; 0 without any. */
+  /** The epoch of the last record; 0 if the log is empty. */
   get last(): number {
     return this.#starts.at(-1)?.epoch ?? 0;
   }
 
-  /** A record of this epoch is appended at the offset. */
+  /** Notes that a record of this leader epoch was appended at this offset. */
   append(epoch: number, offset: number): void {
     if (epoch > this.last) this.#starts.push({ epoch, offset });
   }
@@ -19,7 +19,7 @@ export class EpochCache {
     while ((this.#starts.at(-1)?.offset ?? -1) >= end) this.#starts.pop();
   }
 
-  /** Finds the last epoch up to this one that has records. */
+  /** Returns the highest epoch with records that is at most `epoch`, and its end offset. */
   endOf(epoch: number, logEnd: number): EpochEnd {
     const next = this.#starts.findIndex((start) => start.epoch > epoch);
     if (next === -1) return { epoch: this.last, end: logEnd };

@@ -1,4 +1,4 @@
-/** The leader of an epoch, with all that it knows of the other replicas. */
+/** A Kafka partition leader's state for one epoch: the ISR and the followers' log end offsets. */
 import type { Log } from "./log.ts";
 import type { AlterIsr, Partition } from "./values.ts";
 
@@ -6,12 +6,12 @@ export class Leadership {
   readonly #self: number;
   readonly #log: Log;
   readonly #minInSync: number;
-  /** All that may have been acknowledged by earlier leaders is before this offset. */
+  /** The start offset of this epoch. Every record acknowledged by an earlier leader precedes it. */
   readonly #start: number;
   readonly #ends = new Map<number, number>();
   #isr: ReadonlySet<number>;
   #version: number;
-  /** The replicas in sync that it has asked the controller for; null if it has not. */
+  /** The ISR requested from the controller; null if no request is pending. */
   #proposed: ReadonlySet<number> | null = null;
 
   constructor(self: number, { isr, version }: Partition, log: Log, minInSync: number) {
@@ -32,24 +32,24 @@ export class Leadership {
     return this.#proposed;
   }
 
-  /** The end of the log of each follower that has fetched in this epoch. */
+  /** The log end offset of each follower that has fetched in this epoch. */
   get ends(): ReadonlyMap<number, number> {
     return this.#ends;
   }
 
-  /** Whether so many replicas are in sync that producers can get what they ask for. */
+  /** Whether the ISR has at least `min.insync.replicas` members, so that writes are accepted. */
   get accepts(): boolean {
     return this.#isr.size >= this.#minInSync;
   }
 
-  /** The controller has decided on the replicas in sync. */
+  /** Adopts the ISR that the controller has decided, unless its version is stale. */
   learn({ isr, version }: Partition): void {
     if (version <= this.#version) return;
     [this.#isr, this.#version, this.#proposed] = [new Set(isr), version, null];
     this.acknowledge();
   }
 
-  /** A follower has all before this offset. Returns a question if it is in sync again. */
+  /** Records a follower's log end offset. Returns a request to expand the ISR if it caught up. */
   hear(follower: number, end: number): AlterIsr | null {
     this.#ends.set(follower, end);
     this.acknowledge();
@@ -63,8 +63,8 @@ export class Leadership {
   }
 
   /**
-   * Acknowledges what all replicas in sync have. The controller may already count on those that
-   * this leader has asked for.
+   * Advances the high watermark to the smallest log end offset in the ISR. Includes the members of
+   * a pending ISR change, which the controller may already have applied.
    */
   acknowledge(): void {
     if (!this.accepts) return;
@@ -76,7 +76,7 @@ export class Leadership {
     return site === this.#self ? this.#log.end : (this.#ends.get(site) ?? 0);
   }
 
-  /** One question at a time. */
+  /** Builds an ISR change request; null if another one is still pending. */
   #propose(isr: readonly number[]): AlterIsr | null {
     if (this.#proposed !== null) return null;
     this.#proposed = new Set(isr);

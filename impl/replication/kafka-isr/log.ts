@@ -1,4 +1,4 @@
-/** The log of a replica, and how much of it consumers may read. */
+/** The log of a Kafka replica, with its high watermark. */
 import { EpochCache } from "./epoch-cache.ts";
 import type { DiskRecord, Entry, EpochEnd } from "./values.ts";
 
@@ -12,7 +12,7 @@ export class Log {
     return this.#entries;
   }
 
-  /** The offset of the next record. */
+  /** The log end offset: the offset of the next record. */
   get end(): number {
     return this.#entries.length;
   }
@@ -21,7 +21,7 @@ export class Log {
     return this.#epochs.last;
   }
 
-  /** All records before it are acknowledged. */
+  /** The high watermark: all records before this offset are acknowledged. */
   get highWatermark(): number {
     return this.#highWatermark;
   }
@@ -30,7 +30,7 @@ export class Log {
     return this.#epochs.endOf(epoch, this.end);
   }
 
-  /** Returns at least one entry if there is any, however long it is. */
+  /** Reads records from an offset, up to a size limit. The first record may exceed the limit. */
   read(offset: number, lengthMax: number): readonly Entry[] {
     let [end, length] = [offset, 0];
     while (end < this.end) {
@@ -49,13 +49,13 @@ export class Log {
     if (end < this.end) this.#do({ kind: "entries", offset: end, entries: [] });
   }
 
-  /** It never goes back, but for records that are truncated. */
+  /** Raises the high watermark. Only log truncation ever lowers it. */
   raise(highWatermark: number): void {
     const next = Math.min(highWatermark, this.end);
     if (next > this.#highWatermark) this.#do({ kind: "high-watermark", highWatermark: next });
   }
 
-  /** Repeats a step on the disk. */
+  /** Applies a disk record to the in-memory log. */
   restore(record: DiskRecord): void {
     if (record.kind === "entries") this.#replace(record.offset, record.entries);
     if (record.kind === "high-watermark") this.#highWatermark = record.highWatermark;

@@ -1,9 +1,9 @@
 /**
- * A replica of a partition of Kafka without I/O: it leads, or copies the log of its leader.
+ * A replica of a Kafka partition without I/O: the leader, or a follower that fetches its log.
  *
- * A method takes one input and returns what the host has to do. An input that does not fit (a
- * repeat, a latecomer) changes nothing. A follower always waits for the answer to one fetch: if
- * the connection breaks, the host calls `refetch`.
+ * Each method takes one input and returns the records to log and the messages to send. Duplicate
+ * and stale inputs are ignored. A follower always has one fetch outstanding: if the connection
+ * breaks, the host calls `refetch`.
  */
 import { Leadership } from "./leadership.ts";
 import { Log } from "./log.ts";
@@ -20,9 +20,11 @@ import type {
 } from "./values.ts";
 
 export interface Options {
-  /** `min.insync.replicas`: with fewer in sync, this one included, nothing is acknowledged. */
+  /**
+   * Kafka's `min.insync.replicas`: with a smaller ISR (leader included), nothing is acknowledged.
+   */
   readonly minInSync: number;
-  /** The total length of the records in one answer; a longer record goes alone. */
+  /** The maximum total length of the records in a fetch response; a longer record is sent alone. */
   readonly fetchLengthMax: number;
 }
 
@@ -34,7 +36,7 @@ export class Replica {
   readonly #options: Options;
   readonly #log = new Log();
   #epoch = 0;
-  /** Null before the first epoch, and for a replica that has led and starts again. */
+  /** The partition's leader; null before the first epoch, and after a former leader restarts. */
   #leader: number | null = null;
   #leadership: Leadership | null = null;
   #unwritten: DiskRecord[] = [];
@@ -44,7 +46,7 @@ export class Replica {
     this.#options = { ...SHIPPED, ...options };
   }
 
-  /** Starts a replica again with all that it has written. Then call `refetch`. */
+  /** Recovers a replica from its disk records. Call `refetch` afterwards. */
   static recover(
     self: number,
     controller: number,
@@ -57,7 +59,7 @@ export class Replica {
       if (record.kind === "leader")
         [replica.#leader, replica.#epoch] = [record.leader, record.epoch];
     }
-    // It does not know any more who is in sync. Only another epoch can make it lead again.
+    // A restarted leader has lost its ISR, so it may lead again only in a new epoch.
     if (replica.#leader === self) replica.#leader = null;
     return replica;
   }
@@ -66,7 +68,7 @@ export class Replica {
     return this.#epoch;
   }
 
-  /** Producers and consumers have to go there. */
+  /** The partition's leader, to which producers and consumers must connect; null if unknown. */
   get leader(): number | null {
     return this.#leader;
   }
@@ -75,7 +77,7 @@ export class Replica {
     return this.#leadership;
   }
 
-  /** Consumers may read up to the high watermark. There, records are acknowledged. */
+  /** The replica's log. Records below the high watermark are acknowledged and may be consumed. */
   get log(): Pick<Log, "entries" | "end" | "highWatermark"> {
     return this.#log;
   }
@@ -92,8 +94,8 @@ export class Replica {
   }
 
   /**
-   * Appends a record. If there is none in the output, this replica does not lead, or too few are in
-   * sync.
+   * Appends a record. The output is empty if this replica is not the leader or the ISR is too
+   * small.
    */
   produce(data: Entry["data"]): Effects {
     if (this.#leadership?.accepts === true) {
@@ -103,12 +105,12 @@ export class Replica {
     return this.#effects([]);
   }
 
-  /** A follower has not caught up for `replica.lag.time.max.ms`. */
+  /** Shrinks the ISR. Call it when a follower has not caught up for `replica.lag.time.max.ms`. */
   lag(follower: number): Effects {
     return this.#effects(this.#ask(this.#leadership?.drop(follower)));
   }
 
-  /** Sends the fetch of a follower again. */
+  /** Resends a follower's fetch request. */
   refetch(): Effects {
     return this.#effects(this.#nextFetch());
   }
@@ -132,7 +134,10 @@ export class Replica {
     return [{ to: [this.#leader], kind: "fetch", epoch: this.#epoch, offset, lastEpoch }];
   }
 
-  /** Only a follower in the same epoch has truncated its log to what this leader has. */
+  /**
+   * Serves a fetch of the current epoch only: other followers may not have truncated their logs to
+   * match this leader's.
+   */
   #answer(from: number, { epoch, offset, lastEpoch }: Fetch): readonly Message[] {
     if (this.#leadership === null || epoch !== this.#epoch) return [];
     const common = this.#log.endOf(lastEpoch);

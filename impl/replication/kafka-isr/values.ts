@@ -1,26 +1,26 @@
-/** The values that replicas of a partition and its controller read, write and send. */
+/** Message and disk record types of a Kafka partition's replicas and controller. */
 import type { Addressed, Output } from "../../output.ts";
 
-/** A record of a log. Its offset is its place there. */
+/** A record of a Kafka log. Its offset is its index in the log. */
 export interface Entry {
-  /** The epoch of the leader that has appended it. */
+  /** The epoch of the leader that appended the record. */
   readonly epoch: number;
-  /** Encoded by the producer. Only its length matters here. */
+  /** The producer's opaque payload. Replication looks only at its length. */
   readonly data: string | Uint8Array;
 }
 
-/** An epoch with the offset after its last record. */
+/** A leader epoch and the offset after its last record. */
 export interface EpochEnd {
   readonly epoch: number;
   readonly end: number;
 }
 
-/** A decision of the controller, who counts them in `version`. */
+/** The partition state decided by the controller. Every change increments `version`. */
 export interface Partition {
   readonly leader: number;
-  /** Each election begins another one. */
+  /** The leader epoch, which every election increments. */
   readonly epoch: number;
-  /** The replicas in sync, one of which will lead next. */
+  /** The in-sync replicas (ISR), from which the next leader is elected. */
   readonly isr: readonly number[];
   readonly version: number;
 }
@@ -28,7 +28,7 @@ export interface Partition {
 export interface Fetch {
   readonly kind: "fetch";
   readonly epoch: number;
-  /** The end of the log of the follower, and the epoch of its last record; 0 without any. */
+  /** The follower's log end offset, and the epoch of its last record (0 if the log is empty). */
   readonly offset: number;
   readonly lastEpoch: number;
 }
@@ -36,18 +36,18 @@ export interface Fetch {
 export interface Fetched {
   readonly kind: "fetched";
   readonly epoch: number;
-  /** That of the request, from which on the leader has these records. */
+  /** The offset of the fetch request, at which the returned records start. */
   readonly offset: number;
   readonly entries: readonly Entry[];
   readonly highWatermark: number;
-  /** Not null where the log of the follower is no part of the leader's: then it has to truncate. */
+  /** Set if the follower's log diverges from the leader's, in which case it must truncate. */
   readonly diverging: EpochEnd | null;
 }
 
 export interface AlterIsr {
   readonly kind: "alter-isr";
   readonly isr: readonly number[];
-  /** The decision that the leader wants to change. */
+  /** The partition version on which the leader bases this ISR change. */
   readonly version: number;
 }
 
@@ -55,16 +55,16 @@ export type Content = ({ readonly kind: "partition" } & Partition) | Fetch | Fet
 
 export type Message = Addressed & (Content | AlterIsr);
 
-/** A replica restarts from all its records, in their order. */
+/** A durable record of a replica. Recovery replays all records in order. */
 export type DiskRecord =
   | { readonly kind: "leader"; readonly leader: number; readonly epoch: number }
-  /** Replaces all entries from the offset on. */
+  /** Replaces all log entries from `offset` onward. */
   | { readonly kind: "entries"; readonly offset: number; readonly entries: readonly Entry[] }
-  /** A host may leave some out: a replica that knows an older one does no harm. */
+  /** A high watermark checkpoint. The host may skip some, since a stale value is safe. */
   | { readonly kind: "high-watermark"; readonly highWatermark: number };
 
 /**
- * The host writes the records, and then sends the messages. It need not force entries to the disk:
- * a replica that may have lost some must leave those in sync before it starts again.
+ * The host writes the records and then sends the messages. It need not fsync log entries, provided
+ * that a replica that may have lost some leaves the ISR before it restarts.
  */
 export type Effects = Output<Message, DiskRecord>;

@@ -1,4 +1,4 @@
-/** One slot in one view: from the batch that the primary orders to one that may be executed. */
+/** PBFT's normal case for one slot (sequence number) in one view: pre-prepare, prepare, commit. */
 import { type Batch, type Certificate, type Group, isQuorum } from "./messages.ts";
 import { Poll, type Vote } from "./poll.ts";
 import { digestOfBatch } from "./signing.ts";
@@ -18,34 +18,36 @@ export class Agreement {
     this.#group = group;
   }
 
-  /** The batch of the primary; null: not known yet. */
+  /** The batch in the primary's pre-prepare; null until that is accepted. */
   get batch(): Batch | null {
     return this.#ordered?.batch ?? null;
   }
 
-  /** Whether a quorum has prepared the batch. Then prepares do not matter any more. */
+  /** Whether a quorum has prepared the batch. Further prepare messages are then ignored. */
   get isPrepared(): boolean {
     return this.#isPrepared;
   }
 
-  /** Whether the batch may be executed once all slots before are. */
+  /** PBFT's committed-local: the batch may be executed once all earlier slots have been. */
   get isCommitted(): boolean {
     if (this.#ordered === null || !this.#isPrepared) return false;
     return isQuorum(this.commits.for(this.#ordered.digest).length, this.#group);
   }
 
-  /** Whether a vote may still count: there is no other batch for the slot. */
+  /** Whether a vote for this digest can count: no different batch is pre-prepared in the slot. */
   concerns(digest: string): boolean {
     return this.#ordered === null || this.#ordered.digest === digest;
   }
 
-  /** Takes the batch of the primary, and returns its digest. */
+  /** Accepts the primary's pre-prepared batch, and returns its digest. */
   order(batch: Batch): string {
     this.#ordered = { batch, digest: digestOfBatch(batch) };
     return this.#ordered.digest;
   }
 
-  /** Returns the signatures of a quorum as soon as they are there, and only once. */
+  /**
+   * Returns the prepared certificate when a quorum of prepares is first reached; otherwise null.
+   */
   certify(): (Pick<Certificate, "batch" | "signatures"> & Vote) | null {
     if (this.#ordered === null || this.#isPrepared) return null;
     const votes = this.prepares.for(this.#ordered.digest);

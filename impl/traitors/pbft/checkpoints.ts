@@ -1,4 +1,4 @@
-/** The last checkpoint that a quorum has signed, and votes and snapshots for those after it. */
+/** PBFT checkpoints: the last stable one, and the votes and snapshots for later ones. */
 import type { SignedVote } from "./agreement.ts";
 import { type Checkpoint, type Group, isQuorum } from "./messages.ts";
 import { Poll } from "./poll.ts";
@@ -17,17 +17,17 @@ export class Checkpoints {
     return this.#stable;
   }
 
-  /** The slot of the stable checkpoint; 0: none yet. */
+  /** The low water mark: the slot of the stable checkpoint, or 0 if there is none. */
   get low(): number {
     return this.#stable?.slot ?? 0;
   }
 
-  /** The votes for later checkpoints, by slot. */
+  /** The votes for checkpoints that are not yet stable, by slot. */
   get polls(): ReadonlyMap<number, Poll<SignedVote>> {
     return this.#polls;
   }
 
-  /** The state after the slot of a checkpoint, for a replica that lacks it. */
+  /** Returns the snapshot taken at a checkpoint, for state transfer to a lagging replica. */
   snapshotAt(slot: number): string | null {
     return this.#snapshots.get(slot) ?? null;
   }
@@ -36,7 +36,7 @@ export class Checkpoints {
     this.#snapshots.set(slot, snapshot);
   }
 
-  /** Counts a vote, and returns the proof if a quorum has cast the same. */
+  /** Counts a checkpoint vote. Returns the checkpoint's proof if a quorum has the same digest. */
   cast(slot: number, by: number, vote: SignedVote): Checkpoint | null {
     const poll = this.#polls.get(slot) ?? new Poll<SignedVote>();
     this.#polls.set(slot, poll);

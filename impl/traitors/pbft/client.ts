@@ -1,6 +1,6 @@
 /**
- * A client without I/O: it asks all replicas, and believes what a loyal one must have said. After a
- * restart it is another client, since it does not know how many requests it has sent.
+ * A PBFT client without I/O: sends each request to all replicas, and accepts a result after f + 1
+ * matching replies. After a restart it needs a new client id, since its request counter is lost.
  */
 import { type Addressed, NOTHING, type Output, send } from "../../output.ts";
 import { type Group, type Reply, type Request, sitesOf } from "./messages.ts";
@@ -12,7 +12,7 @@ export class Client {
   readonly #self: number;
   readonly #group: Group;
   readonly #keys: Keys;
-  /** The first result that each replica has told, until enough of them are equal. */
+  /** The first result from each replica, kept until f + 1 of them match. */
   readonly #results = new Map<number, string>();
   #number = 0;
   #result: string | null = null;
@@ -21,7 +21,7 @@ export class Client {
     [this.#self, this.#group, this.#keys] = [self, group, keys];
   }
 
-  /** The result of its last request; null: not known yet. */
+  /** The result of the client's last request; null while it is pending. */
   get result(): string | null {
     return this.#result;
   }
@@ -30,7 +30,7 @@ export class Client {
     return this.#results;
   }
 
-  /** Sends a request, once the one before has its result. */
+  /** Sends a request to all replicas. Does nothing while the previous request is pending. */
   ask(operation: string): Output<Asked> {
     if (this.#number > 0 && this.#result === null) return NOTHING;
     this.#number++;

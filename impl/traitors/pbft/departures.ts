@@ -1,6 +1,6 @@
 /**
- * The latest view into which each other replica wants to change (4.5.2). They bring a replica along
- * that has not given up on its primary yet, and hold one back that nobody would follow.
+ * Tracks the highest view-change of each other replica (PBFT paper, 4.5.2). A replica joins a view
+ * change that f + 1 others have started, and does not advance further until a quorum has joined.
  */
 import { type Group, isQuorum } from "./messages.ts";
 
@@ -16,13 +16,13 @@ export class Departures {
     if (Number.isInteger(view) && view > (this.#views.get(site) ?? 0)) this.#views.set(site, view);
   }
 
-  /** The view to change into, since a loyal replica does. Otherwise the present one. */
+  /** Returns the smallest later view if f + 1 replicas request later views; otherwise `view`. */
   nextAfter(view: number): number {
     const later = [...this.#views.values()].filter((one) => one > view);
     return later.length > this.#group.faulty ? Math.min(...later) : view;
   }
 
-  /** Whether a quorum, the replica itself included, wants this view or a later one. */
+  /** Whether a quorum, including this replica, has requested this view or a later one. */
   areEnoughFor(view: number): boolean {
     const others = [...this.#views.values()].filter((one) => one >= view);
     return isQuorum(others.length + 1, this.#group);

@@ -1,6 +1,6 @@
 /**
- * Messages that come too early for a replica, since others are ahead of it. It keeps one of each
- * sender, kind, view and slot, and none that is further ahead than loyal replicas usually are.
+ * Buffers PBFT messages for a future view or window. To bound memory, it keeps one per sender,
+ * kind, view and slot, and none further ahead than correct replicas usually are.
  */
 import { type Content, type Group, primaryOf } from "./messages.ts";
 import type { Replica } from "./replica.ts";
@@ -13,7 +13,7 @@ interface Early {
   readonly from: number;
   readonly content: Content;
 }
-/** The view and the slot that a message is about; view changes concern no slot. */
+/** The view and slot that a PBFT message refers to. A view-change has no slot. */
 interface Position {
   readonly view: number;
   readonly slot: number | null;
@@ -39,7 +39,7 @@ export class EarlyMessages {
     return this.#kept.size;
   }
 
-  /** Keeps a message if it is early. */
+  /** Buffers a message if it is valid and belongs to a future view or window. */
   keep(from: number, content: Content, now: Now): void {
     const position = positionOf(content);
     if (position === null || !this.#isEarly(content, position, now)) return;
@@ -48,7 +48,7 @@ export class EarlyMessages {
       this.#kept.set(name, { from, content });
   }
 
-  /** Returns those whose time has come, and forgets those that are late. */
+  /** Removes and returns the buffered messages that are no longer early, including stale ones. */
   takeDue(now: Now): readonly Early[] {
     const due = [...this.#kept].filter(
       ([, { content }]) => !this.#isEarly(content, positionOf(content)!, now),
@@ -68,7 +68,9 @@ export class EarlyMessages {
     return kind === "pre-prepare" && slot !== null && slot > low + window;
   }
 
-  /** Whether the sender speaks for itself, and says nothing that would fill the memory. */
+  /**
+   * Whether a message is safe to buffer: authentic, from its stated sender, and of bounded size.
+   */
   #isSound(from: number, content: Content): boolean {
     if (content.kind === "view-change")
       return content.change.by === from && this.#verification.isViewChange(content.change);

@@ -1,24 +1,24 @@
-/** Messages between the replicas of a group and their clients. */
+/** The message types of PBFT replicas and clients. */
 import type { Addressed } from "../../output.ts";
 
 export interface Group {
-  /** The number of replicas, which are sites from 0 on. Clients have the numbers after them. */
+  /** The number of replicas. They are numbered from 0; clients have the numbers after them. */
   readonly replicas: number;
-  /** The most replicas that may be faulty: fewer than a third, or the group can stop. */
+  /** PBFT's f, the maximum number of faulty replicas. Progress needs it below a third of all. */
   readonly faulty: number;
-  /** The slots after a stable checkpoint that may be in use. */
+  /** The number of slots between the low water mark (stable checkpoint) and the high water mark. */
   readonly window: number;
-  /** The slots from one checkpoint to the next. */
+  /** The number of slots between checkpoints. */
   readonly interval: number;
-  /** The total length of the operations in one batch. */
+  /** The maximum total length of the operations in one batch. */
   readonly batchLengthMax: number;
 }
 
-/** Whether any two sets of so many replicas have a loyal one in common. */
+/** Whether `count` is a Byzantine quorum: any two sets of that size share a correct replica. */
 export const isQuorum = (count: number, { replicas, faulty }: Group): boolean =>
   2 * count > replicas + faulty;
 
-/** All replicas, by number. */
+/** Returns the numbers of all replicas. */
 export const sitesOf = ({ replicas }: Group): readonly number[] =>
   Array.from({ length: replicas }, (_, site) => site);
 
@@ -26,13 +26,13 @@ export const primaryOf = (view: number, { replicas }: Group): number => view % r
 
 export interface Request {
   readonly client: number;
-  /** Requests of one client are numbered from 1 on, and executed once. */
+  /** The client's request number, starting at 1. Each request is executed at most once. */
   readonly number: number;
   readonly operation: string;
   readonly signature: Uint8Array;
 }
 
-/** The requests of one slot, in order. One without requests fills a slot of an earlier view. */
+/** The requests of one slot, in order. An empty batch is the null request of a view change. */
 export type Batch = readonly Request[];
 
 export interface Signature {
@@ -40,7 +40,7 @@ export interface Signature {
   readonly signature: Uint8Array;
 }
 
-/** Shows that a quorum has prepared a batch. */
+/** A prepared certificate: proof that a quorum has prepared a batch. */
 export interface Certificate {
   readonly view: number;
   readonly slot: number;
@@ -48,14 +48,17 @@ export interface Certificate {
   readonly signatures: readonly Signature[];
 }
 
-/** Shows that a quorum had the same state after a slot. */
+/** A stable checkpoint: proof that a quorum had the same state after a slot. */
 export interface Checkpoint {
   readonly slot: number;
   readonly digest: string;
   readonly signatures: readonly Signature[];
 }
 
-/** Brings the knowledge of a replica into a view. The signature covers claims, not their proofs. */
+/**
+ * PBFT's view-change message: a replica's stable checkpoint and prepared certificates. Its
+ * signature covers their contents, but not their proofs.
+ */
 export interface ViewChange extends Signature {
   readonly view: number;
   readonly stable: Checkpoint | null;
@@ -68,7 +71,7 @@ interface InSlot {
 }
 type PrePrepare = InSlot & { readonly kind: "pre-prepare"; readonly batch: Batch };
 type Prepare = InSlot & Signature & { readonly kind: "prepare"; readonly digest: string };
-/** Nobody shows it to others, so it is not signed. */
+/** PBFT's commit message. It is never forwarded as proof, so it is not signed. */
 type Commit = InSlot & { readonly kind: "commit"; readonly digest: string };
 export type Ordering = PrePrepare | Prepare | Commit;
 

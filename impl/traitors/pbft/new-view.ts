@@ -1,7 +1,7 @@
-/** Derives with what a view begins from what replicas know of those before it. */
+/** Computes the starting point of a new PBFT view from a quorum's view-change messages. */
 import type { Batch, Certificate, Checkpoint, ViewChange } from "./messages.ts";
 
-/** The latest stable checkpoint that replicas bring into a view. */
+/** Returns the latest stable checkpoint in the view-change messages. */
 export const latestStable = (changes: readonly ViewChange[]): Checkpoint | null => {
   let latest: Checkpoint | null = null;
   for (const { stable } of changes)
@@ -10,8 +10,8 @@ export const latestStable = (changes: readonly ViewChange[]): Checkpoint | null 
 };
 
 /**
- * The batches that may have been executed after that checkpoint, by slot. What was prepared last
- * counts, and slots between them of which nobody knows anything stay empty.
+ * Returns the batches that a new view must re-propose after the stable checkpoint, by slot. The
+ * certificate of the highest view wins; gaps get an empty batch (null request).
  */
 export const inherited = (changes: readonly ViewChange[]): ReadonlyMap<number, Batch> => {
   const low = latestStable(changes)?.slot ?? 0;

@@ -1,4 +1,4 @@
-/** Votes of replicas about one thing. Only the first of each counts, so that nobody fills it. */
+/** Tallies replicas' votes. Only the first vote of each replica is kept, which bounds memory. */
 export interface Vote {
   readonly digest: string;
 }
@@ -18,7 +18,7 @@ export class Poll<V extends Vote> {
     if (!this.#votes.has(site)) this.#votes.set(site, vote);
   }
 
-  /** The votes for a digest, each with its site. */
+  /** Returns the votes for a digest, each with its replica's number. */
   for(digest: string): readonly (V & { readonly by: number })[] {
     return [...this.#votes].flatMap(([by, vote]) =>
       vote.digest === digest ? [{ ...vote, by }] : [],

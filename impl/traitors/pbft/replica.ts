@@ -1,12 +1,12 @@
 /**
- * A replica of PBFT without I/O: Castro & Liskov, "Practical Byzantine Fault Tolerance" (1999),
- * section 4. All loyal replicas execute the same batches in the same order, as long as fewer than a
- * third are faulty.
+ * A PBFT replica without I/O: Castro & Liskov, "Practical Byzantine Fault Tolerance" (1999),
+ * section 4. All correct replicas execute the same batches in the same order, as long as fewer than
+ * a third are faulty.
  *
- * The host vouches for the sender of a message, and delivers what loyal replicas send, in any
- * order. Votes that are shown to others are signed besides. A replica takes only what concerns its
- * view and its window now: `Server` keeps what comes early. One that crashes and forgets its votes
- * is faulty.
+ * The host authenticates senders and delivers all messages of correct replicas, in any order. Votes
+ * that are forwarded as proof are also signed. A replica handles only messages for its current view
+ * and window; `Server` buffers early ones. A replica that crashes and loses its votes counts as
+ * faulty.
  */
 import { NOTHING, type Output, send } from "../../output.ts";
 import { Agreement } from "./agreement.ts";
@@ -37,11 +37,11 @@ export class Replica {
   readonly #verification: Verification;
   readonly #state: State;
   readonly #checkpoints: Checkpoints;
-  /** The orders of this view, and the votes for them, by slot. */
+  /** The pre-prepares of the current view and their prepare and commit votes, by slot. */
   readonly #agreements = new Map<number, Agreement>();
-  /** For each slot after the stable checkpoint, the proof from the latest view that has one. */
+  /** For each slot after the stable checkpoint, the prepared certificate of the highest view. */
   readonly #certificates = new Map<number, Certificate>();
-  /** The changes of replicas into the view that this one is to lead. */
+  /** The view-change messages collected for the view in which this replica will be primary. */
   readonly #changes = new Map<number, ViewChange>();
   #view = 0;
   #isChanging = false;
@@ -58,7 +58,7 @@ export class Replica {
     return this.#view;
   }
 
-  /** Whether it waits for the primary of its view to begin. */
+  /** Whether a view change is in progress: the replica is waiting for the primary's new-view. */
   get isChanging(): boolean {
     return this.#isChanging;
   }
@@ -83,7 +83,7 @@ export class Replica {
     return this.#changes;
   }
 
-  /** The slot that it can order next; null: it is not the primary, or the window is full. */
+  /** The next slot to assign; null if this replica is not the primary or the window is full. */
   get nextSlot(): number | null {
     if (this.#isChanging || this.#primaryOf(this.#view) !== this.#self) return null;
     const { low } = this.#checkpoints;
@@ -93,15 +93,15 @@ export class Replica {
   }
 
   /**
-   * The checkpoint whose state it lacks; null: it is up to date. The host fetches the snapshot from
-   * any replica that has it, and gives it to `install`.
+   * The stable checkpoint that needs a state transfer; null if the replica is up to date. The host
+   * fetches the snapshot from any replica that has it, and passes it to `install`.
    */
   get missing(): Checkpoint | null {
     const { stable, low } = this.#checkpoints;
     return low > this.#state.slot ? stable : null;
   }
 
-  /** Orders a batch, as the primary. */
+  /** As the primary, assigns the next slot to a batch and sends the pre-prepare. */
   propose(batch: Batch): Output<Message> {
     const slot = this.nextSlot;
     if (slot === null || !this.#verification.isAllowed(batch)) return NOTHING;
@@ -109,12 +109,12 @@ export class Replica {
     return send(this.#tell(order), ...this.#accept(slot, batch));
   }
 
-  /** Takes a message of another replica. One that is false, late or repeated is ignored. */
+  /** Handles a message from another replica. Invalid, stale and duplicate messages are ignored. */
   receive(from: number, content: Content): Output<Message> {
     return this.#others.includes(from) ? send(...this.#heard(from, content)) : NOTHING;
   }
 
-  /** Gives up on the primary: what was ordered has taken too long. */
+  /** Starts a view change. Call it when a request has not been executed in time. */
   timeout(): Output<Message> {
     this.#turnTo(this.#view + 1, true);
     const certificates = [...this.#certificates.values()];
@@ -127,7 +127,7 @@ export class Replica {
     return send(...this.#lead());
   }
 
-  /** Takes over the state that is missing, and ignores any other. */
+  /** Completes a state transfer. Ignores a snapshot that does not match the stable checkpoint. */
   install(snapshot: string): Output<Message> {
     const { missing } = this;
     if (missing === null || !this.#state.restore(snapshot, missing.digest)) return NOTHING;
@@ -156,7 +156,7 @@ export class Replica {
     return this.#agreements.get(slot)?.batch ?? null;
   }
 
-  /** Others may be a window ahead, with a checkpoint of which this one has not heard yet. */
+  /** Whether a slot is within two windows: others may have a newer stable checkpoint already. */
   #isNear(slot: number): boolean {
     const { low } = this.#checkpoints;
     return Number.isInteger(slot) && slot > low && slot <= low + 2 * this.#group.window;
@@ -213,7 +213,7 @@ export class Replica {
     return [this.#tell({ kind: "commit", view, slot, digest }), ...this.#execute()];
   }
 
-  /** Executes what is committed, up to the first slot that is not. */
+  /** Executes committed batches in slot order, up to the first uncommitted slot. */
   #execute(): readonly Message[] {
     const messages: Message[] = [];
     for (;;) {
@@ -247,7 +247,7 @@ export class Replica {
     return isNew ? [...this.#settle(stable), ...this.#execute()] : [];
   }
 
-  /** Forgets what came before a checkpoint that is proved, and shows the proof to the others. */
+  /** Makes a checkpoint stable: garbage-collects the slots that it covers, and sends its proof. */
   #settle(stable: Checkpoint | null): readonly Message[] {
     if (stable === null || stable.slot <= this.#checkpoints.low) return [];
     this.#checkpoints.settle(stable);
@@ -284,7 +284,9 @@ export class Replica {
     return this.#verification.isNewView(view, changes) ? this.#enter(view, changes) : [];
   }
 
-  /** Everybody derives from the same proofs with which batches the view begins. */
+  /**
+   * Enters a new view. Every replica derives the same re-proposals from the view-change messages.
+   */
   #enter(view: number, changes: readonly ViewChange[]): readonly Message[] {
     this.#turnTo(view, false);
     const settled = this.#settle(latestStable(changes));

@@ -1,6 +1,6 @@
 /**
- * A replica as a host runs it. It keeps requests until they are executed, and orders all that wait
- * in one batch as soon as it can; and it keeps what others say too early.
+ * Wraps a PBFT replica for a host: queues client requests until they are executed, batches them as
+ * soon as a slot is free, and buffers messages that arrive early.
  */
 import { NOTHING, type Output, send } from "../../output.ts";
 import { Departures } from "./departures.ts";
@@ -18,7 +18,7 @@ export class Server {
   readonly #verification: Verification;
   readonly #early: EarlyMessages;
   readonly #departures: Departures;
-  /** The latest request of each client. */
+  /** The latest pending request of each client. */
   readonly #requests = new Map<number, Request>();
 
   constructor(self: number, group: Group, keys: Keys, service: Service) {
@@ -33,17 +33,17 @@ export class Server {
     return this.#replica;
   }
 
-  /** Messages that wait for their view or their window. */
+  /** The buffered messages for a future view or window. */
   get early(): Pick<EarlyMessages, "size"> {
     return this.#early;
   }
 
-  /** The requests that are not executed yet. While there are any, the host runs a timer. */
+  /** The requests not yet executed. While there are any, the host runs the view-change timer. */
   get waiting(): readonly Request[] {
     return [...this.#requests.values()];
   }
 
-  /** Takes a request of a client. One that was executed has its reply repeated. */
+  /** Handles a client request. If it was already executed, resends the cached reply. */
   request(request: Request): Output<Message> {
     const { client, number, operation } = request;
     const reply = this.#replica.state.replyTo(client);
@@ -64,19 +64,19 @@ export class Server {
     return this.#goOn(send(...output.messages, ...this.#changeInto(next)));
   }
 
-  /** The requests have waited for too long: the primary may be faulty, or that of the next view. */
+  /** Handles the view-change timer: suspects the primary of the current or the pending view. */
   timeout(): Output<Message> {
     const { view, isChanging } = this.#replica;
     const isAlone = isChanging && !this.#departures.areEnoughFor(view);
     return isAlone ? NOTHING : this.#goOn(send(...this.#changeInto(view + 1)));
   }
 
-  /** Takes the snapshot that `replica.missing` asks for. */
+  /** Completes a state transfer with the snapshot of the checkpoint `replica.missing`. */
   install(snapshot: string): Output<Message> {
     return this.#goOn(this.#replica.install(snapshot));
   }
 
-  /** Tells everybody, and not only the next primary, so that others come along. */
+  /** Sends a view-change to all replicas, not only the next primary, so that the others join. */
   #changeInto(view: number): readonly Message[] {
     let messages: readonly Message[] = [];
     while (this.#replica.view < view) messages = this.#replica.timeout().messages;
@@ -90,7 +90,7 @@ export class Server {
     return sitesOf(this.#group).filter((site) => site !== this.#self);
   }
 
-  /** Does what has become possible after an input. */
+  /** After an input: replays buffered messages, drops executed requests, and proposes a batch. */
   #goOn({ messages }: Output<Message>): Output<Message> {
     const all = [...messages];
     for (let due = this.#takeDue(); due.length > 0; due = this.#takeDue())

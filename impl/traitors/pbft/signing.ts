@@ -1,6 +1,6 @@
 /**
- * Statements that sites sign, as canonical bytes: lists of numbers and strings in JSON. Each begins
- * with the name of the group and the kind of statement, so that it passes for no other.
+ * The canonical encoding of signed PBFT statements: JSON arrays of numbers and strings. Each starts
+ * with the group name and the statement kind, for domain separation.
  */
 import { createHash, type KeyObject, sign, verify } from "node:crypto";
 import type { Batch, Certificate, Checkpoint, Request, ViewChange } from "./messages.ts";
@@ -12,14 +12,15 @@ export type Statement = readonly [kind: string, ...facts: readonly Fact[]];
 
 export interface Keys {
   readonly sign: (statement: Statement) => Uint8Array;
-  /** Whether a site has signed a statement; false for a site without a key. */
+  /** Verifies a site's signature of a statement; false for a site without a public key. */
   readonly isGenuine: (site: number, statement: Statement, signature: Uint8Array) => boolean;
 }
 
 /**
- * Signs with Ed25519.
- * @param group No two groups have the same name, or votes of one could be repeated in the other.
- * @param publicKeys the key of each site, clients included
+ * Signs and verifies with Ed25519.
+ *
+ * @param group a unique group name, so that votes cannot be replayed in another group
+ * @param publicKeys the public key of each site, including clients
  */
 export const keysOf = (
   group: string,
@@ -39,10 +40,10 @@ export const keysOf = (
 export const digestOf = (...facts: readonly Fact[]): string =>
   createHash("sha256").update(JSON.stringify(facts)).digest("hex");
 
-/** Whether it has the length of a digest, so that no vote fills the memory. */
+/** Whether a string has the length of a digest. Oversized votes could exhaust memory. */
 export const isDigest = (digest: string): boolean => digest.length === DIGEST_LENGTH;
 
-/** Covers the signatures of clients too, so that nobody can put anything else in their place. */
+/** Hashes a batch, including the clients' signatures, so that those cannot be substituted. */
 export const digestOfBatch = (batch: Batch): string =>
   digestOf(
     ...batch.map(({ client, number, operation, signature }) => [

@@ -1,10 +1,10 @@
-/** The state that all replicas have in common: that of the service, and who has been answered. */
+/** The replicated state of PBFT: the service's state and the last reply to each client. */
 import type { Batch, Message, Reply } from "./messages.ts";
 import { digestOf } from "./signing.ts";
 
-/** The work of the replicas. Equal requests have equal effects on all of them. */
+/** The replicated service. It must be deterministic. */
 export interface Service {
-  /** Returns the result for the client. */
+  /** Executes an operation and returns the result for the client. */
   readonly execute: (operation: string, slot: number) => string;
   readonly snapshot: () => string;
   readonly restore: (snapshot: string) => void;
@@ -31,12 +31,12 @@ export class State {
     return digestOf(this.snapshot());
   }
 
-  /** The reply to the last request of a client that was executed. */
+  /** Returns the cached reply to a client's last executed request. */
   replyTo(client: number): Reply | undefined {
     return this.#replies.get(client);
   }
 
-  /** Executes the next slot, without the requests that an earlier one had already. */
+  /** Executes the next slot's batch, skipping requests that were already executed. */
   execute(batch: Batch): readonly Message[] {
     this.#slot++;
     return batch.flatMap(({ client, number, operation }): readonly Message[] => {
@@ -57,7 +57,7 @@ export class State {
     return JSON.stringify([this.#slot, answered, this.#service.snapshot()]);
   }
 
-  /** Takes over the state of another replica, if it is the one with this digest. */
+  /** Restores another replica's snapshot. Returns false if it does not match the digest. */
   restore(snapshot: string, digest: string): boolean {
     if (digestOf(snapshot) !== digest) return false;
     const [slot, answered, service]: [number, readonly Answered[], string] = JSON.parse(snapshot);

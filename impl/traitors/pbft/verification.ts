@@ -1,4 +1,4 @@
-/** Decides what a replica believes: whatever others claim has to be signed by enough of them. */
+/** Validates PBFT messages: checks their signatures and their quorum certificates. */
 import {
   type Batch,
   type Certificate,
@@ -29,7 +29,7 @@ export class Verification {
     [this.#group, this.#keys] = [group, keys];
   }
 
-  /** Whether a replica has signed it. Clients have keys, too, but no vote. */
+  /** Whether a replica signed the statement. Clients also have keys, but cannot vote. */
   isSigned(statement: Statement, { by, signature }: Signature): boolean {
     return by < this.#group.replicas && this.#keys.isGenuine(by, statement, signature);
   }
@@ -39,14 +39,17 @@ export class Verification {
     return isDigest(digest) && this.isSigned(prepared(view, slot, digest), vote);
   }
 
-  /** Whether a client has signed it. Replicas have keys, too, and ask for nothing. */
+  /** Whether a client signed the request. Replicas also have keys, but cannot issue requests. */
   isRequest(request: Request): boolean {
     const { client, signature } = request;
     const isClient = client >= this.#group.replicas;
     return isClient && this.#keys.isGenuine(client, requested(request), signature);
   }
 
-  /** Whether a primary may order it: a client has one request in it, and none is invented. */
+  /**
+   * Whether a batch is valid: non-empty, within the size limit, and with at most one request per
+   * client, each signed by its client.
+   */
   isAllowed(batch: Batch): boolean {
     const clients = new Set(batch.map(({ client }) => client));
     const length = batch.reduce((sum, { operation }) => sum + operation.length, 0);
@@ -72,7 +75,10 @@ export class Verification {
     );
   }
 
-  /** Whether a loyal replica could say so, whose window has room for one certificate a slot. */
+  /**
+   * Whether a view-change is well-formed: its certificates are from earlier views, within the
+   * window, and at most one per slot.
+   */
   #isPlausible({ view, stable, prepared: certificates }: ViewChange): boolean {
     const low = stable?.slot ?? 0;
     const slots = new Set(certificates.map(({ slot }) => slot));
@@ -84,7 +90,7 @@ export class Verification {
     );
   }
 
-  /** Whether a quorum brings what it has into this view. */
+  /** Whether a new-view message has valid view-change messages for its view from a quorum. */
   isNewView(view: number, changes: readonly ViewChange[]): boolean {
     return (
       this.#areEnough(changes) &&
@@ -100,7 +106,7 @@ export class Verification {
     return this.#areEnough(signatures) && signatures.every((one) => this.isSigned(statement, one));
   }
 
-  /** Checked before any signature, since those take far longer. */
+  /** Whether the signers are distinct and form a quorum. Checked before the costly signatures. */
   #areEnough(signatures: readonly Signature[]): boolean {
     const signers = new Set(signatures.map(({ by }) => by));
     return signers.size === signatures.length && isQuorum(signers.size, this.#group);

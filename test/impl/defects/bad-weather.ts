@@ -1,4 +1,4 @@
-/** Mistakes in parts of a core that its model leaves out, which random runs have to notice. */
+/** Bugs planted in code that the model does not cover, which fault simulation must detect. */
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { MultiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
@@ -8,9 +8,9 @@ import { copyOf, type Mistake } from "./defect.ts";
 
 export interface Flaw<Options, Climate> extends Mistake {
   readonly options?: Partial<Options>;
-  /** Otherwise each run draws its own. */
+  /** Fixed fault probabilities. By default, each run draws them at random. */
   readonly climate?: Climate;
-  /** What goes wrong first. */
+  /** Matches the error message of the first violation. */
   readonly shows: RegExp;
 }
 
@@ -24,7 +24,7 @@ interface Cores {
   readonly MultiPaxos: typeof MultiPaxos;
 }
 
-/** The cores of a copy of the implementations that has a flaw in one of them. */
+/** Imports Raft and Multi-Paxos from a copy of the implementations with one planted bug. */
 const coresIn = async (folder: string, model: string, flaw: Mistake): Promise<Cores> => {
   const consensus = join(copyOf(folder, model, flaw), "../../../consensus");
   return {
@@ -34,9 +34,9 @@ const coresIn = async (folder: string, model: string, flaw: Mistake): Promise<Co
 };
 
 /**
- * Tests that each flaw is noticed within 50 runs.
+ * Defines tests that the simulation detects each planted bug within 50 runs.
  *
- * @param begin starts a run with its number
+ * @param begin creates the simulator for a run number
  */
 export const noticesFlaws = <Options, Climate>(
   model: string,
@@ -45,14 +45,14 @@ export const noticesFlaws = <Options, Climate>(
 ): void => {
   const folder = temporaryFolder();
   it.each(flaws.map((flaw) => [flaw.name, flaw] as const))(
-    `${model} in bad weather shows that one place is wrong: %s`,
+    `${model} simulation detects the planted bug: %s`,
     async (_, flaw) => {
       const cores = await coresIn(folder, model, flaw);
       expect(() => {
         for (let run = 0; run < 50; run++) {
           const weather = begin(run, cores, flaw.options ?? {});
           weather.storm(600, flaw.climate);
-          if (!weather.clear(2_000)) throw new Error("they never agree again");
+          if (!weather.clear(2_000)) throw new Error("the cluster did not converge");
         }
       }).toThrow(flaw.shows);
     },

@@ -7,7 +7,7 @@ import { TABLES } from "./tables.ts";
 
 const folder = temporaryFolder();
 
-/** Without the numbers of nodes and rounds, which depend on how many there are. */
+/** Strips node and round numbers from a difference, since they depend on the cluster size. */
 const kindOf = (shows: Shows | null) =>
   shows && {
     role: shows.node.replace(/\d+$/, ""),
@@ -26,7 +26,7 @@ describe.each(drawn)("an implementation of %s", (model, table) => {
   const defects = all.slice(0, sized(1, Infinity));
 
   it.each(defects)(
-    "is told from its model by random runs: %s",
+    "differs from its model in random runs, given the defect %s",
     async (_, defect, { parameters, after }) => {
       const args = [...argumentsFor(folder, model, defect), "--runs", "1000", "--seed", "1"];
       for (const parameter of parameters) args.push("--param", parameter);

@@ -1,4 +1,4 @@
-/** Holds a broken implementation against its model, as a user would. */
+/** Runs the `conform` command on an implementation with a planted defect, as a user would. */
 import { strategosHere } from "../../cli/strategos.ts";
 import { copyOf, type Defect, type Shows } from "./defect.ts";
 
@@ -31,16 +31,16 @@ export const conform = async (model: string, ...args: readonly string[]): Promis
   return { status, verdict, shows: shownBy(results[0]) };
 };
 
-/** Most defects show within so many states, which take some seconds instead of up to a minute. */
+/** A state budget within which most defects are found, in seconds instead of up to a minute. */
 const FEW = ["--max-states", "40000"];
 
-/** The same as `conform`, sooner where model and implementation part early. */
+/** Runs `conform` with a small state budget first, and unbounded only if that is exceeded. */
 export const conformSoon = async (model: string, ...args: readonly string[]): Promise<Ended> => {
   const soon = await conform(model, ...args, ...FEW);
   return soon.verdict === "budget-exceeded" ? await conform(model, ...args) : soon;
 };
 
-/** What `conform` is asked about a defect, in a copy of its own. */
+/** Plants a defect in a fresh copy of the implementations, and returns the `conform` arguments. */
 export const argumentsFor = (
   folder: string,
   model: string,
@@ -50,7 +50,7 @@ export const argumentsFor = (
   return ["--impl", copyOf(folder, model, defect), "--scenario", scenario];
 };
 
-/** In the words of the tables. */
+/** Converts the difference that `conform` reports to the format of the defect tables. */
 const shownBy = ({ difference }: Answer): Shows | null => {
   if (difference === null) return null;
   const { node, event, fields, path } = difference;

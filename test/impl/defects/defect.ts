@@ -1,54 +1,54 @@
-/** Defects: implementations with one place made wrong, which tests have to notice. */
+/** Mutation testing of the implementations: a defect is one planted bug that tests must detect. */
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileNamed } from "../../../checks/base/host/places.ts";
 import { root } from "../../cli/strategos.ts";
 
 export interface Mistake {
-  /** In kebab-case: what has become true of the implementation, or is not true of it any more. */
+  /** A kebab-case description of the faulty behaviour. */
   readonly name: string;
-  /** The file with the mistake, if the core is a folder. */
+  /** The file to mutate, if the implementation is a folder. */
   readonly part?: string;
-  /** Occurs exactly once in the core. */
+  /** The source text to replace. It must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
 }
 
-/** A mistake that the comparison with the model notices. */
+/** A planted bug that the conformance check against the model must detect. */
 export interface Defect extends Mistake {
   readonly scenario: string;
-  /** For a comparison that takes long: `npm run nightly` makes it. */
+  /** Marks a slow conformance check, which only `npm run nightly` runs. */
   readonly nightly?: true;
-  /** Where model and implementation part first. */
+  /** The first difference between model and implementation that `conform` must report. */
   readonly shows: Shows;
-  /** How random runs find the same where there is too much to try all of it. */
+  /** The settings and expected result for finding the defect by random runs instead of search. */
   readonly drawn?: Drawn;
-  /** A scenario in which nothing can happen that would show it. */
+  /** A scenario that cannot trigger the defect, so that `conform` must pass in it. */
   readonly hiddenIn?: string;
 }
 
 export interface Shows {
   readonly node: string;
-  /** Its tag, who sent it if it is a message, and the round but for the first. */
+  /** The event's tag, its sender if it is a message, and its round unless that is 0. */
   readonly event: string;
-  /** So many actions, or turns, are the fewest that lead there. */
+  /** The length of the shortest path to the difference, in actions or turns. */
   readonly after: number;
   readonly differs: readonly string[];
 }
 
 interface Drawn {
-  /** As `participants=20`. */
+  /** Model parameter overrides, such as `participants=20`. */
   readonly parameters: readonly string[];
-  /** The actions, or turns, to which a run is shrunk: none of the actions can be left out. */
+  /** The length of the shrunk run, in actions or turns. No single action can be removed from it. */
   readonly after: number;
 }
 
-/** The defect's text is not that of the core any more. */
+/** Thrown when a defect's `find` text no longer occurs exactly once in the source. */
 export class StaleDefect extends Error {
   override name = "StaleDefect";
 }
 
-/** The text of a core with its defect. @throws StaleDefect */
+/** Returns the source text with the defect planted. @throws StaleDefect */
 export const broken = (text: string, { name, find, replace }: Mistake): string => {
   const [before, after, ...more] = text.split(find);
   if (before !== undefined && after !== undefined && more.length === 0)
@@ -58,9 +58,8 @@ export const broken = (text: string, { name, find, replace }: Mistake): string =
 };
 
 /**
- * Copies the implementations of this repository, makes a mistake in the core of a model, and
- * answers where its adapter is. A copy needs nothing beside it, since its imports of the language
- * are types.
+ * Copies the implementations, plants a bug in the one for `model`, and returns the path of its
+ * adapter. The copy is self-contained, since it imports only types from outside `impl`.
  */
 export const copyOf = (folder: string, model: string, mistake?: Mistake): string => {
   const copy = join(folder, mistake?.name ?? "sound");

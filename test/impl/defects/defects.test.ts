@@ -9,13 +9,13 @@ const folder = temporaryFolder();
 const [FIRST] = Object.keys(TABLES);
 
 describe.each(Object.entries(TABLES))("an implementation of %s", (model, table) => {
-  // By day every third one, since each is a search of its own.
+  // Each defect needs a separate search, so the default test run checks only every third.
   const asked = table.filter(({ nightly }, at) =>
     sized(nightly === undefined && at % 3 === 0, true),
   );
   const defects = asked.map((defect) => [defect.name, defect] as const);
 
-  it.each(defects)("is told from its model: %s", async (_, defect) => {
+  it.each(defects)("differs from its model, given the defect %s", async (_, defect) => {
     const args = argumentsFor(folder, model, defect);
     const { status, verdict, shows } = await conformSoon(model, ...args);
     expect(shows).toEqual(defect.shows);
@@ -27,7 +27,7 @@ describe.each(Object.entries(TABLES))("an implementation of %s", (model, table) 
   );
 
   it.each(sized([], hidden))(
-    "conforms in spite of its defect: %s, in %s",
+    "conforms despite the defect %s in the scenario %s, which cannot trigger it",
     async (_, scenario, defect) => {
       const args = argumentsFor(folder, model, defect, scenario);
       const { status, verdict } = await conform(model, ...args);
@@ -35,7 +35,7 @@ describe.each(Object.entries(TABLES))("an implementation of %s", (model, table) 
     },
   );
 
-  // By day of one alone: `test/impl/adapters.test.ts` compares all where they are.
+  // The default test run copies only one model; `test/impl/adapters.test.ts` checks all in place.
   it.runIf(sized(model === FIRST, true))(
     "conforms when it is copied without a defect",
     async () => {
@@ -47,18 +47,18 @@ describe.each(Object.entries(TABLES))("an implementation of %s", (model, table) 
   );
 });
 
-describe("a defect", () => {
+describe("a planted defect", () => {
   const [first] = Object.values(TABLES).flat();
   const defect = { ...first!, name: "doubt", find: "a", replace: "b" };
 
-  it("replaces the one place that it names", () => {
+  it("replaces the single occurrence of its search text", () => {
     expect(broken("cat", defect)).toBe("cbt");
   });
 
   it.each([
     ["dog", "not at all"],
     ["banana", "3 times"],
-  ])("is refused where the core has moved on: %s", (text, count) => {
+  ])("throws unless its search text occurs exactly once: %s", (text, count) => {
     expect(() => broken(text, defect)).toThrow(
       new StaleDefect(`defect doubt: its text occurs ${count}, instead of once`),
     );

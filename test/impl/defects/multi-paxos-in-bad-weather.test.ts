@@ -1,10 +1,10 @@
-/** Mistakes in parts of the Multi-Paxos core that its model leaves out, noticed by random runs. */
+/** Bugs planted in Multi-Paxos code that the model omits. Fault simulation must detect them. */
 import type { Options } from "../../../impl/consensus/multi-paxos/options.ts";
 import { diceOf } from "../../fuzz/dice.ts";
 import { type Climate, RIVALRY, Weather } from "../multi-paxos/weather.ts";
 import { type Flaw, noticesFlaws } from "./bad-weather.ts";
 
-const STALE = /answers read \d+ without what was applied before/;
+const STALE = /serves stale read \d+/;
 
 const FLAWS: readonly Flaw<Options, Climate>[] = [
   {
@@ -26,7 +26,7 @@ const FLAWS: readonly Flaw<Options, Climate>[] = [
     part: "server.ts",
     find: `return this.outbox.send(site, { kind: "install", snapshot });`,
     replace: `return;`,
-    shows: /never agree again/,
+    shows: /did not converge/,
   },
   {
     name: "reads-without-asking-who-leads",

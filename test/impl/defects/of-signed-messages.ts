@@ -18,7 +18,7 @@ export const DEFECTS: readonly Defect[] = [
     find: ` || !signatures.has(COMMANDER)`,
     replace: ``,
     scenario: "three-generals-one-traitor",
-    // Without the commander's signature an empty set of signers is on time in round 0.
+    // With this defect, an order with no signatures at all is accepted in round 0.
     shows: {
       node: "lieutenant1",
       event: "Order from commander",

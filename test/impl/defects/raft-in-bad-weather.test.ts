@@ -1,10 +1,10 @@
-/** Mistakes in parts of the Raft core that its model leaves out, noticed by random runs. */
+/** Bugs planted in Raft code that the model omits. Fault simulation must detect them. */
 import type { Options } from "../../../impl/consensus/raft/options.ts";
 import { diceOf } from "../../fuzz/dice.ts";
 import { type Climate, RIVALRY, Weather } from "../raft/weather.ts";
 import { type Flaw, noticesFlaws } from "./bad-weather.ts";
 
-const STALE = /answers read \d+ without what was committed before/;
+const STALE = /serves stale read \d+/;
 
 const FLAWS: readonly Flaw<Options, Climate>[] = [
   {
@@ -12,7 +12,7 @@ const FLAWS: readonly Flaw<Options, Climate>[] = [
     part: "log.ts",
     find: `const isContinued = this.termAt(snapshot.index) === snapshot.term;`,
     replace: `const isContinued = false;`,
-    shows: /is committed already|was applied/,
+    shows: /conflicts with a committed entry|was applied/,
   },
   {
     name: "new-leader-reads-before-it-commits",
@@ -35,7 +35,7 @@ const FLAWS: readonly Flaw<Options, Climate>[] = [
     find: `if (message.term < this.voter.term) return [this.#to(from, { kind: "newer-term" })];`,
     replace: `if (message.term < this.voter.term) return [];`,
     options: { preVote: false },
-    shows: /never agree again/,
+    shows: /did not converge/,
   },
   {
     name: "lease-does-not-end",

@@ -1,4 +1,6 @@
-/** The defects of each implementation, by the name of its model: those of `of-NAME.ts`. */
+/**
+ * The planted defects of each implementation, by model name, loaded from the `of-NAME.ts` files.
+ */
 import { readdirSync } from "node:fs";
 import type { Defect } from "./defect.ts";
 

@@ -1,4 +1,4 @@
-/** Three hosts, and a network that delivers at once unless a site is cut off. */
+/** Three Multi-Paxos servers on a network that delivers immediately, except to isolated sites. */
 import type { MultiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { Effects, Message } from "../../../impl/consensus/multi-paxos/values.ts";
 import { Host } from "./host.ts";
@@ -7,16 +7,16 @@ const SITES = [1, 2, 3];
 
 export class Cluster {
   readonly hosts: readonly Host[] = SITES.map((site) => new Host(site, SITES));
-  /** Nobody hears them, and they hear nobody. */
+  /** Isolated sites: all their incoming and outgoing messages are dropped. */
   cutOff: readonly number[] = [];
-  /** The ids of reads that were answered at each site, in their order. */
+  /** The ids of the reads served by each site, in order. */
   readonly reads = new Map<number, number[]>(SITES.map((site) => [site, []]));
 
   host(site: number): Host {
     return this.hosts[site - 1]!;
   }
 
-  /** Returns the messages that were sent, answers to answers included. */
+  /** Gives a server an input and delivers messages until quiescence. Returns all messages sent. */
   tell(site: number, input: (core: MultiPaxos) => Effects): readonly Message[] {
     const sent: Message[] = [];
     const inputs = [{ site, input }];
@@ -32,7 +32,7 @@ export class Cluster {
     return sent;
   }
 
-  /** Lets a server lead after the others have heard nobody for a while. */
+  /** Makes a server the leader: expires all leases, then fires its leader timeout. */
   elect(site: number): void {
     for (const one of SITES) this.tell(one, (core) => core.leaseTimeout());
     this.tell(site, (core) => core.leaderTimeout());

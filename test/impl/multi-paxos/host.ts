@@ -1,4 +1,4 @@
-/** A host of a Multi-Paxos core, in memory: it has a disk, and its state machine keeps a list. */
+/** An in-memory host for a Multi-Paxos server: a disk, and a state machine that lists requests. */
 import { MultiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { Options } from "../../../impl/consensus/multi-paxos/options.ts";
 import type {
@@ -13,10 +13,10 @@ export class Host {
   readonly #recover: (records: readonly DiskRecord[]) => MultiPaxos;
   #core: MultiPaxos;
   #disk: DiskRecord[] = [];
-  /** The requests that were applied, in words. */
+  /** The applied requests, formatted as text. */
   #applied: string[] = [];
 
-  /** @param Core may be a copy with a defect */
+  /** @param Core the server class to run, possibly a copy with a planted defect */
   constructor(
     site: number,
     servers: readonly number[],
@@ -40,7 +40,7 @@ export class Host {
     return this.#applied;
   }
 
-  /** Gives the core an input, and does what it asks for; messages are sent by the caller. */
+  /** Gives the server an input and performs its effects, except sending the messages. */
   tell(input: (core: MultiPaxos) => Effects): Effects {
     const effects = input(this.#core);
     const { records, installed, applied } = effects;
@@ -50,12 +50,12 @@ export class Host {
     return effects;
   }
 
-  /** What a snapshot would have now. */
+  /** Returns the last applied slot and the serialized state machine, for a snapshot. */
   photograph(): Pick<Snapshot, "slot" | "state"> {
     return { slot: this.#core.log.firstUnknown - 1, state: JSON.stringify(this.#applied) };
   }
 
-  /** Gives the core a snapshot, and keeps nothing on its disk that this makes superfluous. */
+  /** Compacts the server's log to a snapshot, and drops the disk records that it supersedes. */
   compact({ slot, state } = this.photograph()): Effects {
     const effects = this.tell((core) => core.compact(slot, state));
     this.#disk = [...this.#core.records];

@@ -1,12 +1,12 @@
 /**
- * Five servers in bad weather, on a clock that only counts: messages are lost, repeated and late,
- * servers stop and come back, parts of the network are cut off. Then the weather clears up.
+ * A deterministic simulation of five Multi-Paxos servers in virtual time. It injects packet loss,
+ * duplication, delay, crashes and partitions, then stops the faults and checks convergence.
  */
 import type { MultiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { Options } from "../../../impl/consensus/multi-paxos/options.ts";
 import type { Effects, Message, Request } from "../../../impl/consensus/multi-paxos/values.ts";
 import type { Dice } from "../../fuzz/dice.ts";
-import { BadNetwork } from "../bad-network.ts";
+import { BadNetwork, type Mishaps } from "../bad-network.ts";
 import { Broken } from "../broken.ts";
 import { Clock } from "../clock.ts";
 import { Host, requestInWords } from "./host.ts";
@@ -15,8 +15,14 @@ const SITES = [1, 2, 3, 4, 5];
 const CLIENTS = [1, 2, 3];
 const HEARTBEAT = 3;
 
-const CALM = { loss: 0, delay: 0, repetition: 0, cut: 0, crash: 0, snapshot: 0 };
-export type Climate = typeof CALM;
+/** The probabilities of network faults, per packet, and of other events, per tick. */
+export interface Climate extends Mishaps {
+  readonly cut: number;
+  readonly crash: number;
+  readonly snapshot: number;
+}
+
+const CALM: Climate = { loss: 0, delay: 0, repetition: 0, cut: 0, crash: 0, snapshot: 0 };
 
 const climateOf = (dice: Dice): Climate => ({
   loss: dice.pick([0, 0.1, 0.3]),
@@ -27,7 +33,7 @@ const climateOf = (dice: Dice): Climate => ({
   snapshot: dice.pick([0, 0.05, 0.3]),
 });
 
-/** Nothing goes wrong but cuts, which often isolate a leader: its lease may outlast an election. */
+/** Only partitions, which often isolate the leader. Tests whether a lease outlasts an election. */
 export const RIVALRY: Climate = { ...CALM, cut: 0.03 };
 
 export class Weather {
@@ -35,13 +41,13 @@ export class Weather {
   readonly #hosts: readonly Host[];
   readonly #clocks: ReadonlyMap<Host, Clock>;
   readonly #network: BadNetwork<Message>;
-  /** All that was applied anywhere, in its order. */
+  /** The global sequence of applied requests, of which every server must have a prefix. */
   readonly #applied: string[] = [];
-  /** The number of the request that each client repeats. */
+  /** The number of the request that each client is currently retrying. */
   readonly #numbers = new Map(CLIENTS.map((client) => [client, 1]));
-  /** How many requests were applied when a read was asked for, by its id. */
+  /** For each read id, the number of requests applied when the read was issued. */
   readonly #reads = new Map<number, number>();
-  /** Snapshots that were taken, and not yet given to the core. */
+  /** Snapshots that a host has taken but not yet used for compaction. */
   readonly #photographs = new Map<Host, ReturnType<Host["photograph"]>>();
   readonly count = { applied: 0, reads: 0, installed: 0 };
   #now = 0;
@@ -54,7 +60,11 @@ export class Weather {
     this.#network = new BadNetwork(dice);
   }
 
-  /** @throws Broken as soon as Multi-Paxos does not keep a promise */
+  /**
+   * Runs the simulation with fault injection for `time` ticks.
+   *
+   * @throws InvariantViolation on the first safety violation
+   */
   storm(time: number, climate = climateOf(this.#dice)): void {
     this.#climate = climate;
     for (let tick = 0; tick < time; tick++) {
@@ -65,7 +75,7 @@ export class Weather {
     }
   }
 
-  /** Returns whether all have applied the same, a new request included, before the time is up. */
+  /** Stops all faults. Returns whether all servers converge and apply a new request in time. */
   clear(time: number): boolean {
     this.#climate = CALM;
     this.#network.heal();
@@ -83,7 +93,7 @@ export class Weather {
     return this.#hosts.filter(({ core }) => core.phase === "leading").map(({ site }) => site);
   }
 
-  /** One tick: messages arrive, and timers expire. */
+  /** Advances the simulation by one tick: delivers packets and fires timers. */
   #pass(): void {
     this.#now++;
     for (const { from, to, message, arrives } of this.#network.takeDue(this.#now)) {
@@ -113,7 +123,7 @@ export class Weather {
     this.#clocks.get(host)!.restart();
   }
 
-  /** Clients send requests, late copies of old ones among them, and read. */
+  /** Issues a random workload: requests, including stale duplicates, reads and compactions. */
   #ask(host: Host): void {
     const dice = this.#dice;
     const client = dice.pick(CLIENTS);
@@ -144,7 +154,7 @@ export class Weather {
     for (const id of reads) {
       this.count.reads++;
       if (host.applied.length < this.#reads.get(id)!)
-        throw new Broken(`${host.site} answers read ${id} without what was applied before`);
+        throw new Broken(`${host.site} serves stale read ${id}`);
     }
     const [clock, { round, acceptor }] = [this.#clocks.get(host)!, host.core];
     if (restartsTimer) clock.restart();
@@ -153,7 +163,7 @@ export class Weather {
       this.#network.post(host.site, message, this.#now, this.#climate);
   }
 
-  /** All apply the same requests in the same order, and each of them once. */
+  /** Checks that all servers apply the same requests in the same order, each at most once. */
   #judge({ site, applied }: Host): void {
     for (const [at, request] of applied.entries()) {
       const known = this.#applied[at];

@@ -1,4 +1,4 @@
-/** Servers of PBFT and their clients on a network that delivers everything, in any order. */
+/** PBFT servers and clients on a reliable network that reorders messages at random. */
 import { generateKeyPairSync } from "node:crypto";
 import { Client } from "../../../impl/traitors/pbft/client.ts";
 import type { Content, Group, Message, Request } from "../../../impl/traitors/pbft/messages.ts";
@@ -9,7 +9,7 @@ import type { Dice } from "../../fuzz/dice.ts";
 
 const PAIRS = Array.from({ length: 10 }, () => generateKeyPairSync("ed25519"));
 
-/** The keys of a site. Numbers from `group.replicas` on are those of clients. */
+/** Returns a site's signing keys. Sites numbered `group.replicas` and above are clients. */
 export const keysFor = (site: number, name = "test"): Keys =>
   keysOf(
     name,
@@ -17,7 +17,7 @@ export const keysFor = (site: number, name = "test"): Keys =>
     PAIRS.map(({ publicKey }) => publicKey),
   );
 
-/** Writes down all operations. The result of one is its number. */
+/** A service that appends each operation to a list, and returns the list's new length. */
 export class Log implements Service {
   lines: readonly string[] = [];
   execute = (operation: string): string => {
@@ -37,7 +37,10 @@ interface Posted {
   readonly said: Content | Request;
 }
 
-/** A traitor has two faces: servers with one key, each of which speaks to a half of the others. */
+/**
+ * A simulated PBFT cluster. A traitor (Byzantine replica) equivocates by running twins: two servers
+ * with the same key, each sending to half of the replicas.
+ */
 export class Cluster {
   readonly clients: readonly Client[];
   readonly logs: readonly Log[];
@@ -46,7 +49,7 @@ export class Cluster {
   readonly #group: Group;
   readonly #dice: Dice;
   readonly #posted: Posted[] = [];
-  /** The probability that a message of a traitor is never sent. */
+  /** The probability that a Byzantine replica omits the messages of a step. */
   readonly #silence: number;
 
   constructor(group: Group, traitors: readonly number[], clients: number, dice: Dice) {
@@ -78,7 +81,7 @@ export class Cluster {
     for (const site of this.#faces.keys()) this.#post(request.client, site, request);
   }
 
-  /** Delivers until nothing is on its way, and nobody lacks a state. */
+  /** Delivers messages and performs state transfers until the cluster is quiescent. */
   deliverAll(): void {
     this.deliver(Infinity);
   }
@@ -91,7 +94,7 @@ export class Cluster {
     }
   }
 
-  /** Lets the timers expire of all who still wait for a request. */
+  /** Fires the view-change timer of every server that has a pending request. */
   timeout(): void {
     for (const [site, faces] of this.#faces.entries())
       for (const [face, server] of faces.entries())

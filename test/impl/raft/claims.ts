@@ -1,19 +1,19 @@
-/** The promises of Raft (figure 3.2), judged on all that the servers have had and done so far. */
+/** Checks Raft's safety invariants (Raft thesis, figure 3.2) over the whole simulation so far. */
 import type { Effects, Entry, Position } from "../../../impl/consensus/raft/values.ts";
 import { Broken } from "../broken.ts";
 import type { Host } from "./host.ts";
 
 export class Claims {
   readonly #leaders = new Map<number, number>();
-  /** All that was applied anywhere, in its order, and the term of the server that was the first. */
+  /** The global sequence of applied entries, each with the term of the first server to apply it. */
   readonly #applied: { readonly entry: string; readonly term: number }[] = [];
 
-  /** So many entries are known to be committed. */
+  /** The number of entries known to be committed. */
   get committed(): number {
     return this.#applied.length;
   }
 
-  /** @param host that has had an input, and has done what the core asked for */
+  /** @param host the host that has just handled an input and performed its effects */
   judge(
     host: Host,
     { records, later, committed, installed }: Effects,
@@ -25,7 +25,7 @@ export class Claims {
     if (host.core.phase === "leader") this.#judgeLeader(host);
   }
 
-  /** State machine safety. */
+  /** Checks Raft's State Machine Safety: no two servers apply different entries at one index. */
   #judgeApplied({ site, core, applied }: Host): void {
     for (const [at, entry] of applied.entries()) {
       const known = this.#applied[at];
@@ -35,7 +35,7 @@ export class Claims {
     }
   }
 
-  /** Election safety, and leader completeness. */
+  /** Checks Raft's Election Safety and Leader Completeness. */
   #judgeLeader({ site, core, applied }: Host): void {
     const other = this.#leaders.get(core.term);
     if (other !== undefined && other !== site)
@@ -51,7 +51,7 @@ export class Claims {
   }
 }
 
-/** Log matching: an entry that two logs have makes all before it the same. */
+/** Checks Raft's Log Matching: two logs that share an entry are identical up to that entry. */
 const judgeLogs = (one: readonly Entry[], other: readonly Entry[]): void => {
   const [first, start] = [one[0]?.index ?? 0, other[0]?.index ?? 0];
   let isSame = false;
@@ -59,7 +59,7 @@ const judgeLogs = (one: readonly Entry[], other: readonly Entry[]): void => {
     const [mine, yours] = [one[index - first], other[index - start]];
     if (mine === undefined || yours === undefined) return;
     if (isSame && mine.term !== yours.term)
-      throw new Broken(`logs differ in ${placeOf(mine)}, and are the same after it`);
+      throw new Broken(`logs differ at ${placeOf(mine)}but match at a later index`);
     isSame ||= mine.term === yours.term;
   }
 };

@@ -1,8 +1,13 @@
-/** A host of a Raft core, in memory: it has a disk, and a state machine that keeps a list. */
+/** An in-memory host for a Raft server: a disk, and a state machine that lists applied entries. */
 import type { Options } from "../../../impl/consensus/raft/options.ts";
 import { Raft } from "../../../impl/consensus/raft/raft.ts";
 import type { DiskRecord, Effects } from "../../../impl/consensus/raft/values.ts";
 import { entryInWords } from "./words.ts";
+
+interface Written {
+  readonly record: DiskRecord;
+  readonly isForced: boolean;
+}
 
 export class Host {
   readonly site: number;
@@ -10,11 +15,11 @@ export class Host {
   readonly #options: Partial<Options>;
   readonly #Core: typeof Raft;
   #core: Raft;
-  #disk: readonly { readonly record: DiskRecord; readonly isForced: boolean }[] = [];
-  /** The entries that were applied, in words. */
+  #disk: readonly Written[] = [];
+  /** The applied entries, formatted as text. */
   #applied: readonly string[] = [];
 
-  /** @param Core may be a copy with a defect */
+  /** @param Core the server class to run, possibly a copy with a planted defect */
   constructor(
     site: number,
     voters: readonly number[],
@@ -33,31 +38,31 @@ export class Host {
     return this.#applied;
   }
 
-  /** Gives the core an input, and does what it asks for; messages are sent by the caller. */
+  /** Gives the server an input and performs its effects, except sending the messages. */
   tell(input: (core: Raft) => Effects): Effects {
     const effects = input(this.#core);
     this.#disk = [
       ...this.#disk,
-      ...effects.records.map((record) => ({ record, isForced: true })),
-      ...effects.later.map((record) => ({ record, isForced: false })),
+      ...effects.records.map((record): Written => ({ record, isForced: true })),
+      ...effects.later.map((record): Written => ({ record, isForced: false })),
     ];
     if (effects.installed !== null) this.#applied = JSON.parse(String(effects.installed.state));
     this.#applied = [...this.#applied, ...effects.committed.map(entryInWords)];
     return effects;
   }
 
-  /** Forces what may be written later. */
+  /** Fsyncs the asynchronously written records, and reports that to the server. */
   sync(): Effects {
-    this.#disk = this.#disk.map(({ record }) => ({ record, isForced: true }));
+    this.#disk = this.#disk.map(({ record }): Written => ({ record, isForced: true }));
     return this.tell((core) => core.synced(core.log.last));
   }
 
-  /** Puts a snapshot in the place of what was applied up to there. */
+  /** Replaces the log up to and including `index` with a snapshot of the state machine. */
   compact(index: number): Effects {
     return this.tell((core) => core.compact(index, JSON.stringify(this.#applied.slice(0, index))));
   }
 
-  /** Only what was forced is certain to be there after a loss of power. */
+  /** Restarts the server from its disk. A power failure loses the records that were not fsynced. */
   restart(losesPower: boolean): void {
     this.#disk = this.#disk.filter(({ isForced }) => isForced || !losesPower);
     const records = this.#disk.map(({ record }) => record);

@@ -1,12 +1,12 @@
 /**
- * Plays a script: a text of inputs to a cluster, one a line, each with what it leads to below.
+ * Runs a data-driven Raft test script: one input per line, with its outputs indented below it.
  *
- * `cluster 1 2 3 +4` begins a cluster that server 4 may join later; options are as `noOp=false`.
- * In an `eager` cluster, leaders send news at once. `1 wins` is an election with nothing to see.
- * Other inputs are those of the core, as in `1 propose x`.
+ * `cluster 1 2 3 +4` starts a cluster that server 4 may join later; options look like `noOp=false`.
+ * In an `eager` cluster, leaders replicate immediately. `1 wins` runs an election without printing
+ * it. Other inputs call a method of a server, as in `1 propose x`.
  *
- * Messages wait until the script has `deliver`, `next` (for one of them), `lose` or `repeat`: for
- * all, or for those from 1 to 2 (`1>2`), from 1 (`1>`) or to 2 (`>2`).
+ * Messages stay in flight until a `deliver`, `next` (delivers one), `lose` or `repeat`. These apply
+ * to all messages, or to those from 1 to 2 (`1>2`), from 1 (`1>`) or to 2 (`>2`).
  */
 import type { Options } from "../../../impl/consensus/raft/options.ts";
 import type { Raft } from "../../../impl/consensus/raft/raft.ts";
@@ -61,7 +61,7 @@ export class Play {
   #isEager = false;
   #lines: string[] = [];
 
-  /** Returns the inputs with their outputs, which may differ from those in the text. */
+  /** Runs a script. Returns it with the actual outputs in place of the recorded ones. */
   play(text: string): string {
     for (const line of text.split("\n").filter((one) => !one.startsWith("  "))) {
       this.#lines.push(line);
@@ -78,11 +78,12 @@ export class Play {
     if (first === "repeat") return this.#repeat(second);
     const [host, input] = [this.#hosts.get(Number(first)), INPUTS[second]];
     if (host !== undefined && second === "wins") return this.#elect(first);
-    if (host === undefined || input === undefined) throw new Error(`no input: ${first} ${second}`);
+    if (host === undefined || input === undefined)
+      throw new Error(`unknown input: ${first} ${second}`);
     this.#tell(host, () => input(host, ...words));
   }
 
-  /** Sites, and options as `name=value`. */
+  /** Starts a cluster from a script line's arguments: site numbers and `name=value` options. */
   #begin(words: readonly string[]): void {
     const options = Object.fromEntries(
       words
@@ -99,7 +100,7 @@ export class Play {
     for (const site of joining) this.#hosts.set(site, new Host(site, [], options));
   }
 
-  /** An election that is not what the script is about. */
+  /** Runs an election as test setup, without printing its outputs. */
   #elect(site: string): void {
     const lines = [...this.#lines];
     this.#take([site, "election-timeout"]);
@@ -107,7 +108,7 @@ export class Play {
     this.#lines = lines;
   }
 
-  /** Delivers until none of these messages is left, those that answer others included. */
+  /** Delivers matching messages, including the responses that they cause, until none is left. */
   #deliver(which: string): void {
     while (this.#deliverNext(which));
   }
@@ -126,7 +127,7 @@ export class Play {
     this.#posted = this.#posted.filter((one) => !isMeant(one, which));
   }
 
-  /** The network will deliver them twice. */
+  /** Duplicates the matching messages in flight. */
   #repeat(which: string): void {
     const copies = this.#posted.filter((one) => isMeant(one, which)).map((one) => ({ ...one }));
     this.#posted = [...this.#posted, ...copies];
@@ -153,7 +154,7 @@ export class Play {
   }
 }
 
-/** @param which as `1>2`, where either number may be missing, or nothing for all */
+/** @param which a filter `sender>receiver`, where either may be omitted; empty matches all */
 const isMeant = ({ from, to }: Posted, which: string): boolean => {
   const [sender = "", receiver = ""] = which.split(">");
   return (sender === "" || Number(sender) === from) && (receiver === "" || Number(receiver) === to);

@@ -1,12 +1,12 @@
 /**
- * Five servers in bad weather, on a clock that only counts: messages are lost, repeated and late,
- * servers stop and come back, parts of the network are cut off. Then the weather clears up.
+ * A deterministic simulation of five Raft servers in virtual time. It injects packet loss,
+ * duplication, delay, crashes and partitions, then stops the faults and checks convergence.
  */
 import type { Options } from "../../../impl/consensus/raft/options.ts";
 import type { Raft } from "../../../impl/consensus/raft/raft.ts";
 import type { Effects, Message } from "../../../impl/consensus/raft/values.ts";
 import type { Dice } from "../../fuzz/dice.ts";
-import { BadNetwork } from "../bad-network.ts";
+import { BadNetwork, type Mishaps } from "../bad-network.ts";
 import { Broken } from "../broken.ts";
 import { Clock } from "../clock.ts";
 import { Claims } from "./claims.ts";
@@ -15,11 +15,21 @@ import { Host } from "./host.ts";
 const SITES = [1, 2, 3, 4, 5];
 const HEARTBEAT = 3;
 
+/** The probabilities of network faults, per packet, and of crashes and requests, per tick. */
+export interface Climate extends Mishaps {
+  readonly cut: number;
+  readonly crash: number;
+  readonly write: number;
+  readonly handOver: number;
+  readonly change: number;
+  readonly compaction: number;
+}
+
 /**
- * The probabilities of mishaps and requests in a tick or for a message. Each run draws its own, so
- * that some runs have many of one kind and none of another.
+ * The candidate probabilities of each fault and request, per tick or per packet. Each run draws one
+ * of each (swarm testing), so some runs have many of one kind and none of another.
  */
-const CHANCES = {
+const CHANCES: { readonly [Name in keyof Climate]: readonly number[] } = {
   loss: [0, 0.1, 0.3],
   delay: [0, 0.1, 0.3],
   repetition: [0, 0.1],
@@ -30,18 +40,17 @@ const CHANCES = {
   change: [0, 0.1, 0.5],
   compaction: [0, 0.05],
 };
-export type Climate = Readonly<Record<keyof typeof CHANCES, number>>;
 
 const climateOf = (choose: (chances: readonly number[]) => number): Climate =>
   Object.fromEntries(
     Object.entries(CHANCES).map(([what, chances]) => [what, choose(chances)]),
-  ) as Climate;
+  ) as Record<keyof Climate, number>;
 
 const CALM: Climate = climateOf(() => 0);
 
 /**
- * Nothing goes wrong but cuts, which often isolate a leader: its lease may outlast an election.
- * With few writes, a server that was cut off before has the whole log, and can be elected.
+ * Only partitions, which often isolate the leader. Tests whether a lease outlasts an election.
+ * Writes are rare, so that a previously partitioned server is often up to date and electable.
  */
 export const RIVALRY: Climate = { ...CALM, cut: 0.03, write: 0.02 };
 
@@ -51,7 +60,7 @@ export class Weather {
   readonly #clocks: ReadonlyMap<Host, Clock>;
   readonly #network: BadNetwork<Message>;
   readonly #claims = new Claims();
-  /** How many entries were committed when a read was asked for, by its id. */
+  /** For each read id, the number of entries committed when the read was issued. */
   readonly #reads = new Map<number, number>();
   #answered = 0;
   #now = 0;
@@ -72,19 +81,25 @@ export class Weather {
     return this.#answered;
   }
 
-  /** @throws Broken as soon as Raft does not keep a promise */
+  /**
+   * Runs the simulation with fault injection for `time` ticks.
+   *
+   * @throws InvariantViolation on the first safety violation
+   */
   storm(time: number, climate = climateOf((chances) => this.#dice.pick(chances))): void {
     this.#climate = climate;
     for (let tick = 0; tick < time; tick++) {
       this.#pass();
       this.#harm();
-      // Others than leaders refuse nearly everything.
+      // Send most requests to leaders, since other servers drop nearly all of them.
       for (const host of this.#hosts)
         if (host.core.phase === "leader" || this.#dice.chance(0.1)) this.#ask(host);
     }
   }
 
-  /** Returns whether all are voters again and apply a new command before the time is up. */
+  /**
+   * Stops all faults. Returns whether all servers become voters and apply a new command in time.
+   */
   clear(time: number): boolean {
     this.#climate = CALM;
     this.#network.heal();
@@ -115,7 +130,7 @@ export class Weather {
     return this.#hosts.filter(({ core }) => core.phase === "leader").map(({ site }) => site);
   }
 
-  /** One tick: messages arrive, timers expire, leaders send what is new. */
+  /** Advances the simulation by one tick: delivers packets, fires timers, replicates entries. */
   #pass(): void {
     this.#now++;
     for (const { from, to, message, arrives } of this.#network.takeDue(this.#now)) {
@@ -148,7 +163,7 @@ export class Weather {
     this.#clocks.get(host)!.restart();
   }
 
-  /** Clients and administrators ask anybody for anything. */
+  /** Issues a random workload: writes, reads, leader transfers, compactions, membership changes. */
   #ask(host: Host): void {
     const [dice, climate] = [this.#dice, this.#climate];
     const { commit, snapshot } = host.core.log;
@@ -166,7 +181,7 @@ export class Weather {
       this.#tell(host, () => host.tell((core) => core.changeMembers({ voters, learners })));
   }
 
-  /** Voters that differ from the present ones in a single server, or in any. */
+  /** Picks a random new voter set: either a single-server change or an arbitrary subset. */
   #otherVoters({ core }: Host): readonly number[] {
     if (this.#dice.chance(0.5)) return this.#dice.some(SITES, 0.7);
     const { voters } = core.log.membership;
@@ -189,7 +204,7 @@ export class Weather {
     for (const id of reads) {
       this.#answered++;
       if (host.applied.length < this.#reads.get(id)!)
-        throw new Broken(`${host.site} answers read ${id} without what was committed before`);
+        throw new Broken(`${host.site} serves stale read ${id}`);
     }
     const [clock, { phase, term, round }] = [this.#clocks.get(host)!, host.core];
     if (restartsTimer) clock.restart();

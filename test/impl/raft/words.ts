@@ -1,4 +1,4 @@
-/** Values of a Raft core in words, for scripts that people read. */
+/** Formats Raft's messages, records and effects as text, for the test scripts. */
 import type {
   Content,
   DiskRecord,
@@ -14,11 +14,11 @@ const place = ({ index, term }: Position): string => `${index}/${term}`;
 const membership = ({ voters, outgoing, learners }: Membership): string =>
   [
     `voters ${voters.join(" ")}`,
-    ...(outgoing.length > 0 ? [`and before ${outgoing.join(" ")}`] : []),
+    ...(outgoing.length > 0 ? [`outgoing ${outgoing.join(" ")}`] : []),
     ...(learners.length > 0 ? [`learners ${learners.join(" ")}`] : []),
   ].join(", ");
 
-/** As `index/term`, with what the entry says. */
+/** Formats a log entry as `index/term`, followed by its content. */
 export const entryInWords = (entry: Entry): string => {
   if (entry.kind === "command") return `${place(entry)} ${String(entry.command)}`;
   return `${place(entry)} ${entry.kind === "no-op" ? "no-op" : membership(entry.membership)}`;
@@ -29,7 +29,7 @@ const entries = (list: readonly Entry[]): string => list.map(entryInWords).join(
 const record = (one: DiskRecord): string => {
   switch (one.kind) {
     case "ballot":
-      return `term ${one.term}, vote ${one.votedFor ?? "free"}`;
+      return `term ${one.term}, vote ${one.votedFor ?? "none"}`;
     case "entries":
       return `after ${one.after}: ${entries(one.entries)}`;
     case "snapshot":
@@ -68,12 +68,12 @@ const content = (one: Content): string => {
 const message = (one: Message): string =>
   `to ${one.to.join(" ")} in term ${one.term}: ${content(one)}`;
 
-/** One line for each thing that the host has to do, in its order. */
+/** Formats the effects, one per line, in the order in which the host performs them. */
 export const effectsInWords = (effects: Effects): readonly string[] => [
   ...effects.records.map((one) => `writes ${record(one)}`),
   ...effects.later.map((one) => `writes later ${record(one)}`),
   ...effects.messages.map(message),
   ...(effects.installed === null ? [] : [`installs ${place(effects.installed)}`]),
   ...effects.committed.map((one) => `applies ${entryInWords(one)}`),
-  ...effects.reads.map((id) => `answers read ${id}`),
+  ...effects.reads.map((id) => `serves read ${id}`),
 ];

@@ -1,7 +1,7 @@
 /**
- * A replicated service with clients, on a clock that only counts. Each client has an account: a
- * request appends a word to it, and is answered with the whole. Messages are lost, and servers stop
- * and come back.
+ * A simulated replicated service with clients, in virtual time. Each client has an account: a
+ * request appends a word to it and returns its contents. Messages are lost, and servers crash and
+ * restart.
  */
 import { ClientTable } from "../../../impl/consensus/client-table.ts";
 import type { Request } from "../../../impl/consensus/multi-paxos/values.ts";
@@ -14,7 +14,7 @@ const CLIENTS = [1, 2];
 const HEARTBEAT = 3;
 const TIMEOUT_MIN = 10;
 
-/** The state machine of a server, with the last answer to each client. */
+/** A server's state machine. It deduplicates requests and keeps each client's last response. */
 class Accounts {
   readonly #applied = new ClientTable();
   readonly #accounts = new Map<number, string>();
@@ -57,7 +57,10 @@ export class Cluster<Message extends Addressed> {
     }));
   }
 
-  /** Returns all answers to each request of each client, who goes on after some of them. */
+  /**
+   * Runs the clients, and returns the responses to each request. A client repeats a request until
+   * it has three responses, then sends the next.
+   */
   serve(words: readonly string[], time: number): ReadonlyMap<string, readonly string[]> {
     const answers = new Map<string, string[]>();
     const next = new Map(CLIENTS.map((client) => [client, 1]));
@@ -75,7 +78,9 @@ export class Cluster<Message extends Addressed> {
     return answers;
   }
 
-  /** Asks any server, and returns its answer if it has one and nothing is lost. */
+  /**
+   * Sends a request to a random server. Returns the response if there is one and it is not lost.
+   */
   #ask(request: Request): string | undefined {
     if (this.#isLost()) return undefined;
     const server = this.#dice.pick(this.#servers);

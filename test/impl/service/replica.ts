@@ -1,4 +1,4 @@
-/** Servers of Raft and of Multi-Paxos as a replicated service sees them, each with its disk. */
+/** A common interface to Raft and Multi-Paxos servers, each with an in-memory disk. */
 import { MultiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type * as paxos from "../../../impl/consensus/multi-paxos/values.ts";
 import { Raft } from "../../../impl/consensus/raft/raft.ts";
@@ -7,19 +7,19 @@ import type { Addressed } from "../../../impl/output.ts";
 
 export interface Step<Message extends Addressed> {
   readonly messages: readonly Message[];
-  /** The requests that the service has to apply now, repeated ones perhaps among them. */
+  /** The committed requests that the service must apply now. They may include duplicates. */
   readonly agreed: readonly paxos.Request[];
   readonly restartsTimer: boolean;
 }
 
 export interface Replica<Message extends Addressed> {
-  /** No leader was heard for a while. */
+  /** Fires the election timeout. */
   timeout(): Step<Message>;
-  /** Time has passed: a leader speaks to the others. */
+  /** Fires the heartbeat timer. */
   heartbeat(): Step<Message>;
   submit(request: paxos.Request): Step<Message>;
   receive(from: number, message: Message): Step<Message>;
-  /** Starts it again with what it has written. */
+  /** Restarts the server from its disk. */
   restart(): void;
 }
 
@@ -29,7 +29,7 @@ export class RaftReplica implements Replica<raft.Message> {
   #core: Raft;
 
   constructor(site: number, sites: readonly number[]) {
-    // The cluster has one timer a server, and no leases.
+    // The simulated cluster has one timer per server, so leases are disabled.
     const options = { preVote: false, checkQuorum: false };
     this.#recover = () => Raft.recover(site, sites, this.#disk, options);
     this.#core = this.#recover();

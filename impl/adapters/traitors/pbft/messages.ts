@@ -1,4 +1,4 @@
-/** Messages of PBFT in the words of its model, and the other way round. */
+/** Translates PBFT messages between the implementation and the model. */
 import type { NodeId } from "../../../../models/language/protocol.ts";
 import type { NodeEvent } from "../../../adapter.ts";
 import type { Content, Message } from "../../../traitors/pbft/messages.ts";
@@ -41,11 +41,14 @@ export const said = (words: Words, message: Message, idOf: (site: number) => Nod
   }
 };
 
-/** In the model a traitor may put a certificate under another slot, for which code has no place. */
+/**
+ * Whether every prepared certificate is filed under its own slot. A traitor (Byzantine node) in the
+ * model can misfile one, which the implementation's message format cannot express.
+ */
 const isInPlace = ({ prepared: certificates }: Change): boolean =>
   [...certificates].every(([slot, one]) => one.slot === slot);
 
-/** Returns a message of the model as a core is told it; null: there is no such message. */
+/** Translates a model message for the implementation; null if it has no equivalent there. */
 export const heard = (
   words: Words,
   { tag, fields }: NodeEvent,

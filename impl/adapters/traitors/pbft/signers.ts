@@ -1,11 +1,11 @@
-/** Keys of all sites of a model, with real signatures. */
+/** Ed25519 keys for all nodes of the PBFT model. */
 import { generateKeyPairSync, type KeyPairKeyObjectResult } from "node:crypto";
 import { type Keys, keysOf, type Statement } from "../../../traitors/pbft/signing.ts";
 
 const PAIRS: KeyPairKeyObjectResult[] = [];
 const pairOf = (site: number) => (PAIRS[site] ??= generateKeyPairSync("ed25519"));
 
-/** Signing takes long, and a comparison asks for the same signatures again and again. */
+/** Signature cache: signing is slow, and a conformance check repeats the same signatures. */
 const SIGNED = new Map<string, Uint8Array>();
 const nameOf = (site: number, statement: Statement) => `${site} ${JSON.stringify(statement)}`;
 

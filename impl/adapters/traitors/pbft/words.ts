@@ -1,6 +1,6 @@
 /**
- * Values of PBFT in its model and in its implementation. In the model a request is a letter, the
- * requests so far are the state, and certificates name nobody.
+ * Maps PBFT values between model and implementation. In the model a request is a letter, the
+ * service state is the list of executed requests, and certificates do not list their signers.
  */
 import type {
   Batch,
@@ -48,7 +48,7 @@ export interface Change {
 export const NULL = "null";
 const LETTERS = ["a", "b", NULL];
 
-/** A service whose state is the letter of each slot. */
+/** A replicated service that records the request (a letter) executed in each slot. */
 export const letterService = (): Service & { readonly letters: Map<number, Letter> } => {
   const letters = new Map<number, Letter>();
   return {
@@ -66,7 +66,7 @@ export const letterService = (): Service & { readonly letters: Map<number, Lette
   };
 };
 
-/** All lists of letters of at most this length. */
+/** Enumerates all request sequences of at most the given length. */
 const listsUpTo = (length: number): readonly (readonly Letter[])[] => {
   if (length === 0) return [[]];
   const shorter = listsUpTo(length - 1);
@@ -74,12 +74,12 @@ const listsUpTo = (length: number): readonly (readonly Letter[])[] => {
   return [...shorter, ...longest.flatMap((list) => LETTERS.map((one) => [...list, one]))];
 };
 
-/** Values of the model as the cores have them, and the other way round. */
+/** Translates PBFT values between the model and the implementation, in both directions. */
 export class Words {
   readonly group: Group;
   readonly keys: readonly Keys[];
   readonly #quorum: number;
-  /** The letter of each batch, by its digest. */
+  /** The model's request (a letter) for each batch digest. */
   readonly #letters: ReadonlyMap<string, Letter>;
   readonly #states: readonly (State & { readonly list: readonly Letter[] })[];
 
@@ -98,7 +98,7 @@ export class Words {
     });
   }
 
-  /** Each slot has a request of its own, since none is executed twice. */
+  /** Uses the slot as the request number, since replicas would skip a duplicate number. */
   batchOf({ slot, request }: Omit<Order, "view">): Batch {
     if (request === NULL) return [];
     const [client, keys] = [this.group.replicas, this.keys.at(-1)!];
@@ -110,7 +110,7 @@ export class Words {
     return digestOfBatch(this.batchOf(order));
   }
 
-  /** The letter of a batch, or of its digest. */
+  /** Returns the model's request (a letter) for a batch or a batch digest. */
   letterIn(batch: Batch | string): Letter {
     return this.#letters.get(typeof batch === "string" ? batch : digestOfBatch(batch))!;
   }
@@ -150,14 +150,14 @@ export class Words {
     return { ...claims, ...this.signedBy(site, brought(claims)) };
   }
 
-  /** Signs changes for a quorum: each is that of a replica, and the last that of all others. */
+  /** Signs one view-change message per quorum member, repeating the last if there are too few. */
   changesOf(changes: readonly Change[]): readonly ViewChange[] {
     return this.#signers().map((site) =>
       this.changeOf(site, changes[Math.min(site, changes.length - 1)]!),
     );
   }
 
-  /** The snapshot of a state, as any replica that has it would send it. */
+  /** Returns the snapshot with this digest, as a replica would send it in state transfer. */
   snapshotOf(digest: string): string {
     return this.#states.find((state) => state.digest === digest)!.snapshot();
   }
@@ -171,7 +171,7 @@ export class Words {
   }
 }
 
-/** A comparison starts very many nodes with the same parameters. */
+/** Cache by parameters, since a conformance check starts many nodes with the same ones. */
 const KNOWN = new Map<string, Words>();
 export const wordsOf = (parameters: Parameters): Words => {
   const name = JSON.stringify(parameters);
