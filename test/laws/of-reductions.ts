@@ -1,6 +1,7 @@
 /** Laws of reductions: each gives the verdict of the plain search, or names its assumption. */
 import { strict as assert } from "node:assert";
 import type { Dice } from "../fuzz/dice.ts";
+import * as edges from "./edges.ts";
 import { law } from "./law.ts";
 import { checked, expectSame, MAX_STATES, reference, varied } from "./outcome.ts";
 import { modelOf, randomSpec, type Spec } from "./table-models.ts";
@@ -50,10 +51,46 @@ const symmetry = law({
   byDay: 200,
 });
 
+/**
+ * Nodes that count, of which one function treats one differently. Random models seldom show that in
+ * a verdict; here the status of some witness shows it.
+ */
+const oneAsymmetry = (dice: Dice): Spec => {
+  const part = dice.pick(["node.A", "joint.Meet", "history", "initial", "property", "none"]);
+  const [rank, x] = [dice.below(3), dice.below(2)];
+  const counter = { "00": [1], ...(dice.chance(0.5) && { "10": [3] }) } as const;
+  const kind = dice.pick(["always", "sometimes", "leadsTo"] as const);
+  return {
+    nodes: 3,
+    tables: { [part === "joint.Meet" ? part : "node.A"]: counter },
+    starts: [0],
+    pings: false,
+    claims: part === "property" ? [{ kind, of: rank, x, readsInbox: false, isAlone: true }] : [],
+    scenario: {},
+    favours: { part, rank, x },
+    hasCensus: true,
+  };
+};
+
+const asymmetry = law({
+  name: "asymmetry",
+  claim: "a symmetric search reaches the orbits of the plain one, or falls back",
+  draw: oneAsymmetry,
+  test: async (spec) => {
+    const model = modelOf(spec);
+    return expectSame(await checked(varied(model, { symmetric: true })), await checked(model));
+  },
+  covers: ["reduced", "fell back"],
+  byDay: 40,
+});
+
 const countedVotes = law({
   name: "counted-votes",
   claim: "counted votes equal votes that are delivered one by one",
-  draw: (dice) => ({ ...randomVotes(dice), isSymmetric: dice.chance(0.25) }),
+  draw: (dice) => ({
+    ...edges.steered(dice, randomVotes(dice), edges.OF_VOTES),
+    isSymmetric: dice.chance(0.25),
+  }),
   test: async (spec) => {
     const model = voteModelOf(spec);
     const limits = { maxStates: 4 * MAX_STATES };
@@ -69,7 +106,7 @@ const countedVotes = law({
 const lossy = law({
   name: "lossy",
   claim: "lossy equals drop: Infinity",
-  draw: (dice) => randomSpec(dice),
+  draw: (dice) => edges.steered(dice, randomSpec(dice), edges.OF_LOSS),
   test: async (spec) => {
     const model = modelOf(spec);
     const plain = await reference(varied(model, { faults: { drop: Infinity } }));
@@ -85,8 +122,8 @@ const obsolete = law({
   name: "obsolete",
   claim: "a claim of obsolete is refused, changes no status, or is named in the verdict",
   draw: (dice) => ({
-    ...randomSpec(dice),
     obsoleteAt: dice.pick([1, 2, 2, 3]),
+    ...edges.steered(dice, randomSpec(dice), edges.OF_OBSOLETE),
     more: dice.pick([{}, {}, { lossy: true }, { faults: { drop: 1 } }, { perfect: ["Down"] }]),
   }),
   test: async ({ obsoleteAt, more, ...spec }) => {
@@ -102,4 +139,4 @@ const obsolete = law({
   byDay: 200,
 });
 
-export const OF_REDUCTIONS = [symmetry, countedVotes, lossy, obsolete];
+export const OF_REDUCTIONS = [symmetry, asymmetry, countedVotes, lossy, obsolete];

@@ -1,6 +1,7 @@
 /** Laws of fairness and of bounds: more runs, other names and search budgets hide no violation. */
 import { strict as assert } from "node:assert";
 import type { Dice } from "../fuzz/dice.ts";
+import * as edges from "./edges.ts";
 import { law } from "./law.ts";
 import {
   checked,
@@ -10,7 +11,7 @@ import {
   statusesOf,
   varied,
 } from "./outcome.ts";
-import { modelOf, randomSpec } from "./table-models.ts";
+import { modelOf, randomSpec, type Spec } from "./table-models.ts";
 
 const MONOTONE = ["always", "alwaysStep", "eventually", "infinitelyOften", "leadsTo"] as const;
 
@@ -29,7 +30,7 @@ const moreRuns = law({
   name: "more-runs",
   claim: "loss, more faults and less fairness never turn a violation into holds",
   draw: (dice) => {
-    const spec = randomSpec(dice, MONOTONE);
+    const spec = edges.steered(dice, randomSpec(dice, MONOTONE), edges.OF_FAIRNESS);
     return { spec, more: moreRunsOf(dice, (spec.scenario as { network: string }).network) };
   },
   test: async ({ spec, more }) => {
@@ -51,7 +52,9 @@ const traitors = law({
     const { "joint.Meet": _, ...tables } = spec.tables;
     const claims = spec.claims.map((claim) => ({ ...claim, readsInbox: false }));
     const detector = dice.pick([{}, { perfect: ["Down"] }, { silence: ["Down"] }]);
-    return { ...spec, nodes: 2, tables, claims, scenario: { ...spec.scenario, ...detector } };
+    const scenario = { ...spec.scenario, ...detector };
+    const drawn: Spec = { ...spec, nodes: 2, tables, claims, scenario };
+    return edges.steered(dice, drawn, edges.OF_TRAITORS);
   },
   test: async (spec) => {
     const loyal = await reference(modelOf(spec));
@@ -82,7 +85,10 @@ const budgets = law({
   name: "budgets",
   claim: "a search budget gives the unlimited verdict, or budget-exceeded",
   draw: (dice) => {
-    const spec = { ...randomSpec(dice), nodes: dice.pick([2, 2, 3]) };
+    const spec = {
+      ...edges.steered(dice, randomSpec(dice), edges.OF_BUDGETS),
+      nodes: dice.pick([2, 2, 3]),
+    };
     const more = dice.pick([{}, { symmetric: true }, { symmetric: true }, { lossy: true }]);
     const budget = dice.chance(0.5)
       ? { maxDepth: 1 + dice.below(5) }
@@ -95,6 +101,9 @@ const budgets = law({
     if (whole === null) return null;
     const part = await checked(model, { ...budget, ...options });
     if (part.verdict !== "budget-exceeded") assert.equal(part.verdict, whole.verdict);
+    const single = await checked(model, { ...budget, ...options, counterexamples: 1 });
+    assert.equal(part.verdict, single.verdict, "more counterexamples cost the verdict");
+    assert.equal(part.counterexample === null, part.verdict !== "violated");
     const known = statusesOf(part).filter((status) => !status.endsWith("unknown"));
     assert.deepEqual(
       known.filter((status) => !statusesOf(whole).includes(status)),

@@ -24,6 +24,10 @@ interface Claim {
   readonly of: "every" | "some" | number;
   readonly x: number;
   readonly readsInbox: boolean;
+  /** With a rank: no other node has this `x`. */
+  readonly isAlone?: boolean;
+  /** With fewer loyal nodes than this, the goal counts as reached. */
+  readonly needsLoyal?: number;
 }
 
 export interface Spec {
@@ -43,6 +47,8 @@ export interface Spec {
   /** Ranks and roles are in the reverse order, and roles have other names. */
   readonly isRenamed?: boolean;
   readonly traitors?: number;
+  /** Adds a witness for each multiset of `x`, so that statuses show which orbits are reachable. */
+  readonly hasCensus?: boolean;
 }
 
 const ECHO: Tables = { "hub.Ping": { "00": [0, "from", "Pong"] } };
@@ -202,6 +208,7 @@ export const modelOf = (spec: Spec): Model => {
           propertyOf(claim, observe, node, isRenamed),
         ]),
       ),
+      ...(spec.hasCensus === true && censusOf(spec.nodes, observe, node)),
       ...(favours?.part === "history" && {
         unmarked: language.always(
           observe({ history: ({ marked }: Any) => marked }),
@@ -211,6 +218,22 @@ export const modelOf = (spec: Spec): Model => {
     },
     scenarios: { one: { parameters: { traitors: spec.traitors ?? 0 }, ...spec.scenario } },
   });
+};
+
+const censusOf = (nodes: number, observe: Any, role: string): Record<string, Property> => {
+  const seen = observe({ [role]: ({ x }: Any) => x, history: ({ marked }: Any) => marked });
+  const nameOf = (xs: readonly number[], isMarked: boolean): string =>
+    `reaches-${xs.toSorted((a, b) => a - b).join("")}${isMarked ? "-marked" : ""}`;
+  let tuples: number[][] = [[]];
+  for (let size = 0; size < nodes; size++)
+    tuples = tuples.flatMap((xs) => XS.map((x) => [...xs, x]));
+  const names = tuples.flatMap((xs) => [nameOf(xs, false), nameOf(xs, true)]);
+  return Object.fromEntries(
+    names.map((name) => [
+      name,
+      language.sometimes(seen, (all: Any) => nameOf(all[role], all.history) === name),
+    ]),
+  );
 };
 
 const propertyOf = (claim: Claim, observe: Any, role: string, isReversed: boolean): Property => {
@@ -223,7 +246,9 @@ const propertyOf = (claim: Claim, observe: Any, role: string, isReversed: boolea
     (x: number) =>
     (all: Any): boolean => {
       const xs: number[] = isReversed ? all[role].toReversed() : all[role];
-      return typeof of === "number" ? xs[of] === x : xs[of]((one) => one === x);
+      if (xs.length < (claim.needsLoyal ?? 0)) return true;
+      if (typeof of !== "number") return xs[of]((one) => one === x);
+      return xs[of] === x && (claim.isAlone !== true || xs.indexOf(x) === xs.lastIndexOf(x));
     };
   const isGoal = is(goal);
   if (kind === "always") return language.always(seen, (all) => !isGoal(all));

@@ -14,7 +14,7 @@ import type { Dice } from "../fuzz/dice.ts";
 import { KINDS } from "./table-models.ts";
 import type { Any } from "./table-models.ts";
 
-const HAZARDS = [
+export const HAZARDS = [
   "counts all values",
   "the first voter counts twice",
   "needs the exact number",

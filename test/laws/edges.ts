@@ -1,0 +1,112 @@
+/**
+ * Edge cases that uniform generation hits once in thousands of models. A law steers a share of its
+ * models to them, so that the few hundred of `npm test` reach each one.
+ */
+import type { Dice } from "../fuzz/dice.ts";
+import type { Spec } from "./table-models.ts";
+import { HAZARDS, type VoteSpec } from "./vote-models.ts";
+
+const STEERED_SHARE = 0.3;
+
+/** Sometimes overrides fields of a random spec with those of an edge case. */
+export const steered = <S>(dice: Dice, spec: S, edges: readonly Partial<S>[]): S =>
+  dice.chance(STEERED_SHARE) ? { ...spec, ...dice.pick(edges) } : spec;
+
+type Edges = readonly Partial<Spec>[];
+
+const about = (kind: Spec["claims"][number]["kind"], readsInbox = false): Spec["claims"] => [
+  { kind, of: "every", x: 2, readsInbox },
+];
+const COUNTER = { "node.A": { "00": [1], "10": [3], "30": [2] } } as const;
+
+export const OF_LOSS: Edges = [
+  // Only a loss empties the inbox.
+  {
+    tables: { "node.A": { "10": [0, "self", "Pong"] } },
+    starts: [1],
+    claims: about("always", true),
+  },
+  // Only a loss keeps the run below the cap.
+  {
+    tables: { "node.A": { "00": [1, "self", "Pong"], "10": [3, "self", "Ping"], "30": [2] } },
+    claims: about("always"),
+    pings: false,
+    scenario: { caps: { inFlight: 1 } },
+  },
+];
+
+export const OF_OBSOLETE: Edges = [
+  // The inbox is empty only because its message is obsolete.
+  {
+    tables: { "node.A": { "10": [0, "self", "Pong"] } },
+    starts: [1],
+    claims: about("always", true),
+    obsoleteAt: 0,
+  },
+];
+
+export const OF_FAIRNESS: Edges = [
+  // Messages keep a node busy, and neither of two timers stays enabled.
+  {
+    tables: {
+      "hub.Ping": { "00": [0, "from", "Pong"] },
+      "node.Pong": { "00": [1, "from", "Ping"], "10": [0, "from", "Ping"] },
+      "node.A": { "00": [2] },
+      "node.B": { "10": [2] },
+    },
+    pings: true,
+    claims: about("eventually"),
+  },
+];
+
+/** Only a traitor in the hub can violate it: no other coalition hides a run that the hub loses. */
+const OF_LOYAL_NODES = [{ ...about("eventually")[0]!, needsLoyal: 2 }];
+
+export const OF_TRAITORS: Edges = [
+  // A request that only sends is a step, so a fair run may repeat it forever.
+  {
+    tables: { "hub.Ping": { "00": [0] }, "node.Pick": { "00": [0, "hub", "Ping"], "01": [2] } },
+    claims: OF_LOYAL_NODES,
+    scenario: { network: "latest" },
+  },
+  // The hub never answers, and a perfect failure detector never suspects it.
+  {
+    tables: { "node.Pong": { "00": [2] }, "node.Down": { "00": [2] } },
+    claims: OF_LOYAL_NODES,
+    scenario: { perfect: ["Down"] },
+  },
+];
+
+export const OF_BUDGETS: Edges = [
+  { tables: COUNTER, claims: about("alwaysPossible"), scenario: { limits: { A: 2 } } },
+  { tables: COUNTER, claims: about("always"), pings: false, scenario: { symmetric: true } },
+];
+
+/** Two learners, whose disagreement shows each way of doing more than counting. */
+const SPLIT = {
+  holds: "records",
+  voters: 2,
+  learners: 2,
+  quorum: 2,
+  values: 2,
+  kinds: ["always"],
+  scenario: { parameters: { traitors: 0 } },
+} as const;
+
+export const OF_VOTES: readonly Partial<VoteSpec>[] = [
+  ...HAZARDS.filter((hazard) => /counts all|reads the votes$/.test(hazard)).map((hazard) => ({
+    ...SPLIT,
+    hazards: [hazard],
+  })),
+  // Two learners reach a quorum only if the third, a traitor, forwards votes.
+  {
+    ...SPLIT,
+    holds: "signed",
+    voters: 1,
+    learners: 3,
+    values: 1,
+    kinds: ["sometimes"],
+    hazards: ["a voter addresses one learner"],
+    scenario: { parameters: { traitors: 1 } },
+  },
+];
