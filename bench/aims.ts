@@ -1,16 +1,16 @@
-/** Performance floors and aims. They are reported and never fail a run, since machines differ. */
+/** Performance targets. They are reported but never fail a run, since machines differ. */
 import { CEILING, LARGE, PAXOS, PBFT, PLAIN, RAFT, SMALL } from "./cases.ts";
 import type { Case } from "./case.ts";
 import { LONG } from "./long.ts";
 import type { Result } from "./result.ts";
 
 export interface Aim {
-  /** A `floor` was reached before and must not be lost; an `aim` may be open. */
+  /** A `floor` has been reached and must not regress; an `aim` may not be reached yet. */
   readonly kind: "floor" | "aim";
   readonly name: string;
   readonly is: "at least" | "at most";
   readonly required: number;
-  /** Null if a measurement that it needs was skipped. */
+  /** The measured value; null if a benchmark that it depends on was skipped. */
   readonly measured: number | null;
   readonly met: boolean | null;
 }
@@ -27,22 +27,27 @@ export const aimsOf = (results: readonly Result[]): readonly Aim[] => {
     atLeast(
       "floor",
       20,
-      `times the plain explorer, ${SMALL.name}`,
+      `times the naive BFS's rate, ${SMALL.name}`,
       times(rate(SMALL), rate(PLAIN)),
     ),
-    atLeast("aim", 0.5, `of the ceiling, ${LARGE.name}`, times(rate(LARGE), rate(CEILING))),
+    atLeast(
+      "aim",
+      0.5,
+      `of the hand-written BFS's rate (ceiling), ${LARGE.name}`,
+      times(rate(LARGE), rate(CEILING)),
+    ),
     atLeast(
       "aim",
       2.5,
       `times SPIN's best depth-first rate, ${LARGE.name}`,
       times(rate(LARGE), spin.length === 0 ? undefined : Math.max(...spin)),
     ),
-    atMost(24, `bytes a state held in arrays, ${LARGE.name}`, large?.arrayBytesPerState?.held),
-    atMost(32, `bytes a state of the whole process, ${LARGE.name}`, large?.bytesPerState),
-    atLeast("aim", 4, `million transitions a second, ${RAFT.name}`, times(rate(RAFT), 1e6)),
-    atLeast("aim", 2, `million transitions a second, ${PBFT.name}`, times(rate(PBFT), 1e6)),
+    atMost(24, `bytes per state held in arrays, ${LARGE.name}`, large?.arrayBytesPerState?.held),
+    atMost(32, `bytes per state of the whole process, ${LARGE.name}`, large?.bytesPerState),
+    atLeast("aim", 4, `million transitions per second, ${RAFT.name}`, times(rate(RAFT), 1e6)),
+    atLeast("aim", 2, `million transitions per second, ${PBFT.name}`, times(rate(PBFT), 1e6)),
     atMost(1, `seconds, ${PAXOS.name}`, named(PAXOS)?.seconds),
-    // Compared with a model of similar size, and with one that is large enough to reach full speed.
+    // Baselines: a model of similar size, and one large enough to reach full speed.
     ...[SMALL, LARGE].flatMap((than) =>
       LONG.map((of) =>
         atMost(5, `times slower than ${than.name}, ${of.name}`, times(rate(than), rate(of))),

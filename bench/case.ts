@@ -1,18 +1,19 @@
-/** One measurement, with the exact counts that it has to give. */
+/** A benchmark case, with the exact state counts that it must produce. */
 export interface Case {
   readonly name: string;
   readonly explorer: "engine" | "plain" | "ceiling" | "spin";
   readonly model: "two-phase" | "paxos" | "raft" | "pbft" | "hub" | "chain" | "fan" | "locals";
   readonly scenario: string;
   readonly states: number;
-  /** Initial states, and every enabled action of every state. Not compared if it is left out. */
+  /** The number of initial states plus transitions. Not compared if omitted. */
   readonly generated?: number;
   readonly depth?: number;
   readonly when: When;
 }
 
 /**
- * `quick`, `smoke`: only with that option. `full`: only without both. `full, once`: measured in the
- * first round only, since it is not compared closely. `always`: both `quick` and `full`.
+ * Selects the modes that run a case. `quick`, `smoke`: only with that flag. `full`: only without
+ * either flag. `full, once`: like `full`, but not repeated, since it needs less precision.
+ * `always`: both `quick` and `full`.
  */
 type When = "always" | "quick" | "smoke" | "full" | "full, once";

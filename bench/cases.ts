@@ -1,4 +1,4 @@
-/** All measurements, in the order in which a round takes them. */
+/** All benchmark cases, in the order in which they run. */
 import pbft from "../models/traitors/pbft.ts";
 import type { Case } from "./case.ts";
 import { LOCAL_STATES, LONG, SHORT } from "./long.ts";
@@ -49,7 +49,7 @@ export const CEILING: Case = {
   ...TWO_PHASE_9,
   when: "full",
 };
-/** Cases of SPIN are replaced by one for each of its variants. */
+/** A SPIN case expands into one case per SPIN configuration. */
 const SPIN: Case = {
   name: "SPIN, TwoPhase 9",
   explorer: "spin",
@@ -76,7 +76,7 @@ const RAFT_TWO_TERMS = {
 } as const;
 export const RAFT: Case = { name: "Raft", explorer: "engine", ...RAFT_TWO_TERMS };
 const SPIN_RAFT: Case = { name: "SPIN, Raft", explorer: "spin", ...RAFT_TWO_TERMS };
-/** Four replicas, each of them a traitor once. The model pins the number of states. */
+/** PBFT with four replicas, trying each as the Byzantine one. The model pins the state count. */
 const pbftCase = (name: string, scenario: string, when: Case["when"]): Case => {
   const expected = pbft.scenarios[scenario]?.expect;
   const states = expected?.verdict === "holds-within-bounds" ? expected.states : undefined;
@@ -91,7 +91,7 @@ export const PLAIN: Case = {
   when: "always",
 };
 
-/** With `--smoke`, it stands in for the larger sizes of two-phase commit. */
+/** Replaces the larger two-phase commit cases under `--smoke`. */
 export const TINY: Case = { name: "TwoPhase 3", explorer: "engine", ...TWO_PHASE_3, when: "smoke" };
 export const TINY_RAFT: Case = {
   name: "Raft, 1 term",
@@ -101,7 +101,7 @@ export const TINY_RAFT: Case = {
   states: 8_356,
   when: "smoke",
 };
-/** Every explorer but SPIN on every model that it is measured on, at a small size. */
+/** Smoke tests: a small case for every benchmarked pair of explorer and model, except SPIN. */
 const SMOKE: readonly Case[] = [
   TINY,
   { ...TINY, name: "ceiling, TwoPhase 3", explorer: "ceiling" },

@@ -1,18 +1,17 @@
 /**
- * A breadth-first search written by hand for two-phase commit with n resource managers. It shows
- * how fast a search can be in this language and on this machine, as an upper bound for the general
- * engine.
+ * A hand-written BFS for two-phase commit with n resource managers. It shows how fast a search can
+ * be in this language on this machine: an upper bound for the general engine.
  *
- * It explores the states of `test/reference/two-phase.ts`, and counts as the engine does: the
- * initial state, and every enabled action of every state, including those that change nothing.
+ * It explores the states of `test/reference/two-phase.ts` and counts like the engine: the initial
+ * state plus every enabled action of every state, including self-loops.
  *
- * It uses the techniques of the engine without any layers between: states of two words, a visited
- * set of 4-byte slots (hash bits and row number), and successors in batches, whose slots are
- * prefetched so that cache misses overlap. Arrays double when they are full, since no explorer
- * knows the number of states in advance.
+ * It uses the engine's techniques without its abstraction layers: two-word states, a visited set of
+ * 4-byte slots (hash bits and row number), and batched successors whose slots are prefetched so
+ * that cache misses overlap. Arrays double when full, since the number of states is not known in
+ * advance.
  */
 
-/** The result of a search. */
+/** State counts and memory use of the hand-written BFS. */
 export interface Ceiling {
   readonly states: number;
   readonly generated: number;
@@ -22,27 +21,27 @@ export interface Ceiling {
 }
 
 /**
- * A row is two words with bit sets of at most ten resource managers. First word: `low` (prepared or
- * aborted), `high` (committed or aborted; in neither set: working), then the decision that the
- * manager has sent to all; none: undecided. Second word: those that the manager knows to be
- * prepared, then those that have told it so.
+ * A state is two words of bit sets over at most ten resource managers (RMs). First word: `low`
+ * (prepared or aborted), `high` (committed or aborted; in neither set: working), then the
+ * transaction manager's broadcast decision, zero if undecided. Second word: the RMs whose Prepared
+ * message the manager has received, then the RMs that have sent one.
  */
 const WIDTH = 10;
 const COMMIT = 1 << (2 * WIDTH);
 const ABORT = 2 << (2 * WIDTH);
 
-/** Successors in a batch. Most of them lead to known rows. */
+/** The number of successors per batch. Most of them are already visited. */
 const BATCH = 2_048;
 /**
- * The most successors of one state: each resource manager prepares, aborts or is heard, and the
- * manager commits or aborts.
+ * Maximum successors of one state: each resource manager prepares, aborts or has its Prepared
+ * message delivered, and the transaction manager commits or aborts.
  */
 const MAX_SUCCESSORS = 3 * WIDTH + 2;
 /**
  * A cache of 2^14 recent successors catches two thirds of all duplicates before the visited set.
  */
 const RECENT_BITS = 14;
-/** The greatest load factor of the visited set, and its initial size in bits. */
+/** The maximum load factor of the visited set, and log2 of its initial size. */
 const LOAD = 0.65;
 const FIRST_BITS = 16;
 
@@ -60,19 +59,19 @@ export const exploreTwoPhase = (rms: number): Ceiling => {
 };
 
 class Explorer {
-  /** The initial state, in which everybody is working, is a row of zeros. */
+  /** The number of stored states. The initial state (all working) is a row of zeros. */
   size = 1;
   generated = 1;
   readonly #rms: number;
   #rows = new Int32Array(2 << FIRST_BITS);
-  /** Row number + 1 in the low bits, low bits of the hash above; 0: free. */
+  /** Hash table of visited states: row number + 1 in the low bits, hash tag above; 0 is empty. */
   #slots = new Int32Array(1 << FIRST_BITS);
   #bits = FIRST_BITS;
   readonly #batch = new Int32Array(2 * (BATCH + MAX_SUCCESSORS));
   readonly #hashes = new Int32Array(BATCH + MAX_SUCCESSORS);
-  /** Filled with -1, which is no valid row. */
+  /** Cache of recent successors, initially filled with -1, which encodes no state. */
   readonly #recent = new Int32Array(2 << RECENT_BITS).fill(-1);
-  /** The number of members of each set. */
+  /** Population count of every bit set, as a lookup table. */
   readonly #counts: Uint8Array;
   /** The number of successors in the batch. */
   #made = 0;
@@ -89,7 +88,7 @@ class Explorer {
     return this.#rows.byteLength + this.#slots.byteLength;
   }
 
-  /** Expands the rows of one level, and stores all their successors. */
+  /** Expands the states of one BFS level and stores their successors. */
   expandLevel(from: number, to: number): void {
     for (let row = from; row < to;) {
       row = this.#expand(row, to);
@@ -151,7 +150,7 @@ class Explorer {
     return row;
   }
 
-  /** Removes recent duplicates from the batch, and hashes the rest. Returns how many are left. */
+  /** Drops recent duplicates from the batch and hashes the rest. Returns the number kept. */
   #sift(): number {
     const batch = this.#batch;
     const hashes = this.#hashes;
@@ -207,7 +206,7 @@ class Explorer {
     }
   }
 
-  /** Stores the new ones among the first `count` successors of the batch. */
+  /** Stores the unvisited states among the first `count` successors of the batch. */
   #insert(count: number): void {
     const slots = this.#slots;
     const batch = this.#batch;

@@ -1,8 +1,8 @@
-/** Runs child processes, and ends them together with this one. */
+/** Runs child processes, and terminates them when this process is interrupted. */
 import { spawn } from "node:child_process";
 
 export interface Ended {
-  /** Null if it was ended by a signal, or could not be started. */
+  /** The exit status; null if the process was killed by a signal or could not be started. */
   readonly status: number | null;
   readonly signal: NodeJS.Signals | null;
   readonly stdout: string;
@@ -12,8 +12,8 @@ export interface Ended {
 const interruption = new AbortController();
 
 /**
- * Turns signals into errors: the running child is ended and `run` rejects, so that `finally` blocks
- * clean up.
+ * Turns signals into errors: the running child is killed and `run` rejects, so that `finally`
+ * blocks clean up.
  */
 export const heedInterruptions = (): void => {
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
@@ -21,8 +21,8 @@ export const heedInterruptions = (): void => {
 };
 
 /**
- * Runs a command and collects its output. A failure of the command is in the result. @throws only
- * if this process is interrupted.
+ * Runs a command and collects its output. A failing command resolves with its exit status.
+ * @throws only if this process is interrupted.
  */
 export const run = (
   command: string,
@@ -45,7 +45,7 @@ export const run = (
     child.on("close", (status, signal) => resolve({ status, signal, stdout, stderr }));
   });
 
-/** Runs a compiled script of this folder, and parses its output. @throws if it fails */
+/** Runs a compiled benchmark script and parses its JSON output. @throws if the script fails */
 export const answerOf = async (script: string, args: readonly string[]): Promise<unknown> => {
   const { status, signal, stdout, stderr } = await run(process.execPath, [
     // The memory held at the end can be measured only after a garbage collection.

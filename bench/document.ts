@@ -1,11 +1,4 @@
-/**
- * The result of all measurements, as a JSON document and as a table.
- *
- * New in version 2: `read`, `readsPerTransition`, `phases`, `notMeasured`, results of other
- * explorers and of longer models. `floors` became `aims`, which have to be `at least` or `at most`
- * a value. `arrayBytesPerState` separates held from reserved memory. `depth` is null for searches
- * that are not breadth-first, and each result has its own `runs`.
- */
+/** The results of all benchmarks, as a JSON document and as a table. */
 import { aimsOf, type Aim } from "./aims.ts";
 import type { EdgesRead } from "./edges.ts";
 import type { HistoryJudged } from "./histories.ts";
@@ -24,22 +17,22 @@ export interface Document {
   readonly node: string;
   /** The time of one independent random read of four bytes: the median over all rounds. */
   readonly read: Reads;
-  /** In the order of the table. Only `correct` can fail a run. */
+  /** The results in table order. Only a false `correct` (wrong counts) fails a run. */
   readonly results: readonly Result[];
   /** A profile of the largest model by phase; null if it was skipped. */
   readonly phases: Named<Phases> | null;
-  /** One more pass over all edges of a graph; null if it was skipped. */
+  /** Timing of an extra pass over all edges of a state graph; null if skipped. */
   readonly edges: Named<EdgesRead> | null;
-  /** Promises judged after a search; empty if they were skipped. */
+  /** Timings of liveness checking after a search; empty if skipped. */
   readonly promises: readonly PromisesJudged[];
-  /** Long histories of clients; empty if they were skipped. */
+  /** Timings of linearizability checks on long client histories; empty if skipped. */
   readonly histories: readonly HistoryJudged[];
   /** Start-up times of whole programs; empty if they were skipped. */
   readonly starts: readonly Start[];
-  /** Bugs that random schedules find; empty if they were skipped. */
+  /** Bug detection rates of random simulation; empty if skipped. */
   readonly catches: readonly Catch[];
   readonly aims: readonly Aim[];
-  /** Explains what could not be measured on this machine. */
+  /** Notes on benchmarks that could not run on this machine. */
   readonly notMeasured: readonly string[];
 }
 
@@ -62,7 +55,7 @@ const row = (cells: readonly string[]): string =>
     .join("");
 
 export const heading: string = [
-  ["", "", "", "", "", "M transi-", "reads", "bytes a", "arrays:", "", "longest"],
+  ["", "", "", "", "", "M transi-", "reads", "bytes/", "arrays:", "", "longest"],
   [
     "",
     "states",
@@ -96,36 +89,36 @@ export const rowOf = (result: Result): string =>
   ]) + (result.correct ? "" : "  WRONG");
 
 export const readText = ({ nanoseconds, bytes }: Reads): string =>
-  `read: ${nanoseconds.toFixed(1)} ns, one of four bytes at random among ${bytes / 2 ** 20} MiB`;
+  `read: ${nanoseconds.toFixed(1)} ns per random 4-byte read in ${bytes / 2 ** 20} MiB`;
 
 export const phaseTexts = ({ name, seconds, parts }: Named<Phases>): readonly string[] => [
   `${name} by phase, ${seconds.toFixed(2)} seconds with the profiler:`,
   ...parts.map(
     ({ phase, share, nanoseconds }) =>
       `  ${phase.padEnd(12)}${(100 * share).toFixed(1).padStart(5)} %` +
-      `${nanoseconds.toFixed(2).padStart(8)} ns a transition`,
+      `${nanoseconds.toFixed(2).padStart(8)} ns per transition`,
   ),
 ];
 
 export const edgesText = ({ name, edges, searching, reading }: Named<EdgesRead>): string =>
-  `${name}: all ${edges.toLocaleString("en")} edges are read again in ` +
-  `${reading.toFixed(2)} seconds of CPU time, ${(reading / searching).toFixed(2)} of its search`;
+  `${name}: all ${edges.toLocaleString("en")} edges are traversed again in ` +
+  `${reading.toFixed(2)} CPU seconds, ${(reading / searching).toFixed(2)} of the search time`;
 
 export const promisesText = (judged: PromisesJudged): string => {
   const { model, searching, judging, bytesPerState } = judged;
   const kinds = Object.entries(judging).map(
-    ([kind, seconds]) => `${kind} in ${(seconds / searching).toFixed(2)}`,
+    ([kind, seconds]) => `${kind} ${(seconds / searching).toFixed(2)}`,
   );
   return (
-    `${model}: promises are judged in parts of the time of its search: ${kinds.join(", ")}; ` +
-    `with ${bytesPerState.toFixed(1)} bytes a state`
+    `${model}: liveness checking time, relative to the search: ${kinds.join(", ")}; ` +
+    `with ${bytesPerState.toFixed(1)} bytes per state`
   );
 };
 
 export const historyText = (judged: HistoryJudged): string => {
   const { object, calls, clients, seconds, bytes } = judged;
   return (
-    `${object}: ${calls.toLocaleString("en")} calls of ${clients} clients are judged in ` +
+    `${object}: ${calls.toLocaleString("en")} operations of ${clients} clients are checked in ` +
     `${seconds.toFixed(2)} seconds, with ${(bytes / 2 ** 20).toFixed(0)} MiB`
   );
 };

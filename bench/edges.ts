@@ -1,7 +1,7 @@
 /**
- * How long it takes to read every edge of a graph that a search has found: `edges.js SCENARIO`
- * prints JSON, for a scenario of two-phase commit. Search and reading are measured in one process,
- * so that their ratio can be compared between machines.
+ * Measures a traversal of all edges of an explored state graph: `edges.js SCENARIO` prints JSON for
+ * a two-phase commit scenario. Search and traversal are timed in one process, so that their ratio
+ * is comparable between machines.
  */
 import type { JudgedSearch } from "../checks/engine/search/judged-search.ts";
 import twoPhase from "../test/reference/two-phase.ts";
@@ -10,7 +10,7 @@ import { cpuSeconds, searched } from "./searched.ts";
 export interface EdgesRead {
   readonly states: number;
   readonly edges: number;
-  /** Seconds of CPU time for the search, and for one pass over all edges: a median. */
+  /** CPU seconds of the search, and of one pass over all edges (median of several). */
   readonly searching: number;
   readonly reading: number;
 }

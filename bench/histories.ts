@@ -12,14 +12,15 @@ export interface HistoryJudged {
   readonly calls: number;
   readonly clients: number;
   readonly seconds: number;
-  /** The most resident memory. */
+  /** Peak resident memory. */
   readonly bytes: number;
 }
 
 const CLIENTS = 8;
 
 /**
- * @param root of the repository, which has been built.
+ * Times a linearizability check of a generated history for each object type.
+ * @param root the root of the built repository.
  * @param compiled the folder of the compiled benchmarks.
  */
 export const measureHistories = async (

@@ -1,8 +1,8 @@
 /**
- * Models that are long in one direction each, where a table or a habit of the engine that suits
- * short ones takes its toll: a hub, a chain, and a fan-out.
+ * Stress models, each extreme in one dimension, to expose engine structures that only suit typical
+ * models: a hub, a chain and a fan-out.
  *
- * Source    None: they are measures for this engine, and their counts follow from their shapes.
+ * Source    None: they are benchmarks, and their state counts have closed forms.
  * Network   delivers every message once, in any order.
  * Left out  Everything else.
  */
@@ -19,8 +19,8 @@ import {
 import type { Model } from "../models/language/protocol.ts";
 
 /**
- * Every sender sends one message to the hub. The hub has as many local states with inboxes as there
- * are global states: 3^n.
+ * Each of n senders sends one message to the hub. The hub has as many pairs of local state and
+ * inbox as there are global states: 3^n.
  */
 const hub = (): Model => {
   const { model, observe, rules, to } = vocabulary({
@@ -57,9 +57,9 @@ const hub = (): Model => {
 };
 
 /**
- * A decimal counter made of wheels. Every level of the search has one state, and there are few
- * local states. A wheel that has turned tells the first to go on; one that wraps around tells the
- * next to turn.
+ * An odometer with one node per decimal digit: one state per BFS level, and few local states. A
+ * wheel that advances triggers the lowest wheel again; a wheel that wraps around sends a carry to
+ * the next.
  */
 const chain = (): Model => {
   const { model, observe, rules, to } = vocabulary({
@@ -96,7 +96,7 @@ const chain = (): Model => {
   });
 };
 
-/** One node that counts: every global state needs a new local state, and so a call of its rule. */
+/** A single counter: every global state has a new local state, and so costs a rule call. */
 const locals = (): Model => {
   const { model, observe, rules } = vocabulary({
     parameters: S.Struct({ length: int(1, 10_000_000) }),
@@ -125,8 +125,8 @@ const locals = (): Model => {
 };
 
 /**
- * States with a large fan-out, once for each hour of a clock. The node that chooses has only two
- * local states, but its rule runs for every pair of a local state and a value.
+ * A state with a large fan-out, repeated for each value of a clock. The choosing node has only two
+ * local states, but its rule runs for every pair of local state and value.
  */
 const fan = (): Model => {
   const { model, observe, rules, to } = vocabulary({

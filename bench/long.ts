@@ -1,4 +1,4 @@
-/** Cases with an extreme shape. Their counts follow from it. */
+/** Benchmark cases with extreme state graph shapes, whose counts have closed forms. */
 import { grouped } from "../checks/base/counted.ts";
 import type { Case } from "./case.ts";
 
@@ -32,7 +32,7 @@ const fan = (width: number, hours: number): Case => ({
   name: `Fan of ${grouped(width)}`,
   model: "fan",
   scenario: `width-${width}`,
-  // In every hour there is no choice yet, or one message in flight, or one received.
+  // Per clock value: no choice made yet, or one message in flight, or one received.
   states: (1 + 2 * width) * (hours + 1),
   generated: 1 + 2 * width * (hours + 1) + (1 + 2 * width) * hours,
   depth: hours + 3,
@@ -46,13 +46,13 @@ const locals = (name: string, length: number): Case => ({
   ...path(length),
 });
 
-/** Few local states and many global ones: they measure the search, not protocol code. */
+/** Cases with few local and many global states: they measure the search, not protocol code. */
 export const LONG: readonly Case[] = [hub(13), chain(6), fan(100_000, 12)];
 
 /** A new local state in every step: measures calls of rules, encoding and interning. */
 export const LOCAL_STATES: Case = locals("Million", 1_000_000);
 
-/** All these shapes at small sizes. */
+/** Small versions of the stress cases, for `--smoke`. */
 export const SHORT: readonly Case[] = [hub(9), chain(4), fan(1_000, 2), locals("1,000", 1_000)].map(
   (of) => ({ ...of, when: "smoke" }),
 );

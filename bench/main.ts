@@ -1,21 +1,21 @@
 /**
- * Measures speed and memory of the engine beside other explorers on the same models: a plain one,
- * one written by hand for a single model, and SPIN.
+ * Benchmarks the engine's speed and memory against other explorers on the same models: a naive BFS,
+ * a BFS hand-written for a single model, and SPIN.
  *
- *     npm run bench                  all but `simulate`, in some minutes
- *     npm run bench -- --quick       only what takes less than seconds, measured once
- *     npm run bench -- --smoke       every benchmark at a tiny size, to see that it runs
+ *     npm run bench                  everything except `simulate`; takes minutes
+ *     npm run bench -- --quick       only the fast cases, measured once
+ *     npm run bench -- --smoke       every benchmark at a tiny size, as a smoke test
  *     npm run bench -- --json        prints a JSON document
- *     npm run bench -- --spin-all    adds other variants of SPIN
+ *     npm run bench -- --spin-all    adds other SPIN configurations
  *     npm run bench -- --only hub    only cases with this in their name: "TwoPhase 9", "phase"
- *     npm run bench -- --only edges  time to read all edges of a graph again
- *     npm run bench -- --only promises  time to judge promises after a search
- *     npm run bench -- --only histories  time and memory to judge what clients saw
+ *     npm run bench -- --only edges  time to traverse all edges of a state graph again
+ *     npm run bench -- --only promises  time to check liveness properties after a search
+ *     npm run bench -- --only histories  time and memory of linearizability checks
  *     npm run bench -- --only start  start-up times of whole programs
  *     npm run bench -- --only simulate  bugs of the catalogue that 1,000 random schedules find
  *
- * Compare only figures of one run. They are measured in rounds, so that other load on the machine
- * affects all of them alike. The exit status depends on the counts, never on speed.
+ * Compare only numbers from one run. Cases are interleaved and repeated, so that other load on the
+ * machine affects them equally. The exit status depends on state counts, never on speed.
  */
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
@@ -52,7 +52,7 @@ const main = async (): Promise<number> => {
     console.error(`bench: ${options}`);
     return 2;
   }
-  // It never yields, so Ctrl-C ends it only while nobody listens for that.
+  // This never yields to the event loop, so Ctrl-C only works before signal handlers are installed.
   const catches = catchesOf(options);
   heedInterruptions();
   await compile();
@@ -107,7 +107,7 @@ const edgesOf = async ({ quick, smoke, only }: Options): Promise<Document["edges
 const promisesOf = async ({ quick, smoke, only }: Options): Promise<readonly PromisesJudged[]> => {
   if (quick || !"promises".includes(only.toLowerCase())) return [];
   return (await answerOf(
-    `${COMPILED}/promises.js`,
+    `${COMPILED}/liveness.js`,
     smoke ? ["--smoke"] : [],
   )) as readonly PromisesJudged[];
 };

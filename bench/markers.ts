@@ -1,11 +1,11 @@
 /**
- * Maps lines of the engine to phases of the search. The engine marks them with comments such as
+ * Maps source lines of the engine to phases of the search. The engine marks them with comments like
  *
  *     // phase: probing
  *
- * on a line of their own before a statement, so that the compiler keeps them. A marker holds until
- * the next one in the file, whatever blocks and functions end in between; `// phase: other` ends
- * it. Lines without a phase are `other`; if no file has markers, all lines are `unmarked`.
+ * on a separate line before a statement, so that the compiler keeps them. A marker applies until
+ * the next one in the file, regardless of block and function boundaries; `// phase: other` ends it.
+ * Lines without a phase are `other`; if no file has markers, all lines are `unmarked`.
  */
 export const PHASES = [
   "successors",
@@ -28,7 +28,10 @@ const MARKER = /^\s*\/\/ phase: *(.*?)\s*$/;
 const isKnown = (name: string): name is Phase =>
   name === "other" || PHASES.some((phase) => phase === name);
 
-/** The phase of each line, counted from 1. No two texts may share line numbers: see `apart`. */
+/**
+ * Maps 1-based line numbers to phases. The files' line numbers must be disjoint: see
+ * `padToDisjointLines`.
+ */
 export const phasesByLine = (texts: readonly Text[]): ReadonlyMap<number, Phase> => {
   const phases = new Map<number, Phase>();
   for (const { path, text } of texts) {
@@ -36,7 +39,9 @@ export const phasesByLine = (texts: readonly Text[]): ReadonlyMap<number, Phase>
     for (const [index, line] of text.split("\n").entries()) {
       const [, name] = MARKER.exec(line) ?? [];
       if (name !== undefined && !isKnown(name))
-        throw new Error(`${path} marks the phase "${name}", which is none of ${PHASES.join(", ")}`);
+        throw new Error(
+          `${path} marks the phase "${name}", which is not one of ${PHASES.join(", ")}`,
+        );
       phase = name ?? phase;
       if (phase !== "other") phases.set(index + 1, phase);
     }
@@ -45,8 +50,8 @@ export const phasesByLine = (texts: readonly Text[]): ReadonlyMap<number, Phase>
 };
 
 /**
- * Pads every text with empty lines so that no two share line numbers. Profiles give the line of an
- * inlined function, but not its file.
+ * Pads source files with empty lines so that no two share line numbers. V8 profiles give the line
+ * of an inlined function, but not its file.
  */
 export const apart = (texts: readonly Text[]): readonly Text[] => {
   let lines = 0;

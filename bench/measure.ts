@@ -10,7 +10,7 @@ export interface Measurement {
   readonly verdict: string;
   readonly states: number;
   readonly generated: number;
-  /** Null if the search is not breadth-first. */
+  /** The number of BFS levels; null if the search is not breadth-first. */
   readonly depth: number | null;
   readonly seconds: number;
   /** Peak memory of the process, in bytes. */
@@ -30,13 +30,14 @@ export interface Arrays {
   readonly reserved: number;
   /**
    * Resident memory outside the V8 heap after a final garbage collection, minus that before the
-   * search. Includes some MiB of compiled code. Null if it was not sampled.
+   * search. Includes a few MiB of compiled code. Null if not sampled.
    */
   readonly held: number | null;
 }
 
 /**
- * The least time between two samples. Sampling is slow, and some searches report a million levels.
+ * Minimum interval between memory samples: sampling is slow, and some searches report a million
+ * levels.
  */
 const LOOKS_APART_MS = 5;
 
@@ -71,13 +72,13 @@ const search = async (name: string, scenario: string): Promise<Found> => {
     const now = performance.now();
     gap = Math.max(gap, now - last);
     last = now;
-    // Liveness checks go on reporting an empty frontier. A collection each time would starve them.
+    // Liveness checks keep reporting an empty frontier. A GC on each report would starve them.
     const isOver = frontier === 0 && held === null;
     if (!isOver && now < looked + LOOKS_APART_MS) return;
     reserved = Math.max(reserved, process.memoryUsage().arrayBuffers);
     looked = performance.now();
     if (!isOver) return;
-    // The search is over, and its arrays are still held.
+    // The search has finished, but its arrays are still allocated.
     held = outsideHeap() - before;
     last = performance.now();
     collecting += last - looked;

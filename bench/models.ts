@@ -1,4 +1,4 @@
-/** The models that are measured, by the names that cases give them. */
+/** The benchmarked models, keyed by the names used in benchmark cases. */
 import type { Model } from "../models/language/protocol.ts";
 import pbft from "../models/traitors/pbft.ts";
 import paxos from "../test/reference/paxos.ts";

@@ -1,15 +1,15 @@
 /**
- * Profiles a search by phase: `phases.js SCENARIO` prints JSON for a scenario of two-phase commit.
- * The profiler samples the current line a thousand times a second, and `markers.ts` maps lines to
+ * Profiles a search by phase: `phases.js SCENARIO` prints JSON for a two-phase commit scenario. The
+ * profiler samples the current line a thousand times per second, and `markers.ts` maps lines to
  * phases:
  *
- * - `successors`: reads rows, walks transition lists, builds successors
- * - `symmetry`: replaces successors by their representatives, in symmetric scenarios
+ * - `successors`: reads states, walks transition lists, builds successors
+ * - `symmetry`: replaces successors by their orbit representatives, in symmetric scenarios
  * - `hashing`: hashes successors, and drops recent duplicates
- * - `probing`: prefetches and reads slots of the visited set, and compares rows
- * - `appending`: writes new rows and slots
+ * - `probing`: prefetches and reads slots of the visited set, and compares states
+ * - `appending`: writes new states and slots
  * - `judging`: evaluates properties in new states
- * - `growing`: enlarges arrays, rehashes the visited set, repacks rows
+ * - `growing`: enlarges arrays, rehashes the visited set, repacks states
  * - `other`: everything else, such as protocol code, garbage collection and start-up
  *
  * The phases add up to the whole search. Samples count for the line of the innermost function,
@@ -24,12 +24,14 @@ import type * as reference from "../test/reference/two-phase.ts";
 import { apart, PHASES, phasesByLine, type Phase } from "./markers.ts";
 
 export interface Phases {
-  /** The duration with the profiler attached, which is slightly longer. */
+  /** Duration of the search, including the profiler's small overhead. */
   readonly seconds: number;
-  /** In the order of `PHASES`; only `unmarked` and `other` if the engine has no markers. */
+  /**
+   * Time per phase, in `PHASES` order; only `unmarked` and `other` if the engine has no markers.
+   */
   readonly parts: readonly {
     readonly phase: Phase;
-    /** The share of the whole search, from 0 to 1. */
+    /** The phase's fraction of the search time, from 0 to 1. */
     readonly share: number;
     /** Nanoseconds per transition. */
     readonly nanoseconds: number;
@@ -41,7 +43,7 @@ const COMPILED = fileURLToPath(new URL("..", import.meta.url));
 const APART = `${COMPILED.replace(/[\\/]$/, "")}-apart`;
 const INTERVAL_MICROSECONDS = 1_000;
 
-/** Writes the copy in `APART`. Returns the phase of each of its lines. */
+/** Writes the line-padded copy of the engine. Returns the phase of each of its lines. */
 const writeApart = (): ReadonlyMap<number, Phase> => {
   rmSync(APART, { recursive: true, force: true });
   cpSync(COMPILED, APART, { recursive: true });
@@ -54,7 +56,7 @@ const writeApart = (): ReadonlyMap<number, Phase> => {
   return phasesByLine(texts.filter(({ path }) => path.startsWith("checks")));
 };
 
-/** @param of a scenario of two-phase commit */
+/** @param of the name of a two-phase commit scenario */
 const measure = async (of: string): Promise<Phases> => {
   const phases = writeApart();
   const at = (path: string): string => pathToFileURL(`${APART}/${path}`).href;

@@ -17,7 +17,7 @@ interface World {
   readonly states: readonly object[];
   /** The JSON of each state, so that a step encodes only the state that it changes. */
   readonly texts: readonly string[];
-  /** Sorted and without duplicates, so that equal networks have equal texts. */
+  /** Messages in flight, sorted and deduplicated so that equal networks have equal keys. */
   readonly network: readonly Envelope[];
 }
 export interface Counts {

@@ -1,7 +1,7 @@
 /**
- * How long it takes to judge promises after a search: `promises.js` prints JSON, with `--smoke` for
- * tiny models. Search and judging are measured in one process, so that their ratio can be compared
- * between machines.
+ * Measures liveness checking after a search: `liveness.js` prints JSON; `--smoke` uses tiny models.
+ * Search and liveness check are timed in one process, so that their ratio is comparable between
+ * machines.
  */
 import { judgePromise } from "../checks/engine/liveness/judge.ts";
 import { alwaysPossible, eventually, type Model } from "../models/language/protocol.ts";
@@ -13,14 +13,14 @@ import { cpuSeconds, searched } from "./searched.ts";
 export interface PromisesJudged {
   readonly model: string;
   readonly states: number;
-  /** Seconds of CPU time: for the search with its safety properties, and for each promise. */
+  /** CPU seconds of the search with its safety properties, and of each liveness property. */
   readonly searching: number;
   readonly judging: Readonly<Record<string, number>>;
-  /** Memory for a promise beyond that of the search, in bytes. */
+  /** Extra memory per state that checking one liveness property needs, in bytes. */
   readonly bytesPerState: number;
 }
 
-/** Promises about the phases of the nodes of a role. */
+/** Times two liveness properties whose goal is that a node of `role` reaches a given phase. */
 const measure = async (
   name: string,
   model: Model,

@@ -1,4 +1,7 @@
-/** Raft as `spin/raft.pml` has it: without symmetry, obsolete messages or a history. */
+/**
+ * The Raft model equivalent to `spin/raft.pml`: no symmetry reduction, pruning of obsolete messages
+ * or history variable.
+ */
 import raft from "../models/consensus/raft.ts";
 import type { Model } from "../models/language/protocol.ts";
 

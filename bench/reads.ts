@@ -1,7 +1,7 @@
 /**
- * Measures one independent random read of four bytes, which bounds the speed of a memory-bound
- * search. Addresses do not depend on earlier reads, so that cache misses overlap as in the engine.
- * `reads.js` prints JSON; with `--smoke` the array is tiny, and the result means nothing.
+ * Measures the latency of an independent random 4-byte read, which bounds the speed of a
+ * memory-bound search. Addresses do not depend on earlier reads, so cache misses overlap as in the
+ * engine. `reads.js` prints JSON; with `--smoke` the array is tiny and the result meaningless.
  */
 import { freemem } from "node:os";
 

@@ -23,11 +23,11 @@ export interface Result {
   /** Typed arrays: reserved capacity, and memory held at the end. */
   readonly arrayBytesPerState: Arrays | null;
   readonly longestGapMs: number | null;
-  /** For SPIN, whether the variant counts for the aim; null for others. */
+  /** Whether a SPIN configuration is plain DFS, the baseline of the speed target; else null. */
   readonly isDepthFirst: boolean | null;
 }
 
-/** The measurement with the median time; a wrong one, if there is any. */
+/** Picks the measurement with the median time, or one with wrong counts if there is any. */
 export const resultOf = (
   of: Case,
   measurements: readonly Measurement[],

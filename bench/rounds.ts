@@ -1,4 +1,4 @@
-/** Takes all measurements in several rounds. */
+/** Runs all benchmark cases, interleaved over several repetitions. */
 import { CASES } from "./cases.ts";
 import type { Case } from "./case.ts";
 import { answerOf } from "./command.ts";
@@ -59,7 +59,7 @@ const isWanted = ({ name, when }: Case, { quick, smoke, only }: Options): boolea
   (when === "smoke") === smoke &&
   (smoke || when === "always" || (when === "quick") === quick);
 
-/** Measures in a new process, so that its peak memory is its own. */
+/** Runs the case in a new process, so that peak memory is measured in isolation. */
 const entryOf = (of: Case, compiled: string): Entry => ({
   of,
   isDepthFirst: null,

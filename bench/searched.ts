@@ -1,4 +1,4 @@
-/** A whole search, timed, for what is measured on the graph that it leaves. */
+/** A timed exhaustive search, for benchmarks that run on the resulting state graph. */
 import { host } from "../checks/base/host/host.ts";
 import { instanceOf } from "../checks/model/instance.ts";
 import { claimsOf } from "../checks/model/properties/claims.ts";
@@ -12,7 +12,7 @@ const NO_LIMITS = {
   timeout: Infinity,
 };
 
-/** The search of a scenario with its safety properties, and the seconds of CPU time it took. */
+/** Explores a scenario with its safety properties. Returns the search and its CPU seconds. */
 export const searched = async (
   model: Model,
   scenario: string,

@@ -1,4 +1,4 @@
-/** Measures which bugs of the catalogue random schedules find, and how soon. */
+/** Measures which seeded bugs of the catalogue random simulation finds, and how quickly. */
 import { instanceOf } from "../checks/model/instance.ts";
 import { Simulation } from "../checks/analyses/simulate/simulation.ts";
 import { catalogue } from "../models/index.ts";
@@ -7,13 +7,13 @@ import type { Options } from "./rounds.ts";
 
 /** The result for one bug with one seed. */
 export interface Catch {
-  /** The model and the bug. */
+  /** The names of the model and the bug. */
   readonly name: string;
-  /** The length of the shortest counterexample: actions; in rounds, messages read. */
+  /** Length of the shortest counterexample: actions, or messages read in synchronous models. */
   readonly length: number;
-  /** The first schedule that finds it; null if none does. */
+  /** The number of the first random schedule that finds the bug; null if none does. */
   readonly first: number | null;
-  /** The number of schedules that find it. */
+  /** The number of random schedules that find the bug. */
   readonly found: number;
 }
 
@@ -22,7 +22,7 @@ const SEED = 1;
 const RUNS = 1_000;
 const STEPS = 200;
 
-/** Only if it is asked for by name: the whole catalogue takes far longer than all other cases. */
+/** Runs only with `--only` or `--smoke`: simulating every bug takes far longer than the rest. */
 export const catchesOf = ({ quick, smoke, only }: Options): readonly Catch[] => {
   if (quick || (only === "" && !smoke) || !TITLE.includes(only.toLowerCase())) return [];
   const models = smoke ? catalogue.slice(0, 1) : catalogue;

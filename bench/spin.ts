@@ -1,11 +1,10 @@
 /**
- * Measures SPIN on the same states. The texts in the folder `spin` are compiled with spin and gcc
- * in a temporary folder, which is always removed.
+ * Benchmarks SPIN on the same state spaces. The Promela files in `spin/` are compiled with spin and
+ * gcc in a temporary folder, which is always removed.
  *
- * SPIN counts stored and revisited states as transitions, which here equals what the engine counts:
- * the initial state, and steps that change nothing, are included. It prints seven digits. Time and
- * memory are those that SPIN prints: without start-up, and mostly the hash table, whose size is
- * chosen here.
+ * SPIN counts stored plus matched states as transitions, which here equals the engine's count,
+ * initial state and self-loops included. It prints seven digits. Time and memory are as SPIN
+ * reports them: without start-up, and dominated by the hash table, whose size is chosen here.
  */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -18,14 +17,16 @@ export const NOT_INSTALLED =
 
 interface Variant {
   readonly name: string;
-  /** Whether it counts for the aim. Other variants are shown for comparison. */
+  /** Whether this SPIN configuration is a baseline of the speed target, or only for comparison. */
   readonly isDepthFirst: boolean;
   readonly compiled: readonly string[];
   readonly started: readonly string[];
 }
 
 const FLAGS = ["-DSAFETY", "-DNOREDUCE", "-DNOFAIR", "-DNOCLAIM", "-DXUSAFE", "-DMEMLIM=8192"];
-/** Paths have at most 30 steps. Invalid end states and unreached lines are not reported. */
+/**
+ * Verifier flags. Paths have at most 30 steps; `-n -E` mute unreached code and invalid end states.
+ */
 const STARTED = ["-m1000", "-n", "-E"];
 
 const FASTEST: Variant = {
@@ -55,19 +56,22 @@ const OTHERS: readonly Variant[] = [
   },
 ];
 
-/** A text of the folder `spin`, and the size for which it is compiled. */
+/** A Promela file in `spin/`, and the size N for which it is compiled. */
 export interface Text {
   readonly name: string;
   readonly size: number;
 }
 
-/** Explorers of the texts, compiled on demand. */
+/** Runs SPIN verifiers, compiling each on first use. */
 export interface Spin {
   readonly variants: readonly Variant[];
   readonly measure: (variant: Variant, text: Text) => Promise<Measurement>;
 }
 
-/** Runs a task with SPIN, or with null if it is not installed. @param texts their folder */
+/**
+ * Runs a task with SPIN, or with null if SPIN is not installed.
+ * @param promelaFolder the folder of the Promela files
+ */
 export const withSpin = async <T>(
   texts: string,
   hasAll: boolean,
@@ -116,7 +120,8 @@ const succeeded = (what: string, { status, signal, stdout, stderr }: Ended): str
 export const measurementOf = (output: string): Measurement => {
   const figure = (pattern: RegExp): number => {
     const [, found] = pattern.exec(output) ?? [];
-    if (found === undefined) throw new Error(`SPIN does not say ${pattern.source}:\n${output}`);
+    if (found === undefined)
+      throw new Error(`SPIN's output does not match ${pattern.source}:\n${output}`);
     return Number(found);
   };
   const errors = figure(/errors: (\d+)/);

@@ -9,14 +9,14 @@ import type { Options } from "./rounds.ts";
 
 export interface Start {
   readonly name: string;
-  /** The median over all rounds. */
+  /** The median over all repetitions. */
   readonly seconds: number;
 }
 
 const TITLE = "start";
 const ROUNDS = 9;
 
-/** @param root of the repository, which has been built. */
+/** @param root the root of the built repository. */
 export const measureStarts = async (
   { quick, smoke, only }: Options,
   root: string,
@@ -35,7 +35,7 @@ export const measureStarts = async (
     'import "strategos"': importing("strategos"),
     "check two-phase-commit": [...program, "check", "two-phase-commit"],
     "check lock.ts, changed": [...program, "check", file],
-    "check lock.ts, as it was": [...program, "check", file],
+    "check lock.ts, unchanged": [...program, "check", file],
   };
   const measured = new Map(Object.keys(commands).map((name) => [name, [] as number[]]));
   try {
@@ -61,6 +61,6 @@ export const startTexts = (starts: readonly Start[]): readonly string[] =>
   starts.length === 0
     ? []
     : [
-        "seconds until a program has answered:",
+        "seconds from process start to exit:",
         ...starts.map(({ name, seconds }) => `  ${name.padEnd(26)}${seconds.toFixed(2)}`),
       ];

@@ -51,22 +51,22 @@ if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== inputs) {
 }
 
 /**
- * Without the development packages nothing can be built. An installation with --omit=dev should
- * still succeed, but a package without programs must not be packed.
+ * Exits because the dev dependencies are missing. An installation with --omit=dev should still
+ * succeed, but a package without its programs must not be packed.
  */
 function refuse() {
-  // npx in a new clone: it needs the packages first, as npm start does.
+  // npx in a fresh clone: install the dependencies first, as npm start does.
   if (process.env.npm_command === "exec") {
     const { status } = spawnSync(process.execPath, ["scripts/ready.mjs"], { stdio: [0, 2, 2] });
     process.exit(status ?? 1);
   }
-  console.error("strategos is not built: npm ci, without --omit=dev, installs what that needs");
+  console.error("strategos is not built: run npm ci without --omit=dev to install the build tools");
   process.exit(["ci", "install"].includes(process.env.npm_command ?? "") ? 0 : 1);
 }
 
 /**
- * The file behind each `strategos/models/NAME`. A module in a folder `shared` may be named after
- * its model, which keeps the name. Any other two files of one name end the build.
+ * Maps each `strategos/models/NAME` to its file. If a module in a `shared` folder has the same name
+ * as a model, the model wins. Any other name clash fails the build.
  */
 function modulesByName() {
   const files = filesAt("models").filter((file) => file.endsWith(".ts"));
@@ -84,7 +84,7 @@ function modulesByName() {
 }
 
 /**
- * Makes a module available as `strategos/models/NAME`, which does not contain its folder.
+ * Writes a re-export, so that `strategos/models/NAME` resolves without the module's folder.
  *
  * @param {string} name
  * @param {string} file
@@ -100,7 +100,7 @@ function writeReExport(name, file) {
     );
 }
 
-/** @param {readonly string[]} paths of files and folders */
+/** @param {readonly string[]} paths files and folders */
 function digestOf(paths) {
   const hash = createHash("sha256");
   for (const file of paths.flatMap(filesAt)) hash.update(`${file}\n`).update(readFileSync(file));
@@ -119,8 +119,8 @@ function filesAt(path) {
 }
 
 /**
- * @param {string[]} args a program for Node, and what it is told
- * @returns {Promise<string>} what it printed
+ * @param {string[]} args a Node script and its arguments
+ * @returns {Promise<string>} its standard output
  */
 function run(...args) {
   return new Promise((resolve) => {

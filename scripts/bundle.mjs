@@ -8,7 +8,7 @@ import { minify } from "rolldown/utils";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 
-/** Entry points: modules that users import by path, and what the command line starts. */
+/** Entry points: modules that users import, and the CLI's programs and workers. */
 const entries = [
   "checks/cli/main",
   "checks/cli/jobs/worker",
@@ -33,8 +33,8 @@ function modulesIn(folder) {
 const SHARED = new Set(["fast-check", "jiti", "vitest"]);
 
 /**
- * Folders of `checks` that every search needs: as one file they load faster than as thirty.
- * `base/memory` is apart, since `linearize` needs it and nothing else of the engine.
+ * Folders of `checks` that every search needs: one chunk loads faster than thirty files.
+ * `base/memory` is a separate chunk, since `linearize` needs it without the rest of the engine.
  */
 const ENGINE =
   /checks.(?:model.(?!schema)|semantics|engine.(?!composition|shortest|liveness|reductions))/;
@@ -63,7 +63,7 @@ const { output } = await build({
 const chunks = output.filter((part) => part.type === "chunk");
 for (const { name, fileName, code, map, moduleIds } of chunks) {
   const sources = moduleIds.map((id) => relative(root, id));
-  // Only rules need source maps, for the places in reports.
+  // Only protocol rules need source maps, for the source locations in reports.
   const isMapped = sources.some((source) => /^(?:models|impl)\b/.test(source));
   if (isMapped && map !== null) write(`${fileName}.map`, map.toString());
   const text = isMapped ? code : code.replace(/\/\/# sourceMappingURL=.*\s*$/, "");

@@ -10,11 +10,11 @@ const ON_MACOS = ["Google Chrome", "Chromium"].map(
 
 export const NOT_FOUND =
   "no Chromium was found: install one (as `apt-get install chromium`, or Google Chrome), " +
-  "or let CHROMIUM_PATH name its program";
+  "or set CHROMIUM_PATH to its executable";
 
 /**
- * The path of a Chromium; null if there is none. A variable that names a missing program is not
- * replaced by the usual places.
+ * Returns the path of a Chromium, or null. If an environment variable names a missing program,
+ * there is no fallback to the default locations.
  *
  * @param {Readonly<Record<string, string | undefined>>} [environment]
  * @returns {string | null}

@@ -1,6 +1,6 @@
 /**
- * Generates `docs/COMPARISON.md`: what a decision takes in each protocol of the catalogue that
- * decides something, and what faults take from it, with the runs.
+ * Generates `docs/COMPARISON.md`: the message cost and fault tolerance of each agreement protocol
+ * in the catalogue, with example runs.
  */
 import { fileURLToPath } from "node:url";
 import { commandLine } from "../checks/base/command-line.ts";
@@ -30,7 +30,7 @@ export const comparisonPage = async (): Promise<string> => {
     protocols.push(await comparedProtocol(modelOf(agreement), agreement, check));
   const registers = await sideBySide(modelOf(capAndBase), capAndBase, check);
   const paragraphs = [
-    "# Protocols that decide",
+    "# Agreement protocols compared",
     WHAT,
     tableOf(HEADS, protocols.map(rowOf)).join("\n"),
     COLUMNS.map(([head, meaning]) => `- **${head}**: ${meaning}`).join("\n"),
@@ -39,7 +39,7 @@ export const comparisonPage = async (): Promise<string> => {
     "## Which one?",
     CHOICE,
     "## CAP and BASE",
-    `\`${commandLine("compare", capAndBase.model)}\` shows what a cut takes from a register:`,
+    `\`${commandLine("compare", capAndBase.model)}\` shows what a register loses in a partition:`,
     block("text", sideBySideText(registers).trimEnd()).join("\n"),
     "## Not in the table",
     [...leftOut, ...notAsked()].map(leftOutText).join("\n"),
@@ -52,44 +52,44 @@ export const comparisonPage = async (): Promise<string> => {
 };
 
 const WHAT =
-  "When does a server know what is decided, and what does that take? The checker looked for a " +
-  "shortest run to a decision, and then for what is still possible if servers stop for ever, or " +
-  "one is cut off, after any step of that run. Each row leads to its run. " +
-  "`npx strategos compare` computes the table again. Protocols of " +
+  "How many messages does a decision cost, and which faults are tolerated? The checker found a " +
+  "shortest run to a decision, then checked what remains possible if servers crash permanently, " +
+  "or one is partitioned away, after any step of that run. Each row links to its run. " +
+  "`npx strategos compare` recomputes the table. Protocols of " +
   "[the catalogue](protocols/README.md) that are not in it are listed below, with the reason.";
 
 const CHOICE = tableOf(
-  ["to agree on", "among servers that stop", "if some may lie"],
+  ["to agree on", "with crash faults", "with Byzantine faults"],
   [
     [
-      "one transaction of several databases",
-      "two-phase-commit; presumed-abort writes less to disks; try-confirm-cancel where work can " +
-        "be undone; three-phase-commit only where a timeout is a crash for certain",
+      "a transaction across several databases",
+      "two-phase-commit; presumed-abort writes less to disk; try-confirm-cancel where work can " +
+        "be undone; three-phase-commit only with a perfect failure detector",
       "",
     ],
     [
-      "the latest value, without an order of steps",
-      "quorum-register: it needs no leader, but is no consensus, and cannot compare and set",
+      "the latest value of a register",
+      "quorum-register: it needs no leader, but is not consensus, and has no compare-and-set",
       "",
     ],
-    ["one value for ever", "paxos", "reliable-broadcast, if one server proposes"],
+    ["a single value", "paxos", "reliable-broadcast, if one server proposes"],
     [
       "a log of commands",
       "raft; multi-paxos and zab cost the same once they have a leader",
-      "pbft, tendermint; hotstuff needs fewer messages the more servers there are",
+      "pbft, tendermint; hotstuff needs fewer messages in large clusters",
     ],
   ],
 ).join("\n");
 
 const SAID =
-  "So Paxos promises no less than Raft and ZAB: no two servers ever decide differently, and any " +
-  "majority can go on. In PBFT, HotStuff and Tendermint no two servers decide differently " +
-  "although another one lies, and they need four servers for that instead of three.\n\n" +
+  "Paxos gives the same guarantees as Raft and ZAB: no two servers decide differently, and any " +
+  "majority can make progress. PBFT, HotStuff and Tendermint preserve agreement with one " +
+  "Byzantine server, for which they need four servers instead of three.\n\n" +
   "Multi-Paxos, Raft and ZAB elect a leader first. Once they have one, a decision takes fewer " +
-  "messages than in two-phase commit, which needs an answer from every participant and may have " +
+  "messages than in two-phase commit, which needs a vote from every participant and may have " +
   "to wait for its coordinator.";
 
-/** Models that are neither compared nor left out for a reason. */
+/** Lists the models that are neither compared nor explicitly excluded. */
 const notAsked = (): typeof leftOut => {
   const named = new Set([
     ...agreements.map(({ model }) => model),
@@ -99,7 +99,7 @@ const notAsked = (): typeof leftOut => {
     .filter(({ purpose }) => !named.has(purpose))
     .flatMap(({ models }) => models.map(({ name }) => name))
     .filter((name) => !named.has(name));
-  return names.length === 0 ? [] : [{ names, because: "nobody has asked them yet." }];
+  return names.length === 0 ? [] : [{ names, because: "not compared yet." }];
 };
 
 const leftOutText = ({ names, because }: (typeof leftOut)[number]): string => {
@@ -119,6 +119,6 @@ const rowOf = (protocol: ComparedProtocol): readonly string[] => {
 
 const runsOf = (protocol: ComparedProtocol): readonly string[] => [
   `### ${protocol.model}`,
-  `${protocol.because} \`${commandLine("compare", protocol.model)}\` shows it again.`,
+  `${protocol.because} \`${commandLine("compare", protocol.model)}\` reproduces this.`,
   ...evidenceOf(protocol).map((lines) => block("text", lines.join("\n")).join("\n")),
 ];

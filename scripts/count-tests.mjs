@@ -1,5 +1,5 @@
-// Prints `N passed, N failed` from JSON reports of Vitest. The exit status is 1 if a test failed,
-// or a report is missing or has no test that passed.
+// Prints `N passed, N failed` from Vitest JSON reports. Exits with 1 if a test failed, or if a
+// report is missing or has no passing test.
 import { readFileSync } from "node:fs";
 
 /** @type {{ passed: number; failed: number }[]} */
@@ -9,7 +9,7 @@ const reports = process.argv.slice(2).map((file) => {
     const broken = report.testResults.filter(brokeOutside).length;
     return { passed: report.numPassedTests, failed: report.numFailedTests + broken };
   } catch {
-    // Vitest ended before it wrote a report, and has printed why.
+    // Vitest exited before writing a report, and has already printed the reason.
     return { passed: 0, failed: 0 };
   }
 });

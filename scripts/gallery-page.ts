@@ -1,4 +1,4 @@
-/** Generates the page of the gallery, from what the checker finds in its models. */
+/** Generates the gallery of famous bugs from the checker's counterexamples. */
 import { fileURLToPath } from "node:url";
 import { check } from "../checks/index.ts";
 import { choiceOf, foundBug, soundModelOf } from "../checks/reports/gallery/found-bug.ts";
@@ -12,7 +12,7 @@ export const GALLERY: string = fileURLToPath(new URL("../docs/gallery.html", imp
 
 const modelOf = (name: string): Model => catalogue.find((model) => model.name === name)!;
 
-/** @param ask the checker, or a cache of its answers. */
+/** @param runCheck `check`, or a memoised version of it. */
 export const galleryPage = async (ask: typeof check = check): Promise<GalleryPage> => {
   const found = [];
   for (const famous of gallery) {

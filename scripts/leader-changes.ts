@@ -1,6 +1,6 @@
 /**
- * Generates the table of `docs/protocols/README.md` that compares what protocols do with their log
- * when another server becomes the leader. Its cells are read from checks, and from witnesses.
+ * Generates the table in `docs/protocols/README.md` that compares how protocols treat log entries
+ * across a leader change. Its entries come from check results and witness traces.
  */
 import type { check, CheckReport, Counterexample, Json, PropertyReport } from "../checks/index.ts";
 import { propertyLink } from "../checks/reports/protocol-page/links.ts";
@@ -9,19 +9,19 @@ import { code, tableOf } from "../checks/reports/text/markdown.ts";
 import { messageText } from "../checks/reports/trace/message-text.ts";
 import type { Model } from "../models/language/protocol.ts";
 
-/** Where the model of a protocol has what the table compares. */
+/** Locates the compared properties and state fields in a protocol's model. */
 interface Subject {
-  /** The property that leaders have all that was committed before. */
+  /** The name of the property that committed entries survive a leader change. */
   readonly keeps: string;
-  /** How the protocol calls the number of a leader. */
+  /** The protocol's word for a leader's term: "term", "ballot" or "epoch". */
   readonly number: string;
-  /** Fields by which the state of a server shows that it leads. */
+  /** The state field values that identify a server as the leader. */
   readonly leads: Readonly<Record<string, Json>>;
-  /** The path to the number of a leader in its state. */
+  /** The path to the current term in a leader's state. */
   readonly own: Path;
-  /** The path to the number of the first entry in the log of a leader. */
+  /** The path to the term of the first entry in a leader's log. */
   readonly entry: Path;
-  /** What an entry is divided by to get its number, if it has more than that. */
+  /** The divisor that extracts the term from a log entry that also encodes a counter. */
   readonly unit?: number;
 }
 type Path = readonly (string | number)[];
@@ -51,16 +51,16 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
   },
 };
 
-/** The witnesses that the table needs, by their names in the models. */
+/** Names of the witnesses (`sometimes` properties) that the leader change table links to. */
 const [LOST, SAVED] = ["drops", "commits-for-another"] as const;
 
-/** A shortest run in which a witness is met. */
+/** A shortest run that satisfies a witness (a `sometimes` property). */
 export interface Witness {
   readonly name: string;
   readonly trace: Counterexample;
 }
 
-/** Finds the witnesses of a model that the table compares; none of any other model. */
+/** Finds the witness traces for the leader change table; none for models that are not in it. */
 export const witnessesOf = async (
   model: Model,
   scenarios: readonly ScenarioReports[],
@@ -75,7 +75,7 @@ export const witnessesOf = async (
   return witnesses;
 };
 
-/** Tells whether a witness is met, or a property holds; undefined if it is not judged. */
+/** Returns a property's status in a report; undefined if the property was not checked. */
 export const statusOf = (
   { properties }: CheckReport,
   name: string,
@@ -86,7 +86,7 @@ interface Compared extends Protocol {
   readonly witnesses: readonly Witness[];
 }
 
-/** Paragraphs of Markdown. */
+/** Renders the section on leader changes as Markdown paragraphs. */
 export const leaderChangesText = (protocols: readonly Compared[]): readonly string[] => [
   "## When the leader changes",
   WHAT,
@@ -94,20 +94,20 @@ export const leaderChangesText = (protocols: readonly Compared[]): readonly stri
 ];
 
 const WHAT =
-  "These protocols copy one log to all servers, under one leader at a time. Each time a leader " +
-  "begins, it gets a new number: a term, a ballot or an epoch. It commits an entry once enough " +
-  "servers have it, and then tells the client. The table says what becomes of the entries of a " +
-  "leader when the next one begins, which may be the same server again. Its links lead to the " +
+  "These protocols replicate a log under one leader at a time. Each period of leadership has a " +
+  "new number: a term, a ballot or an epoch. The leader commits an entry once a quorum of " +
+  "servers has it, and then replies to the client. The table shows what happens to a leader's " +
+  "entries when the next leader, possibly the same server, takes over. Links lead to the " +
   "property that was checked, or to a shortest run in which it happens. Messages are those of " +
-  "that run: `accepted` is a list of places in the log, each with what a server has accepted " +
-  "there; `zxid` is a transaction, and 20 stands for the beginning of epoch 2.";
+  "that run: `accepted` is a list of log slots, each with the proposal that a server accepted " +
+  "there; `zxid` is a transaction id, and 20 stands for the start of epoch 2.";
 
 const HEADS = [
   "protocol",
   "an entry that was committed",
   "an entry that was not committed",
-  "what others tell the next leader before it may lead",
-  "the number under which it commits an old entry",
+  "messages that the next leader needs before it leads",
+  "the term in which it commits an old entry",
 ];
 
 const rowOf = (protocol: Compared): readonly string[] => {
@@ -138,7 +138,9 @@ const rowOf = (protocol: Compared): readonly string[] => {
 const valueAt = (value: Json | undefined, path: Path): Json | undefined =>
   path.reduce<Json | undefined>((inner, key) => Object(inner)[key], value);
 
-/** The messages that the last leader of a run received from when it stood until it led. */
+/**
+ * Lists the messages that a run's last leader received between starting and winning its election.
+ */
 const receivedIn = ({ steps }: Counterexample, { leads }: Subject): readonly string[] => {
   const { node } = steps.at(-1)!;
   const own = steps.filter((step) => step.node === node);

@@ -1,8 +1,8 @@
-// Runs the tests that are closest to the changes since the last commit, or to the given files:
-// those that import one of them, and those in the test folder for its folder.
+// Runs the tests related to the changes since the last commit, or to the given files: tests that
+// import a changed file, and tests in the corresponding folder of `test`.
 //
 //     npm run test:near
-//     npm run test:near -- checks/engine/shortest/least.ts
+//     npm run test:near -- checks/engine/shortest/minimal.ts
 //     npm run test:near -- --list            only lists them
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url";
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 
-/** Always run: they read all sources, and take a second. */
+/** Tests that always run: they read all sources, and take a second. */
 const ALWAYS = [
   "test/tidy/tidy.test.ts",
   "test/tidy/shapes.test.ts",

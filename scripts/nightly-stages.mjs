@@ -2,8 +2,8 @@
 
 /**
  * @typedef {object} Stage
- * @property {readonly string[]} args for Node.
- * @property {readonly string[]} smoke further arguments, with which it ends within seconds.
+ * @property {readonly string[]} args arguments for Node.
+ * @property {readonly string[]} smoke extra arguments that make the stage finish within seconds.
  * @property {Readonly<Record<string, string>>} [env]
  */
 

@@ -1,9 +1,9 @@
-// Runs everything that takes too long for each change. One at a time, since each may need all
-// memory. All of them run even if one fails; then the exit status is 1.
+// Runs the stages that are too slow for every commit, sequentially, since each may need all memory.
+// A failed stage does not stop the others, but makes the exit status 1.
 //
 //     npm run nightly                  all stages (nightly-stages.mjs)
 //     npm run nightly -- fuzz mutants  these stages
-//     npm run nightly -- --smoke       each at a tiny size, to see that it runs
+//     npm run nightly -- --smoke       each at a tiny size, as a smoke test
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { STAGES } from "./nightly-stages.mjs";

@@ -34,18 +34,19 @@ const ROOT = fileURLToPath(new URL("..", import.meta.url));
 export const PAGES: string = `${ROOT}docs/protocols/`;
 export const TRACES: string = `${ROOT}test/traces/`;
 
-/** Texts by the path of their file. */
+/** File contents, keyed by path. */
 type Texts = ReadonlyMap<string, string>;
 
 interface AskedProtocol extends Protocol {
-  /** What `leader-changes.ts` compares; none of most protocols. */
+  /** Witness traces for the table in `leader-changes.ts`; empty for most protocols. */
   readonly witnesses: readonly Witness[];
 }
 
 /**
- * @param ask the checker, or a cache of its answers.
- * @param names of the models to ask about; by default all.
- * @param hasGrids false leaves out the grids of `bounds`, which take as long as all the rest.
+ * Runs all checks that the protocol pages report.
+ * @param runCheck `check`, or a memoised version of it.
+ * @param names the models to check; all by default.
+ * @param hasGrids false skips the `bounds` grids, which take as long as everything else together.
  */
 export const askedProtocols = async (
   ask: typeof check = check,
@@ -70,13 +71,13 @@ const byPurpose = (protocols: readonly Protocol[]) =>
     protocols: protocols.filter(({ model }) => models.includes(model)),
   }));
 
-/** Adds the comparison at the end, above what says that the page is generated. */
+/** Appends the leader change table to the index, above the "generated" footer. */
 const withLeaderChanges = (index: string, protocols: readonly AskedProtocol[]): string =>
   index.replace(/(?=\n---\n)/, () => `\n${leaderChangesText(protocols).join("\n\n")}\n`);
 
 /**
- * The counterexample of each bug and of each violated scenario, as `check` prints it, and the
- * witnesses that protocols are compared by.
+ * Renders the counterexample of each bug and each violated scenario, as `check` prints it, and the
+ * witness traces for the leader change table.
  */
 export const tracesOf = (protocols: readonly AskedProtocol[]): Texts =>
   new Map(
@@ -127,7 +128,7 @@ const protocolOf = async (
   };
 };
 
-/** The text of a model, and of the files of its folder that it shares with others. */
+/** Returns the source of a model, followed by the `shared` files that it imports. */
 const sourceOf = (file: string): string => {
   const text = readFileSync(file, "utf8");
   const shared = [...text.matchAll(/ from "(\.\/shared\/[^"]+)";$/gm)].map(([, path = ""]) =>
@@ -149,12 +150,12 @@ const answerOf = async (
   return { report, complete: await ask(model, { scenario, goOn: true }) };
 };
 
-/** States of a scenario in which a run is found at once. */
+/** Scenarios below this many states are small enough to search again for an example run. */
 const FEW_STATES = 50_000;
 
 /**
- * Finds a run to the first witness that is met in a scenario that holds. Of several such scenarios
- * it takes the first, unless that one is large.
+ * Finds an example run: a trace to the first witness (`sometimes` property) that is met in a
+ * passing scenario. Prefers the first small scenario that meets it.
  */
 const successOf = async (
   model: Model,
@@ -174,7 +175,7 @@ const successOf = async (
   return null;
 };
 
-/** What `bounds` reports of a model, with each cell answered by `ask`. */
+/** Computes a model's `bounds` report, checking each parameter combination with `runCheck`. */
 export const boundsAsked = (model: Model, ask: typeof check): Promise<BoundsReport> => {
   const answering: Answering = async function* (checks) {
     for (const { options } of checks) yield { report: await ask(model, options), memory: 0 };

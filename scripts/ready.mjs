@@ -1,5 +1,5 @@
-// Prepares a clone: installs missing packages, then builds what is stale. Runs before `npm start`
-// and `npm test`, so it needs nothing but Node. Silent if there is nothing to do.
+// Prepares a clone: installs missing packages, then rebuilds stale output. Runs before `npm start`
+// and `npm test`, so it needs only Node. Prints nothing if everything is up to date.
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -33,7 +33,7 @@ function packagesOf(lockfile) {
 }
 
 /**
- * Prints to standard error only: standard output belongs to the command that follows.
+ * Runs a command with its output on stderr: stdout is reserved for the npm script that follows.
  *
  * @param {string} what
  * @param {string} command

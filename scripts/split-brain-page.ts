@@ -1,6 +1,6 @@
 /**
- * Generates `docs/SPLIT-BRAIN.md`: who leads in each election of the catalogue if the network is
- * cut in two, with the runs, and what helps against two leaders.
+ * Generates `docs/SPLIT-BRAIN.md`: the leaders that each election protocol can elect in a network
+ * partition, with example runs, and remedies for split brain.
  */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -18,7 +18,7 @@ export const SPLIT_BRAIN: string = fileURLToPath(
   new URL("../docs/SPLIT-BRAIN.md", import.meta.url),
 );
 
-/** @param ask the checker, or a cache of its answers. */
+/** @param runCheck `check`, or a memoised version of it. */
 export const splitBrainPage = async (ask: typeof check = check): Promise<string> => {
   const answers: DividedElection[] = [];
   for (const election of elections) {
@@ -30,7 +30,7 @@ export const splitBrainPage = async (ask: typeof check = check): Promise<string>
     WHAT,
     answersTable(answers),
     LATER,
-    "## What helps",
+    "## Remedies",
     HELP,
     await remediesTable(ask),
     "## The runs",
@@ -42,20 +42,20 @@ export const splitBrainPage = async (ask: typeof check = check): Promise<string>
 };
 
 const WHAT =
-  "A cluster with two leaders that do not know of each other has a split brain: each takes " +
-  "writes, and the copies part for ever. The table asks every election of [the " +
-  "catalogue](protocols/README.md) the same question: if the network is cut in two before the " +
-  "election, and stays so, how many nodes can lead at once? The checker tried every order of " +
-  "messages and timers; where elections may follow each other without end, it tried two of " +
-  "them. Each row leads to its shortest runs. `npx strategos split-brain` computes it again.";
+  "A cluster with two leaders that do not know of each other has a split brain: each accepts " +
+  "writes, and the replicas diverge. For every election protocol in [the " +
+  "catalogue](protocols/README.md), the table shows how many nodes can lead simultaneously if " +
+  "the network is permanently partitioned before the election. The checker tried every order of " +
+  "messages and timers; where elections can repeat forever, it explored two of " +
+  "them. Each row links to its shortest runs. `npx strategos split-brain` recomputes the table.";
 
 const LATER =
-  "A leader from before the cut may go on in the smaller part for a while. Where a majority " +
-  "elects, it can no longer commit anything there.";
+  "A leader elected before the partition may stay active on the minority side for a while. With " +
+  "majority quorums, it can no longer commit anything there.";
 
 const HELP =
-  "A server takes over when it no longer hears the leader, and cannot tell a broken cable from a " +
-  "leader that is down. [failover](protocols/failover.md) compares what is done about it.";
+  "A standby takes over when the leader is silent, but cannot distinguish a partition " +
+  "from a crashed leader. [failover](protocols/failover.md) compares the usual remedies.";
 
 const answersTable = (answers: readonly DividedElection[]): string => {
   const heads = answers[0]!.divisions.map(({ sides }) => sides.join(" and "));
@@ -80,7 +80,7 @@ const remediesTable = async (ask: typeof check): Promise<string> => {
       takesOver ? "yes" : "no",
     ]);
   }
-  const heads = ["remedy", "", "two servers write at once", "a standby can take over"];
+  const heads = ["remedy", "", "two servers write concurrently", "a standby can take over"];
   return tableOf(heads, rows).join("\n");
 };
 

@@ -1,7 +1,7 @@
-// The demonstration of `npm start`: how many generals tolerate how many traitors, the smallest
-// failure with the command that replays it, why no other rule would do better, and why one general
-// more suffices. It runs the built command line as a user would, writes pages as well, and exits
-// with 0 if every result is as expected.
+// The demo behind `npm start`, on the Byzantine generals: how many generals tolerate how many
+// traitors, the smallest counterexample, why no other decision rule would do better, and why one
+// more general suffices. Runs the built CLI as a user would, also writes HTML pages, and exits with
+// 0 if every result is as expected.
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
@@ -9,24 +9,24 @@ const main = fileURLToPath(new URL("../dist/checks/cli/main.js", import.meta.url
 
 const questions = [
   {
-    asks: "How many generals bear how many traitors, whoever they are and whatever they say?",
+    asks: "How many Byzantine traitors can n generals tolerate, whatever the traitors send?",
     args: ["bounds", "oral-messages", "--nodes", "3..7", "--traitors", "0..2"],
     out: ".strategos/bounds",
   },
   {
-    asks: "How do three generals fail with one traitor? By the fewest lies:",
+    asks: "How do three generals fail with one traitor? The counterexample with the fewest lies:",
     args: ["check", "oral-messages"],
     out: ".strategos/three-generals",
   },
   {
-    asks: "Why? Would another rule have done better with the same messages?",
+    asks: "Why? Would another decision rule have done better with the same messages?",
     args: ["scenes", "oral-messages", "--nodes", "3", "--traitors", "1"],
     out: ".strategos/scenes",
   },
   {
     asks:
-      "Why do four generals stand with one traitor? Each lieutenant counts what the commander\n" +
-      "   told it and what the others say that they were told, and obeys the majority:",
+      "Why do four generals tolerate one traitor? Each lieutenant takes the commander's order\n" +
+      "   and the orders that the other lieutenants relay, and obeys the majority:",
     args: ["scenes", "oral-messages", "--nodes", "4", "--traitors", "1"],
     out: ".strategos/four-generals",
   },
@@ -40,17 +40,17 @@ for (const [index, { asks, args: asked, out }] of questions.entries()) {
   });
   if (error) throw error;
   if (status !== 0) {
-    console.error(`start: this was not the expected answer (${signal ?? `exit status ${status}`})`);
+    console.error(`start: unexpected result (${signal ?? `exit status ${status}`})`);
     process.exit(status ?? 1);
   }
   console.log();
 }
-console.log("All answers are the expected ones. To be opened in a browser:\n");
+console.log("All results are as expected. Open these pages in a browser:\n");
 const pages = {
-  ".strategos/bounds/bounds.html": "the grid; its cells open to show why they fail or hold",
+  ".strategos/bounds/bounds.html": "the table of verdicts, with an explanation of each",
   ".strategos/three-generals/trace.html": "how three generals fail, step by step",
   ".strategos/scenes/scenes.html": "why no other rule would do better",
-  ".strategos/four-generals/scenes.html": "why four generals stand",
+  ".strategos/four-generals/scenes.html": "why four generals tolerate one traitor",
 };
 for (const [file, shows] of Object.entries(pages)) console.log(`  ${file.padEnd(36)}  ${shows}`);
 console.log("\nNext: npx strategos check two-phase-commit");

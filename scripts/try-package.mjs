@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** Limits in bytes: a fifth above the sizes measured when they were set. */
+/** Size limits in bytes, with about 20% headroom. */
 const LIMITS = { tarball: 2_250_000, installed: 48_000_000, page: 150_000 };
 const TIMEOUT_MS = 5 * 60_000;
 
@@ -41,7 +41,7 @@ function ended(expected, folder, command, args) {
   if (status === expected) return stdout;
   process.stdout.write(stdout ?? "");
   throw new Error(
-    `${command} ended otherwise than with ${expected}: ` +
+    `${command} did not exit with ${expected}: ` +
       (error?.message ?? signal ?? `exit status ${status}`),
   );
 }
@@ -49,13 +49,13 @@ function ended(expected, folder, command, args) {
 /**
  * @param {string} text
  * @param {RegExp} pattern
- * @returns {string} what is in its parentheses, or all of it
+ * @returns {string} the first capture group, or the whole match
  */
 function expectIn(text, pattern) {
   const found = pattern.exec(text);
   if (found !== null) return found[1] ?? found[0];
   process.stdout.write(text);
-  throw new Error(`expected ${pattern} in what was printed`);
+  throw new Error(`expected ${pattern} in the output`);
 }
 
 /** @param {string} name */
@@ -111,8 +111,8 @@ function tryAs(tarball, language) {
 }
 
 /**
- * Finds a bug, keeps it as a failing test, and replays it by its path; then looks for further
- * counterexamples.
+ * Finds a bug, exports it as a failing regression test and replays it by its path; then looks for
+ * further counterexamples.
  *
  * @param {string} project
  * @param {string} model
@@ -134,7 +134,7 @@ function tryTraces(project, model) {
 }
 
 /**
- * A protocol of the catalogue and its implementation, by module and by path.
+ * Imports a catalogue protocol by module name, and runs `conform` on its shipped implementation.
  * @param {string} project
  * @param {"ts" | "js"} language
  */
@@ -142,7 +142,7 @@ function tryShipped(project, language) {
   const lines = [
     'import { always } from "strategos/model";',
     'import twoPhaseCommit from "strategos/models/two-phase-commit";',
-    "export const claims = [always, twoPhaseCommit.properties];",
+    "export const properties = [always, twoPhaseCommit.properties];",
     "export default twoPhaseCommit;",
   ];
   writeFileSync(join(project, `shipped.${language}`), `${lines.join("\n")}\n`);
@@ -158,12 +158,14 @@ function tryShipped(project, language) {
 function tryInstalled(tarball) {
   const alone = projectCalled("alone");
   run(alone, "npm", "install", "--no-audit", "--no-fund", tarball);
-  weigh("installed with what it needs", bytesOf(join(alone, "node_modules")), LIMITS.installed);
+  weigh(
+    "the installation with dependencies",
+    bytesOf(join(alone, "node_modules")),
+    LIMITS.installed,
+  );
   tryAs(tarball, "ts");
   tryAs(tarball, "js");
-  console.log(
-    "the package does what it should in a project of TypeScript and in one of JavaScript",
-  );
+  console.log("the package works in a TypeScript project and in a JavaScript project");
 }
 
 try {

@@ -1,12 +1,12 @@
 /*
- * Raft with three servers, two elections and one command, as the scenario `two-terms` of
- * models/consensus/raft.ts has it, without symmetry and with all obsolete messages: the same states,
- * for SPIN to explore.
+ * Raft with three servers, two elections and one command, for SPIN. It has the same states as the
+ * scenario `two-terms` of models/consensus/raft.ts without symmetry reduction and without pruning
+ * of obsolete messages.
  *
- * Messages are sets: whatever was sent may arrive again and again, or never. A log has one entry at
- * most, so its term says all, and 0 stands for an empty log. Of three servers, the first vote that a
- * candidate receives makes it the leader. Every action is one step, and all of them are in one
- * process, so that SPIN stores no state that the engine does not have. Nothing is asserted here.
+ * The network is a set: a sent message may be delivered any number of times, or never. A log has at
+ * most one entry and is represented by that entry's term, or 0 if empty. With three servers, the
+ * first vote that a candidate receives elects it. Every action is one atomic step of a single
+ * process, so that SPIN stores no intermediate states. There are no assertions.
  */
 #define FOLLOWER 0
 #define CANDIDATE 1
@@ -17,20 +17,20 @@
 
 byte phase[3];
 byte term[3];
-/* 1 + the server that it has voted for; 0: nobody. */
+/* votedFor + 1; 0 if the server has not voted. */
 byte voted[3];
 byte log[3];
 byte commit[3];
-/* What a leader knows. Bit d: it sends peer d the place after the entry next; bit 2 + d: it has it. */
+/* Leader state for peer d. Bit d: nextIndex is past the entry. Bit 2 + d: matchIndex is 1. */
 byte known[3];
 byte elections;
 bit commands;
 
-/* Requests for votes: for each candidate one of term 1, and one of term 2 for each log. */
+/* RequestVote messages, per candidate: one for term 1, and one for term 2 per possible log. */
 short requests;
 #define REQUEST(c, t, last) (1 << (3 * c + t - 1 + last))
 
-/* What server p has sent to its peer d in term t. */
+/* The messages that server p has sent to its peer d in term t. */
 #define LINK(t, p, d) (6 * (t - 1) + 2 * p + d)
 byte answers[12];
 #define VOTE 1
@@ -38,14 +38,15 @@ byte answers[12];
 #define APPENDED 4
 #define REFUSED 8
 /*
- * Appends, by number: 0 is empty. 1 to 4 have the entry, and 5 to 8 follow it; of each four, two are
- * of an entry of term 1 and two of term 2, and the second of each two tells that it is committed.
+ * AppendEntries messages, by number: 0 is for an empty log, 1 to 4 carry the entry, and 5 to 8 are
+ * heartbeats after it. In each group of four, two are for an entry of term 1 and two for term 2;
+ * the second of each pair marks the entry as committed.
  */
 short appends[12];
 #define ENTRY(k) ((k + 1) / 2 - 2 * (k > 4))
 #define TOLD(k) (k > 0 && k % 2 == 0)
 
-/* A higher term makes anyone a follower who has not voted yet. */
+/* A higher term turns any server into a follower that has not voted. */
 #define HEAR(p, t) \
   if \
   :: t > term[p] -> term[p] = t; voted[p] = 0; phase[p] = FOLLOWER; known[p] = 0 \

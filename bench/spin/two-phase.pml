@@ -1,11 +1,10 @@
 /*
- * Two-phase commit with N resource managers, as test/reference/two-phase.ts has it: the same
- * states, for SPIN to explore.
+ * Two-phase commit with N resource managers (RMs), for SPIN. It has the same states as
+ * test/reference/two-phase.ts.
  *
- * Everything is a set of resource managers, and every action is one step: SPIN stores no state
- * that the other explorers do not have. All that happens in the system happens in one process,
- * since more of them would only make SPIN's states longer, and SPIN slower. For the same reason
- * nothing is asserted here, while the engine judges its properties.
+ * Variables are bit sets of RMs, and every action is one atomic step, so that SPIN stores no
+ * intermediate states. There is a single process, since more would only enlarge SPIN's state vector
+ * and slow it down. For speed there are no assertions either, whereas the engine checks properties.
  */
 #ifndef N
 #define N 3
@@ -13,13 +12,13 @@
 #define ALL ((1 << N) - 1)
 #define RM(i) (1 << i)
 
-/* Prepared or aborted; committed or aborted: who is in neither is working. */
+/* low: prepared or aborted. high: committed or aborted. An RM in neither set is working. */
 unsigned low : N;
 unsigned high : N;
-/* Whom the manager knows to be prepared, and who has told it so. */
+/* The RMs whose Prepared message the manager has received, and those that have sent one. */
 unsigned known : N;
 unsigned told : N;
-/* What the manager has sent to all. It is undecided as long as that is nothing. */
+/* The decision that the manager has broadcast; both are 0 while it is undecided. */
 bit commit;
 bit abort;
 

@@ -18,18 +18,20 @@ const result = (of: Case, seconds: number) => resultOf(of, [found(of, seconds)],
 const named = (part: string, results: Parameters<typeof aimsOf>[0]) =>
   aimText(aimsOf(results).find(({ name }) => name.includes(part))!);
 
-describe("the aims", () => {
+describe("performance targets", () => {
   it("are neither met nor missed without a measurement", () => {
     expect(aimsOf([]).map(({ measured, met }) => [measured, met])).toEqual(
       aimsOf([]).map(() => [null, null]),
     );
-    expect(named("ceiling", [])).toBe("aim at least 0.5 of the ceiling, TwoPhase 9: not measured");
+    expect(named("ceiling", [])).toBe(
+      "aim at least 0.5 of the hand-written BFS's rate (ceiling), TwoPhase 9: not measured",
+    );
   });
 
   it("are printed with the measured values", () => {
     const results = [result(LARGE, 4), result(CEILING, 1.72)];
     expect(named("ceiling", results)).toBe(
-      "aim at least 0.5 of the ceiling, TwoPhase 9: 0.43, NOT met",
+      "aim at least 0.5 of the hand-written BFS's rate (ceiling), TwoPhase 9: 0.43, NOT met",
     );
     expect(named("held in arrays", results)).toMatch(/: 20\.0, met$/);
     expect(named("whole process", results)).toMatch(/: 40\.0, NOT met$/);
@@ -48,18 +50,18 @@ describe("the aims", () => {
   });
 });
 
-describe("a result", () => {
+describe("a benchmark result", () => {
   it("is the median of its measurements", () => {
     const measured = [5, 3, 4].map((seconds) => found(LARGE, seconds));
     expect(resultOf(LARGE, measured, 10)).toMatchObject({ seconds: 4, runs: 3, correct: true });
   });
 
-  it("is a wrong measurement, if there is one", () => {
+  it("is the measurement with wrong counts, if there is one", () => {
     const measured = [found(LARGE, 3), { ...found(LARGE, 9), states: 1 }, found(LARGE, 4)];
     expect(resultOf(LARGE, measured, 10)).toMatchObject({ states: 1, correct: false });
   });
 
-  it("has the cost of a transition in random reads", () => {
+  it("gives the cost of a transition in random memory reads", () => {
     const seconds = (LARGE.generated! * 32) / 1e9;
     expect(result(LARGE, seconds).readsPerTransition).toBeCloseTo(3.2);
   });

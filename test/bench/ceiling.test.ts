@@ -3,17 +3,17 @@ import { exploreTwoPhase } from "../../bench/ceiling.ts";
 import { check } from "../../checks/index.ts";
 import twoPhase from "../reference/two-phase.ts";
 
-describe("the explorer of two-phase commit alone", () => {
+describe("the hand-written BFS for two-phase commit", () => {
   it.each([
     { rms: 3, states: 288, generated: 1_146, depth: 11 },
     { rms: 4, states: 1_568, generated: 8_258, depth: 14 },
     { rms: 5, states: 8_832, generated: 58_146, depth: 17 },
     { rms: 6, states: 50_816, generated: 402_306, depth: 20 },
-  ])("finds what TLC finds with $rms resource managers", ({ rms, ...published }) => {
+  ])("matches TLC's counts with $rms resource managers", ({ rms, ...published }) => {
     expect(exploreTwoPhase(rms)).toMatchObject(published);
   });
 
-  it.each([1, 2, 3, 4, 5, 6])("counts as the engine does with %i", async (rms) => {
+  it.each([1, 2, 3, 4, 5, 6])("matches the engine's counts with %i RMs", async (rms) => {
     const { states, generated, depth } = await check(twoPhase, {
       scenario: "rms-3",
       parameters: { rms },
@@ -21,12 +21,12 @@ describe("the explorer of two-phase commit alone", () => {
     expect(exploreTwoPhase(rms)).toMatchObject({ states, generated, depth });
   });
 
-  it("takes at most twice the memory of its rows and slots", () => {
+  it("allocates at most twice the memory that its states and hash slots need", () => {
     const { states, bytes } = exploreTwoPhase(6);
     expect(bytes).toBeLessThan(states * (2 * 8 + 4 * (2 / 0.65)));
   });
 
-  it("refuses more resource managers than fit a word", () => {
+  it("rejects more resource managers than fit in a word", () => {
     expect(() => exploreTwoPhase(11)).toThrow(RangeError);
   });
 });

@@ -6,7 +6,7 @@ const text = (...lines: string[]): { path: string; text: string } => ({
   text: lines.join("\n"),
 });
 
-describe("the phase of a line", () => {
+describe("the profiling phase of a source line", () => {
   it("is that of the last marker above it", () => {
     const marked = text("a();", "// phase: probing", "b();", "  // phase: other", "c();");
     const phases = phasesByLine([marked]);
@@ -19,12 +19,12 @@ describe("the phase of a line", () => {
     expect([2, 3, 4].map((line) => phases.get(line))).toEqual(["hashing", undefined, undefined]);
   });
 
-  it("is refused if it is unknown", () => {
+  it("is rejected if its name is unknown", () => {
     expect(() => phasesByLine([text("// phase: probin")])).toThrow(/engine.js marks .*"probin"/);
   });
 });
 
-describe("padded texts", () => {
+describe("padded source files", () => {
   it("share no line numbers", () => {
     const lines = apart([text("a", "b"), text("c"), text("d", "e")]).flatMap((moved) =>
       moved.text.split("\n").flatMap((line, index) => (line === "" ? [] : [`${index + 1}${line}`])),

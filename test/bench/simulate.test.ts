@@ -3,10 +3,10 @@ import { catchesOf, catchOf, catchTexts } from "../../bench/simulate.ts";
 import { simulate } from "../../checks/index.ts";
 import { catalogue } from "../../models/index.ts";
 
-describe("the table of bugs that schedules find", () => {
+describe("the table of bugs found by random simulation", () => {
   const model = catalogue.find(({ name }) => name === "two-phase-commit")!;
 
-  it("starts with the schedule that simulate finds", async () => {
+  it("reports the same first failing schedule as simulate", async () => {
     const bug = "decides-by-majority";
     const { random } = await simulate(model, { bug });
     const { first, found, length } = catchOf(model, bug, 100);
@@ -15,7 +15,7 @@ describe("the table of bugs that schedules find", () => {
     expect(catchOf(model, bug, random.done)).toMatchObject({ first: random.done, found: 1 });
   });
 
-  it("has a row for each, and says how many are found", () => {
+  it("has a row for each bug, and the number of bugs found", () => {
     const some = { name: "a b", length: 3, first: 7, found: 20 };
     const [title, , ...rows] = catchTexts([some, { ...some, name: "a c", first: null, found: 0 }]);
     expect(title).toBe("1 of 2 bugs are found by 1000 schedules of seed 1:");

@@ -38,7 +38,7 @@ describe("the output of SPIN", () => {
     expect(measurementOf(cut).verdict).not.toBe("holds-within-bounds");
   });
 
-  it("is shown if it cannot be parsed", () => {
+  it("is included in the error if it cannot be parsed", () => {
     expect(() => measurementOf("pan: out of memory")).toThrow(/out of memory/);
   });
 });
@@ -69,7 +69,7 @@ describe("the temporary folder of SPIN", () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it.skipIf(!isInstalled)("holds a program with as many states as the engine finds", async () => {
+  it.skipIf(!isInstalled)("holds a verifier that matches the engine's counts", async () => {
     const sizes = sized([4], [3, 4, 5]);
     const found = await withSpin(TEXTS, false, async (spin) => {
       const measured = [];
@@ -87,7 +87,7 @@ describe("the temporary folder of SPIN", () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it("is not made where SPIN is not installed", async () => {
+  it("is not created if SPIN is not installed", async () => {
     process.env["PATH"] = folder;
     expect(await withSpin(TEXTS, false, async (spin) => spin)).toBeNull();
     expect(readdirSync(folder)).toEqual([]);

@@ -1,4 +1,4 @@
-/** The reference of the command line in `docs/CLI.md`, against the program. */
+/** Tests that the command reference in `docs/CLI.md` matches the program. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { CLI_PAGE, cliPage } from "../../scripts/command-reference.ts";
@@ -6,12 +6,12 @@ import { strategos } from "../cli/strategos.ts";
 
 const page = readFileSync(CLI_PAGE, "utf8");
 
-describe("the reference of the commands", () => {
-  it("says what the help texts say", () => {
+describe("the command reference", () => {
+  it("matches the help texts", () => {
     expect(page, "docs/CLI.md is out of date: run `npm run docs`").toBe(cliPage());
   });
 
-  it("has a section for every command of the program, and a line that leads to it", async () => {
+  it("has a section for every command, and a link to it", async () => {
     const { out } = await strategos(["--help"]);
     const listed = [...out.matchAll(/^ {2}([a-z]+) \[options\]/gm)].map(([, name]) => name);
     expect(listed.length).toBeGreaterThan(9);

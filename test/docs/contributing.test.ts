@@ -1,4 +1,4 @@
-/** CONTRIBUTING.md adds a protocol: its steps, done in a copy of this repository. */
+/** Follows CONTRIBUTING.md's steps for adding a protocol, in a copy of this repository. */
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
@@ -22,7 +22,7 @@ const write = (name: string, text: string): void => {
   writeFileSync(join(copy, name), text);
 };
 
-/** What a program prints in the copy. Rejects if it fails. */
+/** Runs a program in the repository copy and returns its output. Rejects if it fails. */
 const run = async (program: string, ...args: readonly string[]): Promise<string> => {
   const command = [join("node_modules", program), ...args];
   const { status, out, err } = await runNode(command, { cwd: copy });
@@ -30,7 +30,7 @@ const run = async (program: string, ...args: readonly string[]): Promise<string>
   return stripVTControlCharacters(out);
 };
 
-/** In place of pages that need the other protocols. */
+/** Stubs for the page generators that need the other protocols. */
 const NO_PAGES = {
   "scripts/split-brain-page.ts": `export const SPLIT_BRAIN = "page.md";
 export const splitBrainPage = async () => "";
@@ -40,14 +40,14 @@ export const comparisonPage = async () => "";
 `,
 };
 
-describe("a protocol that is added as CONTRIBUTING.md says", () => {
+describe("a protocol added by following CONTRIBUTING.md", () => {
   beforeAll(() => {
     for (const name of [...SOURCES, ...FILES])
       cpSync(join(root, name), join(copy, name), { recursive: true });
     symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");
     for (const { language, name, text } of blocksOf(pageAt("CONTRIBUTING.md")))
       write(name, language === "diff" ? changed(read(name), text) : text);
-    // Pages of the other protocols would take half a minute.
+    // Generating the pages of the other protocols would take half a minute.
     const alone = read("models/index.ts")
       .replaceAll(/^import (?!type|ping).*\n/gm, "")
       .replaceAll(/models: \[[^\]]*\]/g, (models) =>
@@ -61,8 +61,8 @@ describe("a protocol that is added as CONTRIBUTING.md says", () => {
     );
   });
 
-  it("is listed, checked by its name, and has its page and its traces", async () => {
-    // In one process, since each would load all sources again.
+  it("is listed, can be checked by name, and gets a page and traces", async () => {
+    // Run all commands in one process, since each process would reload all sources.
     const commands = ["list", "check ping"].map(
       (line) => `await run(${JSON.stringify(line)}.split(" "));`,
     );
@@ -75,7 +75,7 @@ describe("a protocol that is added as CONTRIBUTING.md says", () => {
     expect(read("docs/protocols/ping.md")).toContain(read("test/traces/ping/does-not-wait.txt"));
   });
 
-  it("passes the tests that are there for every protocol", async () => {
+  it("passes the tests shared by all protocols", async () => {
     const files = ["test/models/kit/catalogue.test.ts", "test/impl/adapters.test.ts"];
     const printed = await run("vitest/vitest.mjs", "run", ...files, "-t", "ping", "--maxWorkers=1");
     expect(printed).toMatch(/Test Files +2 passed/);

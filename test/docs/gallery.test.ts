@@ -1,4 +1,4 @@
-/** The page of the gallery, against what the models and the checker say now. */
+/** Tests that the gallery page is up to date with the models and the checker. */
 import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
 import { locateRules } from "../../checks/base/host/locate.ts";
@@ -8,17 +8,17 @@ import { GALLERY, galleryPage } from "../../scripts/gallery-page.ts";
 import { explored } from "../support/explored.ts";
 import { documentIn, pageIn } from "../pages/page-in.ts";
 
-// The function is located, not called.
+// Only the function's source location is needed; it is never called.
 // oxlint-disable-next-line unbound-method
 const holdsOf = ({ holds }: Property): object => holds;
 
 describe("docs/gallery.html", () => {
-  it("shows what the checker finds, and what is claimed", async () => {
-    // Answers that another process has found name files that this one has not seen yet.
+  it("shows the checker's counterexamples, and describes each property", async () => {
+    // Reports cached by another process refer to source files that this one has not located yet.
     locateRules(catalogue.flatMap(({ properties }) => Object.values(properties).map(holdsOf)));
     const page = await galleryPage(explored);
     const silent = page.bugs.filter(({ counterexample }) => counterexample.claim === null);
-    expect(silent, "a property of the gallery has a comment that says what it claims").toEqual([]);
+    expect(silent, "every gallery property needs a comment that describes it").toEqual([]);
     expect(pageIn(GALLERY), "it is out of date: run `npm run docs`").toEqual(
       documentIn(htmlOf(page)),
     );

@@ -1,4 +1,4 @@
-/** Links from page to page, and the files that pages name: all of them are there. */
+/** Tests that the documentation has no broken links and names no missing files. */
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -16,7 +16,7 @@ const pages = [
 
 const withoutCode = (page: string): string => page.replace(/^```[^]*?^```$/gm, "");
 
-/** As GitHub names them. */
+/** Lists a page's heading anchors, as GitHub generates them. */
 const anchorsOf = (path: string): readonly string[] =>
   [...withoutCode(pageAt(path)).matchAll(/^#+ (.*)$/gm)].map(([, heading = ""]) =>
     heading
@@ -34,12 +34,12 @@ const linksOf = (path: string) =>
     }),
   );
 
-/** A path in the text; NAME stands for any. */
+/** Matches a file path in prose. `NAME` in a path is a placeholder. */
 const PATH = /`((?:checks|docs|impl|models|pages|scripts|templates|test)\/[\w./-]+)`/g;
 const ofContributors = pages.filter((page) => /CONTRIBUTING|ARCHITECTURE|decisions/.test(page));
 
-describe("a file that is named to contributors", () => {
-  it.for(ofContributors)("is there: %s", (path) => {
+describe("a file named in the contributor docs", () => {
+  it.for(ofContributors)("exists: %s", (path) => {
     const named = [...withoutCode(pageAt(path)).matchAll(PATH)].map(([, file = ""]) => file);
     const missing = named.filter((file) => !file.includes("NAME") && !existsSync(join(root, file)));
     expect(missing).toEqual([]);
@@ -47,7 +47,7 @@ describe("a file that is named to contributors", () => {
 });
 
 describe("a link in the documentation", () => {
-  it.for(pages)("leads somewhere: %s", (path) => {
+  it.for(pages)("has an existing target: %s", (path) => {
     const broken = linksOf(path).filter(
       ({ target, anchor }) =>
         !existsSync(join(root, target)) ||
@@ -56,7 +56,7 @@ describe("a link in the documentation", () => {
     expect(broken.map(({ link }) => link)).toEqual([]);
   });
 
-  it("stands in the README as it stands in the index", () => {
+  it("is the same in the README's table and in the docs index", () => {
     const rowsOf = (path: string, folder: string): readonly string[] =>
       [...pageAt(path).matchAll(/^\| [a-z].*\.md\) \|$/gm)].map(([row]) =>
         row.replaceAll(/\]\(([^)]*)\)/g, (_, file) => `](${normalize(join(folder, file))})`),
@@ -67,7 +67,7 @@ describe("a link in the documentation", () => {
     expect(index).toEqual(expect.arrayContaining([...rows]));
   });
 
-  it("leads from the index to every page of the folder", () => {
+  it("leads from the index to every page in docs/", () => {
     const known = new Set(linksOf("docs/README.md").map(({ target }) => target));
     const missing = pages.filter((page) => /^docs\/(?!README)[^/]+\.md$/.test(page));
     expect(missing.filter((page) => !known.has(page))).toEqual([]);

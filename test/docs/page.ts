@@ -1,12 +1,12 @@
 /**
- * A page of documentation, done as it says. Its fenced blocks are taken from top to bottom:
+ * Executes a documentation page, like a doctest. Fenced blocks are processed from top to bottom:
  *
- *     ts NAME.ts              a file, which is saved (in any language)
- *     diff NAME.ts            changes of a file that is there, with `@@` between them
- *     diff NAME.ts taken back the same, until the next commands have run
- *     console                 commands behind a `$`, and below each what it prints
+ *     ts NAME.ts              a file to save (in any language)
+ *     diff NAME.ts            a patch to an existing file, with `@@` between hunks
+ *     diff NAME.ts taken back a patch that is reverted after the next console block
+ *     console                 commands after a `$`, each followed by its output
  *
- * What is left out of an output stands there as a line of three dots.
+ * A line of three dots stands for omitted output.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,11 +17,11 @@ const FENCE = /^```(\S*)(?: (\S+\.\w+)(?: (taken back))?)?\n([^]*?)^```$/gm;
 
 export interface Block {
   readonly language: string;
-  /** Of the file that it is, or changes. */
+  /** The name of the file that the code block creates or patches. */
   readonly name: string;
   readonly isTakenBack: boolean;
   readonly text: string;
-  /** Where its text begins in the page. */
+  /** The offset of the block's text in the page. */
   readonly start: number;
 }
 
@@ -32,7 +32,7 @@ export const blocksOf = (page: string): readonly Block[] =>
     return { language, name, isTakenBack: back !== undefined, text, start };
   });
 
-/** The page with what its commands print now, in place of what it says that they print. */
+/** Runs a page's commands, and returns the page with their actual output substituted. */
 export const played = async (page: string, project: Project): Promise<string> => {
   let kept: (readonly [name: string, text: string])[] = [];
   let [answer, end] = ["", 0];
@@ -51,14 +51,14 @@ export const played = async (page: string, project: Project): Promise<string> =>
   return answer + page.slice(end);
 };
 
-/** A file with the changes of a `diff` block. */
+/** Applies a `diff` block to a file's text. */
 export const changed = (file: string, block: string): string =>
   block
     .split(/^@@.*\n/m)
     .filter((change) => change !== "")
     .reduce(changedOnce, file);
 
-/** A file with the lines of a change that begin with `+` in place of those that begin with `-`. */
+/** Applies one diff hunk: replaces its `-` lines with its `+` lines. */
 const changedOnce = (file: string, change: string): string => {
   const lines = change.trimEnd().split("\n");
   const side = (sign: string): string =>
@@ -68,7 +68,7 @@ const changedOnce = (file: string, change: string): string => {
       .join("");
   const [before, after] = [side("-"), side("+")];
   if (file.split(before).length !== 2)
-    throw new Error(`expected once in the file, to change it:\n${before}`);
+    throw new Error(`cannot apply the diff: expected once in the file:\n${before}`);
   return file.replace(before, () => after);
 };
 
@@ -83,7 +83,9 @@ const printed = async (block: string, project: Project): Promise<string> => {
     .join("");
 };
 
-/** Lines as they are printed now, in the form in which they are shown, if they are equal. */
+/**
+ * Returns the actual output, keeping the page's `...` elisions and timings as far as it matches.
+ */
 const abridged = (now: string, shown: string): string => {
   const left = linesOf(now);
   const answer: string[] = [];
@@ -106,7 +108,7 @@ const placeOf = (part: readonly string[], lines: readonly string[]): number =>
 const startsWith = (lines: readonly string[], part: readonly string[]): boolean =>
   part.length <= lines.length && part.every((line, at) => timeless(line) === timeless(lines[at]!));
 
-/** Times, rates and memory are those of a machine. */
+/** Masks times, rates and memory sizes, which depend on the machine. */
 const timeless = (line: string): string =>
   line
     .replace(/\d+(?:\.\d+)? s\b(?: \([\d,.]+ states\/s\))?/, "some time")

@@ -18,12 +18,12 @@ const pages = [
 ].map((path) => ({ path, page: pageAt(path), project: new Project() }));
 
 describe("a page with commands", () => {
-  it.concurrent.for(pages)("shows what they print: $path", async (one, { expect }) => {
+  it.concurrent.for(pages)("shows their actual output: $path", async (one, { expect }) => {
     const { path, page, project } = one;
     await expect(await played(page, project)).toMatchFileSnapshot(join(root, path));
   });
 
-  it.for(pages)("has no block of which nothing is run: $path", ({ page }) => {
+  it.for(pages)("has no code block that is never run: $path", ({ page }) => {
     const known = blocksOf(page).filter(
       ({ language, name }) => language === "console" || name !== "",
     );
@@ -31,7 +31,7 @@ describe("a page with commands", () => {
   });
 });
 
-describe("what is shown of an output", () => {
+describe("command output on a page", () => {
   const project = new Project();
   const shown = (...lines: readonly string[]): string =>
     ["```console", "$ printf 'one\\ntwo\\nthree in 0.12 s\\n'", ...lines, "```", ""].join("\n");
@@ -41,7 +41,7 @@ describe("what is shown of an output", () => {
     [shown("...", "two", "...")],
     [shown("one", "...", "three in 0.01 s (1,200 states/s)")],
     [shown("...")],
-  ])("may leave lines out, and differ in times: %j", async (page) => {
+  ])("may omit lines and differ in timings: %j", async (page) => {
     expect(await played(page, project)).toBe(page);
   });
 
@@ -52,11 +52,11 @@ describe("what is shown of an output", () => {
     [shown("...", "one", "...", "one")],
     [shown("one", "two", "three in 0.12 s", "four")],
     [shown()],
-  ])("is nothing else than what is printed: %j", async (page) => {
+  ])("must otherwise match the actual output: %j", async (page) => {
     expect(await played(page, project)).not.toBe(page);
   });
 
-  it("is printed with the changes of files that are made above", async () => {
+  it("reflects the file changes made earlier on the page", async () => {
     const block = (info: string, ...lines: readonly string[]): string =>
       ["```" + info, ...lines, "```", ""].join("\n");
     const page = [

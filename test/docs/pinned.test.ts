@@ -1,11 +1,11 @@
-/** What `check --out` writes for a test suite, run by Vitest in a project of a user's. */
+/** Runs the regression test that `check --out` writes, with Vitest in a user project. */
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { blocksOf, pageAt } from "./page.ts";
 import { Project, type Printed } from "./project.ts";
 
-/** The model of the tutorial, which hands its lock to two clients. */
+/** The tutorial's model, whose bug grants the lock to two clients. */
 const lock =
   blocksOf(pageAt("docs/TUTORIAL.md")).find(({ language }) => language === "ts")?.text ?? "";
 
@@ -21,8 +21,8 @@ const runIn = async (project: Project, command: string): Promise<Printed> => {
   return printed;
 };
 
-describe("a counterexample that is kept as a test", () => {
-  it("fails while the model violates its property, and passes when it is mended", async () => {
+describe("a counterexample exported as a regression test", () => {
+  it("fails while the model violates its property, and passes once it is fixed", async () => {
     const project = projectWith({ "lock.ts": lock });
     expect((await runIn(project, "strategos check lock.ts --out pinned")).status).toBe(1);
     expect(readdirSync(join(project.folder, "pinned")).toSorted()).toEqual([
@@ -50,7 +50,7 @@ describe("a counterexample that is kept as a test", () => {
     expect(passed).toMatchObject({ status: 0, text: expect.stringContaining("1 passed") });
   });
 
-  it("of a bug of the catalogue fails with the bug, and passes without its line", async () => {
+  it("fails with a catalogue bug, and passes without the `bug` line", async () => {
     const project = projectWith({});
     const bug = "two-phase-commit --bug decides-on-first-vote";
     expect((await runIn(project, `strategos check ${bug} --out deep/er`)).status).toBe(0);
@@ -60,13 +60,13 @@ describe("a counterexample that is kept as a test", () => {
     const file = "deep/er/trace.test.ts";
     const text = readFileSync(join(project.folder, file), "utf8");
     expect(text).toContain('import model from "strategos/models/two-phase-commit";\n');
-    expect(text).toContain("// Without the line `bug`, it asks the model itself.\n");
+    expect(text).toContain("// Without the line `bug`, it tests the unmodified model.\n");
     project.write(file, text.replace(/^ {2}bug: .*\n/m, ""));
     const passed = await runIn(project, "vitest run deep");
     expect(passed).toMatchObject({ status: 0, text: expect.stringContaining("1 passed") });
   });
 
-  it("imports its model, wherever that is and whatever it is called", async () => {
+  it("imports its model from any folder and with any file extension", async () => {
     const specifiers = {
       "lock.mts": "../../lock.mjs",
       "lock.js": "../../lock.js",
@@ -85,7 +85,7 @@ describe("a counterexample that is kept as a test", () => {
     expect(status).toBe(1);
   });
 
-  it("is a program in which the types are right, too", async () => {
+  it("type-checks", async () => {
     const project = projectWith({ "lock.ts": lock });
     await runIn(project, "strategos check lock.ts --out pinned");
     await runIn(project, "strategos check oral-messages --out generals");

@@ -1,4 +1,4 @@
-/** A project of a user's, in a folder of its own, where the package is installed. */
+/** A temporary user project with the package installed. */
 import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { inject } from "vitest";
@@ -6,7 +6,7 @@ import { root, temporaryFolder } from "../cli/strategos.ts";
 import { ended, start } from "../support/processes.ts";
 
 export interface Printed {
-  /** What went to the terminal, on both ways there. */
+  /** The command's stdout and stderr, interleaved. */
   readonly text: string;
   readonly status: number;
 }
@@ -23,7 +23,7 @@ export class Project {
     this.write("package.json", '{ "type": "module" }\n');
     this.#install("strategos", join(inject("installed"), "dist/checks/cli/main.js"));
     this.#install("tsc", join(root, "node_modules/typescript/bin/tsc"));
-    // Without a clock: the machine may be busy with other things.
+    // Use a very long timeout, since the machine may be under load.
     this.#install("vitest", join(root, "node_modules/vitest/vitest.mjs"), "--testTimeout=600000");
   }
 
@@ -37,7 +37,7 @@ export class Project {
     return readFileSync(join(this.folder, name), "utf8");
   }
 
-  /** Runs commands in one shell, so that `$?` is what it is for a reader who types them. */
+  /** Runs commands in one shell, so that `$?` behaves as for a reader who types them. */
   async run(commands: readonly string[]): Promise<readonly Printed[]> {
     const script = commands.map((command) => `${command}\n${TELL_STATUS}`);
     const text = await this.#shell([NPX, ...script].join("\n"));
@@ -67,6 +67,6 @@ export class Project {
   }
 }
 
-/** What is installed here is not to be looked for elsewhere. */
+/** Stubs `npx`, so that it runs the local programs and never contacts a registry. */
 const NPX = 'npx() { "$@"; }';
 const TELL_STATUS = "status=$?; printf '\\0%s\\0\\n' $status; (exit $status)";

@@ -1,4 +1,4 @@
-/** The pages of `docs/protocols`, against what the models and the checker say now. */
+/** Tests that the pages in `docs/protocols` are up to date with the models and the checker. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
@@ -10,21 +10,21 @@ import { sized } from "../support/night.ts";
 
 const names = ["README.md", ...catalogue.map(({ name }) => `${name}.md`)];
 
-/** The texts in folded blocks, in their order. */
+/** Extracts the counterexample blocks of a page, in order. */
 const storiesOf = (page: string): readonly string[] =>
   [...page.matchAll(/^```text\n(counterexample: [^]*?)^```$/gm)].map(([, text = ""]) => text);
 
 const hasGrids = sized(false, true);
 
-/** The section of a grid, and what stands in a page without one. */
-const GRID = /## [^\n]+\n\n(?:Each verdict is|Whoever the traitors are)[^]*?\n(?=## |---\n)/;
+/** Matches a page's verdict grid section, and the text that replaces it if there is no grid. */
+const GRID = /## [^\n]+\n\n(?:Each verdict comes from|Verdicts over all sets)[^]*?\n(?=## |---\n)/;
 const NO_GRID = /Theory predicts for which[^]*?\n```\n\n/;
 
-/** By day without grids. */
+/** Strips the verdict grids from a page, except in the nightly run. */
 const compared = (page = ""): string =>
   hasGrids ? page : page.replace(GRID, "").replace(NO_GRID, "");
 
-describe("the pages of protocols", () => {
+describe("the generated protocol pages", () => {
   let pages: ReadonlyMap<string, string> = new Map();
   let traces: ReadonlyMap<string, string> = new Map();
   beforeAll(async () => {
@@ -33,14 +33,14 @@ describe("the pages of protocols", () => {
     traces = tracesOf(protocols);
   });
 
-  it.for(names)("say what the models say: %s", (name) => {
+  it.for(names)("are up to date: %s", (name) => {
     const written = compared(readFileSync(`${PAGES}${name}`, "utf8"));
     expect(written, `docs/protocols/${name} is out of date: run \`npm run docs\``).toBe(
       compared(pages.get(name)),
     );
   });
 
-  it("are there for the protocols of the catalogue, and for no other", () => {
+  it("exist for exactly the protocols of the catalogue", () => {
     expect(readdirSync(PAGES).toSorted()).toEqual(names.toSorted());
   });
 
@@ -58,14 +58,14 @@ describe("the pages of protocols", () => {
     expect(shown.toSorted()).toEqual(told.toSorted());
   });
 
-  it("say nothing of time, and nothing of this machine", () => {
+  it("contain no timings or machine-specific paths", () => {
     for (const [name, page] of pages) {
       expect(page, name).not.toMatch(/\d s\b|states\/s|MiB/);
       expect(page, name).not.toContain(root);
     }
   });
 
-  it("lead to lines that are there", () => {
+  it("link to source lines that exist", () => {
     for (const [name, page] of pages)
       for (const [, file = "", line] of page.matchAll(/\]\((\.\.\/[^)#]+)(?:#L(\d+))?\)/g)) {
         const text = readFileSync(join(PAGES, file), "utf8").split("\n");

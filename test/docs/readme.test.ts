@@ -26,8 +26,8 @@ project.write("program.ts", file(library, "program.ts"));
 
 const strategos = (...args: readonly string[]) => strategosIn(args, { cwd: project.folder });
 
-describe("the README, and what is read after it,", () => {
-  it("shows the grid that is on the page of the generals", () => {
+describe("the README, with the pages that it links to,", () => {
+  it("shows the same verdict grid as the oral-messages page", () => {
     const cellsOf = (text: string, row: RegExp, between: RegExp) =>
       [...text.matchAll(row)].map(([line]) => line.trim().split(between));
     const page = pageAt("docs/protocols/oral-messages.md").replaceAll("\\*", "*");
@@ -36,7 +36,7 @@ describe("the README, and what is read after it,", () => {
     expect(rows).toHaveLength(5);
   });
 
-  it("shows the grid of the generals as it prints, with its bug and its rounds", async () => {
+  it("shows the actual verdict grid for the generals, also with a bug or more rounds", async () => {
     const bounds = (...args: readonly string[]) =>
       strategosIn(["bounds", "oral-messages", ...args]);
     const { out, status } = await bounds("--nodes", "3..4", "--traitors", "0..2");
@@ -48,13 +48,13 @@ describe("the README, and what is read after it,", () => {
     expect((await bounds(...four, "--param", "m=2")).out).toMatch(/^ +4 +violated: 2 lies$/m);
   });
 
-  it("shows the counterexample of three generals as it prints", async () => {
+  it("shows the actual counterexample for three generals", async () => {
     const { out, status } = await strategosIn(["check", "oral-messages"]);
     expect(out).toContain(`\n${threeGenerals}`);
     expect(status).toBe(0);
   });
 
-  it("shows all that a traitor can do to four generals as it prints", async () => {
+  it("shows the actual case analysis for four generals and one traitor", async () => {
     const four = ["--nodes", "4", "--traitors", "1"];
     const { out, status } = await strategosIn(["scenes", "oral-messages", ...four]);
     expect(fourGenerals).toContain("case 5");
@@ -68,7 +68,7 @@ describe("the README, and what is read after it,", () => {
     expect(tutorial).toContain(`\n${shown}`);
   });
 
-  it("has a model of 39 lines, which holds as soon as no lease ends", async () => {
+  it("has a 39-line model that is safe if no lease expires", async () => {
     project.write("patient.ts", model.replace("LeaseEnd: 1 }", "LeaseEnd: 0 }"));
     const { out, status } = await strategos("check", "patient.ts");
     expect(model.trimEnd().split("\n").length).toBe(39);
@@ -76,18 +76,18 @@ describe("the README, and what is read after it,", () => {
     expect(status).toBe(0);
   });
 
-  it("has a program that runs where the package is installed", async () => {
+  it("has a library example that runs against the installed package", async () => {
     const loader = join(root, "node_modules/tsx/dist/loader.mjs");
     const [printed] = await project.run([`node --import '${loader}' program.ts`]);
     expect(printed?.text).toMatch(/^violated \[/);
   });
 
-  it("has a tutorial that is played as it is written", async () => {
+  it("has a tutorial whose commands print what it shows", async () => {
     const text = await played(tutorial, new Project());
     await expect(text).toMatchFileSnapshot(join(root, "docs/TUTORIAL.md"));
   });
 
-  it("plays a tour from a model that is broken to one that is mended and kept so", () => {
+  it("has a tutorial that goes from a bug to a fix and a regression test", () => {
     const commands = blocks(tutorial, "console").flatMap((block) => [
       ...block.matchAll(/^\$ (.*)$/gm),
     ]);
@@ -106,7 +106,7 @@ describe("the README, and what is read after it,", () => {
     ]);
   });
 
-  it("names commands that the program has", async () => {
+  it("mentions only commands that exist", async () => {
     const commands = [...`${readme}${cli}`.matchAll(/npx strategos (\w[\w-]*)(?![.\w-])/g)].map(
       ([, name = ""]) => name,
     );

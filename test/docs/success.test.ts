@@ -1,4 +1,4 @@
-/** The pictures with which the pages of protocols open. */
+/** Tests the sequence diagrams at the top of the protocol pages. */
 import { expect, it } from "vitest";
 import { check, type Counterexample } from "../../checks/index.ts";
 import { outlineText } from "../../checks/reports/protocol-page/success.ts";
@@ -15,7 +15,7 @@ const drawn = async (model: Model, seek: string): Promise<readonly string[]> => 
   return lines.map((line) => line.trim()).slice(1, -1);
 };
 
-it("draws messages, timers and requests by their names alone", async () => {
+it("labels messages, timers and requests with their names only", async () => {
   expect(await drawn(duelingProposers, "somebody-is-done")).toEqual([
     "participant p0 as proposer1",
     "participant p1 as proposer2",
@@ -29,14 +29,14 @@ it("draws messages, timers and requests by their names alone", async () => {
   ]);
 });
 
-it("draws joint steps with those that take part", async () => {
+it("draws joint steps with their participants", async () => {
   expect((await drawn(raftAtomic, "elects")).slice(3)).toEqual([
     "Note over p0: 1. takes step Elect with server2",
     "Note over p0,p2: reached",
   ]);
 });
 
-it("draws rounds, and says who is a traitor", async () => {
+it("draws rounds, and marks traitors", async () => {
   const lines = await drawn(signedMessages, "all-attack");
   expect(lines[2]).toBe("participant p2 as lieutenant2 (traitor)");
   expect(lines.slice(-5)).toEqual([
@@ -48,7 +48,7 @@ it("draws rounds, and says who is a traitor", async () => {
   ]);
 });
 
-it("draws each of the votes that count together, and no lies", () => {
+it("draws each vote of a batch separately, and does not mark lies", () => {
   const message = { tag: "Vote", payload: { value: 1 } };
   const step = { ...blankStep, action: "deliver", node: "a", from: "b", message } as const;
   const trace: Counterexample = {

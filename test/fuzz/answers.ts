@@ -1,9 +1,9 @@
-/** What the reference says of a model that a test has written down. */
+/** Runs the reference explorer on hand-written test models. */
 import type { Model, Observation, Scenario } from "../../models/language/protocol.ts";
 import { explore, type Answer } from "./reference.ts";
 import { keyOfWorld, systemOf, type World } from "./semantics.ts";
 
-/** In the scenario `only`, within other bounds. */
+/** Explores the model's scenario `only`, with the given scenario fields overridden. */
 export const answerTo = (
   model: Model,
   bounds: Partial<Scenario> = {},
@@ -17,7 +17,7 @@ export const answerIn = (model: Model, scenario: Scenario, goOn: boolean = false
   return answer;
 };
 
-/** All that is seen in any world that can be reached, as JSON, sorted. */
+/** Returns the observation's distinct values over all reachable states, as sorted JSON. */
 export const seenIn = (
   model: Model,
   bounds: Partial<Scenario>,

@@ -1,4 +1,4 @@
-/** One random model, explored by both; and all in which the answers differ. */
+/** Differential test of one random model: the engine against the reference explorer. */
 import type { CheckOptions, CheckReport } from "../../checks/results/report.ts";
 import type { Model, Property, Scenario } from "../../models/language/protocol.ts";
 import type { Judged } from "./conclude.ts";
@@ -11,19 +11,21 @@ import { faultInTrace } from "./replay.ts";
 import { systemOf, withDrops, type System } from "./semantics.ts";
 
 export type Engine = (model: Model, options: CheckOptions) => Promise<CheckReport>;
-/** Puts a mistake into the reference, to see whether it is found. */
+/** Injects a bug into the reference explorer, to test that the fuzzer detects it. */
 export type Mistake = (system: System, scenario: Scenario) => System;
 
 export interface Comparison {
-  /** None, where the model is too large for the reference. */
+  /** The reference explorer's result; null if the model is too large for it. */
   readonly answer: Answer | null;
-  /** One line each; none, where both agree. */
+  /** One line per disagreement between engine and reference; empty if they agree. */
   readonly differences: readonly string[];
 }
 
-/** Most random models need a few hundred; some never end. */
+/**
+ * Transition limit of the reference explorer. Most models need a few hundred; some are infinite.
+ */
 const MAX_ACTIONS = 5_000;
-/** Each coalition makes a model larger, and those that never end take as long as they may. */
+/** A lower transition limit with Byzantine nodes, since each choice of them enlarges the model. */
 const MAX_WITH_TRAITORS = 1_000;
 
 export const compare = async (
@@ -43,13 +45,13 @@ export const compare = async (
     return { system, answer: explore(system, judged, one, { cap, goOn: recipe.goesOn }) };
   };
   let { system, answer } = explored(scenario);
-  // Nothing can be said of a model that cannot start in any of its ways.
+  // Skip models that are too large or have no initial state.
   if (answer === null || answer.initial === 0) return { answer: null, differences: [] };
   try {
     const report = await engine(model, {
       ...(recipe.judged !== null && { properties: recipe.judged }),
       ...(recipe.goesOn && { goOn: true }),
-      // With each loss as an action there may be no end of states.
+      // If the engine falls back to explicit drop actions, the state space may be infinite.
       ...(recipe.lossy && { maxStates: 2 * cap }),
     });
     if (report.fallbacks !== undefined) ({ system, answer } = explored(withDrops(scenario, model)));
@@ -67,17 +69,21 @@ export const compare = async (
 };
 
 /**
- * Of lies with the same effect the engine tries one. It shows a run with the fewest lies, which may
- * be longer than the shortest, and break another property.
+ * Whether a difference is expected with Byzantine nodes. The engine tries only one of several
+ * forged messages with the same effect. It also reports a run with the fewest lies, which may be
+ * longer than the shortest one and violate a different property.
  */
 const isOfLies = (difference: string, { length }: Answer, report: CheckReport): boolean =>
   /^(generated|fired):/.test(difference) ||
   (/^(length|property):/.test(difference) && (report.counterexample?.length ?? 0) >= (length ?? 0));
 
-/** Worlds, each with all that a loyal node might have sent in the place of a traitor. */
+/** Limit on the pairs of real state and shadow state that the lie-counting oracle visits. */
 const MAX_PLACES = 1_000;
 
-/** Only of models without what a count of lies would have to be told of besides. */
+/**
+ * Compares the engine's minimal number of lies with the oracle's. Skips models with features that
+ * the oracle does not support.
+ */
 const differenceInLies = (
   recipe: Recipe,
   judged: Judged,
@@ -96,13 +102,13 @@ const differenceInLies = (
 const brokenProperty = ({ properties }: Model, { property }: CheckReport): Property | null =>
   property === null ? null : (properties[property] ?? null);
 
-/** The engine's answer in the words of the reference. */
+/** Converts the engine's report to the reference explorer's result format. */
 const answerOf = (report: CheckReport): Omit<Answer, "kinds"> => {
   const { verdict, property, states, initial, generated, cut, depth, counterexample } = report;
   const length = counterexample?.length ?? null;
   const fired = report.rules.flatMap(({ rule, fired }) => (fired ? [rule] : []));
   const problem = report.problem === null ? "" : ` (${report.problem.message})`;
-  // The reference does not look for joint steps that cannot happen; the law of clocks does.
+  // The reference does not detect impossible joint steps; a metamorphic test in test/laws does.
   const vacuity = report.vacuity.filter((reason) => !reason.includes("never happens:"));
   const isOnlyThat = verdict === "vacuous" && vacuity.length === 0;
   return {

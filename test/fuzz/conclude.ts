@@ -1,12 +1,15 @@
-/** What is said of a search, once it has ended. */
+/** Derives the verdict, property statuses and vacuity reasons from a finished reference search. */
 import type { Property, Scenario } from "../../models/language/protocol.ts";
 import type { Pool } from "./reading/budgets.ts";
 
 export type Judged = Readonly<Record<string, Property>>;
-/** On which each property was first violated or met. */
+/** The BFS level on which each property was first violated or met. */
 export type Levels = ReadonlyMap<string, number>;
 
-/** By level and then by declaration, for the sort is stable. To meet a witness may be one too. */
+/**
+ * Returns the first violation by BFS level, then by declaration order (the sort is stable). Meeting
+ * a `sometimes` property that is listed in `outOfReach` is also a violation.
+ */
 export const firstViolation = (
   judged: Judged,
   { outOfReach = [] }: Scenario,
@@ -22,11 +25,11 @@ interface Searched {
   readonly isComplete: boolean;
   readonly pools: readonly Pool[];
   readonly spent: ReadonlySet<string>;
-  /** Whether anything comes to rest. */
+  /** Whether any reachable state is quiescent. */
   readonly rests: boolean;
-  /** Whether anything happens, and whether any state is within the bounds. */
+  /** Whether any action is ever enabled. */
   readonly moves: boolean;
-  /** Whether something happens, and all of it leads out of the bounds. */
+  /** Whether the search finds new states, but all of them violate the state constraint. */
   readonly isCutOff: boolean;
   readonly isInside: boolean;
 }
@@ -45,7 +48,7 @@ export const conclude = (judged: Judged, scenario: Scenario, searched: Searched)
     }),
   );
   const length = level === null ? null : level - 1;
-  // Of a search that broke off, nobody knows what it would have met and used.
+  // An incomplete search cannot establish vacuity: it might have met witnesses or used budgets.
   const reasons = isComplete
     ? [
         ...missed(properties),
@@ -66,29 +69,31 @@ const missed = (properties: Readonly<Record<string, string>>): readonly string[]
 
 const unasked = (judged: Judged, { rests }: Searched): readonly string[] =>
   Object.entries(judged).flatMap(([name, { kind }]) =>
-    kind === "atQuiescence" && !rests ? [`${name} is never asked: nothing ever comes to rest`] : [],
+    kind === "atQuiescence" && !rests
+      ? [`${name} is never checked: no reachable state is quiescent`]
+      : [],
   );
 
-/** What holds only because nothing can happen. */
+/** Lists the vacuity reasons of a model that cannot take a step within its bounds. */
 const still = (
   judged: Judged,
   { unused = [] }: Scenario,
   { moves, isCutOff, isInside, pools }: Searched,
 ): readonly string[] => {
-  if (moves) return isCutOff ? ["whatever can happen leads out of the bounds"] : [];
+  if (moves) return isCutOff ? ["every action leads outside the bounds"] : [];
   const steps = Object.entries(judged).filter(([, { kind }]) => kind === "alwaysStep");
   const shut = pools.filter(
     ({ pool, name, amount }) =>
       amount === 0 && pool.startsWith("limit") && !unused.some((listed) => listed === name),
   );
   return [
-    ...steps.map(([name]) => `${name} is never asked: nothing ever happens`),
-    ...(isInside ? [] : ["all initial states are outside the bounds: nothing follows"]),
-    ...shut.map(({ pool }) => `the ${pool} is 0, and nothing ever happens`),
+    ...steps.map(([name]) => `${name} is never checked: no action is ever enabled`),
+    ...(isInside ? [] : ["all initial states are outside the bounds: none is expanded"]),
+    ...shut.map(({ pool }) => `the ${pool} is 0, and no action is ever enabled`),
   ];
 };
 
-/** Of nothing, nothing can be used: zero is no budget. */
+/** Lists the fault budgets and limits that are never used. A budget of zero is exempt. */
 const unused = ({ unused = [] }: Scenario, { pools, spent }: Searched): readonly string[] => {
   const isExpected = (name: string): boolean => unused.some((listed) => listed === name);
   return pools

@@ -1,11 +1,11 @@
-/** What a random property sees, and what it demands of that. */
+/** Builds the observation (state projection) and the predicate of a random property. */
 import type { Observation, Observed, Standing } from "../../models/language/protocol.ts";
 import type { Clause, Condition, View } from "./recipe.ts";
 import { keyOf } from "./values.ts";
 
 type Shown = Readonly<Record<string, Observed>>;
 
-/** A projection for each role that a clause is about, which shows what its clauses look at. */
+/** Projects each role that the clauses mention onto the fields that they read. */
 export const observationOf = ({ clauses }: Condition): Observation => {
   const roles = [...new Set(clauses.map(({ role }) => role))];
   return Object.fromEntries(
@@ -25,8 +25,8 @@ export const observationOf = ({ clauses }: Condition): Observation => {
 const pick = ({ up, inboxEmpty }: Partial<Standing>): object => ({ up, inboxEmpty });
 
 /**
- * Sets as they are, and votes as a map, in another order where a node is down: what is seen of it
- * is the same.
+ * Projects one field; votes become a map. Members are reversed if the node is down, to test that
+ * iteration order does not affect equality.
  */
 const show = (of: object, view: View): Observed => {
   const known = new Map<string, unknown>(Object.entries(of));
@@ -37,7 +37,7 @@ const show = (of: object, view: View): Observed => {
   return view === "votes" ? new Map(members.map((vote) => [vote, true])) : new Set(members);
 };
 
-/** Of sets and maps a clause asks how many they hold. */
+/** A clause compares sets and maps by their size. */
 const asked = (shown: Observed | undefined): unknown =>
   shown instanceof Set || shown instanceof Map ? shown.size : shown;
 

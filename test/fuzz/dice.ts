@@ -1,14 +1,14 @@
-/** A small seeded generator, so that a run is named by two numbers, on any machine. */
+/** A small seeded PRNG, so that a seed and a run number reproduce a run on any machine. */
 export interface Dice {
-  /** From 0 up, `sides` excluded. */
+  /** Returns a random integer from 0 up to, but excluding, the bound. */
   below(sides: number): number;
   chance(probability: number): boolean;
   pick<T>(from: readonly T[]): T;
-  /** Each of them with the same probability. */
+  /** Returns a random subset: each element is kept independently with the given probability. */
   some<T>(from: readonly T[], probability: number): T[];
 }
 
-/** Each run of a seed has dice of its own: it can be repeated without those before it. */
+/** Creates an independent PRNG per seed and run, so that a run can be repeated in isolation. */
 export const diceOf = (seed: number, run: number): Dice => {
   let state = scramble(scramble(seed + STEP) + run);
   const roll = (): number => {
@@ -24,10 +24,10 @@ export const diceOf = (seed: number, run: number): Dice => {
   };
 };
 
-/** An odd number whose multiples are spread evenly, as in SplitMix. */
+/** The golden-ratio increment of SplitMix. */
 const STEP = 0x9e3779b9;
 
-/** The last step of MurmurHash3: every bit of the input moves every bit of the output. */
+/** The MurmurHash3 finalizer: every input bit affects every output bit. */
 const scramble = (word: number): number => {
   const once = Math.imul(word ^ (word >>> 16), 0x85ebca6b);
   const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35);

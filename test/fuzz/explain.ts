@@ -1,14 +1,16 @@
-/** A difference as a person would want it: the model made smaller, and the command to run again. */
+/** Reports a fuzzer failure: the shrunk model, and the command that reproduces it. */
 import type { Difference } from "./series.ts";
 
-/** What is particular to one kind of models. */
+/** The operations that differ between families of random models. */
 export interface Kind<Recipe> {
-  /** Options of the command line besides seed and run. */
+  /** The command-line options that select this family of models. */
   readonly options: string;
   readonly textOf: (recipe: Recipe) => string;
-  /** Every recipe with one part less; the larger parts come first. */
+  /**
+   * Yields shrink candidates: every model description with one part removed, larger parts first.
+   */
   readonly simpler: (recipe: Recipe) => Iterable<Recipe>;
-  /** What differs. */
+  /** Lists the disagreements between engine and reference on a model. */
   readonly compare: (recipe: Recipe) => Promise<readonly string[]>;
 }
 
@@ -27,16 +29,16 @@ export const explain = async <Recipe>(
     `seed ${seed}, run ${run}: npm run fuzz -- ${options}--seed ${seed} --run ${run}`,
     textOf(recipe),
     ...differences.map((difference) => `  ${difference}`),
-    "made smaller:",
+    "shrunk to:",
     textOf(smallest),
     ...(await compare(smallest)).map((difference) => `  ${difference}`),
   ].join("\n");
 };
 
-/** What differs: a smaller model must differ in something that the larger one did. */
+/** The name of the differing field. A shrunk model must differ in a field that the original did. */
 const nameOf = (difference: string): string => difference.split(":")[0]!;
 
-/** Tries simpler and simpler recipes until none of them `fails`, or no time is left. */
+/** Shrinks greedily until no simpler candidate `fails`, or the deadline passes. */
 const shrink = async <Recipe>(
   recipe: Recipe,
   simpler: Kind<Recipe>["simpler"],
@@ -45,7 +47,7 @@ const shrink = async <Recipe>(
 ): Promise<Recipe> => {
   for (const less of simpler(recipe)) {
     if (performance.now() > end) return recipe;
-    // One after the other: each is the next best guess only if those before it did not fail.
+    // Try candidates sequentially: they are ordered by preference, and the first failure wins.
     if (await fails(less)) return shrink(less, simpler, fails, end);
   }
   return recipe;

@@ -1,4 +1,4 @@
-/** What a random model has in it, so that a fuzz run can show that nothing is left out. */
+/** Feature coverage of random models, so that a fuzz run can show that it exercised everything. */
 import type { Faults } from "../../models/language/protocol.ts";
 import { nodesOf } from "./names.ts";
 import {
@@ -10,7 +10,7 @@ import {
 } from "./recipe.ts";
 import type { Answer } from "./reference.ts";
 
-/** By what a scenario calls them, what it does to a run. */
+/** Maps each fault budget of a scenario to the kind of action that it enables. */
 const ACTIONS = {
   drop: "drop",
   duplicate: "duplicate",
@@ -44,37 +44,39 @@ const TABLE: Readonly<Record<string, (recipe: Recipe, answer: Answer) => boolean
   fifo: ({ network }) => network === "fifo",
   queue: ({ network }) => network === "queue",
   latest: ({ network }) => network === "latest",
-  "kinds of networks by tag": ({ network }) => typeof network === "object" && network !== null,
+  "a network kind per message type": ({ network }) =>
+    typeof network === "object" && network !== null,
   ...Object.fromEntries(FAULTS.map((fault) => [fault, happens(fault)])),
-  "a budget for each name": ({ faults }) => Object.values(faults).some(isByName),
-  "a fault any number of times": ({ faults }) =>
-    JSON.stringify(faults, endless).includes("endless"),
-  "given sides": ({ faults }) => Object.values(faults).some(hasSides),
+  "a fault budget per role or message type": ({ faults }) => Object.values(faults).some(isByName),
+  "an unlimited fault budget": ({ faults }) =>
+    JSON.stringify(faults, endless).includes("unlimited"),
+  "explicit partition sides": ({ faults }) => Object.values(faults).some(hasSides),
   heal: (_, { kinds }) => kinds.has("heal"),
   "several faults": (recipe, answer) =>
     FAULTS.filter((it) => happens(it)(recipe, answer)).length > 1,
   "unsynced fields": ({ roles }, { kinds }) =>
     kinds.has("power-loss") && roles.some(({ isUnsynced }) => isUnsynced),
-  "a rule for restarts": ({ roles }, { fired }) =>
+  "a restart handler": ({ roles }, { fired }) =>
     roles.some(({ name, rules }) => "Restart" in rules && fired.includes(`${name}.Restart`)),
-  "down at first": ({ down }) => down.length > 0,
-  "down at first, and up later": ({ down }, { kinds }) =>
+  "initially down": ({ down }) => down.length > 0,
+  "initially down, then restarted": ({ down }, { kinds }) =>
     down.length > 0 && kinds.has("restart") && !STOPS.some((it) => kinds.has(it)),
-  "apart at first": (recipe) => isParted(recipe),
-  "apart at first, and healed": (recipe, { kinds }) => isParted(recipe) && kinds.has("heal"),
+  "initially partitioned": (recipe) => isParted(recipe),
+  "initially partitioned, then healed": (recipe, { kinds }) =>
+    isParted(recipe) && kinds.has("heal"),
   "any message may be lost": ({ lossy }) => lossy,
   "a queue that loses messages": ({ lossy, network }, { kinds }) =>
     lossy && kinds.has("deliver") && (network === "queue" || network === "fifo"),
   "links are reset": ({ resetsLinks }, { kinds }) =>
     resetsLinks && STOPS.some((it) => kinds.has(it)),
-  "perfect timers": ({ perfect, silence }) => perfect.length > silence.length,
-  "timers of silence": ({ silence }) => silence.length > 0,
+  "perfect failure detectors": ({ perfect, silence }) => perfect.length > silence.length,
+  "failure detectors that suspect partitioned peers": ({ silence }) => silence.length > 0,
   "joint steps": (_, { kinds }) => kinds.has("joint"),
   initially: ({ initially }) => initially !== null,
   caps: ({ caps }) => Object.keys(caps).length > 0,
   timers: ({ roles }) => roles.some(({ timers }) => timers.length > 0),
   requests: ({ roles }) => roles.some(({ requests }) => requests.length > 0),
-  "a schema without room beyond a limit": ({ meter }) => meter !== null,
+  "a schema that overflows beyond a limit": ({ meter }) => meter !== null,
   "joint steps with all others": ({ joint }, { kinds }) =>
     kinds.has("joint") && joint.some(({ partners }) => partners === "all"),
   "joint steps with a guard": ({ joint }, { kinds }) =>
@@ -83,37 +85,37 @@ const TABLE: Readonly<Record<string, (recipe: Recipe, answer: Answer) => boolean
   "self-sends": (recipe) => sendsOf(recipe).some(({ role, to }) => SELF.has(to) || to === role),
   broadcast: (recipe) =>
     sendsOf(recipe).some(({ to }) => to === "everyone" || recipe.roles.some(isMany(to))),
-  "equal copies": (recipe) => sendsOf(recipe).some(({ to }) => to === "twice"),
-  "fields of events": ({ fields }) => Object.values(fields).some((kind) => kind !== "none"),
+  "identical messages": (recipe) => sendsOf(recipe).some(({ to }) => to === "twice"),
+  "event payloads": ({ fields }) => Object.values(fields).some((kind) => kind !== "none"),
   "sets and lists": ({ roles }) =>
     roles.some(({ memory }) => memory.some((name) => name !== "count" && name !== "last")),
-  "rows of three words": ({ roles }) => roles.some(({ population }) => population > 60),
+  "states of three or more words": ({ roles }) => roles.some(({ population }) => population > 60),
   "a role without nodes": ({ roles }) => roles.some(({ population }) => population === 0),
-  "another quorum": ({ quorum }) => quorum !== null,
+  "a custom quorum": ({ quorum }) => quorum !== null,
   "several initial states": (_, { initial }) => initial > 1,
   "initial sends": ({ roles }) =>
     roles.some(({ initial }) => initial.some(({ sends }) => sends.length > 0)),
   within: ({ within }) => within !== null,
-  "cut states": (_, { cut }) => cut > 0,
+  "states outside the bounds": (_, { cut }) => cut > 0,
   always: (recipe) => hasKind(recipe, "always"),
   sometimes: (recipe) => hasKind(recipe, "sometimes"),
   atQuiescence: (recipe) => hasKind(recipe, "atQuiescence"),
   alwaysStep: (recipe) => hasKind(recipe, "alwaysStep"),
   noDeadlock: (recipe) => hasKind(recipe, "noDeadlock"),
   "several properties": ({ properties }) => properties.length > 1,
-  "some properties judged": ({ judged }) => judged !== null,
+  "a subset of properties checked": ({ judged }) => judged !== null,
   history: ({ properties, within }) =>
     [...properties, within].some((it) => it?.clauses.some(({ role }) => role === "history")),
-  "a recorder that joint steps are told to": ({ roles, recorded, joint }, { kinds }) =>
+  "joint steps that update the history variable": ({ roles, recorded, joint }, { kinds }) =>
     kinds.has("joint") &&
     roles.some(
       (role) =>
         isRecordedWhole(role, recorded) &&
         joint.some((step) => step.role === role.name || step.with === role.name),
     ),
-  "one recorder for a role": ({ roles, recorded }) =>
+  "one history recorder for a whole role": ({ roles, recorded }) =>
     roles.some((role) => isRecordedWhole(role, recorded)),
-  "out of reach": ({ outOfReach }) => outOfReach.length > 0,
+  "witnesses declared unreachable": ({ outOfReach }) => outOfReach.length > 0,
   violated: (_, { verdict }) => verdict === "violated",
   ...Object.fromEntries(
     (["always", "alwaysStep", "atQuiescence", "noDeadlock"] as const).map((kind) => [
@@ -122,7 +124,7 @@ const TABLE: Readonly<Record<string, (recipe: Recipe, answer: Answer) => boolean
         properties.some((it) => it.name === property && it.kind === kind),
     ]),
   ),
-  "goes on beyond a violation": ({ goesOn }, { verdict }) => goesOn && verdict === "violated",
+  "continues after a violation": ({ goesOn }, { verdict }) => goesOn && verdict === "violated",
   "violated after 3 actions or more": (_, { length }) => (length ?? 0) >= 3,
   "vacuous: a witness is missed": (_, { vacuity }) =>
     vacuity.some((it) => it.endsWith("never met")),
@@ -130,12 +132,12 @@ const TABLE: Readonly<Record<string, (recipe: Recipe, answer: Answer) => boolean
     vacuity.some((it) => it.startsWith("the budget of")),
   "vacuous: a limit is not used": (_, { vacuity }) =>
     vacuity.some((it) => it.startsWith("the limit of")),
-  "need not be used": ({ unused }) => unused.length > 0,
+  "budgets declared unused": ({ unused }) => unused.length > 0,
   "100 states or more": (_, { states }) => states >= 100,
   "500 states or more": (_, { states }) => states >= 500,
 };
 
-/** What only models with traitors have. */
+/** Coverage features of models with Byzantine nodes. */
 const OF_TRAITORS: typeof TABLE = {
   "one traitor": ({ traitors }) => traitors === 1,
   "two traitors": ({ traitors }) => traitors === 2,
@@ -151,7 +153,8 @@ export const featuresOf = (recipe: Recipe, answer: Answer): readonly string[] =>
 
 const SELF: ReadonlySet<string> = new Set(["self", "everyone"]);
 
-const endless = (_: string, amount: unknown): unknown => (amount === Infinity ? "endless" : amount);
+const endless = (_: string, amount: unknown): unknown =>
+  amount === Infinity ? "unlimited" : amount;
 
 const isMany =
   (to: string) =>

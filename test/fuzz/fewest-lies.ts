@@ -1,7 +1,8 @@
 /**
- * The fewest lies that break a property, by trying everything. Beside a world, in which traitors
- * have no state, there is a shade of it: there they are loyal, take as many steps as they like, and
- * what they send to the others is true. To hear a traitor say anything else is a lie.
+ * Brute-force oracle for the minimal number of lies that violate a property. Each state, in which
+ * traitors (Byzantine nodes) are stateless, is paired with a shadow state in which they follow the
+ * protocol for any number of steps. Messages sent in the shadow state are truthful; delivering any
+ * other message from a traitor counts as one lie.
  */
 import type { Model, Scenario } from "../../models/language/protocol.ts";
 import type { Judged } from "./conclude.ts";
@@ -13,16 +14,21 @@ import { isTraitor } from "./reading/traitors.ts";
 import { keyOfWorld, startsOf, systemOf, type Action, type World } from "./semantics.ts";
 import { keyOf } from "./values.ts";
 
-interface Place {
+interface Both {
   readonly world: World;
   readonly shade: World;
+}
+
+interface Place extends Both {
   readonly isBroken: boolean;
 }
 interface Way extends Place {
   readonly lies: number;
 }
 
-/** Null, where more than `most` places would have to be seen, or nothing is violated. */
+/**
+ * Returns the minimal number of lies; null if nothing is violated or the state limit is exceeded.
+ */
 export const fewestLies = (
   model: Model,
   scenario: Scenario,
@@ -38,7 +44,7 @@ export const fewestLies = (
   const seen = new Set<string>();
   for (let lies = 0; now.length > 0; lies++) {
     const later: Place[] = [];
-    // It grows while it is walked, by all that costs nothing.
+    // 0-1 BFS: successors that cost no lie are appended to this list during the iteration.
     for (const { world, shade, isBroken } of now) {
       if (isBroken) return lies;
       const key = `${keyOfWorld(world)}\n${keyOfWorld(shade)}`;
@@ -63,9 +69,7 @@ export const fewestLies = (
   return null;
 };
 
-type Both = Omit<Place, "isBroken">;
-
-/** Where all nodes start, with what traitors would have sent, and what they have been sent. */
+/** Pairs an initial state with its shadow state, which holds the messages from and to traitors. */
 const shaded = (arena: Arena, { world, chosen }: ReturnType<typeof startsOf>[number]): Both => {
   const isLiar = (at: number): boolean => isTraitor(world, arena.nodes[at]!.self);
   const cells = world.cells.map(({ up }, at) =>
@@ -89,7 +93,7 @@ const waysOn = (arena: Arena, both: Both, actions: readonly Action[]): readonly 
 
 const NO_FAULTS: Pick<Scenario, "faults" | "limits"> = { faults: {}, limits: {} };
 
-/** What a loyal node would do in the place of a traitor costs nothing. */
+/** Steps of a traitor's shadow (its protocol-following copy), which cost no lie. */
 const shadowSteps = (arena: Arena, { world, shade }: Both, at: number): readonly Way[] => {
   const free = { ...arena, scenario: { ...arena.scenario, ...NO_FAULTS }, remembers: false };
   return steps(free, shade, at).map(({ next }) => ({
@@ -100,7 +104,7 @@ const shadowSteps = (arena: Arena, { world, shade }: Both, at: number): readonly
   }));
 };
 
-/** A loyal node reads what a traitor would have sent, or passes over it. */
+/** Steps in which a correct node receives or discards a truthful message from a traitor. */
 const truths = (arena: Arena, { world, shade }: Both, at: number): readonly Way[] => {
   const [{ self }, cell] = [arena.nodes[at]!, world.cells[at]!];
   const { inbox } = shade.cells[at]!;
@@ -110,7 +114,7 @@ const truths = (arena: Arena, { world, shade }: Both, at: number): readonly Way[
     .map(({ next, sends }) => {
       const { state, inbox: rest } = next.cells[at]!;
       const changed = withCell(world, at, cellOf(state, cell.inbox, cell.up));
-      // What the node has sent to itself is in the world.
+      // Messages that the node sent to itself belong to the real state, not the shadow state.
       const left = inbox.filter((it) => rest.includes(it));
       const told = withCell(shade, at, cellOf({}, left, cell.up));
       return {
@@ -122,7 +126,10 @@ const truths = (arena: Arena, { world, shade }: Both, at: number): readonly Way[
     });
 };
 
-/** What traitors would have read. An answer to what one has made up may be none for its role. */
+/**
+ * Selects the sends addressed to traitors. Drops replies to forged messages that the traitor's role
+ * has no rule for.
+ */
 const toTraitors = (
   { nodes, model }: Arena,
   world: World,
@@ -133,7 +140,10 @@ const toTraitors = (
     return isTraitor(world, to) && model.rules[role]?.[tag] !== undefined;
   });
 
-/** Whatever else happens; what a traitor says may be true even if the node crashes over it. */
+/**
+ * Applies an action to the real and the shadow state. A traitor's message may be truthful even if
+ * its receiver crashes while handling it.
+ */
 const afterAction = (arena: Arena, { world, shade }: Both, action: Action): Way => {
   const { kind, node, from, tag, payload, sends, next } = action;
   const at = arena.nodes.findIndex(({ self }) => self === node);

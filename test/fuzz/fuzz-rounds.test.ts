@@ -1,4 +1,6 @@
-/** The engine against plain enumeration of all that traitors may say, on a few random models. */
+/**
+ * Tests the engine against brute-force enumeration of Byzantine messages, on a few random models.
+ */
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import { answerTo, differencesIn } from "./rounds/compare.ts";
@@ -11,40 +13,40 @@ import { textOf } from "./rounds/text.ts";
 
 const RUNS = { seed: 1, from: 1, compared: sized(80, 2_000), engine: check };
 
-/** The reference explores another model than the engine does. */
+/** Injects a bug by giving the reference explorer a modified model. */
 const ofRoles =
   (change: (role: Recipe["roles"][number]) => Recipe["roles"][number]) =>
   (recipe: Recipe): Answer | null =>
     answerTo({ ...recipe, roles: recipe.roles.map(change) });
 
 const mistakes: Readonly<Record<string, (recipe: Recipe) => Answer | null>> = {
-  "takes every field for a content": ofRoles((role) => ({ ...role, positions: [] })),
-  "reads tags in another order": ofRoles((role) => ({
+  "ignores `position` annotations": ofRoles((role) => ({ ...role, positions: [] })),
+  "reads message types in reverse order": ofRoles((role) => ({
     ...role,
     receives: role.receives.toReversed(),
   })),
-  "forgets what was sent before the first round": ofRoles((role) => ({
+  "drops the messages sent before the first round": ofRoles((role) => ({
     ...role,
     initial: role.initial.map((start) => ({ ...start, sends: [] })),
   })),
-  "knows the first of the initial states only": ofRoles((role) => ({
+  "explores only the first initial state": ofRoles((role) => ({
     ...role,
     initial: role.initial.slice(0, 1),
   })),
   "has one traitor fewer": (recipe) =>
     answerTo({ ...recipe, traitors: Math.max(recipe.traitors - 1, 0) }),
-  "lets no traitor say what has no effect": (recipe) => answerTo(recipe, "felt"),
+  "omits Byzantine messages that have no effect": (recipe) => answerTo(recipe, "felt"),
 };
 
 describe("random synchronous models", () => {
-  it("are answered alike by the engine and by the reference", async () => {
+  it("get the same results from the engine and the reference", async () => {
     const { difference, skipped, features } = await runAll(RUNS);
     expect(difference && [...difference.differences, textOf(difference.recipe)]).toBeNull();
     expect(skipped).toBeLessThan(RUNS.compared * 0.75);
     expect(FEATURES.filter((name) => !features.has(name))).toEqual([]);
   });
 
-  it.each(Object.entries(mistakes))("tell a reference that %s", async (_, reference) => {
+  it.each(Object.entries(mistakes))("expose a buggy reference that %s", async (_, reference) => {
     const { difference } = await runAll({ ...RUNS, reference });
     expect(difference).not.toBeNull();
     const { recipe } = difference!;

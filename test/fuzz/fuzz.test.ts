@@ -1,4 +1,4 @@
-/** The engine against the reference explorer, on a few of the random models of `npm run fuzz`. */
+/** Tests the engine against the reference explorer, on a few random models of `npm run fuzz`. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import { compare, type Mistake } from "./compare.ts";
@@ -11,7 +11,7 @@ import { textOf } from "./text.ts";
 
 const RUNS = { seed: 1, from: 1, compared: sized(90, 2_000), engine: check };
 
-/** Where the mistake is in the world that an action leads to. */
+/** Injects a bug into the successor state of every action. */
 const leadingTo = (mistaken: (before: World, after: World) => World): Mistake =>
   function (system) {
     const actions = (world: World) =>
@@ -24,7 +24,7 @@ const onlyWith =
   (system) => ({ ...system, actions: (world) => system.actions(world).filter(isKept) });
 
 const mistakes: Readonly<Record<string, Mistake>> = {
-  "counts each of the equal copies in a bag": (system, { network = "bag" }) => ({
+  "counts identical messages in a bag as separate actions": (system, { network = "bag" }) => ({
     ...system,
     actions: (world) =>
       system.actions(world).flatMap((action) => {
@@ -36,22 +36,22 @@ const mistakes: Readonly<Record<string, Mistake>> = {
         return inbox.filter(({ key }) => key === copy?.key).map(() => action);
       }),
   }),
-  "loses what is sent to a node that is down": leadingTo((before, after) => ({
+  "loses messages sent to a crashed node": leadingTo((before, after) => ({
     ...after,
     cells: after.cells.map((cell, at) => {
       const was = before.cells[at]!;
       return was.up ? cell : was;
     }),
   })),
-  "does not charge what is limited": leadingTo(({ left }, after) => ({ ...after, left })),
-  "lets a message that nobody wants stay at the head of its queue": (system) => ({
+  "does not decrement budgets and limits": leadingTo(({ left }, after) => ({ ...after, left })),
+  "leaves a declined message at the head of its FIFO queue": (system) => ({
     ...system,
     actions: (world) => system.actions(world).filter(({ kind }) => kind !== "discard"),
   }),
   "crashes only between two steps": onlyWith(({ unsent }) => unsent === null),
-  "never heals a network that fell apart": onlyWith(({ kind }) => kind !== "heal"),
+  "never heals a partition": onlyWith(({ kind }) => kind !== "heal"),
   "takes no joint step with several partners": onlyWith(({ partners }) => partners.length < 2),
-  "keeps what had not reached the disk": (system) => ({
+  "keeps unsynced writes on power loss": (system) => ({
     ...system,
     actions: (world) =>
       system.actions(world).map((action) => {
@@ -63,7 +63,7 @@ const mistakes: Readonly<Record<string, Mistake>> = {
         return { ...action, next: { ...action.next, cells } };
       }),
   }),
-  "delivers what a divided network holds back": (system) => ({
+  "delivers messages across a partition": (system) => ({
     ...system,
     actions: (world) => [
       ...system.actions(world),
@@ -76,21 +76,21 @@ const mistakes: Readonly<Record<string, Mistake>> = {
         .map((action) => ({ ...action, next: { ...action.next, cut: world.cut } })),
     ],
   }),
-  "starts in the first of its initial states only": (system) => ({
+  "explores only the first initial state": (system) => ({
     ...system,
     initial: system.initial.slice(0, 1),
   }),
 };
 
 describe("random models", () => {
-  it("are answered alike by the engine and by the reference", async () => {
+  it("get the same results from the engine and the reference", async () => {
     const { difference, skipped, features } = await runAll(RUNS);
     expect(difference && [...difference.differences, textOf(difference.recipe)]).toBeNull();
     expect(skipped).toBeLessThan(RUNS.compared / 4);
     expect(FEATURES.filter((name) => !features.has(name))).toEqual([]);
   });
 
-  it("with traitors too", async () => {
+  it("get the same results from both with Byzantine nodes", async () => {
     const compared = sized(20, 2_000);
     const { difference, features } = await runAll({ ...RUNS, compared, isTreason: true });
     expect(difference && [...difference.differences, textOf(difference.recipe)]).toBeNull();
@@ -98,7 +98,7 @@ describe("random models", () => {
   });
 
   it.each(Object.entries(mistakes).filter((_, at) => sized(at % 2 === 1, true)))(
-    "tell a reference that %s",
+    "expose a buggy reference that %s",
     async (_, mistake) => {
       const { difference } = await runAll({ ...RUNS, mistake });
       expect(difference).not.toBeNull();

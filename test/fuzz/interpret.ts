@@ -1,4 +1,4 @@
-/** Makes a model of a recipe, in the public language alone. */
+/** Builds a model from a recipe (its plain-data description), using only the public API. */
 import { Schema as S } from "@effect/schema";
 import {
   add,
@@ -23,14 +23,13 @@ import {
   type Within,
 } from "../../models/language/protocol.ts";
 import { observationOf, verdictOf } from "./conditions.ts";
-import { jointStepsOf } from "./interpret-joint.ts";
-import { withMeter } from "./meter.ts";
 import { nodesOf, phaseName, phaseOf, SCENARIO } from "./names.ts";
 import { react, sendsOf, Vote, type Local, type Surroundings } from "./reactions.ts";
 import {
   isRecordedWhole,
   type Condition,
   type FieldKind,
+  type JointRecipe,
   type Memory,
   type PropertyRecipe,
   type Recipe,
@@ -89,7 +88,7 @@ export const modelOf = (recipe: Recipe): Model => {
 const boundOf = (condition: Condition): Within =>
   within(observationOf(condition), verdictOf(condition));
 
-/** Of a step: what is so before it is so after it. */
+/** Builds a random property. An `alwaysStep` property requires that its predicate is stable. */
 const propertyOf = (recipe: PropertyRecipe): Property => {
   const [observation, holds] = [observationOf(recipe), verdictOf(recipe)];
   if (recipe.kind === "alwaysStep")
@@ -140,7 +139,9 @@ const rulesOf = (recipe: Recipe, { rules }: RoleRecipe): Model["rules"][string] 
     ]),
   );
 
-/** Counts steps, and keeps who stayed in its phase, or a peer of who did not. */
+/**
+ * Updates the history variable: counts steps, and records the node, or a peer if it changed phase.
+ */
 const record: Recorder = (history, _, { self, peers, before, after }) => {
   const { fired, who } = history as typeof History.Type;
   const stays = phaseOf(before as Local) === phaseOf(after as Local);
@@ -156,7 +157,7 @@ const historyOf = ({ roles, recorded }: Recipe): NonNullable<Model["history"]> =
   return { initial: { fired: 0, who: new Set() }, record: Object.fromEntries(tables) };
 };
 
-/** The sides that part somebody, of a recipe that may have been made simpler. */
+/** Keeps the partition sides that still separate some nodes after shrinking. */
 const partingSides = (
   { roles }: Recipe,
   sides: readonly (readonly string[])[],
@@ -203,5 +204,62 @@ const scenarioOf = (recipe: Recipe): Scenario => {
     ...(recipe.within !== null && { within: boundOf(recipe.within) }),
     ...(outOfReach.length > 0 && { outOfReach }),
     ...(unused.length > 0 && { unused }),
+  };
+};
+
+const jointStepsOf = (recipe: Recipe): NonNullable<Model["joint"]> =>
+  Object.fromEntries(recipe.joint.map((joint) => [joint.name, jointStepOf(recipe, joint)]));
+
+/**
+ * Builds a joint (multi-node atomic) step. Each partner reacts as if to a message from the
+ * initiator; the step is disabled if any participant declines.
+ */
+const jointStepOf = (recipe: Recipe, joint: JointRecipe): NonNullable<Model["joint"]>[string] => ({
+  role: joint.role,
+  with: joint.with,
+  ...(joint.partners !== null && { partners: joint.partners }),
+  ...(joint.barred !== null && { when: (state) => phaseOf(state as Local) !== joint.barred }),
+  rule: (state, states, { partners }, context) => {
+    const outcomeOf = (byPhase: JointRecipe["node"], of: object, self: NodeId, event: object) => {
+      const reaction = byPhase[phaseOf(of as Local)] ?? null;
+      return reaction && react(recipe, reaction, of as Local, event, around(context, self));
+    };
+    const node = outcomeOf(joint.node, state, context.self, {});
+    const others = states.map((of, at) =>
+      outcomeOf(joint.partner, of, partners[at]!, { from: context.self }),
+    );
+    const willing = others.filter((outcome) => outcome !== null);
+    return node && willing.length === others.length ? { node, partners: willing } : null;
+  },
+});
+
+/** Builds a partner's context, since a joint rule receives only the initiator's. */
+const around = (context: Context, self: NodeId): Surroundings => {
+  const alike = Object.values(context.nodes).find((ids) => ids.includes(self)) ?? [];
+  return { ...context, self, peers: alike.filter((peer) => peer !== self) } as Surroundings;
+};
+
+const TAG = "Count";
+
+/**
+ * Adds a role whose step counter would overflow its schema one step beyond the scenario's limit.
+ * @param limit the total number of steps allowed for the role's two nodes.
+ */
+const withMeter = (model: Model, limit: number): Model => {
+  const { vocabulary, rules, initial, scenarios } = model;
+  const scenario = scenarios[SCENARIO]!;
+  const meter = { state: S.Struct({ steps: int(0, limit) }), timers: { [TAG]: {} } };
+  return {
+    ...model,
+    vocabulary: { ...vocabulary, roles: { ...vocabulary.roles, meter } },
+    population: (parameters) => ({ ...model.population(parameters), meter: 2 }),
+    initial: { ...initial, meter: () => [become<object>({ steps: 0 })] },
+    rules: {
+      ...rules,
+      meter: { [TAG]: (node) => become<object>({ steps: (node as { steps: number }).steps + 1 }) },
+    },
+    scenarios: {
+      [SCENARIO]: { ...scenario, limits: { ...scenario.limits, [TAG]: limit } },
+    },
   };
 };

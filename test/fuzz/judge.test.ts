@@ -1,4 +1,4 @@
-/** What the reference says of steps, of ends, and of what was never used, counted by hand. */
+/** Tests the reference's step properties, deadlocks and vacuity against hand-computed results. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
@@ -26,7 +26,7 @@ const { model, observe, rules } = vocabulary({
   },
 });
 const counts = observe({ counter: ({ count }) => count });
-/** A node that counts to `most` from one of these, and idles there if it may. */
+/** A node that counts from one of `starts` up to `most`, with an optional self-loop at the end. */
 const counting = (
   most: number,
   properties: Model["properties"],
@@ -48,13 +48,13 @@ const counting = (
     bugs: {},
   });
 
-describe("the reference asks of each step", () => {
+describe("the reference checks a step property", () => {
   const small = alwaysStep(counts, ({ counter: [before] }, { counter: [after] }) => {
     if (before === after) throw new Error("no step");
     return after! < 2 || after! - before! !== 1;
   });
 
-  it("that changes what is seen, where it leads", () => {
+  it("on steps that change the observation, at the level of their target", () => {
     expect(answerTo(counting(3, { small }, { idles: true }))).toMatchObject({
       verdict: "violated",
       length: 2,
@@ -69,7 +69,7 @@ describe("the reference asks of each step", () => {
     });
   });
 
-  it("also into what is known already, and out of the bounds", () => {
+  it("on steps to visited states and to states outside the bounds", () => {
     // 1 and 2 are both initial, so the step between them leads to no new state.
     expect(answerTo(counting(2, { small }, { starts: [1, 2] }))).toMatchObject({
       length: 1,
@@ -94,7 +94,7 @@ describe("the reference finds deadlocks", () => {
   const rests = (at: number): Model["properties"][string] =>
     atQuiescence(counts, ({ counter: [count] }) => count === at);
 
-  it("where nothing but a fault is enabled, and a run may not end", () => {
+  it("where only faults are enabled and the state is not a valid end state", () => {
     expect(answerTo(counting(2, { ends: ends(2) }))).toMatchObject({
       verdict: "holds-within-bounds",
     });
@@ -108,7 +108,7 @@ describe("the reference finds deadlocks", () => {
     });
   });
 
-  it("not where something goes on that changes nothing, which is quiescence", () => {
+  it("not in a quiescent state with an enabled self-loop", () => {
     const idling = counting(1, { ends: ends(0), rests: rests(0) }, { idles: true });
     expect(answerTo(idling)).toMatchObject({
       property: "rests",
@@ -116,7 +116,7 @@ describe("the reference finds deadlocks", () => {
     });
   });
 
-  it("not where a node may still come up, or a network be healed", () => {
+  it("not where a node can still restart or a partition can heal", () => {
     const claims = { ends: ends(1), rests: rests(1) };
     const faults = { crash: 1, restart: 1 };
     expect(answerTo(counting(1, claims), { faults })).toMatchObject({
@@ -129,11 +129,11 @@ describe("the reference finds deadlocks", () => {
   });
 });
 
-describe("the reference goes on", () => {
+describe("the reference continues", () => {
   const most = (count: number): Model["properties"][string] =>
     always(counts, ({ counter }) => counter[0]! <= count);
 
-  it("beyond a violation, where it is told to", () => {
+  it("after a violation if `goOn` is set", () => {
     const reached = sometimes(counts, ({ counter: [count] }) => count === 4);
     const missed = sometimes(counts, ({ counter: [count] }) => count === 5);
     const claims = { two: most(2), one: most(1), four: most(4), reached, missed };
@@ -155,8 +155,8 @@ describe("the reference goes on", () => {
   });
 });
 
-describe("the reference begins", () => {
-  it("only in those of the ways to start that may be", () => {
+describe("the reference starts", () => {
+  it("only in the initial states that satisfy `initially`", () => {
     const some: Model = {
       ...counting(2, {}, { starts: [0, 1, 1] }),
       initially: within(counts, ({ counter: [count] }) => count! > 0),
@@ -165,8 +165,8 @@ describe("the reference begins", () => {
   });
 });
 
-describe("the reference calls vacuous", () => {
-  it("what misses a witness, or never uses a budget or a limit", () => {
+describe("the reference reports vacuity", () => {
+  it("for an unmet witness, or an unused budget or limit", () => {
     const never = sometimes(counts, () => false);
     const bounds = {
       faults: { crash: { counter: 1 }, drop: 1, partition: 0, restart: { counter: 0 } },
@@ -188,7 +188,7 @@ describe("the reference calls vacuous", () => {
     });
   });
 
-  it("nothing that is violated, nor a search that broke off", () => {
+  it("not for a search that stopped at a violation", () => {
     const zero = always(counts, ({ counter: [count] }) => count === 0);
     expect(answerTo(counting(2, { zero }), { faults: { drop: 1 } })).toMatchObject({
       verdict: "violated",

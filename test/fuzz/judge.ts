@@ -1,10 +1,10 @@
-/** What properties say of a world, of what may follow from it, and of one step. */
+/** Evaluates properties on states, terminal states and transitions for the reference explorer. */
 import type { Property, Scenario, Within } from "../../models/language/protocol.ts";
 import { keyOfWorld, type Action, type Kind, type System, type World } from "./semantics.ts";
 import { isTraitor } from "./reading/traitors.ts";
 import { keyOf } from "./values.ts";
 
-/** As soon as a world is found: an invariant that it breaks, or a witness that it is. */
+/** Whether a newly found state violates an invariant or satisfies a `sometimes` property. */
 export const isSettledIn = (
   system: System,
   { kind, ...property }: Property,
@@ -15,7 +15,7 @@ export const isSettledIn = (
   return kind === "sometimes" && isInside && holds(system, property, world);
 };
 
-/** When a world is expanded: nothing more can happen, and it is not where a run may end. */
+/** Whether a quiescent or deadlocked state violates an `atQuiescence` or `noDeadlock` property. */
 export const isBrokenAtEnd = (
   system: System,
   { kind, ...property }: Property,
@@ -28,7 +28,7 @@ export const isBrokenAtEnd = (
   return isEnd && !holds(system, property, world);
 };
 
-/** A step that changes nothing it sees is no step of a property. */
+/** Whether a transition violates an `alwaysStep` property. Stuttering steps are exempt. */
 export const isBrokenBetween = (
   system: System,
   property: Property,
@@ -66,22 +66,25 @@ const FAULTS: ReadonlySet<Kind> = new Set<Kind>([
   "partition",
   "one-way",
 ]);
-/** A restart and a heal are none: as long as one may come, nothing is final. */
+/** Whether an action is a fault. Restarts and heals are not: while enabled, a run has not ended. */
 export const isFault = ({ kind, unsent }: Action): boolean => FAULTS.has(kind) || unsent !== null;
 
-/** A run may end without it, as without a message that may be lost, or that a traitor may say. */
+/**
+ * Whether a run may end with the action still enabled: a fault, a lossy delivery or a Byzantine
+ * action.
+ */
 export const isOptional = ({ isLossy }: System, action: Action): boolean =>
   isFault(action) || isUpToTraitor(action) || (action.kind === "deliver" && isLossy);
 
 const isUpToTraitor = ({ from, next, isInduced }: Action): boolean =>
   isInduced === true || (from !== null && isTraitor(next, from));
 
-/** Nothing that has to happen can change the state any more. */
+/** Whether a state is quiescent: no mandatory action changes it. */
 export const isQuiescent = (system: System, world: World, actions: readonly Action[]): boolean =>
   actions.every(
     (action) => isOptional(system, action) || keyOfWorld(action.next) === keyOfWorld(world),
   );
 
-/** Nothing that has to happen can happen any more. */
+/** Whether a state is a deadlock: no mandatory action is enabled. */
 const isDeadlock = (system: System, actions: readonly Action[]): boolean =>
   actions.every((action) => isOptional(system, action));

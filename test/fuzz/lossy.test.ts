@@ -1,4 +1,4 @@
-/** A lossy scenario against one in which each loss is an action, on the same random models. */
+/** Tests the `lossy` reduction against explicit drop actions, on the same random models. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import type { Model, Scenario } from "../../models/language/protocol.ts";
@@ -10,9 +10,7 @@ import type { Recipe } from "./recipe.ts";
 
 const RUNS = 30;
 
-/**
- * Whether a lost message, which stays in flight, shows in something else; or there is none to lose.
- */
+/** Whether to skip a model: it has no messages, or can observe that a lost one stays in flight. */
 const countsMessages = (recipe: Recipe): boolean =>
   recipe.roles.every(({ receives }) => receives.length === 0) ||
   Object.keys(recipe.caps).length + recipe.perfect.length > 0 ||
@@ -32,10 +30,10 @@ const statusesOf = async (model: Model, bounds: Partial<Scenario>) => {
 };
 
 describe("a lossy scenario", () => {
-  it(`gives every property of ${RUNS} random models the status that losses give it`, async () => {
+  it(`gives the same property statuses as explicit drops in ${RUNS} random models`, async () => {
     let [compared, smaller, shorter] = [0, 0, 0];
     for (let run = 1; compared < RUNS; run++) {
-      const recipe = { ...randomRecipe(diceOf(12, run)), lossy: false, judged: null };
+      const recipe: Recipe = { ...randomRecipe(diceOf(12, run)), lossy: false, judged: null };
       if (countsMessages(recipe) || recipe.properties.length === 0) continue;
       const model = modelOf(recipe);
       const plain = await statusesOf(model, { faults: { drop: Infinity } });

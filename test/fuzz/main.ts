@@ -1,14 +1,14 @@
 /**
- * Compares the engine with references on random small models: one explores every order of events,
- * without traitors and with them, another one all that they may say in synchronous rounds, and a
- * third one judges promises by brute force.
+ * Differential fuzzer: compares the engine with reference implementations on small random models.
+ * One reference explores all interleavings, with and without Byzantine nodes; one enumerates all
+ * Byzantine messages in synchronous rounds; one checks liveness by brute force.
  *
  *     npm run fuzz                          2,000 runs of seed 1, of each kind
  *     npm run fuzz -- --seed 7 --runs 500
- *     npm run fuzz -- --seed 7 --run 123    one run again
- *     npm run fuzz -- --traitors            any order of events with traitors, alone
- *     npm run fuzz -- --rounds              synchronous rounds alone
- *     npm run fuzz -- --promises            promises about whole runs alone
+ *     npm run fuzz -- --seed 7 --run 123    repeats one run
+ *     npm run fuzz -- --traitors            only asynchronous models with Byzantine nodes
+ *     npm run fuzz -- --rounds              only synchronous rounds
+ *     npm run fuzz -- --promises            only liveness properties
  */
 import { parseArgs } from "node:util";
 import { check } from "../../checks/index.ts";
@@ -29,7 +29,7 @@ import { simpler, simplerTreason } from "./simpler.ts";
 import { textOf } from "./text.ts";
 
 interface Request extends Span {
-  /** The kinds of models to draw. */
+  /** The families of random models to generate. */
   readonly kinds: readonly (keyof typeof RUNS)[];
 }
 
@@ -40,7 +40,7 @@ const main = async (): Promise<number> => {
     return 2;
   }
   const agreed = [];
-  // One after the other, as each of them prints what it has found.
+  // Run the model families sequentially, since each prints its own results.
   for (const kind of request.kinds) agreed.push(await RUNS[kind](request));
   return agreed.every(Boolean) ? 0 : 1;
 };
@@ -68,14 +68,14 @@ const runAnyOrder = async (request: Request): Promise<boolean> => {
   const outcome = await runAll({ ...request, engine: check });
   const { difference } = outcome;
   const text = difference && (await explain(anyOrder, difference, request.seed));
-  return report("any order of events", FEATURES, outcome, text);
+  return report("asynchronous models", FEATURES, outcome, text);
 };
 
 const runTreason = async (request: Request): Promise<boolean> => {
   const outcome = await runAll({ ...request, engine: check, isTreason: true });
   const { difference } = outcome;
   const text = difference && (await explain(treason, difference, request.seed));
-  return report("any order of events, with traitors", TRAITOR_FEATURES, outcome, text);
+  return report("asynchronous models, with traitors", TRAITOR_FEATURES, outcome, text);
 };
 
 const runRounds = async (request: Request): Promise<boolean> => {
@@ -97,7 +97,7 @@ const runPromises = async (request: Request): Promise<boolean> => {
         ...difference.differences.map((one) => `  ${one}`),
       ].join("\n");
     agreed.push(
-      report(`promises about random ${drawn}`, [...features.keys()].toSorted(), outcome, text),
+      report(`liveness on random ${drawn}`, [...features.keys()].toSorted(), outcome, text),
     );
   }
   return agreed.every(Boolean);
@@ -118,9 +118,7 @@ const report = (
 ): boolean => {
   console.log(title);
   for (const name of names) console.log(`${String(features.get(name) ?? 0).padStart(7)}  ${name}`);
-  console.log(
-    `${String(skipped).padStart(7)}  more were drawn, and were too large for the reference`,
-  );
+  console.log(`${String(skipped).padStart(7)}  models skipped as too large for the reference`);
   if (text !== null) console.log(text);
   console.log(`${runs} runs, ${difference === null ? 0 : 1} differences`);
   return difference === null;
@@ -143,12 +141,12 @@ const readArguments = (): Request | string => {
     const { seed = "1", runs, run } = values;
     const chosen = (["traitors", "rounds", "promises"] as const).filter((kind) => values[kind]);
     const [first, second] = chosen;
-    if (second !== undefined) return `--${second}: it is one kind, and --${first} another`;
+    if (second !== undefined) return `--${second}: cannot be combined with --${first}`;
     for (const [name, value] of Object.entries({ runs, run }))
       if (value !== undefined && !/^[1-9]\d{0,8}$/.test(value))
         return `--${name}: expected a whole number from 1 up, actual "${value}"`;
     if (!/^\d{1,9}$/.test(seed)) return `--seed: expected a whole number, actual "${seed}"`;
-    if (run !== undefined && runs !== undefined) return "--run: it is one run, without --runs";
+    if (run !== undefined && runs !== undefined) return "--run: cannot be combined with --runs";
     const kinds = first === undefined ? (Object.keys(RUNS) as Request["kinds"]) : [first];
     const common = { seed: Number(seed), kinds };
     if (run !== undefined) return { ...common, from: Number(run), compared: 1 };

@@ -1,4 +1,4 @@
-/** Draws what may go wrong in a random model, and what bounds it besides. */
+/** Generates the fault budgets, failure detectors and message caps of a random model. */
 import type { Faults } from "../../models/language/protocol.ts";
 import type { Dice } from "./dice.ts";
 import { nodesOf } from "./names.ts";
@@ -6,7 +6,7 @@ import type { Recipe } from "./recipe.ts";
 
 type Part = Pick<Recipe, "faults" | "resetsLinks" | "perfect" | "silence" | "caps" | "unused">;
 interface Plan extends Pick<Recipe, "roles" | "fields" | "network" | "limits"> {
-  /** The messages that some role takes. */
+  /** The message types that at least one role receives. */
   readonly heard: readonly string[];
   readonly faults: readonly Fault[];
 }
@@ -28,7 +28,7 @@ export const faultsPart = (dice: Dice, plan: Plan): Part => {
       ...(dice.chance(0.06) && { inFlight: dice.below(4) }),
       ...(dice.chance(0.05) && { copies: 1 + dice.below(2) }),
     },
-    // Of what is never used up, the reference cannot see that it was used.
+    // Exempt unlimited budgets from vacuity: the reference detects use only by a decrement.
     unused: [
       ...kinds.filter((_, at) => isEndless(drawn[at]![1])),
       ...(dice.chance(0.5) ? dice.some([...kinds, ...Object.keys(limits)], 0.7) : []),
@@ -38,11 +38,11 @@ export const faultsPart = (dice: Dice, plan: Plan): Part => {
 
 type Fault = keyof Faults;
 const COMMON = ["drop", "duplicate", "crash", "crash", "crashMidStep", "powerLoss"] as const;
-/** Without a budget, the others could make messages without an end. */
+/** Faults that may be unlimited. The others could produce infinitely many messages. */
 const CAN_BE_ENDLESS: ReadonlySet<Fault> = new Set(["drop", "crash", "restart"]);
 const CUTS = ["partition", "oneWay"] as const;
 const STOPS: ReadonlySet<Fault> = new Set(["crash", "crashMidStep", "powerLoss"]);
-/** What must come before a restart. */
+/** Fault pairs that enable a restart: a node must go down first. */
 const FALLS = [
   ["crash", "restart"],
   ["crashMidStep", "restart"],
@@ -50,7 +50,7 @@ const FALLS = [
   ["powerLoss", "restart"],
 ] as const;
 
-/** Which budgets a scenario has; those of suspicion depend on its timers. */
+/** Picks a scenario's fault kinds, except false suspicions, which depend on its timers. */
 export const kindsOf = (dice: Dice, mayRestart: boolean): readonly Fault[] => {
   const count = dice.pick([0, 0, 0, 1, 1, 1, 2, 2, 3]);
   const some = Array.from({ length: count }, () => dice.pick([...COMMON, ...CUTS]));
@@ -75,7 +75,7 @@ const budgetOf = (
 const isEndless = (budget: Faults[Fault]): boolean =>
   Object.values(typeof budget === "object" ? budget : { budget }).includes(Infinity);
 
-/** Whom or what a budget may name: tags of messages or timers, or roles. */
+/** Lists the possible keys of a fault budget: message types or roles. */
 const namesOf = (
   kind: Fault,
   { roles, heard, network }: Pick<Plan, "roles" | "heard" | "network">,
@@ -89,7 +89,7 @@ const namesOf = (
   return able.map(({ name }) => name);
 };
 
-/** A budget for what cannot happen is refused. */
+/** Whether the model can suffer this fault. The engine rejects a budget for an impossible one. */
 const isPossible = (kind: Fault, plan: Plan): boolean =>
   kind === "partition" || kind === "oneWay" || namesOf(kind, plan).length > 0;
 
@@ -98,7 +98,7 @@ const hasCopies = (network: Recipe["network"], tag: string): boolean => {
   return kind !== "set" && kind !== "latest";
 };
 
-/** Sides of one node each, or of two. */
+/** Generates a partition budget with explicit sides of one or two nodes. */
 const cutsOf = (dice: Dice, roles: Recipe["roles"]): NonNullable<Faults["partition"]> => {
   const nodes = nodesOf(roles);
   const sides = dice.some(nodes, 0.5).map((node, at) => (at === 1 ? [node, nodes[0]!] : [node]));

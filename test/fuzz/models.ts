@@ -1,4 +1,4 @@
-/** Draws a recipe: small enough to be explored plainly, odd enough to meet every corner. */
+/** Generates random models: small enough for a naive search, varied enough to hit corner cases. */
 import type { Dice } from "./dice.ts";
 import type {
   FieldKind,
@@ -16,7 +16,10 @@ import { faultsPart, kindsOf } from "./mishaps.ts";
 import { scenarioPart } from "./scenarios.ts";
 
 const MESSAGES = ["Ping", "Note", "Done"];
-/** One bears the name of a fault, whose budget it must not share. */
+/**
+ * Timer and request names. `crash` tests that a limit stays separate from a same-named fault
+ * budget.
+ */
 const UNASKED = ["Tick", "Ask", "Give", "crash"];
 const KINDS: readonly FieldKind[] = [
   ...(["none", "none", "none", "none", "int", "int"] as const),
@@ -24,28 +27,28 @@ const KINDS: readonly FieldKind[] = [
 ];
 
 /**
- * What keeps the messages finite where each copy counts: `forward` sends only when its phase moves
- * on, and `fuelled` only while it has a count to pay with. `free` needs other bounds, or luck.
+ * The way a role keeps its number of messages finite: `forward` sends only when its phase advances,
+ * and `fuelled` only by decrementing a counter. `free` relies on other bounds, if any.
  */
 type Style = "forward" | "fuelled" | "free";
 
-/** What all the roles of a model share. */
+/** Generator settings shared by all roles of a random model. */
 interface Plan {
   readonly dice: Dice;
   readonly names: readonly string[];
   readonly messages: readonly string[];
   readonly unasked: readonly string[];
   readonly top: number;
-  /** No message is ever taken out, so that copies cannot become too many. */
+  /** Whether the network is a set, which is finite however often a message is sent. */
   readonly isSet: boolean;
-  /** Nothing happens unasked, so that only what was sent at the start can set it going. */
+  /** Whether there are no timers or requests, so that only initial messages trigger steps. */
   readonly isQuiet: boolean;
   readonly mayRestart: boolean;
 }
 
 export const randomRecipe = (dice: Dice): Recipe => parted(dice, connectedRecipe(dice));
 
-/** Of some models, a part of the nodes is cut off at the start. */
+/** Randomly partitions some nodes from the rest in the initial state. */
 const parted = (dice: Dice, recipe: Omit<Recipe, "apart">): Recipe => {
   const { faults, roles } = recipe;
   const mayHeal = "partition" in faults || "oneWay" in faults;
@@ -96,14 +99,14 @@ const connectedRecipe = (dice: Dice): Omit<Recipe, "apart"> => {
   return { ...recipe, down, lossy, roles: isWide ? [...roles, crowd] : roles };
 };
 
-/** The same kind of model, in which some nodes lie. */
+/** Generates a random asynchronous model with Byzantine nodes. */
 export const randomTreason = (dice: Dice): Recipe => {
   const recipe = connectedRecipe(dice);
-  // With so many nodes there would be as many coalitions.
+  // Drop the padding role: each of its many nodes would be another choice of traitor.
   const roles = recipe.roles.filter((role) => role !== crowd);
   const [nodes, at] = [nodesOf(roles).length, dice.below(roles.length)];
   const role = roles[at]!;
-  // Fewer than two loyal nodes are vacuous, whatever they do.
+  // With fewer than two correct nodes, every verdict is vacuous.
   const population = role.population + Math.max(0, 3 - nodes);
   return parted(dice, {
     ...recipe,
@@ -112,7 +115,7 @@ export const randomTreason = (dice: Dice): Recipe => {
   });
 };
 
-/** It does nothing but fill a row: with so many columns it has three words and more. */
+/** An inert padding role whose many nodes widen the packed state to three or more words. */
 const crowd: RoleRecipe = {
   name: "crowd",
   population: 66,
@@ -133,7 +136,10 @@ const networkOf = (dice: Dice, heard: readonly string[]): Recipe["network"] => {
   return Object.fromEntries(some.map((tag) => [tag, dice.pick(NETWORKS) ?? "bag"]));
 };
 
-/** Only `most` nodes, or one of each role: the state space grows with the product of theirs. */
+/**
+ * Picks node counts, usually at most `most` or one per role: the state space is exponential in
+ * them.
+ */
 const populationsOf = (dice: Dice, roles: number, most: number): readonly number[] => {
   const likely = { 1: [1, 2, 2, 3, 3], 2: [1, 1, 2, 2, 3], 3: [1, 1, 1, 2] }[roles] ?? [1];
   const drawn = Array.from({ length: roles }, () => (dice.chance(0.03) ? 0 : dice.pick(likely)));
@@ -176,7 +182,9 @@ const roleOf = (plan: Plan, name: string, population: number): RoleRecipe => {
   };
 };
 
-/** Of a count that is written without waiting for the disk, both fields are durable. */
+/**
+ * Picks a role's durable fields. An unsynced counter needs both `count` and `saved` to be durable.
+ */
 const lastingOf = (
   dice: Dice,
   memory: readonly Memory[],
@@ -188,7 +196,7 @@ const lastingOf = (
   return { durable: [...new Set([...durable, ...written])], isUnsynced };
 };
 
-/** It sends only what is paid for, or what takes its node onward. */
+/** Generates a joint (multi-node) step that sends only when it uses up fuel or advances a phase. */
 const jointOf = (plan: Plan, roles: readonly RoleRecipe[]): JointRecipe => {
   const { dice } = plan;
   const [role, other] = [dice.pick(roles), dice.pick(roles)];

@@ -1,13 +1,13 @@
-/** The names that a random model gives to its parts. */
+/** Naming conventions for the scenario, phases and nodes of random models. */
 
-/** Its one scenario. */
+/** The name of a random model's only scenario. */
 export const SCENARIO = "only";
 
 export const phaseName = (phase: number): string => `p${phase}`;
 
 export const phaseOf = ({ phase }: { readonly phase: string }): number => Number(phase.slice(1));
 
-/** The nodes of a model, by the names that it gives them. */
+/** Lists the node ids of a model with these roles. */
 export const nodesOf = (
   roles: readonly { readonly name: string; readonly population: number }[],
 ): readonly string[] =>

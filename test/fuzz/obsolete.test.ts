@@ -13,12 +13,12 @@ const KINDS = [
 ] as const;
 const RUNS = sized(12, 200);
 
-/** What is on its way counts for these, whether it matters or not. */
+/** Whether a model can observe messages in flight, including obsolete ones. */
 const countsMessages = (recipe: Recipe): boolean =>
   Object.keys(recipe.caps).length + recipe.perfect.length > 0 ||
   JSON.stringify(recipe).includes('"inboxEmpty"');
 
-/** A message that is gone can be neither lost nor copied, so that such a fault may be left over. */
+/** A pruned message cannot be dropped or duplicated, so these fault budgets may stay unused. */
 const FAULTS = /drop|duplicate/;
 
 const told = (report: CheckReport) => {
@@ -34,9 +34,9 @@ const told = (report: CheckReport) => {
   };
 };
 
-describe("messages that are obsolete", () => {
+describe("pruning obsolete messages", () => {
   it.each(KINDS)(
-    `change no verdict, length or status of ${RUNS} random models%s`,
+    `changes no verdict, length or status of ${RUNS} random models%s`,
     async (_, draw) => {
       let [compared, smaller] = [0, 0];
       for (let run = 1; compared < RUNS; run++) {
@@ -47,8 +47,8 @@ describe("messages that are obsolete", () => {
         if (lean === null) continue;
         const options = recipe.goesOn ? { goOn: true } : {};
         const [whole, other] = [await check(model, options), await check(lean, options)];
-        // The engine also asks about steps that a budget, a limit or a cut link forbids, of which
-        // the claim made here says nothing. Traitors and nodes that start apart have many of them.
+        // The engine also verifies `obsolete` on steps that a budget, limit or partition disables,
+        // which the derived predicate does not cover. Traitors and initial partitions cause many.
         const isRefuted = other.problem?.rule?.startsWith("obsolete.") === true;
         if ((recipe.traitors > 0 || recipe.apart.length > 0) && isRefuted) continue;
         expect({ run, ...told(other) }).toEqual({ run, ...told(whole) });

@@ -1,6 +1,7 @@
 /**
- * The largest true claim about obsolete messages of a random model, found by enumeration: all pairs
- * of a local state and a message that the rule declines, now and after all that may follow.
+ * Computes the largest sound `obsolete` predicate of a random model as a greatest fixpoint: all
+ * pairs of local state and message where the rule declines the message in that state and all later
+ * ones.
  */
 import type { Context, Model } from "../../models/language/protocol.ts";
 import { SCENARIO } from "./names.ts";
@@ -9,16 +10,16 @@ import { isTraitor } from "./reading/traitors.ts";
 import { keyOfWorld, systemOf, type World } from "./semantics.ts";
 import { keyOf } from "./values.ts";
 
-/** What one node was, received and became in any reachable world. */
+/** One node's reachable local states, received messages and local transitions. */
 interface Life {
   readonly states: Map<string, object>;
-  /** By tag and value. */
+  /** The messages that the node can receive, keyed by type and payload. */
   readonly messages: Map<string, { readonly tag: string; readonly event: object }>;
-  /** From the key of a state to those of its successors. */
+  /** Maps the key of each local state to the keys of its successors. */
   readonly next: Map<string, Set<string>>;
 }
 
-/** The model with its claim; null, if it has more than `most` worlds. */
+/** Adds the largest sound `obsolete` predicate to a model; null if it has over `most` states. */
 export const withObsolete = (model: Model, most: number): Model | null => {
   const scenario = model.scenarios[SCENARIO]!;
   const { nodes } = arenaOf(model, scenario, []);

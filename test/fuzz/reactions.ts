@@ -1,4 +1,4 @@
-/** What a rule of a random model does: the phase it leads to, what is remembered, what is sent. */
+/** Executes the rules of a random model: next phase, field updates and sent messages. */
 import { Schema as S } from "@effect/schema";
 import {
   add,
@@ -13,7 +13,7 @@ import type { Memory, Reaction, Recipe, RoleRecipe, SendRecipe } from "./recipe.
 
 export const Vote = S.Struct({ by: NodeId, first: S.Boolean });
 
-/** Every field that a node may have; each role has some of them. */
+/** All possible state fields of a random model's node; each role uses a subset. */
 export interface Local {
   readonly phase: string;
   readonly count?: number;
@@ -90,8 +90,8 @@ const shrunk = ({ count = 0, saved = 0, seen = new Set(), log = [] }: Local) => 
 });
 
 /**
- * To all receivers that take the message: who does not must not be sent it. Only a node of a role
- * that never sends anything is answered all the same, for it is a traitor.
+ * Builds a rule's sends, only to receivers whose role accepts the message type. Exception: a sender
+ * whose role never sends must be Byzantine, and gets the reply regardless.
  */
 export const sendsOf = (
   recipe: Recipe,

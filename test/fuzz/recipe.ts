@@ -1,16 +1,18 @@
 /**
- * A random model as plain data: it can be drawn from a seed, printed, and made simpler, part by
- * part. Whatever a recipe says, the model made of it keeps to its schemas.
+ * A recipe describes a random model as plain data, so that it can be generated from a seed, printed
+ * and shrunk. The model built from any recipe conforms to its schemas.
  */
 
 import type { Faults, NetworkKind } from "../../models/language/protocol.ts";
 
-/** One field, called `value`, of a message, a timer or a request; `none`: no field at all. */
+/** The type of the `value` field of a message, timer or request; `none` means no field. */
 export type FieldKind = "none" | "int" | "bounded" | "node" | "flag" | "word" | "maybe";
 
-/** What a node may remember beside its phase; `saved` is what is on disk of the count. */
+/**
+ * The optional state fields of a node besides its phase. `saved` is the on-disk copy of `count`.
+ */
 export type Memory = "count" | "saved" | "seen" | "last" | "log" | "votes";
-/** `grow`: one more, or the newest; `shrink`: one less, or nothing. A full memory stays full. */
+/** A field update: `grow` increments, adds or sets, up to a bound; `shrink` does the reverse. */
 type Effect = "grow" | "shrink";
 
 export interface RoleRecipe {
@@ -21,18 +23,20 @@ export interface RoleRecipe {
   readonly receives: readonly string[];
   readonly timers: readonly string[];
   readonly requests: readonly string[];
-  /** Null: a node of this role that is down stays down. */
+  /** The fields that survive a crash; null if nodes of this role never restart. */
   readonly durable: readonly ("phase" | Memory)[] | null;
-  /** Whether the count, durable, may be ahead of what is saved, durable too. */
+  /**
+   * Whether `count` is written without fsync, so that it can be ahead of its on-disk copy `saved`.
+   */
   readonly isUnsynced: boolean;
   readonly initial: readonly StartRecipe[];
-  /** By tag and then by phase; `Restart` among them, where a node that comes up does more. */
+  /** The role's reactions by event type and then by phase; may include a `Restart` handler. */
   readonly rules: Readonly<Record<string, readonly (Reaction | null)[]>>;
 }
 
 export interface StartRecipe {
   readonly phase: number;
-  /** The count, where the role counts. */
+  /** The initial value of `count`, if the role has that field. */
   readonly count: number;
   readonly sends: readonly SendRecipe[];
 }
@@ -45,21 +49,23 @@ export interface Reaction {
 }
 
 /**
- * `count`: something is left, and one is taken; `fresh`: the sender is not among those seen;
- * `quorum`: those seen and the sender are a quorum of the first role; `value`: the field of the
- * event is neither zero, false, null nor the node itself.
+ * A rule's guard. `count`: the counter is positive, and is decremented; `fresh`: the sender is not
+ * in `seen`; `quorum`: `seen` plus the sender is a quorum of the first role; `value`: the event's
+ * field is not zero, false, null or the node itself.
  */
 export type Guard = "none" | "count" | "fresh" | "quorum" | "value";
 
 export interface SendRecipe {
   readonly tag: string;
-  /** Those of them that take the message. A role's name stands for its nodes. */
+  /** The receivers, filtered to those that accept the message. A role name means all its nodes. */
   readonly to: "self" | "sender" | "peers" | "everyone" | "twice" | (string & {});
-  /** What the value is made of; `copy` passes on that of the event. */
+  /** The payload value, as an index into its domain; `copy` forwards the event's value. */
   readonly value: number | "copy";
 }
 
-/** Where all its rules are recorded, a role has one recorder for all of its steps. */
+/**
+ * Whether all of a role's rules update the history variable, so that one recorder covers the role.
+ */
 export const isRecordedWhole = (
   { name, rules }: RoleRecipe,
   recorded: Recipe["recorded"],
@@ -68,10 +74,10 @@ export const isRecordedWhole = (
   return tags.length > 0 && tags.every((tag) => recorded.includes(`${name}.${tag}`));
 };
 
-/** What is seen of a node, or of the history. */
+/** An observable field of a node or of the history variable. */
 export type View = "phase" | "up" | "inboxEmpty" | Memory | "fired" | "who";
 export interface Clause {
-  /** `history` is one too. */
+  /** A role name, or `history` for the history variable. */
   readonly role: string;
   readonly view: View;
   readonly is: string | number | boolean | null | readonly number[];
@@ -87,52 +93,52 @@ export interface PropertyRecipe extends Condition {
   readonly kind: "always" | "alwaysStep" | "sometimes" | "atQuiescence" | "noDeadlock";
 }
 
-/** What it makes of the node and of each of its partners, by their phases. */
+/** A joint (multi-node atomic) step: the reactions of the initiator and its partners, by phase. */
 export interface JointRecipe {
   readonly name: string;
   readonly role: string;
   readonly with: string;
   readonly partners: number | "all" | null;
-  /** The phase in which the guard of the node says no; null: it has no guard. */
+  /** The initiator's phase in which the joint step's guard is false; null if it has no guard. */
   readonly barred: number | null;
   readonly node: readonly (Reaction | null)[];
   readonly partner: readonly (Reaction | null)[];
 }
 
 export interface Recipe {
-  /** Of the parameter that bounds what is `bounded`. */
+  /** The value of the parameter `top`, the upper bound of counters and `bounded` fields. */
   readonly top: number;
   readonly fields: Readonly<Record<string, FieldKind>>;
   readonly roles: readonly RoleRecipe[];
-  /** The rules that history follows, as `role.Tag`. */
+  /** The rules that update the history variable, as `role.Tag`. */
   readonly recorded: readonly string[];
-  /** In place of a majority: this many. */
+  /** A fixed quorum size; null for majority quorums. */
   readonly quorum: number | null;
   readonly properties: readonly PropertyRecipe[];
   readonly joint: readonly JointRecipe[];
   readonly initially: Condition | null;
   readonly network: NetworkKind | Readonly<Record<string, NetworkKind>> | null;
   readonly limits: Readonly<Record<string, number>>;
-  /** Limit of a role whose schema has room for no step beyond it; null: there is no such role. */
+  /** Step limit of a test role whose counter is invalid if the engine exceeds it; null omits it. */
   readonly meter: number | null;
   readonly faults: Faults;
-  /** How many of the nodes are traitors. */
+  /** The number of Byzantine nodes. */
   readonly traitors: number;
   /** Nodes that are down at the start. */
   readonly down: readonly string[];
-  /** Nodes that are cut off from all others at the start. */
+  /** Nodes that are initially partitioned from all others. */
   readonly apart: readonly string[];
   readonly resetsLinks: boolean;
   readonly lossy: boolean;
   readonly perfect: readonly string[];
-  /** Those of these timers that take a cut for silence; the others are perfect. */
+  /** The failure detector timers that also fire on a partition; the others are perfect. */
   readonly silence: readonly string[];
   readonly caps: { readonly inFlight?: number; readonly copies?: number };
   readonly within: Condition | null;
   readonly outOfReach: readonly string[];
   readonly unused: readonly string[];
-  /** The properties that the check is asked to judge; null: all of them. */
+  /** The names of the properties to check; null for all. */
   readonly judged: readonly string[] | null;
-  /** Whether the check goes on beyond a violation. */
+  /** Whether the search continues after a violation. */
   readonly goesOn: boolean;
 }

@@ -1,4 +1,4 @@
-/** The reference against answers that were counted by hand, and against published ones. */
+/** Tests the reference explorer against hand-computed and published state counts. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
@@ -17,7 +17,7 @@ import twoPhase from "../reference/two-phase.ts";
 import { answerIn, answerTo } from "./answers.ts";
 import { sized } from "../support/night.ts";
 
-/** Nodes that count to `most`, one request a step. */
+/** Nodes that count up to `most`, by one per request. */
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({ nodes: int(1, 3), most: int(0, 5) }),
   roles: {
@@ -52,8 +52,8 @@ describe("the reference counts", () => {
   });
 
   it("a crash of either of two nodes, before or after its step", () => {
-    // 4 states without a crash; 2 nodes to crash, each after 0 or 1 steps, and the other likewise.
-    // 1 initial state, 2 crashes in each of the 4, 4 steps there, and 1 step in half of the 8.
+    // States: 4 without a crash, plus 2 x 4 with one of the two nodes crashed. Generated: 1 initial
+    // state, 2 crashes in each of the 4, 4 steps among them, and 1 step in half of the 8.
     expect(answerTo(counting(2, 1), { faults: { crash: 1 } })).toMatchObject({
       states: 12,
       generated: 17,
@@ -64,7 +64,7 @@ describe("the reference counts", () => {
     });
   });
 
-  it("what is left of a limit, over all nodes together", () => {
+  it("steps against a limit shared by all nodes", () => {
     expect(answerTo(counting(2, 5), { limits: { Count: 1 } })).toMatchObject({
       states: 3,
       generated: 3,
@@ -72,7 +72,7 @@ describe("the reference counts", () => {
     });
   });
 
-  it("states outside of a bound apart, and nothing after them", () => {
+  it("states outside the bounds separately, and does not expand them", () => {
     const bound = within(counts, ({ counter }) => counter[0]! < 2);
     expect(answerTo(counting(1, 5), { within: bound })).toMatchObject({
       states: 2,
@@ -83,7 +83,7 @@ describe("the reference counts", () => {
   });
 });
 
-/** One node is sent `first` and then `then` by another, before anything happens. */
+/** A model in which the messages `first` and `then` are initially in flight to one node. */
 const mail = (network: Scenario["network"], first: "Put" | "Take", then: "Put" | "Take"): Model => {
   const language = vocabulary({
     parameters: S.Struct({}),
@@ -116,7 +116,7 @@ const mail = (network: Scenario["network"], first: "Put" | "Take", then: "Put" |
 };
 
 describe("the reference delivers", () => {
-  it("equal copies in a bag as one action, each of them once", () => {
+  it("identical messages in a bag as one action, each copy once", () => {
     expect(answerTo(mail("bag", "Put", "Put"))).toMatchObject({
       states: 3,
       generated: 3,
@@ -124,7 +124,7 @@ describe("the reference delivers", () => {
     });
   });
 
-  it("a message of a set again and again, even where that changes nothing", () => {
+  it("a message in a set repeatedly, even if that changes nothing", () => {
     expect(answerTo(mail("set", "Put", "Put"))).toMatchObject({
       states: 3,
       generated: 4,
@@ -132,24 +132,24 @@ describe("the reference delivers", () => {
     });
   });
 
-  it("only the head of a queue, and discards it where its rule is null", () => {
+  it("only the head of a FIFO queue, and discards it if its rule returns null", () => {
     expect(answerTo(mail("fifo", "Take", "Put"))).toMatchObject({ states: 3, generated: 3 });
     expect(answerTo(mail(undefined, "Take", "Put"))).toMatchObject({ states: 3, generated: 3 });
     expect(answerTo(mail("fifo", "Put", "Take"))).toMatchObject({ states: 3, generated: 3 });
   });
 
-  it("nothing to a node that is down, but keeps it", () => {
+  it("nothing to a crashed node, but keeps its inbox", () => {
     const answer = answerTo(mail("bag", "Put", "Put"), { faults: { crash: { reader: 1 } } });
     // 0, 1 or 2 messages read, and the same again after a crash at each of these points.
     expect(answer).toMatchObject({ states: 6, generated: 6, depth: 4 });
   });
 });
 
-describe("the reference judges", () => {
+describe("the reference checks", () => {
   const atMost = (most: number): Model["properties"][string] =>
     always(counts, ({ counter }) => counter.every((count) => count <= most));
 
-  it("an invariant on the level on which it breaks, and expands only those before it", () => {
+  it("an invariant on discovery, and does not expand the violating BFS level", () => {
     expect(answerTo(counting(2, 2, { low: atMost(1), lower: atMost(0) }))).toMatchObject({
       verdict: "violated",
       property: "lower",
@@ -161,7 +161,7 @@ describe("the reference judges", () => {
     });
   });
 
-  it("quiescence when a state is expanded, with all of its level", () => {
+  it("quiescence on expansion, and finishes that BFS level", () => {
     const rests = atQuiescence(counts, ({ counter }) => counter[0]! < 2);
     expect(answerTo(counting(1, 2, { rests }), { faults: { crash: 1 } })).toMatchObject({
       verdict: "violated",
@@ -173,7 +173,7 @@ describe("the reference judges", () => {
     });
   });
 
-  it("a witness that is missing, and one that should be", () => {
+  it("unmet witnesses, and witnesses declared unreachable", () => {
     const reached = sometimes(counts, ({ counter }) => counter[0] === 3);
     expect(answerTo(counting(1, 2, { reached }))).toMatchObject({ verdict: "vacuous" });
     expect(answerTo(counting(1, 2, { reached }), { outOfReach: ["reached"] })).toMatchObject({
@@ -187,7 +187,7 @@ describe("the reference judges", () => {
     });
   });
 
-  it("nothing of a state outside of the bounds but invariants", () => {
+  it("only invariants in states outside the bounds", () => {
     const reached = sometimes(counts, ({ counter }) => counter[0] === 2);
     const bound = within(counts, ({ counter }) => counter[0]! < 2);
     expect(answerTo(counting(1, 2, { reached }), { within: bound })).toMatchObject({

@@ -1,4 +1,6 @@
-/** The reference explorer: a breadth-first search over strings, so plain that it is right. */
+/**
+ * The reference explorer: a naive BFS over string keys, simple enough to serve as a test oracle.
+ */
 import type { Property, Scenario } from "../../models/language/protocol.ts";
 import { conclude, firstViolation, type Judged } from "./conclude.ts";
 import { isBrokenAtEnd, isBrokenBetween, isQuiescent, isSettledIn, isWithin } from "./judge.ts";
@@ -13,22 +15,22 @@ export interface Answer {
   readonly generated: number;
   readonly cut: number;
   readonly depth: number;
-  /** Of the counterexample. */
+  /** The length of the shortest counterexample; null if there is none. */
   readonly length: number | null;
-  /** The status of each property, and the level on which it was first violated or met. */
+  /** The status of each property, and the BFS level on which it was first violated or met. */
   readonly properties: Readonly<Record<string, string>>;
-  /** What happened in the search; `unsent` is a crash in the middle of a step. */
+  /** The action kinds that occurred in the search; `unsent` is a crash in the middle of a step. */
   readonly kinds: ReadonlySet<string>;
-  /** The rules that were enabled in a state that was expanded. */
+  /** The rules that were enabled in at least one expanded state. */
   readonly fired: readonly string[];
-  /** Why what holds says little: witnesses that were missed, and budgets never used. */
+  /** Reasons why a pass is vacuous, such as unmet witnesses and unused fault budgets. */
   readonly vacuity: readonly string[];
 }
 
 interface Bounds {
-  /** Nothing is answered, where more actions than these are generated. */
+  /** The maximum number of transitions, beyond which the search gives up. */
   readonly cap: number;
-  /** Also beyond a violation. */
+  /** Whether to continue after a violation. */
   readonly goOn?: boolean;
 }
 
@@ -82,14 +84,16 @@ export const explore = (
   const leaves = [...outside].some((key) => !starts.has(key));
   const stays = [...inside].some((key) => !starts.has(key));
   const isCutOff = leaves && !stays;
-  const known = { moves: generated > initial, isCutOff, isInside: inside.size > 0, rests };
   return {
     ...conclude(judged, scenario, {
       levels,
       isComplete,
       pools: poolsOf(scenario),
       spent,
-      ...known,
+      moves: generated > initial,
+      isCutOff,
+      isInside: inside.size > 0,
+      rests,
     }),
     ...counts,
     fired: [...fired].toSorted(),

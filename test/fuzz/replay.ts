@@ -1,19 +1,22 @@
-/** Follows the engine's counterexample with the reference's own rules. */
+/** Replays the engine's counterexample in the reference semantics. */
 import type { Counterexample, Json, Step } from "../../checks/results/report.ts";
 import type { Property } from "../../models/language/protocol.ts";
 import { isBrokenAtEnd, isBrokenBetween, isSettledIn } from "./judge.ts";
 import type { Action, System, World } from "./semantics.ts";
 import { keyOf } from "./values.ts";
 
-/** What is wrong with a counterexample; nothing, where it breaks the property. */
+/** Returns the reason why a counterexample is invalid; null if it violates the property. */
 export const faultInTrace = (
   system: System,
   property: Property | null,
   trace: Counterexample | null,
 ): string | null => {
   if (property === null || trace === null)
-    return (property === null) === (trace === null) ? null : "trace: one without the other";
-  if (trace.length !== trace.steps.length) return "trace: its length is not that of its steps";
+    return (property === null) === (trace === null)
+      ? null
+      : "trace: violation and counterexample must be reported together";
+  if (trace.length !== trace.steps.length)
+    return "trace: its length differs from its number of steps";
   let worlds: readonly Walked[] = system.initial
     .filter(({ cells, traitors }) => {
       const isLoyal = ([node]: readonly [string, unknown]): boolean =>
@@ -37,7 +40,7 @@ export const faultInTrace = (
   }
   return worlds.some((walked) => isBroken(system, property, walked))
     ? null
-    : "trace: its last state breaks nothing";
+    : "trace: its last state does not violate the property";
 };
 
 interface Walked {
@@ -48,7 +51,7 @@ interface Walked {
 const isStep = ({ nodes }: System, action: Action, step: Step): boolean => {
   const { kind, tag, payload, next, ...same } = action;
   const { traitors } = next;
-  // Nobody needs to be told what a traitor is sent.
+  // Ignore messages sent to Byzantine nodes: a trace need not list them.
   const toLoyal = (sends: readonly { readonly to: string }[] | null): typeof sends =>
     sends && sends.filter(({ to }) => !traitors.some((traitor) => traitor === to));
   const cell = next.cells[nodes.findIndex((node) => node === action.node)];
@@ -74,7 +77,7 @@ const isBroken = (system: System, property: Property, { before, world }: Walked)
   isBrokenAtEnd(system, property, world, system.actions(world)) ||
   (before !== null && isBrokenBetween(system, property, before, world));
 
-/** A set is an array in a report, in an order that is not for the reference to know. */
+/** Keys a value ignoring element order, since reports serialise sets in an engine-defined order. */
 const jsonKey = (value: unknown): string => keyOf(toBag(value));
 
 const toBag = (value: unknown): Json => {

@@ -1,4 +1,4 @@
-/** Many random models, each of them compared. */
+/** Runs the differential test on many random asynchronous models. */
 import { compare, type Engine, type Mistake } from "./compare.ts";
 import { diceOf } from "./dice.ts";
 import { featuresOf } from "./features.ts";
@@ -9,7 +9,7 @@ import { inSeries, type Outcome, type Span } from "./series.ts";
 interface Plan extends Span {
   readonly engine: Engine;
   readonly mistake?: Mistake;
-  /** Whether some nodes of each model are traitors. */
+  /** Whether to generate models with Byzantine nodes. */
   readonly isTreason?: boolean;
 }
 

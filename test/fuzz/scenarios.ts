@@ -1,4 +1,4 @@
-/** Draws the properties and the bounds of a random model. */
+/** Generates the properties and the bounds of a random model. */
 import type { Dice } from "./dice.ts";
 import { phaseName } from "./names.ts";
 import type {
@@ -29,7 +29,7 @@ export const scenarioPart = (
   const looks = { dice, roles, remembers: recorded.length > 0 };
   const names = Array.from(
     { length: dice.pick([0, 1, 1, 2, 2, 3, 4]) },
-    (_, at) => `claim-${at + 1}`,
+    (_, at) => `property-${at + 1}`,
   );
   const properties = names.map((name) => propertyOf(looks, name));
   const witnesses = properties.filter(({ kind }) => kind === "sometimes").map(({ name }) => name);
@@ -60,7 +60,9 @@ const KINDS = [
   ...(["alwaysStep", "noDeadlock"] as const),
 ] as const;
 
-/** An `always` forbids what is not so at the start: most others would be violated at once. */
+/**
+ * Generates a property. Invariants mostly forbid non-initial values, or they would fail at once.
+ */
 const propertyOf = (looks: Looks, name: string): PropertyRecipe => {
   const { dice } = looks;
   const kind = dice.pick(KINDS);
@@ -73,7 +75,7 @@ const propertyOf = (looks: Looks, name: string): PropertyRecipe => {
   return { name, kind, clauses, join, negated: isPlain === dice.chance(0.04) };
 };
 
-/** Of something that some of the ways to start have, if there are several. */
+/** Generates an `initially` constraint, preferably on a role with several initial states. */
 const startOf = (dice: Dice, roles: readonly RoleRecipe[]): Condition => {
   const free = roles.filter(({ initial, population }) => initial.length > 1 && population > 0);
   const role = dice.pick(free.length > 0 ? free : roles);
@@ -85,7 +87,7 @@ const startOf = (dice: Dice, roles: readonly RoleRecipe[]): Condition => {
   return { clauses: [clause], join: "and", negated: free.length > 0 && dice.chance(0.2) };
 };
 
-/** Something that may become so in a run, or cease to be so. */
+/** Generates a liveness goal: a condition that can become true or false during a run. */
 export const goalOf = (looks: Looks): Condition => ({
   clauses: clausesOf(looks, looks.dice.pick([1, 1, 2]), looks.dice.chance(0.5)),
   join: looks.dice.pick(["and", "or"]),
@@ -115,7 +117,7 @@ const clauseOf = ({ dice, roles, remembers }: Looks, isRare: boolean): Clause =>
   return { role: role.name, view, is: dice.pick(isRare ? values.slice(1) : values), how };
 };
 
-/** What a node starts with comes first, in most cases. */
+/** Lists the values to compare a field with; the first is usually its initial value. */
 const valuesOf = ({ name, phases }: RoleRecipe, view: View): readonly Clause["is"][] => {
   if (view === "phase") return Array.from({ length: phases }, (_, phase) => phaseName(phase));
   if (view === "up" || view === "inboxEmpty") return [true, false];

@@ -1,8 +1,7 @@
 /**
- * What may happen next, read off a model as literally as possible: nothing is interned, memoised or
- * packed, and nothing comes from `checks/`. Two independent readings of one language that agree are
- * the point of the fuzz test, so neither this file nor those in `reading/` must learn from the
- * engine.
+ * The reference semantics: a model's next-state relation, implemented as literally as possible,
+ * without interning, memoisation or packing. The fuzz test relies on two independent
+ * implementations, so this file and those in `semantics/` must not import or copy from `checks/`.
  */
 import type { Model, Observation, Outcome, Scenario } from "../../models/language/protocol.ts";
 import { arenaOf, cellOf, type Arena, type System, type World } from "./reading/arena.ts";
@@ -17,7 +16,10 @@ import { product } from "./values.ts";
 
 export { keyOfWorld, type Action, type Kind, type System, type World } from "./reading/arena.ts";
 
-/** `observed` is all that is judged. */
+/**
+ * Builds a model's transition system.
+ * @param observed all properties and state constraints that will be evaluated.
+ */
 export const systemOf = (
   model: Model,
   scenario: Scenario,
@@ -39,7 +41,7 @@ export const systemOf = (
   };
 };
 
-/** A lossy scenario with each loss as an action. */
+/** Rewrites a `lossy` scenario to use explicit, unlimited drop actions. */
 export const withDrops = ({ lossy, ...scenario }: Scenario, { vocabulary }: Model): Scenario =>
   lossy &&
   Object.values(vocabulary.roles).some(({ receives = {} }) => Object.keys(receives).length > 0)
@@ -52,7 +54,7 @@ export const withDrops = ({ lossy, ...scenario }: Scenario, { vocabulary }: Mode
 
 interface Start {
   readonly world: World;
-  /** How each node started, or seems to have: the bound of starts speaks of traitors too. */
+  /** Each node's initial outcome, including traitors, since `initially` constrains them too. */
   readonly chosen: readonly Outcome<object>[];
 }
 
@@ -90,7 +92,7 @@ const startOf = (
   );
 };
 
-/** Traitors are not seen. */
+/** Evaluates an observation on a global state. Byzantine nodes are excluded. */
 const see = (arena: Arena, observation: Observation, world: World): object => {
   const { cells, history } = world;
   const projections = Object.entries(observation).map(([name, projection]) => {

@@ -1,10 +1,10 @@
-/** Many random models of one kind, each of them compared, until two answers differ. */
+/** The fuzz loop: compares engine and reference on random models until the first difference. */
 
 export interface Span {
   readonly seed: number;
-  /** The number of the first model that is drawn. */
+  /** The run number of the first generated model. */
   readonly from: number;
-  /** How many are to be compared; of those too large for the reference, another one is drawn. */
+  /** The number of models to compare. Models too large for the reference do not count. */
   readonly compared: number;
 }
 
@@ -15,12 +15,12 @@ export interface Difference<Recipe> {
 }
 
 export interface Outcome<Recipe> {
-  /** Compared. */
+  /** The number of models compared. */
   readonly runs: number;
-  /** Drawn besides, and too large for the reference: nothing was compared. */
+  /** The number of models skipped as too large for the reference. */
   readonly skipped: number;
   readonly features: ReadonlyMap<string, number>;
-  /** The first, where the search ended. */
+  /** The first difference found, which stopped the fuzz run; null if there was none. */
   readonly difference: Difference<Recipe> | null;
 }
 
@@ -30,16 +30,16 @@ interface Compared<Recipe> {
   readonly differences: readonly string[];
 }
 
-/** @param once compares the model of a run, or says that it is too large. */
+/** @param once compares the model of one run; returns null if the model is too large. */
 export const inSeries = async <Recipe>(
   { from, compared }: Span,
   once: (run: number) => Promise<Compared<Recipe> | null>,
 ): Promise<Outcome<Recipe>> => {
   const features = new Map<string, number>();
   let [runs, skipped] = [0, 0];
-  // A bound, should the reference find everything too large.
+  // Bound the number of skips, in case every model is too large for the reference.
   for (let run = from; runs < compared && skipped <= compared; run++) {
-    // One at a time: the first difference ends it, and a run must not disturb another's memory.
+    // Run sequentially: the first difference ends the loop, and runs must not compete for memory.
     const found = await once(run);
     if (found === null) {
       skipped++;

@@ -1,8 +1,8 @@
-/** Recipes that are simpler by one part: of a failing one, a person can see more. */
+/** Shrinks random models, so that a failing one is easier to understand. */
 import { nodesOf } from "./names.ts";
 import type { JointRecipe, Reaction, Recipe, RoleRecipe } from "./recipe.ts";
 
-/** Every recipe with one part less; the larger parts come first. */
+/** Yields shrink candidates: every model description with one part removed, larger parts first. */
 export function* simpler(recipe: Recipe): Generator<Recipe> {
   yield* simplerBounds(recipe);
   yield* simplerClaims(recipe);
@@ -16,7 +16,7 @@ export function* simpler(recipe: Recipe): Generator<Recipe> {
         return name !== role.name || Object.hasOwn(less.rules, tag);
       };
       const stillRecorded = recorded.filter(isLeft);
-      // Claims may look at the history, which is only there while something is recorded.
+      // Properties may read the history variable, which exists only if some rule updates it.
       if (stillRecorded.length > 0 || recorded.length === 0)
         yield { ...recipe, roles: roles.with(at, less), recorded: stillRecorded };
     }
@@ -24,13 +24,13 @@ export function* simpler(recipe: Recipe): Generator<Recipe> {
     for (const less of simplerJoint(one)) yield { ...recipe, joint: joint.with(at, less) };
 }
 
-/** Those in which two nodes or more are loyal: with fewer, nothing is searched. */
+/** Yields the shrink candidates that keep at least two correct nodes: fewer are not searched. */
 export function* simplerTreason(recipe: Recipe): Generator<Recipe> {
   for (const less of simpler(recipe))
     if (nodesOf(less.roles).length > less.traitors + 1) yield less;
 }
 
-/** With less of what may go wrong, and with wider bounds. */
+/** Yields shrink candidates with fewer faults or looser bounds. */
 function* simplerBounds(recipe: Recipe): Generator<Recipe> {
   const { faults, limits, joint, perfect, caps, unused } = recipe;
   if (recipe.within !== null) yield { ...recipe, within: null };
@@ -108,7 +108,7 @@ function* simplerRoles(role: RoleRecipe): Generator<RoleRecipe> {
       yield { ...role, rules: { ...rules, [tag]: fewer } };
 }
 
-/** A role that comes up again does so without its rule, and with less that lasts. */
+/** Yields shrink candidates without the Restart rule, or with fewer durable fields. */
 function* simplerFalls(role: RoleRecipe): Generator<RoleRecipe> {
   const { durable, isUnsynced, rules } = role;
   if (Object.hasOwn(rules, "Restart")) yield { ...role, rules: less(rules, "Restart") };

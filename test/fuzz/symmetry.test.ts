@@ -12,7 +12,7 @@ const KINDS = [
   [" with traitors", randomTreason],
 ] as const;
 const RUNS = sized(12, 200);
-/** So many states are all verified, whether nodes are told apart or not. */
+/** Up to this many states, the engine verifies the symmetry of a model exhaustively. */
 const MOST = 500;
 
 const told = ({ verdict, vacuity, problem, property, counterexample, ...rest }: CheckReport) => ({
@@ -31,7 +31,7 @@ const symmetric = (model: Model): Model => {
   return { ...model, scenarios: { [SCENARIO]: scenario } };
 };
 
-/** The report; null if no nodes of the model can be exchanged, or if it tells them apart. */
+/** Checks a model with symmetry reduction; null if the model has no symmetry. */
 const ofAlike = async (model: Model, options: object): Promise<CheckReport | null> => {
   try {
     const report = await check(symmetric(model), options);
@@ -42,9 +42,9 @@ const ofAlike = async (model: Model, options: object): Promise<CheckReport | nul
   }
 };
 
-describe("a search that counts symmetric states as one", () => {
+describe("symmetry reduction", () => {
   it.each(KINDS)(
-    `gives the answers of the plain search for ${RUNS} random models%s`,
+    `gives the results of the unreduced search for ${RUNS} random models%s`,
     async (_, draw) => {
       let [compared, smaller] = [0, 0];
       for (let run = 1; compared < RUNS; run++) {

@@ -1,4 +1,4 @@
-/** A random model as a reader would want it, and as one line that a regression test can keep. */
+/** Prints a random model readably, and as one line of JSON for a regression test. */
 import { phaseName } from "./names.ts";
 import type { Condition, JointRecipe, Reaction, Recipe, RoleRecipe, SendRecipe } from "./recipe.ts";
 
@@ -6,31 +6,31 @@ export const textOf = (recipe: Recipe): string => {
   const { top, fields, roles, joint, recorded, quorum, properties, outOfReach } = recipe;
   const { perfect, silence, unused } = recipe;
   return [
-    `network ${JSON.stringify(recipe.network ?? "bag, unsaid")}, top = ${top}`,
+    `network ${JSON.stringify(recipe.network ?? "bag (default)")}, top = ${top}`,
     ...(quorum === null ? [] : [`quorum: ${quorum} nodes`]),
     ...entry("fields", fields),
     ...entry("limits", recipe.limits),
     ...entry("faults", recipe.faults),
-    ...(recipe.down.length > 0 ? [`down at first: ${recipe.down.join(", ")}`] : []),
-    ...(recipe.apart.length > 0 ? [`apart at first: ${recipe.apart.join(", ")}`] : []),
+    ...(recipe.down.length > 0 ? [`initially down: ${recipe.down.join(", ")}`] : []),
+    ...(recipe.apart.length > 0 ? [`initially partitioned: ${recipe.apart.join(", ")}`] : []),
     ...(recipe.traitors > 0 ? [`traitors: ${recipe.traitors}`] : []),
     ...(recipe.lossy ? ["any message may be lost"] : []),
     ...(recipe.resetsLinks ? ["a crash resets links"] : []),
-    ...(perfect.length > 0 ? [`with a reason: ${perfect.join(", ")}`] : []),
-    ...(silence.length > 0 ? [`of silence: ${silence.join(", ")}`] : []),
+    ...(perfect.length > 0 ? [`failure detectors: ${perfect.join(", ")}`] : []),
+    ...(silence.length > 0 ? [`timeouts on crash or partition: ${silence.join(", ")}`] : []),
     ...entry("caps", recipe.caps),
-    ...(unused.length > 0 ? [`need not be used: ${unused.join(", ")}`] : []),
+    ...(unused.length > 0 ? [`declared unused: ${unused.join(", ")}`] : []),
     ...roles.flatMap(roleText),
     ...joint.flatMap(jointText),
     ...(recipe.initially === null ? [] : [`initially: ${conditionText(recipe.initially)}`]),
-    ...(recorded.length > 0 ? [`history counts ${recorded.join(", ")}`] : []),
+    ...(recorded.length > 0 ? [`history variable counts ${recorded.join(", ")}`] : []),
     ...(recipe.within === null ? [] : [`within: ${conditionText(recipe.within)}`]),
     ...properties.map((property) => {
       const reach = outOfReach.includes(property.name) ? " (out of reach)" : "";
       return `${property.name}: ${property.kind}${reach} ${conditionText(property)}`;
     }),
-    ...(recipe.judged === null ? [] : [`judged: ${recipe.judged.join(", ")}`]),
-    ...(recipe.goesOn ? ["goes on beyond a violation"] : []),
+    ...(recipe.judged === null ? [] : [`checked: ${recipe.judged.join(", ")}`]),
+    ...(recipe.goesOn ? ["continues after a violation"] : []),
     `as data: ${JSON.stringify(recipe)}`,
   ].join("\n");
 };
@@ -52,7 +52,7 @@ const roleText = (role: RoleRecipe): readonly string[] => {
     `role ${name}, ${population} nodes, ${phases} phases${memory.map((it) => `, ${it}`).join("")}`,
     ...starts.map((start) => `  starts at ${start}`),
     ...(role.durable === null ? [] : [`  durable: ${role.durable.join(", ") || "nothing"}`]),
-    ...(role.isUnsynced ? ["  the count is on disk as far as it is saved"] : []),
+    ...(role.isUnsynced ? ["  count is unsynced; saved is its on-disk copy"] : []),
     ...(["receives", "timers", "requests"] as const).flatMap((kind) =>
       role[kind].flatMap((tag) => rulesText(`${kind.replace(/s$/, "")} ${tag}`, rules[tag] ?? [])),
     ),

@@ -1,8 +1,8 @@
-/** What the reference needs of values and schemas: a key for each value, and finite domains. */
+/** Value helpers of the reference explorer: canonical keys, and finite domains of schemas. */
 import { Schema as S, SchemaAST as AST } from "@effect/schema";
 import { BoundsId, type NodeId, type Setting } from "../../models/language/protocol.ts";
 
-/** Equal values have equal keys, whatever the order of fields or of the members of a set. */
+/** Returns a canonical string key, independent of the order of fields and set members. */
 export const keyOf = (value: unknown): string => {
   if (value instanceof Map) return keyOf(new Set(value));
   if (value instanceof Set) return `{${[...value].map(keyOf).toSorted().join()}}`;
@@ -12,14 +12,14 @@ export const keyOf = (value: unknown): string => {
   return `(${fields.toSorted().join()})`;
 };
 
-/** All ways to take one value from each column. */
+/** Returns the Cartesian product of the given lists. */
 export const product = <T>(columns: readonly (readonly T[])[]): readonly (readonly T[])[] =>
   columns.reduce<readonly (readonly T[])[]>(
     (rows, column) => rows.flatMap((row) => column.map((value) => [...row, value])),
     [[]],
   );
 
-/** Of a perfect timer: the field that names its peer. */
+/** Returns the payload field that names a failure detector timer's peer. */
 export const firstNodeField = (fields: S.Struct.Fields): string => {
   const { ast } = S.Struct(fields);
   const parts = AST.isTypeLiteral(ast) ? ast.propertySignatures : [];
@@ -27,7 +27,7 @@ export const firstNodeField = (fields: S.Struct.Fields): string => {
   return String(found?.name);
 };
 
-/** Every combination of values that the fields of a timer or of a request may have. */
+/** Enumerates all payloads that conform to the given field schemas. */
 export const payloads = (
   fields: S.Struct.Fields,
   { everyone, parameters }: Setting<string, object>,
@@ -47,7 +47,7 @@ const domain = (ast: AST.AST, everyone: readonly NodeId[], parameters: object): 
     );
     return product(named).map((row) => Object.fromEntries(row));
   }
-  throw new RangeError(`the reference does not know the values of ${String(ast)}`);
+  throw new RangeError(`the reference cannot enumerate the values of ${String(ast)}`);
 };
 type Values = readonly unknown[];
 

@@ -1,11 +1,11 @@
 /**
- * Makes one mistake in the engine after the other, and names the test that notices each. All of it
- * happens in a copy of the repository: the work tree is never touched.
+ * Mutation testing: injects one bug at a time into the engine, and reports the test that kills it.
+ * Runs in a copy of the repository, so the work tree is never modified.
  *
- *     npm run mutants                 all of them
- *     npm run mutants -- --only NAME  one, or some
- *     npm run mutants -- --from NAME  this one and all after it, to resume a run
- *     npm run mutants -- --list       their names
+ *     npm run mutants                 all mutants
+ *     npm run mutants -- --only NAME  this mutant; repeatable
+ *     npm run mutants -- --from NAME  this mutant and all after it, to resume a run
+ *     npm run mutants -- --list       lists their names
  */
 import { fileURLToPath } from "node:url";
 import { killChildren } from "../support/processes.ts";
@@ -18,7 +18,7 @@ import { Workshop } from "./workshop.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
-/** Nothing is left behind, however it ends. */
+/** Kills child processes and removes the repository copy on exit, including on signals. */
 const cleanUpWith = (workshop: Workshop): void => {
   process.on("exit", () => {
     killChildren();

@@ -1,48 +1,48 @@
-/** A mutant: the engine with one line made wrong, which some test has to notice. */
+/** A mutant: the engine with a one-line bug that some test must detect. */
 
-/** Kinds of mistakes that the tests must be able to notice, each shown by a mutant or more. */
+/** The bug classes that the tests must detect. Each has at least one mutant. */
 export const CLASSES = [
   "deduplication dropped",
   "wrong parent link",
-  "likeness trusted",
+  "equality check skipped",
   "sender skipped",
-  "gate in the memo",
+  "guard mishandled",
   "depth off by one",
   "quiescence counts faults",
   "witness not collected",
-  "limit not honoured",
+  "limit not enforced",
   "re-packing loses bits",
-  "order not fixed",
+  "order not canonical",
   "lie not counted",
-  "absence forgotten",
-  "different taken for equal",
+  "omitted message ignored",
+  "distinct cases merged",
   "cost ignored",
   "outcome dropped",
   "cross-check dropped",
-  "fault not as it is",
-  "promise misjudged",
+  "wrong fault semantics",
+  "wrong liveness verdict",
   "unsound verdict",
 ] as const;
 export type Class = (typeof CLASSES)[number];
 
 export interface Mutant {
-  /** In kebab-case: what has become true of the engine, or is not true of it any more. */
+  /** A kebab-case description of the injected bug. */
   readonly name: string;
   readonly class: Class;
   readonly file: string;
-  /** Occurs exactly once in the file. It may have lines around the one that changes. */
+  /** The text to replace, which must occur exactly once in the file. May include context lines. */
   readonly find: string;
   readonly replace: string;
-  /** Files of tests that are likely to notice it, in the order in which they are tried. */
+  /** The test files most likely to kill the mutant, in the order in which they run. */
   readonly tests: readonly string[];
 }
 
-/** The engine's text has moved on, and a mutant has not. */
+/** Thrown if a mutant's `find` text no longer matches the engine's source exactly once. */
 export class StaleMutant extends Error {
   override name = "StaleMutant";
 }
 
-/** The text of a file with its mistake. @throws StaleMutant */
+/** Applies a mutant to a file's text. @throws StaleMutant */
 export const mistaken = ({ name, file, find, replace }: Mutant, text: string): string => {
   const [before, after, ...more] = text.split(find);
   if (after !== undefined && more.length === 0) return before + replace + after;

@@ -1,4 +1,6 @@
-/** That the mutants still fit the engine; `npm run mutants` is what runs tests against them. */
+/**
+ * Tests that the mutants still apply to the engine. `npm run mutants` runs the tests against them.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -29,7 +31,7 @@ describe("the mutants", () => {
     expect(names.filter((name) => !/^[a-z]+(?:-[a-z]+)+$/.test(name))).toEqual([]);
   });
 
-  it("cover every class of mistakes", () => {
+  it("cover every bug class", () => {
     const shown = new Set(MUTANTS.map(({ class: kind }) => kind));
     expect(CLASSES.filter((kind) => !shown.has(kind))).toEqual([]);
   });
@@ -56,12 +58,12 @@ describe("a stale mutant", () => {
     );
   });
 
-  it("is not one whose text occurs once", () => {
+  it("is not reported if its text occurs exactly once", () => {
     expect(mistaken({ ...mutant, replace: "$&" }, "abd")).toBe("a$&d");
   });
 });
 
-describe("a report of tests", () => {
+describe("the outcome of a Vitest report", () => {
   const failed = { fullName: "holds", status: "failed", failureMessages: ["expected 1"] };
   const passed = { fullName: "is", status: "passed", failureMessages: [] };
   const told = (results: Partial<Told["testResults"][number]>, rest: Partial<Told> = {}): Told => ({
@@ -99,7 +101,7 @@ describe("a report of tests", () => {
     expect(outcome(dead)).toEqual({ kind: "broken", why: "out of memory" });
     expect(
       outcomeOf({ ...dead, testResults: [], numPassedTests: 0, success: true }, "/copy", ""),
-    ).toEqual({ kind: "broken", why: "there was no test" });
+    ).toEqual({ kind: "broken", why: "no test ran" });
     expect(outcome({ ...dead, success: true })).toEqual({ kind: "passed", tests: 1 });
   });
 });
@@ -137,10 +139,10 @@ describe("npm run mutants", () => {
     };
     const line = "every-row-is-new  (deduplication dropped)";
     expect(lineOf(killed)).toBe(`killed    ${line}  by "a store holds" in test/a.test.ts, 1.2 s`);
-    expect(lineOf({ ...killed, late: true })).toContain('by the time limit of "a store holds"');
+    expect(lineOf({ ...killed, late: true })).toContain('by a timeout of "a store holds"');
     const lives: MutantResult = { ...killed, outcome: "survived", test: null, in: null };
     expect(lineOf(lives)).toBe(
-      `survived  ${line}  no test notices it; it is in checks/a.ts, 1.2 s`,
+      `survived  ${line}  no test detects it; it is in checks/a.ts, 1.2 s`,
     );
     expect(summary([killed, lives])).toBe("1 of 2 mutants killed");
   });

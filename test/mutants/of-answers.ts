@@ -1,4 +1,7 @@
-/** Mistakes in what is made of an exploration: claims, compositions, chains of scenes. */
+/**
+ * Mutants in the analyses of a search: property evaluation, composition, indistinguishability
+ * chains.
+ */
 import type { Mutant } from "./mutant.ts";
 
 export const ANSWERS: readonly Mutant[] = [
@@ -19,7 +22,7 @@ export const ANSWERS: readonly Mutant[] = [
     tests: ["test/analyses/check/properties.test.ts"],
   },
   {
-    name: "missed-witness-is-no-matter",
+    name: "missed-witness-is-not-vacuous",
     class: "witness not collected",
     file: "checks/analyses/check/vacuity.ts",
     find: "...missedWitnesses(claims, (claim) => judge.settled.has(claim)),",
@@ -35,7 +38,7 @@ export const ANSWERS: readonly Mutant[] = [
     tests: ["test/semantics/adversary/traitors.test.ts"],
   },
   {
-    name: "words-of-traitors-fill-inboxes",
+    name: "traitor-messages-make-inboxes-non-empty",
     class: "lie not counted",
     file: "checks/engine/evaluation/projections.ts",
     find: "isTurn(envelope) || traitors.has(sender(envelope))",
@@ -44,14 +47,14 @@ export const ANSWERS: readonly Mutant[] = [
   },
   {
     name: "wide-combinations-lose-their-last-part",
-    class: "likeness trusted",
+    class: "equality check skipped",
     file: "checks/engine/evaluation/view.ts",
     find: "let next = fold.get(combination, id);",
     replace: "let next = fold.get(combination, at === ids.length - 1 ? 0 : id);",
     tests: ["test/engine/store/wide.test.ts"],
   },
   {
-    name: "first-way-to-an-outcome-is-kept",
+    name: "first-path-to-an-outcome-beats-a-cheaper-one",
     class: "cost ignored",
     file: "checks/engine/composition/outcomes.ts",
     find: "if (known !== undefined && known.lies <= lies) return;",
@@ -59,7 +62,7 @@ export const ANSWERS: readonly Mutant[] = [
     tests: ["test/engine/composition/outcomes.test.ts"],
   },
   {
-    name: "last-tally-of-a-speaker-is-dropped",
+    name: "last-outcome-of-a-sender-is-dropped",
     class: "outcome dropped",
     file: "checks/engine/composition/outcomes.ts",
     find: "return [...this.#best.values()];",
@@ -67,7 +70,7 @@ export const ANSWERS: readonly Mutant[] = [
     tests: ["test/engine/composition/outcomes.test.ts"],
   },
   {
-    name: "like-receivers-hear-the-same",
+    name: "symmetric-receivers-get-the-same-order",
     class: "outcome dropped",
     file: "checks/engine/composition/outcomes.ts",
     find: "order < this.#orders; order++) {",
@@ -75,7 +78,7 @@ export const ANSWERS: readonly Mutant[] = [
     tests: ["test/engine/composition/outcomes.test.ts"],
   },
   {
-    name: "commanders-tell-no-mixed-orders",
+    name: "commanders-never-equivocate",
     class: "outcome dropped",
     file: "checks/engine/composition/ballots.ts",
     find: "return numbers(orders - lowest)",
@@ -91,7 +94,7 @@ export const ANSWERS: readonly Mutant[] = [
     tests: ["test/engine/composition/compose.test.ts"],
   },
   {
-    name: "own-lies-of-a-commander-are-free",
+    name: "lies-of-a-commander-are-not-counted",
     class: "lie not counted",
     file: "checks/engine/composition/outcomes.ts",
     find: "const lies = told.filter((one) => one !== order).length;",
@@ -100,14 +103,14 @@ export const ANSWERS: readonly Mutant[] = [
   },
   {
     name: "composition-has-no-limit-of-states",
-    class: "limit not honoured",
+    class: "limit not enforced",
     file: "checks/engine/composition/limited-run.ts",
     find: "this.#outcomes.examined > this.#maxStates",
     replace: "this.#maxStates < 0",
     tests: ["test/engine/composition/compose.test.ts"],
   },
   {
-    name: "worst-by-composition-is-the-longest",
+    name: "composition-prefers-longer-counterexamples",
     class: "cost ignored",
     file: "checks/engine/composition/compose.ts",
     find: "a.lies - b.lies || a.length - b.length ||",
@@ -115,7 +118,7 @@ export const ANSWERS: readonly Mutant[] = [
     tests: ["test/engine/composition/compose.test.ts"],
   },
   {
-    name: "composition-need-not-agree-with-the-rules",
+    name: "composition-is-not-checked-against-replay",
     class: "cross-check dropped",
     file: "checks/analyses/check/composed.ts",
     find: "if (found.lies === lies && found.length === length) return found;",
@@ -123,7 +126,7 @@ export const ANSWERS: readonly Mutant[] = [
     tests: ["test/semantics/adversary/relays.test.ts"],
   },
   {
-    name: "rules-are-asked-once",
+    name: "rule-determinism-is-not-checked",
     class: "cross-check dropped",
     file: "checks/engine/memos/steps.ts",
     find: "if (!equal(answer, again))",
@@ -131,7 +134,7 @@ export const ANSWERS: readonly Mutant[] = [
     tests: ["test/model/invalid-rules.test.ts"],
   },
   {
-    name: "recorders-are-asked-once",
+    name: "recorder-determinism-is-not-checked",
     class: "cross-check dropped",
     file: "checks/engine/memos/ghost-state.ts",
     find: "if (next === this.#record(history, step)) return;",
@@ -155,8 +158,8 @@ export const ANSWERS: readonly Mutant[] = [
     tests: ["test/analyses/scenes/scenes.test.ts"],
   },
   {
-    name: "orders-are-always-exchangeable",
-    class: "likeness trusted",
+    name: "orders-are-assumed-symmetric",
+    class: "equality check skipped",
     file: "checks/analyses/scenes/cases.ts",
     find: ".filter(([image]) => runs.has(image));",
     replace: ";",

@@ -1,4 +1,4 @@
-/** Mistakes in which counterexamples are chosen, and in schedules that are drawn or followed. */
+/** Mutants in counterexample selection, and in random or replayed schedules. */
 import type { Mutant } from "./mutant.ts";
 
 const LEAST: readonly string[] = ["test/engine/shortest/least.test.ts"];
@@ -9,7 +9,7 @@ const SIMULATED: readonly string[] = ["test/analyses/simulate/simulate.test.ts"]
 
 export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
-    name: "more-faults-are-no-cost",
+    name: "cost-ignores-faults",
     class: "cost ignored",
     file: "checks/engine/shortest/partial-paths.ts",
     find: "a.faults - b.faults || a.nodes - b.nodes",
@@ -17,7 +17,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     tests: LEAST,
   },
   {
-    name: "more-values-are-no-cost",
+    name: "cost-ignores-distinct-values",
     class: "cost ignored",
     file: "checks/engine/shortest/partial-paths.ts",
     find: "|| a.values - b.values;",
@@ -25,7 +25,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     tests: LEAST,
   },
   {
-    name: "more-switches-are-no-cost",
+    name: "cost-ignores-node-switches",
     class: "cost ignored",
     file: "checks/engine/shortest/partial-paths.ts",
     find: "const isSwitch = from.edge !== null && node !== from.node;",
@@ -33,7 +33,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     tests: ["test/models/chang-roberts.test.ts", ...LEAST],
   },
   {
-    name: "last-node-of-a-way-is-forgotten",
+    name: "partial-path-ignores-its-last-node",
     class: "cost ignored",
     file: "checks/engine/shortest/partial-paths.ts",
     find: "const { row, actions, node } = partial;",
@@ -41,7 +41,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     tests: ["test/engine/shortest/random.test.ts", ...LEAST],
   },
   {
-    name: "ids-of-nodes-are-values",
+    name: "node-ids-count-as-values",
     class: "cost ignored",
     file: "checks/engine/shortest/action-multisets.ts",
     find: "told.filter((value) => !ids.has(value))",
@@ -49,15 +49,15 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     tests: [...LEAST, "test/engine/shortest/random.test.ts"],
   },
   {
-    name: "shapes-of-counterexamples-are-not-told-apart",
-    class: "different taken for equal",
+    name: "all-counterexamples-have-one-shape",
+    class: "distinct cases merged",
     file: "checks/analyses/check/counterexamples.ts",
     find: 'count === 1 ? "" : shapeOf(path)',
     replace: '""',
     tests: SEVERAL,
   },
   {
-    name: "longer-counterexamples-are-not-looked-for",
+    name: "longer-counterexamples-are-not-searched",
     class: "outcome dropped",
     file: "checks/analyses/check/counterexamples.ts",
     find: "!found.isCut && (await deepened(search, watching))",
@@ -73,23 +73,23 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     tests: SEVERAL,
   },
   {
-    name: "shape-forgets-the-kind-of-a-step",
-    class: "different taken for equal",
+    name: "shape-ignores-action-kinds",
+    class: "distinct cases merged",
     file: "checks/semantics/explanation/shape.ts",
     find: "  step.action,",
     replace: "",
     tests: ["test/semantics/explanation/shape.test.ts", ...SEVERAL],
   },
   {
-    name: "shape-forgets-what-follows-what",
-    class: "different taken for equal",
+    name: "shape-ignores-causal-order",
+    class: "distinct cases merged",
     file: "checks/semantics/explanation/shape.ts",
     find: "followed.toSorted((a, b) => a - b)]",
     replace: "[]]",
     tests: ["test/semantics/explanation/shape.test.ts"],
   },
   {
-    name: "final-predicate-is-asked-before-the-end",
+    name: "quiescence-predicate-runs-in-every-state",
     class: "quiescence counts faults",
     file: "checks/engine/evaluation/claim-checker.ts",
     find: "isAtRest() &&",
@@ -105,7 +105,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     tests: FOLLOWED,
   },
   {
-    name: "path-begins-in-the-first-state",
+    name: "replay-ignores-the-initial-state-index",
     class: "outcome dropped",
     file: "checks/analyses/simulate/follow.ts",
     find: "const walked = walk(walker, judging, { initial, picks }, (moment) => {",
@@ -113,8 +113,8 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     tests: FOLLOWED,
   },
   {
-    name: "schedule-goes-on-after-a-violation",
-    class: "limit not honoured",
+    name: "schedule-continues-after-a-violation",
+    class: "limit not enforced",
     file: "checks/analyses/simulate/arbitrary.ts",
     find: "return this.#violated.length > 0;",
     replace: "return false;",
@@ -130,14 +130,14 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   },
   {
     name: "schedule-goes-beyond-the-bounds",
-    class: "limit not honoured",
+    class: "limit not enforced",
     file: "checks/analyses/simulate/walk.ts",
     find: "if (isOver || possible.length === 0 || judging.isOutside(columns)) break;",
     replace: "if (isOver || possible.length === 0) break;",
     tests: SIMULATED,
   },
   {
-    name: "what-is-found-by-chance-stays-as-it-is",
+    name: "random-counterexample-is-not-shrunk",
     class: "outcome dropped",
     file: "checks/analyses/simulate/minimise.ts",
     find: "return violating(least) ?? path;",
@@ -145,7 +145,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     tests: SIMULATED,
   },
   {
-    name: "smaller-schedules-need-not-be-less",
+    name: "shrinker-yields-only-empty-schedules",
     class: "outcome dropped",
     file: "checks/analyses/simulate/shrink.ts",
     find: "if (isLess(shorter, path)) yield shorter;",
@@ -154,22 +154,22 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   },
   {
     name: "schedules-take-steps-that-change-nothing",
-    class: "different taken for equal",
+    class: "distinct cases merged",
     file: "checks/analyses/simulate/draw.ts",
     find: "possible.filter((move) => !isSame(columns, move.columns))",
     replace: "possible",
     tests: ["test/analyses/simulate/drawn.test.ts"],
   },
   {
-    name: "faults-are-due-at-once",
-    class: "limit not honoured",
+    name: "faults-are-never-delayed",
+    class: "limit not enforced",
     file: "checks/analyses/simulate/biased-picker.ts",
     find: "return this.#taken >= due;",
     replace: "return due >= 0;",
     tests: ["test/analyses/simulate/drawn.test.ts", ...SIMULATED],
   },
   {
-    name: "tally-forgets-the-end-of-a-schedule",
+    name: "quiescent-schedules-are-not-counted",
     class: "outcome dropped",
     file: "checks/analyses/simulate/tally.ts",
     find: "if (this.#hasRested()) this.#ended++;",
@@ -177,7 +177,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     tests: SIMULATED,
   },
   {
-    name: "traces-need-not-bear-out-the-claim",
+    name: "replay-does-not-confirm-the-violation",
     class: "cross-check dropped",
     file: "checks/semantics/traces/replayer.ts",
     find: "if (!settles(snapshots.at(-1)!, claim, snapshots.at(-2)))",

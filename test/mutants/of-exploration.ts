@@ -1,4 +1,4 @@
-/** Mistakes in the search: its inner loop, what it stores, its levels and limits, its paths. */
+/** Mutants in the BFS: inner loop, state store, levels, limits and path reconstruction. */
 import type { Mutant } from "./mutant.ts";
 
 export const EXPLORATION: readonly Mutant[] = [
@@ -19,16 +19,16 @@ export const EXPLORATION: readonly Mutant[] = [
     tests: ["test/engine/store/store.test.ts"],
   },
   {
-    name: "equal-tags-are-equal-rows-of-two-words",
-    class: "likeness trusted",
+    name: "hash-tag-decides-equality-of-two-word-rows",
+    class: "equality check skipped",
     file: "checks/engine/store/store.ts",
     find: "if (rows[row] === first && rows[row + 1] === second) continue next;",
     replace: "continue next;",
     tests: ["test/engine/store/store.test.ts"],
   },
   {
-    name: "equal-tags-are-equal-wide-rows",
-    class: "likeness trusted",
+    name: "hash-tag-decides-equality-of-wide-rows",
+    class: "equality check skipped",
     file: "checks/engine/store/store.ts",
     find: "const row = ((entry & mask) - 1) * words;\n          let word = 0;",
     replace: "const row = ((entry & mask) - 1) * words;\n          let word = words;",
@@ -36,22 +36,22 @@ export const EXPLORATION: readonly Mutant[] = [
   },
   {
     name: "second-word-of-a-row-is-not-compared",
-    class: "likeness trusted",
+    class: "equality check skipped",
     file: "checks/engine/store/store.ts",
     find: "rows[row] === first && rows[row + 1] === second",
     replace: "rows[row] === first",
     tests: ["test/engine/store/store.test.ts"],
   },
   {
-    name: "tags-lose-their-rows",
-    class: "likeness trusted",
+    name: "rehashing-stores-wrong-row-numbers",
+    class: "equality check skipped",
     file: "checks/engine/store/store.ts",
     find: "slots[slot] = (hashes[i]! << this.#bits) | (from + i + 1);",
     replace: "slots[slot] = (hashes[i]! << this.#bits) | (i + 1);",
     tests: ["test/engine/store/store.test.ts"],
   },
   {
-    name: "parents-are-those-of-the-batch",
+    name: "batch-shares-its-first-parent",
     class: "wrong parent link",
     file: "checks/engine/store/store.ts",
     find: "parents.set(size++, items[item + 3]!);",
@@ -59,7 +59,7 @@ export const EXPLORATION: readonly Mutant[] = [
     tests: ["test/engine/store/store.test.ts"],
   },
   {
-    name: "parents-of-wide-rows-are-those-of-the-batch",
+    name: "wide-batch-shares-its-first-parent",
     class: "wrong parent link",
     file: "checks/engine/store/store.ts",
     find: "parents.set(this.size++, items[item + words + 1]!);",
@@ -67,7 +67,7 @@ export const EXPLORATION: readonly Mutant[] = [
     tests: ["test/engine/store/store.test.ts"],
   },
   {
-    name: "distant-parents-are-taken-for-near",
+    name: "escaped-parent-deltas-are-ignored",
     class: "wrong parent link",
     file: "checks/engine/store/parents.ts",
     find: "if (step === ESCAPE) return sum + this.#escaped.get(at)!;",
@@ -76,7 +76,7 @@ export const EXPLORATION: readonly Mutant[] = [
   },
   {
     name: "one-row-more-than-the-limit",
-    class: "limit not honoured",
+    class: "limit not enforced",
     file: "checks/engine/store/store.ts",
     find: "if (size >= limit) break;",
     replace: "if (size > limit) break;",
@@ -84,7 +84,7 @@ export const EXPLORATION: readonly Mutant[] = [
   },
   {
     name: "one-wide-row-more-than-the-limit",
-    class: "limit not honoured",
+    class: "limit not enforced",
     file: "checks/engine/store/store.ts",
     find: "if (this.size >= limit) break;",
     replace: "if (this.size > limit) break;",
@@ -115,8 +115,8 @@ export const EXPLORATION: readonly Mutant[] = [
     tests: ["test/engine/store/wide.test.ts"],
   },
   {
-    name: "first-word-of-a-row-is-enough",
-    class: "likeness trusted",
+    name: "cache-compares-first-word-only",
+    class: "equality check skipped",
     file: "checks/engine/expand/walk-two.ts",
     find: "filter[recent] === n0 && filter[recent + 1] === n1",
     replace: "filter[recent] === n0",
@@ -124,15 +124,15 @@ export const EXPLORATION: readonly Mutant[] = [
   },
   {
     name: "last-word-of-a-wide-row-is-not-compared",
-    class: "likeness trusted",
+    class: "equality check skipped",
     file: "checks/engine/expand/walk-any.ts",
     find: "if (w === words) return batch.isFiltering;",
     replace: "if (w >= words - 1) return batch.isFiltering;",
     tests: ["test/engine/store/wide.test.ts"],
   },
   {
-    name: "wide-row-that-was-met-has-the-hash-of-another",
-    class: "likeness trusted",
+    name: "cached-wide-row-keeps-a-stale-hash",
+    class: "equality check skipped",
     file: "checks/engine/expand/walk-any.ts",
     find: "    items[to + words] = hash;",
     replace: "    if (filter[at] !== items[to]) items[to + words] = hash;",
@@ -163,7 +163,7 @@ export const EXPLORATION: readonly Mutant[] = [
     tests: ["test/engine/memos/history.test.ts"],
   },
   {
-    name: "change-in-the-second-word-is-none",
+    name: "quiescence-ignores-the-second-word",
     class: "quiescence counts faults",
     file: "checks/engine/expand/walk-two.ts",
     find: "quiet = n0 === w0 && n1 === w1;",
@@ -179,7 +179,7 @@ export const EXPLORATION: readonly Mutant[] = [
     tests: ["test/engine/memos/history.test.ts"],
   },
   {
-    name: "successors-follow-from-the-next-row",
+    name: "parent-is-off-by-one",
     class: "wrong parent link",
     file: "checks/engine/expand/walk-two.ts",
     find: "items[to + 3] = row;",
@@ -187,7 +187,7 @@ export const EXPLORATION: readonly Mutant[] = [
     tests: ["test/semantics/order.test.ts"],
   },
   {
-    name: "successors-of-a-wide-row-follow-from-the-next",
+    name: "parent-of-a-wide-row-is-off-by-one",
     class: "wrong parent link",
     file: "checks/engine/expand/walk-any.ts",
     find: "batch.items[to + words + 1] = row;",
@@ -196,7 +196,7 @@ export const EXPLORATION: readonly Mutant[] = [
   },
   {
     name: "forbidden-action-is-taken",
-    class: "gate in the memo",
+    class: "guard mishandled",
     file: "checks/engine/expand/row-stepper.ts",
     find: "if (next === FORBIDDEN) return Change.forbidden;",
     replace: "if (next === FORBIDDEN) return Change.done;",
@@ -204,14 +204,14 @@ export const EXPLORATION: readonly Mutant[] = [
   },
   {
     name: "last-row-of-a-limit-is-counted",
-    class: "limit not honoured",
+    class: "limit not enforced",
     file: "checks/engine/expand/expander.ts",
     find: "this.#batch.endBefore(place);",
     replace: "",
     tests: ["test/engine/search/limits.test.ts"],
   },
   {
-    name: "columns-stay-narrow-where-others-have-derived-more",
+    name: "columns-are-not-widened-for-shared-tables",
     class: "re-packing loses bits",
     file: "checks/engine/search/search.ts",
     find: "this.#withinMemory(() => this.#expander.widen());",
@@ -219,7 +219,7 @@ export const EXPLORATION: readonly Mutant[] = [
     tests: ["test/engine/search/found.test.ts"],
   },
   {
-    name: "edges-that-were-met-a-moment-ago-are-none",
+    name: "edge-reader-drops-recent-duplicates",
     class: "deduplication dropped",
     file: "checks/engine/expand/edge-reader.ts",
     find: "this.#walker.batch.isFiltering = false;",
@@ -235,15 +235,15 @@ export const EXPLORATION: readonly Mutant[] = [
     tests: ["test/engine/store/tables.test.ts"],
   },
   {
-    name: "quiescence-beyond-the-limit-stands",
-    class: "limit not honoured",
+    name: "quiescence-beyond-the-limit-is-not-retracted",
+    class: "limit not enforced",
     file: "checks/engine/expand/expander.ts",
     find: "for (const observer of this.#observers) observer.retracted?.(this.#row);",
     replace: "",
     tests: ["test/engine/search/limits.test.ts"],
   },
   {
-    name: "first-of-a-level-is-on-the-one-before",
+    name: "level-boundary-is-off-by-one",
     class: "depth off by one",
     file: "checks/engine/search/levels.ts",
     find: "levels[level - 1]! > row",
@@ -252,14 +252,14 @@ export const EXPLORATION: readonly Mutant[] = [
   },
   {
     name: "one-level-more-than-the-limit",
-    class: "limit not honoured",
+    class: "limit not enforced",
     file: "checks/engine/search/search.ts",
     find: "this.found.levels.length >= this.#limits.maxDepth",
     replace: "this.found.levels.length > this.#limits.maxDepth",
     tests: ["test/engine/search/limits.test.ts"],
   },
   {
-    name: "history-is-lost-on-the-way-back",
+    name: "path-reconstruction-loses-the-history-variable",
     class: "wrong parent link",
     file: "checks/engine/states/path.ts",
     find: "if (isRecorded) columns[past] = ",
@@ -267,8 +267,8 @@ export const EXPLORATION: readonly Mutant[] = [
     tests: ["test/engine/memos/history.test.ts"],
   },
   {
-    name: "initial-states-come-as-they-are-found",
-    class: "order not fixed",
+    name: "initial-states-are-not-sorted",
+    class: "order not canonical",
     file: "checks/engine/states/starts.ts",
     find: "[...starts].toSorted((a, b) => compareKeys(a.key, b.key));",
     replace: "[...starts];",

@@ -1,4 +1,4 @@
-/** Mistakes in what pages, logs and reports of many checks say. */
+/** Mutants in trace pages, log exports and merged reports. */
 import type { Mutant } from "./mutant.ts";
 
 const FLIGHTS: readonly string[] = ["test/semantics/explanation/flights.test.ts"];
@@ -9,7 +9,7 @@ const MERGED: readonly string[] = ["test/cli/merge.test.ts"];
 
 export const REPORTS: readonly Mutant[] = [
   {
-    name: "replaced-message-stays-on-its-way",
+    name: "replaced-message-stays-in-flight",
     class: "outcome dropped",
     file: "checks/semantics/explanation/causality.ts",
     find: 'else endFlights(now, number, "replaced", inFlight.send(number, actors, message));',
@@ -17,23 +17,23 @@ export const REPORTS: readonly Mutant[] = [
     tests: FLIGHTS,
   },
   {
-    name: "crash-loses-nothing-on-its-way",
-    class: "fault not as it is",
+    name: "crash-loses-no-message-in-flight",
+    class: "wrong fault semantics",
     file: "checks/semantics/explanation/causality.ts",
     find: 'if (circumstances.resetsLinks) endFlights(now, number, "lost", inFlight.loseAll(node));',
     replace: "if (circumstances.resetsLinks) inFlight.loseAll(node);",
     tests: FLIGHTS,
   },
   {
-    name: "equal-messages-on-their-way-have-one-sender",
-    class: "different taken for equal",
+    name: "equal-messages-in-flight-share-a-send-event",
+    class: "distinct cases merged",
     file: "checks/semantics/explanation/flights.ts",
     find: "inFlight.lose(from, message);",
     replace: ";",
     tests: FLIGHTS,
   },
   {
-    name: "traitors-get-what-is-sent-at-once",
+    name: "traitors-receive-in-the-sending-round",
     class: "depth off by one",
     file: "checks/semantics/explanation/flights.ts",
     find: "step.round === (round ?? -1) + 1",
@@ -41,7 +41,7 @@ export const REPORTS: readonly Mutant[] = [
     tests: FLIGHTS,
   },
   {
-    name: "losses-are-heard-of",
+    name: "drop-is-a-causal-event-of-the-receiver",
     class: "wrong parent link",
     file: "checks/semantics/explanation/causality.ts",
     find: "node === null || ON_THE_WAY.has(action)",
@@ -49,31 +49,31 @@ export const REPORTS: readonly Mutant[] = [
     tests: ["test/semantics/explanation/causality.test.ts"],
   },
   {
-    name: "heal-leaves-shades",
-    class: "fault not as it is",
+    name: "partition-shading-outlasts-a-heal",
+    class: "wrong fault semantics",
     file: "pages/trace/diagram/spans.ts",
     find: 'if (step.action === "heal") close(number);',
     replace: "",
     tests: DIAGRAM,
   },
   {
-    name: "shade-ends-with-the-picture",
-    class: "fault not as it is",
+    name: "shading-extends-to-the-diagram-bottom",
+    class: "wrong fault semantics",
     file: "pages/trace/diagram/spans.ts",
     find: "bottom: until === null ? places.height : places.rows[until]!.y,",
     replace: "bottom: places.height,",
     tests: DIAGRAM,
   },
   {
-    name: "excerpt-takes-the-bracket-of-another",
-    class: "different taken for equal",
+    name: "excerpt-includes-an-outer-bracket",
+    class: "distinct cases merged",
     file: "checks/reports/page/excerpts.ts",
     find: "if (indentOf(next) < depth || !CLOSES.test(next)) break;",
     replace: "if (!CLOSES.test(next)) break;",
     tests: EXCERPTS,
   },
   {
-    name: "clock-forgets-what-was-heard",
+    name: "vector-clock-is-not-merged-on-receipt",
     class: "wrong parent link",
     file: "checks/semantics/explanation/past.ts",
     find: "for (const earlier of event.follows) raise(clock, clocks[earlier - 1]!);",
@@ -81,7 +81,7 @@ export const REPORTS: readonly Mutant[] = [
     tests: LOGS,
   },
   {
-    name: "lie-has-no-event-of-its-own",
+    name: "lie-has-no-send-event",
     class: "lie not counted",
     file: "checks/reports/trace/shiviz/event-log.ts",
     find: "const event = log.enter(node, [...follows, ...heard, ...lasts], text);",
@@ -97,16 +97,16 @@ export const REPORTS: readonly Mutant[] = [
     tests: MERGED,
   },
   {
-    name: "shards-of-another-text-are-merged",
-    class: "likeness trusted",
+    name: "shards-of-different-sources-are-merged",
+    class: "equality check skipped",
     file: "checks/analyses/suite/merge-reports.ts",
     find: "if (text.digest !== digest)",
     replace: 'if (text.digest === "")',
     tests: ["test/cli/merge-refusals.test.ts"],
   },
   {
-    name: "merged-results-stand-shard-by-shard",
-    class: "order not fixed",
+    name: "merged-results-are-not-interleaved",
+    class: "order not canonical",
     file: "checks/analyses/suite/merge-reports.ts",
     find: "first === undefined ? results.flat() : interleaved(results),",
     replace: "results.flat(),",

@@ -1,10 +1,10 @@
-/** Mistakes in the tables that turn a model into numbers, and in what may happen to a cell. */
+/** Mutants in the interning tables and the transition memos. */
 import type { Mutant } from "./mutant.ts";
 
 export const TABLES: readonly Mutant[] = [
   {
-    name: "bytes-in-one-slot-are-equal",
-    class: "likeness trusted",
+    name: "hash-collision-counts-as-equal-bytes",
+    class: "equality check skipped",
     file: "checks/base/memory/byte-table.ts",
     find: "if (this.#equals(entry - 1, key)) return entry - 1;",
     replace: "return entry - 1;",
@@ -12,7 +12,7 @@ export const TABLES: readonly Mutant[] = [
   },
   {
     name: "second-of-a-pair-is-not-compared",
-    class: "likeness trusted",
+    class: "equality check skipped",
     file: "checks/base/memory/pair-map.ts",
     find: "(key === first + 1 && slots[at + 1] === second)",
     replace: "key === first + 1",
@@ -20,7 +20,7 @@ export const TABLES: readonly Mutant[] = [
   },
   {
     name: "up-and-down-are-one-cell",
-    class: "different taken for equal",
+    class: "distinct cases merged",
     file: "checks/engine/memos/cells.ts",
     find: "2 * (local * this.#coalitions + coalition) + (up ? 1 : 0)",
     replace: "2 * (local * this.#coalitions + coalition) + 1",
@@ -28,7 +28,7 @@ export const TABLES: readonly Mutant[] = [
   },
   {
     name: "coalitions-share-their-cells",
-    class: "different taken for equal",
+    class: "distinct cases merged",
     file: "checks/engine/memos/cells.ts",
     find: "2 * (local * this.#coalitions + coalition)",
     replace: "2 * (local * this.#coalitions)",
@@ -51,15 +51,15 @@ export const TABLES: readonly Mutant[] = [
     tests: ["test/semantics/network/networks.test.ts"],
   },
   {
-    name: "inbox-keeps-the-order-of-arrival",
-    class: "order not fixed",
+    name: "bag-keeps-the-order-of-arrival",
+    class: "order not canonical",
     file: "checks/semantics/network/inbox.ts",
     find: "while (at > 0 && isAfter(inbox[at - 1]!)) at--;",
     replace: "",
     tests: ["test/semantics/network/inbox.test.ts", "test/semantics/order.test.ts"],
   },
   {
-    name: "rules-are-not-asked-again-in-the-end",
+    name: "final-determinism-sample-is-skipped",
     class: "cross-check dropped",
     file: "checks/engine/search/search.ts",
     find: "for (const memo of [steps, joint, history]) memo.rerunSample();",
@@ -67,7 +67,7 @@ export const TABLES: readonly Mutant[] = [
     tests: ["test/model/pure-rules.test.ts"],
   },
   {
-    name: "claims-about-obsolete-messages-are-trusted",
+    name: "obsolete-predicate-is-not-verified",
     class: "cross-check dropped",
     file: "checks/engine/search/search.ts",
     find: "obsolete.verify(this.tables.symmetry?.generators ?? []);",
@@ -83,16 +83,16 @@ export const TABLES: readonly Mutant[] = [
     tests: ["test/engine/reductions/obsolete.test.ts"],
   },
   {
-    name: "limited-input-passes-no-gate",
-    class: "gate in the memo",
+    name: "limited-input-is-not-charged",
+    class: "guard mishandled",
     file: "checks/engine/transitions/node-offers.ts",
     find: "...(budget >= 0 && isLoyal && { spends: [budget] }), ...reason.gate",
     replace: "...reason.gate",
     tests: ["test/semantics/faults/faults.test.ts"],
   },
   {
-    name: "gate-is-remembered-whatever-is-left",
-    class: "gate in the memo",
+    name: "gate-memo-ignores-remaining-budgets",
+    class: "guard mishandled",
     file: "checks/engine/memos/environment.ts",
     find: "const known = environment < table.length ? table[environment]! : UNKNOWN;",
     replace: "const known = table[0]!;",
@@ -100,14 +100,14 @@ export const TABLES: readonly Mutant[] = [
   },
   {
     name: "gated-rule-has-fired-though-forbidden",
-    class: "gate in the memo",
+    class: "guard mishandled",
     file: "checks/engine/transitions/list-writer.ts",
     find: "if (gate < 0 && rule !== NONE) coverage.fires(rule, row);",
     replace: "if (rule !== NONE) coverage.fires(rule, row);",
     tests: ["test/semantics/faults/faults.test.ts"],
   },
   {
-    name: "queues-keep-what-is-not-wanted",
+    name: "fifo-keeps-declined-messages",
     class: "sender skipped",
     file: "checks/engine/transitions/node-offers.ts",
     find: '!asked.error && envelopes.kind(envelope) !== "fifo") continue;',
@@ -116,7 +116,7 @@ export const TABLES: readonly Mutant[] = [
   },
   {
     name: "crash-empties-the-inbox",
-    class: "different taken for equal",
+    class: "distinct cases merged",
     file: "checks/engine/memos/cells.ts",
     find: "return this.#resetsLinks ? this.#changed(inbox, []) : inbox;",
     replace: "return this.#changed(inbox, []);",
@@ -124,7 +124,7 @@ export const TABLES: readonly Mutant[] = [
   },
   {
     name: "inputs-come-in-reverse",
-    class: "order not fixed",
+    class: "order not canonical",
     file: "checks/engine/transitions/node-offers.ts",
     find: 'of node.inputs.entries()) {\n      if (kind === "restart") continue;',
     replace:
@@ -132,24 +132,24 @@ export const TABLES: readonly Mutant[] = [
     tests: ["test/semantics/order.test.ts"],
   },
   {
-    name: "recorder-without-a-move-is-idle",
-    class: "different taken for equal",
+    name: "history-only-step-counts-as-stuttering",
+    class: "distinct cases merged",
     file: "checks/engine/transitions/list-writer.ts",
     find: "if (isIdle && gate < 0 && !isRecorded) {",
     replace: "if (isIdle && gate < 0) {",
     tests: ["test/engine/memos/history.test.ts"],
   },
   {
-    name: "cache-of-sends-trusts-the-cell",
-    class: "likeness trusted",
+    name: "send-cache-compares-only-the-cell",
+    class: "equality check skipped",
     file: "checks/engine/memos/send-memo.ts",
     find: "cache[at] === envelope + 1 && cache[at + 1] === cell",
     replace: "cache[at + 1] === cell",
     tests: ["test/engine/memos/sending.test.ts"],
   },
   {
-    name: "cache-of-sends-trusts-the-envelope",
-    class: "likeness trusted",
+    name: "send-cache-compares-only-the-envelope",
+    class: "equality check skipped",
     file: "checks/engine/memos/send-memo.ts",
     find: "cache[at] === envelope + 1 && cache[at + 1] === cell",
     replace: "cache[at] === envelope + 1",

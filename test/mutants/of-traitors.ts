@@ -1,4 +1,4 @@
-/** Mistakes about traitors in asynchronous networks. */
+/** Mutants in the handling of Byzantine nodes in asynchronous networks. */
 import type { Mutant } from "./mutant.ts";
 
 const ALONE: readonly string[] = ["test/semantics/adversary/traitors-without-rounds.test.ts"];
@@ -7,7 +7,7 @@ const AT_RANDOM: readonly string[] = ["test/analyses/conform/random-traitors.tes
 
 export const TRAITORS: readonly Mutant[] = [
   {
-    name: "lie-over-a-cut-link-stands-for-others",
+    name: "lies-of-different-senders-are-merged",
     class: "sender skipped",
     file: "checks/engine/memos/lies.ts",
     find: 'losesLinks(instance) ? `from ${envelopes.sender(envelope)}: ` : ""',
@@ -15,7 +15,7 @@ export const TRAITORS: readonly Mutant[] = [
     tests: AND_FAULTS,
   },
   {
-    name: "traitor-starts-in-one-way",
+    name: "traitor-has-one-initial-state",
     class: "outcome dropped",
     file: "checks/engine/states/starts.ts",
     find: "isFree && cells[node]!.isStateless(coalition)",
@@ -31,7 +31,7 @@ export const TRAITORS: readonly Mutant[] = [
     tests: AND_FAULTS,
   },
   {
-    name: "shadow-keeps-a-run-from-its-end",
+    name: "shadow-step-prevents-a-deadlock",
     class: "quiescence counts faults",
     file: "checks/engine/states/deadlock.ts",
     find: " && !isOfTraitor({ kind, node, subject })",
@@ -39,8 +39,8 @@ export const TRAITORS: readonly Mutant[] = [
     tests: AND_FAULTS,
   },
   {
-    name: "traitor-never-seems-down",
-    class: "gate in the memo",
+    name: "traitor-never-triggers-a-failure-detector",
+    class: "guard mishandled",
     file: "checks/engine/transitions/detection.ts",
     find: ': [{ kind: "induced", gate: {} }];',
     replace: ": [];",
@@ -63,8 +63,8 @@ export const TRAITORS: readonly Mutant[] = [
     tests: AT_RANDOM,
   },
   {
-    name: "traitor-speaks-over-a-cut-link",
-    class: "gate in the memo",
+    name: "traitor-sends-across-a-partition",
+    class: "guard mishandled",
     file: "checks/analyses/conform/enabled-actions.ts",
     find: "traitors.filter((from) => !cut.has(from * instance.nodes.length + index));",
     replace: "traitors;",
@@ -79,8 +79,8 @@ export const TRAITORS: readonly Mutant[] = [
     tests: ["test/semantics/adversary/signatures.test.ts"],
   },
   {
-    name: "traitors-sign-for-anybody",
-    class: "likeness trusted",
+    name: "traitors-can-forge-any-signature",
+    class: "equality check skipped",
     file: "checks/semantics/adversary/signable.ts",
     find: "const signers = this.#contents.map(() => traitors);",
     replace: "const signers = this.#contents.map(() => ids);",
@@ -88,15 +88,15 @@ export const TRAITORS: readonly Mutant[] = [
   },
   {
     name: "traitors-prove-with-one-signature-less",
-    class: "limit not honoured",
+    class: "limit not enforced",
     file: "checks/semantics/adversary/signable.ts",
     find: "signers[at]!.length >= needed ||",
     replace: "signers[at]!.length >= needed - 1 ||",
     tests: ["test/semantics/adversary/signatures.test.ts"],
   },
   {
-    name: "declined-whoever-listens",
-    class: "different taken for equal",
+    name: "rejection-cache-uses-the-wrong-key",
+    class: "distinct cases merged",
     file: "checks/base/memory/declined.ts",
     find: "const id = this.#side === 0 ? left : right;",
     replace: "const id = right;",
@@ -107,7 +107,7 @@ export const TRAITORS: readonly Mutant[] = [
   },
   {
     name: "a-certificate-needs-one-signature-less",
-    class: "limit not honoured",
+    class: "limit not enforced",
     file: "checks/model/signatures.ts",
     find: "size >= proves.needed &&",
     replace: "size >= proves.needed - 1 &&",
@@ -115,7 +115,7 @@ export const TRAITORS: readonly Mutant[] = [
   },
   {
     name: "one-signature-counts-for-two-contents",
-    class: "likeness trusted",
+    class: "equality check skipped",
     file: "checks/model/signatures.ts",
     find: "haveOneEach(signers);",
     replace: "signers.length > 0;",

@@ -1,4 +1,4 @@
-/** What is asked for on the command line. */
+/** Parses the command line of `npm run mutants`. */
 import { parseArgs } from "node:util";
 import { closest } from "fastest-levenshtein";
 import type { Mutant } from "./mutant.ts";
@@ -7,11 +7,11 @@ import { HELP, listing } from "./text.ts";
 export interface Request {
   readonly mutants: readonly Mutant[];
   readonly isJson: boolean;
-  /** What is all that is asked for, if it is a text. */
+  /** Text to print instead of running mutants, for `--help` and `--list`. */
   readonly print: string | null;
 }
 
-/** What is wrong with the arguments is told in one sentence. */
+/** Parses the arguments. Returns a one-line error message if they are invalid. */
 export const readArguments = (
   args: readonly string[],
   all: readonly Mutant[],

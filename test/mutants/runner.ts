@@ -1,4 +1,4 @@
-/** Puts mutants to the test: which test notices each of them. */
+/** Runs the tests against each mutant, and records which test kills it. */
 import type { Class, Mutant } from "./mutant.ts";
 import { runTests, type Outcome } from "./tests.ts";
 import type { Workshop } from "./workshop.ts";
@@ -7,20 +7,20 @@ export interface MutantResult {
   readonly name: string;
   readonly class: Class;
   readonly file: string;
-  /** `error`: it ended otherwise than by a test, and so nothing is known of it. */
+  /** `error` means inconclusive: the run failed for a reason other than a failing test. */
   readonly outcome: "killed" | "survived" | "error";
-  /** The test that killed it. */
+  /** The name of the test that killed the mutant. */
   readonly test: string | null;
   readonly in: string | null;
-  /** Whether that test had an opinion only when its time was up. */
+  /** Whether the killing test failed by timeout. */
   readonly late: boolean;
-  /** Whether only tests other than its own have noticed it. */
+  /** Whether the mutant survived its listed tests, so that all engine tests were run. */
   readonly elsewhere: boolean;
   readonly why: string | null;
   readonly seconds: number;
 }
 
-/** All that tests of the engine are, apart from those of what was built, and of the repository. */
+/** All engine tests, excluding those that need the build or inspect the repository. */
 const EVERYTHING = [
   "test/base/",
   "test/model/",
@@ -31,7 +31,7 @@ const EVERYTHING = [
   "test/fuzz/",
 ];
 
-/** With a mutant, a test may take this much longer than its whole run took without one. */
+/** The test timeout with a mutant: `factor` times the baseline duration, plus `seconds`. */
 const SLOWDOWN = { factor: 3, seconds: 30 };
 
 interface Baseline {
@@ -41,7 +41,7 @@ interface Baseline {
 
 export class MutantRunner {
   readonly #workshop: Workshop;
-  /** The run without a mutant, for each list of files. */
+  /** Memo of baseline runs (without a mutant), keyed by the list of test files. */
   readonly #baselines = new Map<string, Baseline>();
 
   constructor(workshop: Workshop) {
@@ -67,7 +67,7 @@ export class MutantRunner {
   }
 
   async #outcomeOf(mutant: Mutant): Promise<readonly [Outcome, boolean]> {
-    // One file at a time, so that the test that is named does not depend on which was faster.
+    // Run one file at a time, so that the reported killing test does not depend on timing.
     for (const file of mutant.tests) {
       const outcome = await this.#runWith(mutant, [file]);
       if (outcome.kind !== "passed") return [outcome, false];
@@ -75,7 +75,7 @@ export class MutantRunner {
     return [await this.#runWith(mutant, EVERYTHING), true];
   }
 
-  /** Runs tests with a mutant. If they fail without it too, nothing is known: that is `broken`. */
+  /** Runs tests against a mutant. The outcome is `broken` if they also fail without it. */
   async #runWith(mutant: Mutant, files: readonly string[]): Promise<Outcome> {
     const { outcome, seconds } = await this.#baselineOf(files);
     if (outcome.kind !== "passed") {

@@ -1,4 +1,4 @@
-/** Runs tests in a copy of the repository, up to the first that fails. */
+/** Runs tests in a copy of the repository, stopping at the first failure. */
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { runNode } from "../support/processes.ts";
@@ -11,10 +11,10 @@ export type Outcome =
       readonly file: string;
       readonly late: boolean;
     }
-  /** No test has failed, and yet they have not passed: nothing is known. */
+  /** Inconclusive: the run did not pass, but no test failed. */
   | { readonly kind: "broken"; readonly why: string };
 
-/** What Vitest's JSON reporter tells, as far as it is looked at. */
+/** The fields of Vitest's JSON report that are used here. */
 export interface Told {
   readonly success: boolean;
   readonly numPassedTests: number;
@@ -49,12 +49,13 @@ export const runTests = async (
     stdio: ["ignore", "ignore", "pipe"],
     timeout: 2 * seconds * 1_000,
   });
-  if (status === null) return { kind: "broken", why: `killed, or no end within ${2 * seconds} s` };
+  if (status === null)
+    return { kind: "broken", why: `killed, or timed out after ${2 * seconds} s` };
   if (!existsSync(report)) return { kind: "broken", why: `no report: ${firstLine(err)}` };
   return outcomeOf(JSON.parse(readFileSync(report, "utf8")) as Told, folder, firstLine(err));
 };
 
-/** @param complaint what Vitest had to say beside its report. */
+/** @param stderrLine the first line of Vitest's stderr, used if the report explains nothing. */
 export const outcomeOf = (told: Told, folder: string, complaint: string): Outcome => {
   for (const { name, assertionResults } of told.testResults)
     for (const { fullName: test, status, failureMessages } of assertionResults)
@@ -66,7 +67,7 @@ export const outcomeOf = (told: Told, folder: string, complaint: string): Outcom
   if (broken !== undefined) return { kind: "broken", why: firstLine(broken.message) };
   if (told.success && told.numPassedTests > 0)
     return { kind: "passed", tests: told.numPassedTests };
-  return { kind: "broken", why: complaint === "" ? "there was no test" : complaint };
+  return { kind: "broken", why: complaint === "" ? "no test ran" : complaint };
 };
 
 const firstLine = (text: string): string =>

@@ -1,24 +1,24 @@
-/** What is printed of mutants. */
+/** Terminal and JSON output of `npm run mutants`. */
 import type { Mutant } from "./mutant.ts";
 import type { MutantResult } from "./runner.ts";
 
-export const HELP = `Makes one mistake in the engine after the other, and names the test that
-notices each. The work tree is not touched.
+export const HELP = `Injects one bug at a time into the engine, and reports the test that
+detects it. The work tree is not modified.
 
 Usage: npm run mutants -- [options]
 
-  --only NAME  only this mutant; may be given again
+  --only NAME  only this mutant; repeatable
   --from NAME  this mutant and all after it, to resume a run
-  --list       what mutants there are
+  --list       list the mutants
   --json       one JSON document
   --help       this text
 
-Exit status: 0 if all are killed, 1 if one survives, 2 if nothing is known: the text of a mutant is
-not found in the engine, tests fail without a mutant, or a mutant ends otherwise than by a test.
+Exit status: 0 if all are killed, 1 if one survives, 2 if inconclusive: the text of a mutant is
+not found in the engine, tests fail without a mutant, or a run fails without a failing test.
 
 Examples:
   npm run mutants
-  npm run mutants -- --only every-wide-row-is-new --only first-word-of-a-row-is-enough`;
+  npm run mutants -- --only every-wide-row-is-new --only cache-compares-first-word-only`;
 
 export const lineOf = (trial: MutantResult): string => {
   const { outcome, name, class: kind, seconds } = trial;
@@ -28,9 +28,9 @@ export const lineOf = (trial: MutantResult): string => {
 const endOf = (trial: MutantResult): string => {
   const { outcome, test, late, elsewhere, why, file } = trial;
   if (outcome === "error") return `${why}; it is in ${file}`;
-  if (outcome === "survived") return `no test notices it; it is in ${file}`;
-  const note = elsewhere ? ", which is not among its tests" : "";
-  return `by ${late ? "the time limit of " : ""}"${test}" in ${trial.in}${note}`;
+  if (outcome === "survived") return `no test detects it; it is in ${file}`;
+  const note = elsewhere ? ", which the mutant does not list" : "";
+  return `by ${late ? "a timeout of " : ""}"${test}" in ${trial.in}${note}`;
 };
 
 export const summary = (trials: readonly MutantResult[]): string =>

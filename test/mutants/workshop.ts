@@ -1,28 +1,30 @@
-/** A copy of the sources in a temporary folder, in which mistakes can be made. */
+/** A temporary copy of the sources, to which mutants are applied. */
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mistaken, type Mutant } from "./mutant.ts";
 
-/** Not copied. A test that used `dist` would not see the mutant, so it had better fail. */
+/**
+ * Folders that are not copied. A test that uses `dist` would miss the mutant, so it should fail.
+ */
 const LEFT_OUT = new Set([".git", "node_modules", "dist", "out", "coverage"]);
 
 export class Workshop {
   readonly folder = fs.mkdtempSync(join(tmpdir(), "strategos-mutants-"));
 
-  /** @param root of the repository. */
+  /** @param root the repository root. */
   fill(root: string): void {
     for (const name of fs.readdirSync(root).filter((one) => !LEFT_OUT.has(one)))
       fs.cpSync(join(root, name), join(this.folder, name), { recursive: true });
     fs.symlinkSync(join(root, "node_modules"), join(this.folder, "node_modules"), "junction");
   }
 
-  /** Whether the engine's text is still that which a mutant changes. @throws StaleMutant */
+  /** Asserts that a mutant still applies to the engine's source. @throws StaleMutant */
   assertFits(mutant: Mutant): void {
     mistaken(mutant, this.#read(mutant));
   }
 
-  /** Does something while the mistake of a mutant is there. */
+  /** Runs `act` with a mutant applied, then restores the file. */
   async withMistake<T>(mutant: Mutant, act: () => Promise<T>): Promise<T> {
     const sound = this.#read(mutant);
     fs.writeFileSync(join(this.folder, mutant.file), mistaken(mutant, sound));
@@ -34,7 +36,7 @@ export class Workshop {
   }
 
   remove(): void {
-    // What was writing there has just been ended, and may be about to write once more.
+    // Retry, since a child process that was just killed may still write to the folder.
     fs.rmSync(this.folder, { recursive: true, force: true, maxRetries: 9, retryDelay: 50 });
   }
 

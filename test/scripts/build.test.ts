@@ -1,4 +1,4 @@
-/** When the build refuses to run: here in a clone without the packages for development. */
+/** Tests the build's error exits, in a clone without dev dependencies. */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -9,7 +9,7 @@ const FOLDERS = ["models", "checks", "impl", "pages"];
 const FILES = ["package.json", "package-lock.json", "tsconfig.json", "tsconfig.build.json"];
 const SCRIPTS = ["scripts/build.mjs", "scripts/bundle.mjs"];
 
-/** @param models the paths of empty modules. */
+/** @param models paths at which to create empty model files. */
 const build = (command: string, models: readonly string[] = []) => {
   const folder = temporaryFolder();
   for (const name of [...FOLDERS, ...[...SCRIPTS, ...models].map(dirname)])
@@ -29,19 +29,22 @@ it.each([
   ["install", 0],
   ["pack", 1],
   ["run-script", 1],
-])("leaves the clone as it is, and says so: npm %s ends with %i", (command, status) => {
-  expect(build(command)).toEqual({
-    status,
-    err: "strategos is not built: npm ci, without --omit=dev, installs what that needs\n",
-    isBuilt: false,
-  });
-});
+])(
+  "builds nothing without dev dependencies, and reports it: npm %s exits with %i",
+  (command, status) => {
+    expect(build(command)).toEqual({
+      status,
+      err: "strategos is not built: run npm ci without --omit=dev to install the build tools\n",
+      isBuilt: false,
+    });
+  },
+);
 
 it.each([
   ["models/commit/ping.ts", "models/consensus/ping.ts"],
   ["models/commit/ping.ts", "models/ping.ts"],
   ["models/commit/shared/ping.ts", "models/consensus/shared/ping.ts"],
-])("refuses two modules that would be imported by one name: %s, %s", (one, other) => {
+])("rejects two modules with the same import name: %s, %s", (one, other) => {
   expect(build("ci", [one, other])).toEqual({
     status: 1,
     err: `${one} and ${other} would both be strategos/models/ping: rename one\n`,

@@ -13,13 +13,13 @@ const program = (name: string): { readonly folder: string; readonly path: string
 const chrome = program("google-chrome");
 const chromium = program("chromium");
 
-describe("the Chromium that tests drive", () => {
-  it("is on the path, under one of its names", () => {
+describe("the Chromium for browser tests", () => {
+  it("is found on the PATH under any of its names", () => {
     expect(findChromium({ PATH: `/nowhere:${chrome.folder}` })).toBe(chrome.path);
     expect(findChromium({ PATH: `${chrome.folder}:${chromium.folder}` })).toBe(chromium.path);
   });
 
-  it("is the one that the environment names, and no other", () => {
+  it("is taken from the environment variable if set, without fallback", () => {
     const { folder: PATH } = chromium;
     expect(findChromium({ PATH, CHROMIUM_PATH: chrome.path })).toBe(chrome.path);
     expect(findChromium({ PATH, CHROME_PATH: chrome.path })).toBe(chrome.path);
@@ -27,7 +27,7 @@ describe("the Chromium that tests drive", () => {
     expect(findChromium({ PATH, CHROMIUM_PATH: "/nowhere/chromium" })).toBe(null);
   });
 
-  it.skipIf(process.platform === "darwin")("is no folder, and no text", () => {
+  it.skipIf(process.platform === "darwin")("must be an executable file", () => {
     const { folder } = chrome;
     write(folder, "chromium", "a text");
     expect(findChromium({ PATH: folder })).toBe(chrome.path);

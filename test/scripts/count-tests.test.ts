@@ -4,7 +4,7 @@ import { root, temporaryFolder, write } from "../cli/strategos.ts";
 
 const folder = temporaryFolder();
 
-/** A report of one file of tests. */
+/** Writes a Vitest JSON report with the given counts. */
 const report = (name: string, passed: number, failed: number, broken = 0): string => {
   const tests = Array.from({ length: failed }, () => ({ status: "failed" }));
   const testResults = [
@@ -22,21 +22,21 @@ const counted = (...files: readonly string[]): { status: number | null; out: str
 
 const good = report("good.json", 7, 0);
 
-describe("the tests that are counted", () => {
-  it("are those of all reports", () => {
+describe("the test count script", () => {
+  it("sums all reports", () => {
     expect(counted(good)).toEqual({ status: 0, out: "7 passed, 0 failed\n" });
     const other = report("other.json", 3, 0);
     expect(counted(good, other)).toEqual({ status: 0, out: "10 passed, 0 failed\n" });
   });
 
-  it("make a failure wherever one has failed, or a file could not be loaded", () => {
+  it("fails if a test failed or a file could not be loaded", () => {
     const bad = report("bad.json", 4, 2);
     expect(counted(good, bad)).toEqual({ status: 1, out: "11 passed, 2 failed\n" });
     const broken = report("broken.json", 4, 0, 1);
     expect(counted(broken, good)).toEqual({ status: 1, out: "11 passed, 1 failed\n" });
   });
 
-  it("make a failure where a report is missing, or shows nothing", () => {
+  it("fails if a report is missing or empty", () => {
     expect(counted(good, "nowhere.json")).toEqual({ status: 1, out: "7 passed, 0 failed\n" });
     const none = report("none.json", 0, 0);
     expect(counted(good, none)).toEqual({ status: 1, out: "7 passed, 0 failed\n" });

@@ -1,4 +1,4 @@
-/** That what runs only at night, or by hand, still starts: every stage, and every benchmark. */
+/** Smoke tests for every nightly stage and every benchmark. */
 import { expect, it } from "vitest";
 import { STAGES } from "../../scripts/nightly-stages.mjs";
 import { root } from "../cli/strategos.ts";
@@ -13,7 +13,7 @@ it.concurrent.each(Object.keys(STAGES))("the stage %s passes at a tiny size", as
   expect(status).toBe(0);
 });
 
-it("refuses a stage that does not exist", async () => {
+it("rejects an unknown stage", async () => {
   expect(await nightly("fuss")).toEqual({
     status: 2,
     out: "",

@@ -1,4 +1,4 @@
-/** That every name which the built package offers loads the module that it stands for. */
+/** Tests that every import path of the built package resolves to the right module. */
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { describe, expect, inject, it } from "vitest";
@@ -9,7 +9,7 @@ import { root, strategos, write } from "../cli/strategos.ts";
 import { Project } from "../docs/project.ts";
 import { runNode } from "../support/processes.ts";
 
-/** Tells modules apart by the names that they export, and by the name of their model. */
+/** Identifies a module by its exported names and the name of its model. */
 const identify = (module: Record<string, { name?: string } | undefined>) => ({
   exports: Object.keys(module).toSorted(),
   model: module["default"]?.name ?? null,
@@ -41,7 +41,7 @@ const expected = Object.fromEntries(
   ),
 );
 
-/** Lines of a module that imports all of them, and prints what they are on standard error. */
+/** Source of a script that imports every public module and prints its identity to stderr. */
 const importingAll = [
   ...Object.keys(sources).map((name, at) => `import * as module${at} from "${name}";`),
   `const identify = ${identify.toString()};`,
@@ -53,23 +53,23 @@ const importingAll = [
 describe("the built package", () => {
   const { folder } = new Project();
 
-  it("has no entry of exports that these tests leave out", () => {
+  it("has no entry in `exports` that these tests do not cover", () => {
     const names = Object.keys({ ...sources, ...documents });
     const paths = names.map((name) => name.replace("strategos", ".").replace(/s\/.*/, "s/*"));
     expect(new Set(paths)).toEqual(new Set(Object.keys(exports)));
   });
 
-  it("offers every model of the catalogue under its name", () => {
+  it("exports every model of the catalogue under its name", () => {
     const names = catalogue.map(({ name }) => name);
     expect(names.map((name) => expected[`strategos/models/${name}`]?.model)).toEqual(names);
   });
 
-  it("gives Node the right module for every import", async () => {
+  it("resolves every import to the right module in Node", async () => {
     const { err } = await runNode([write(folder, "node.js", ...importingAll)]);
     expect(JSON.parse(err)).toEqual(expected);
   });
 
-  it("gives a model that the command line loads the right module for every import", async () => {
+  it("resolves every import to the right module in a model loaded by the CLI", async () => {
     const { err } = await strategos([
       "list",
       write(folder, "model.ts", ...importingAll, ...counter()),
@@ -77,10 +77,13 @@ describe("the built package", () => {
     expect(JSON.parse(err)).toEqual(expected);
   });
 
-  it.each(["kafka-isr", "zab"])("checks %s, and not its namesake in shared", async (name) => {
-    const { out } = await strategos(["check", name, "--max-states", "1", "--json"]);
-    expect(JSON.parse(out)).toMatchObject({ model: name, verdict: "budget-exceeded" });
-  });
+  it.each(["kafka-isr", "zab"])(
+    "checks the model %s, not its namesake in shared/",
+    async (name) => {
+      const { out } = await strategos(["check", name, "--max-states", "1", "--json"]);
+      expect(JSON.parse(out)).toMatchObject({ model: name, verdict: "budget-exceeded" });
+    },
+  );
 
   it("has the types of every module", () => {
     const names = Object.keys(modelFiles()).map((name) => basename(name));

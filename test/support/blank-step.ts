@@ -1,4 +1,4 @@
-/** A step of which nothing is said, for those that are written by hand. */
+/** A trace step with empty fields, as a base for hand-written steps. */
 import type { Step } from "../../checks/results/trace.ts";
 
 export const blankStep: Step = {

@@ -1,8 +1,7 @@
 /**
- * What the checker finds in a model of the catalogue. Many tests look at the same answers from
- * different sides, and each question is asked once: answers are kept beside what else tests write.
- * Where several processes run tests, one that needs an answer which another is about to find looks
- * for a later one in the meantime.
+ * Memoises `check` on catalogue models across test processes, since many tests inspect the same
+ * reports. Reports are cached as files in the shared temporary folder. A process that needs a
+ * report which another process is computing works ahead on a later one instead of waiting.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -16,10 +15,13 @@ import { isAskedNow } from "./night.ts";
 
 const PAUSE_MS = 20;
 
-/** Throws for what is nightly by day: tests have to leave it out with `isAskedNow`. */
+/**
+ * Returns a cached check report. Throws for a nightly scenario or bug outside the nightly run:
+ * tests must filter those with `isInThisRun`.
+ */
 export const explored = async (model: Model, asked: CheckOptions = {}): Promise<CheckReport> => {
   if (!isAskedNow(model, asked))
-    throw new Error(`${model.name} ${asked.bug ?? asked.scenario} is nightly, and it is day`);
+    throw new Error(`${model.name} ${asked.bug ?? asked.scenario} runs only nightly`);
   const file = fileOf(model, asked);
   while (!existsSync(file))
     if (!(await isAnswered(model, asked)) && !(await helps(model, asked)))
@@ -36,14 +38,14 @@ const fileOf = (model: Model, asked: CheckOptions): string => {
   return join(inject("folders"), `${name}.json`);
 };
 
-/** Looks for an answer, unless there is one or somebody looks for it already: then it is false. */
+/** Computes and caches a report. Returns false if it exists or another process is computing it. */
 const isAnswered = async (model: Model, asked: CheckOptions): Promise<boolean> => {
   const file = fileOf(model, asked);
   const mark = `${file}.asked`;
   if (existsSync(file) || !isFirst(mark)) return false;
   try {
     writeFileSync(`${file}.draft`, JSON.stringify(await check(model, asked)));
-    // Whole at once: others may look for it at any time.
+    // Publish by atomic rename, since other processes may read the file at any time.
     renameSync(`${file}.draft`, file);
     return true;
   } finally {
@@ -61,8 +63,8 @@ const isFirst = (mark: string): boolean => {
 };
 
 /**
- * Answers the next question that tests of the whole catalogue will ask after this one: about a bug
- * if this one is, and otherwise about a scenario.
+ * Works ahead: computes the next report that the catalogue tests will need, for a bug if the
+ * awaited report is for a bug, else for a scenario. Returns false if there is none left.
  */
 const helps = async (model: Model, { bug }: CheckOptions): Promise<boolean> => {
   for (const later of catalogue.slice(catalogue.indexOf(model))) {

@@ -1,7 +1,7 @@
 /**
- * One folder for all that the tests write, which is removed when all of them have ended. In it the
- * package is installed once, as users have it: Vitest takes what a link leads to for a source of
- * theirs, and would compile it each time.
+ * Global test setup: creates one temporary folder for all tests, and removes it afterwards. The
+ * package is copied into it once, as users install it: Vitest treats a symlinked package as project
+ * source, and would recompile it each time.
  */
 import {
   cpSync,
@@ -19,7 +19,7 @@ import type { TestProject } from "vitest/node";
 declare module "vitest" {
   interface ProvidedContext {
     folders: string;
-    /** The folder of the package among those that it needs. */
+    /** The path of the installed package, in a `node_modules` with its dependencies. */
     installed: string;
   }
 }
@@ -34,7 +34,7 @@ export default ({ provide }: TestProject): (() => void) => {
     mkdirSync(dirname(join(modules, name)), { recursive: true });
     symlinkSync(resolve("node_modules", name), join(modules, name));
   }
-  // Where a mistake is tried in a copy of the sources, nothing was built.
+  // Mutation tests run in a copy of the sources that has no `dist`.
   for (const part of PARTS.filter((name) => existsSync(name)))
     cpSync(part, join(modules, "strategos", part), { recursive: true });
   provide("folders", folders);

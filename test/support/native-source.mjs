@@ -1,5 +1,5 @@
-// Lets Node import the TypeScript of the project itself. In Vitest's own module system, every use
-// of an import goes through an object, and searches take a third longer.
+// A loader hook that lets Node import the project's TypeScript natively. In Vitest's module system
+// every use of an import is a property access, and searches take a third longer.
 import { mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { register } from "node:module";
@@ -7,10 +7,10 @@ import { fileURLToPath } from "node:url";
 import { isMainThread } from "node:worker_threads";
 import { transformSync } from "rolldown/utils";
 
-// Node runs hooks in a thread of their own, and imports them there from this file.
+// Node runs loader hooks in a separate thread, where it imports this file again.
 if (isMainThread) register(import.meta.url);
 
-/** Within a source its map would be most of the text, which V8 hashes whenever it lists scripts. */
+/** Source maps go to files: inline, they would dominate the text that V8 hashes to list scripts. */
 const MAPS = new URL("../../node_modules/.cache/source-maps/", import.meta.url);
 mkdirSync(MAPS, { recursive: true });
 
@@ -20,7 +20,7 @@ export const load = async (url, context, nextLoad) => {
   const path = fileURLToPath(url);
   const { code, map } = transformSync(path, await readFile(path, "utf8"), { sourcemap: true });
   const file = new URL(`${path.replaceAll(/[^\w.]+/g, "-")}.map`, MAPS);
-  // Whole at once: other processes may read it.
+  // Publish by atomic rename, since other processes may read the file.
   writeFileSync(
     `${fileURLToPath(file)}.${process.pid}`,
     JSON.stringify({ ...map, sources: [url] }),

@@ -1,4 +1,4 @@
-/** What is nightly is left to the night by tests, too. */
+/** Tests that scenarios and bugs marked `nightly` are excluded from the default test run. */
 import { describe, expect, it } from "vitest";
 import { avoids, graph } from "./toys.ts";
 import { explored } from "./explored.ts";
@@ -8,30 +8,28 @@ const walk = graph({ a: ["b"] }, { properties: { never: avoids("c") } });
 const bug = { breaks: "never", in: "long", length: 1 } as const;
 const model = {
   ...walk,
-  name: "walk-by-night",
+  name: "nightly-walk",
   scenarios: { short: { parameters: {} }, long: { parameters: {}, nightly: true as const } },
   bugs: { quick: bug, slow: { ...bug, in: "short", nightly: true as const } },
 };
 
-describe("a nightly question", () => {
+describe("the nightly flag", () => {
   it.each([
     [{ scenario: "short" }, false],
     [{ scenario: "long" }, true],
-    // A bug does not inherit it from its scenario.
+    // A bug does not inherit the `nightly` flag from its scenario.
     [{ scenario: "long", bug: "quick" }, false],
     [{ scenario: "short", bug: "slow" }, true],
-  ])("is %j: %s", (asked, expected) => {
+  ])("of %j is %s", (asked, expected) => {
     expect(isNightly(model, asked)).toBe(expected);
     expect(isAskedNow(model, asked)).toBe(sized(!expected, true));
   });
 
-  it("is refused by day where a test forgets that", async () => {
+  it("makes a test that ignores it throw in the default test run", async () => {
     const answer = explored(model, { scenario: "long" }).then(
       ({ states }) => states,
       ({ message }: Error) => message,
     );
-    expect(await answer).toBe(
-      sized<string | number>("walk-by-night long is nightly, and it is day", 2),
-    );
+    expect(await answer).toBe(sized<string | number>("nightly-walk long runs only nightly", 2));
   });
 });

@@ -1,7 +1,7 @@
-/** What `npm run nightly` asks beyond the tests of every change. */
+/** Selects test sizes and scenarios for the default test run and for `npm run nightly`. */
 import type { Model } from "../../models/language/protocol.ts";
 
-/** `npm run nightly` asks the same of larger sizes, which take too long for every change. */
+/** Returns the first size in the default test run, and the second in `npm run nightly`. */
 export const sized = <Size>(byDay: Size, atNight: Size): Size =>
   process.env["STRATEGOS_NIGHT"] === "1" ? atNight : byDay;
 
@@ -10,10 +10,10 @@ interface Asked {
   readonly bug?: string;
 }
 
-/** Whether a model calls a bug `nightly`, or a scenario where no bug is named. */
+/** Whether the given bug is marked `nightly`; without a bug, whether the scenario is. */
 export const isNightly = ({ scenarios, bugs }: Model, { scenario = "", bug }: Asked): boolean =>
   (bug === undefined ? scenarios[scenario] : bugs[bug])?.nightly === true;
 
-/** Whether tests search a scenario or a bug now: by day, none that is nightly. */
+/** Whether this test run includes a scenario or bug: the default run skips `nightly` ones. */
 export const isAskedNow = (model: Model, asked: Asked): boolean =>
   sized(!isNightly(model, asked), true);

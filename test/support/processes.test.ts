@@ -1,19 +1,19 @@
 /**
- * That no test leaves a process behind. Each process here inherits the output of the first one,
- * which closes only when the last of them has ended.
+ * Tests that child processes never leak. All descendants inherit the first child's stdout, which
+ * closes only when the last of them has exited.
  */
 import { once } from "node:events";
 import { expect, it } from "vitest";
 import { ended, start } from "./processes.ts";
 
-/** A shell and a child of it, which ignore all signals that can be ignored. */
+/** A shell with a child process, both ignoring SIGINT, SIGTERM and SIGHUP. */
 const STUBBORN = ["-c", "trap '' INT TERM HUP; sleep 9999 & echo started; wait"];
 
-it("kills a child and its descendants when their time is up", async () => {
+it("kills a child and its descendants on timeout", async () => {
   expect(await ended(start("sh", STUBBORN, { timeout: 1 }))).toMatchObject({ status: null });
 });
 
-it("kills them when the process that started them is killed", async () => {
+it("kills all descendants when the parent process is killed", async () => {
   const script = `
     import { start } from ${JSON.stringify(new URL("processes.ts", import.meta.url))};
     start("sh", ${JSON.stringify(STUBBORN)}, { stdio: "inherit" });

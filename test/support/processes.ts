@@ -2,32 +2,34 @@
 import { spawn, type ChildProcess, type SpawnOptions } from "node:child_process";
 
 export interface Ended {
-  /** Null if a signal has ended it. */
+  /** The exit status; null if the process was killed by a signal. */
   readonly status: number | null;
   readonly out: string;
   readonly err: string;
 }
 
-/** The time limit of a test: what runs longer belongs to one that has failed. */
+/** The test timeout. A child process that runs longer belongs to a failed test. */
 export const TEST_TIMEOUT_MS = 600_000;
 
 /** The process groups of the children that are running. */
 const groups = new Set<number>();
 
-/** Kills all children now, for whoever must be rid of them before this process has ended. */
+/**
+ * Kills all child processes immediately, for cleanup that must happen before this process exits.
+ */
 export const killChildren = (): void => {
   for (const group of groups)
     try {
       process.kill(-group, "SIGKILL");
     } catch {
-      // It has ended in the meantime.
+      // The process group has already exited.
     }
 };
 
 /**
- * Like `spawn`, but the child and all its descendants are killed when its output has closed, after
- * `timeout` milliseconds, and when this process ends, even by SIGKILL. For that the child leads a
- * process group, which a shell kills once its pipe from this process closes.
+ * Like `spawn`, but kills the child and all its descendants when its output closes, after `timeout`
+ * milliseconds, or when this process exits, even by SIGKILL. The child leads a process group, which
+ * a watchdog shell kills once its pipe from this process closes.
  */
 export const start = (
   command: string,
@@ -61,6 +63,6 @@ export const ended = (child: ChildProcess): Promise<Ended> =>
     child.on("close", (status) => resolve({ status, out, err }));
   });
 
-/** Runs Node with these arguments to its end. */
+/** Runs Node with these arguments and waits for it to exit. */
 export const runNode = (args: readonly string[], options: SpawnOptions = {}): Promise<Ended> =>
   ended(start(process.execPath, args, options));

@@ -1,4 +1,4 @@
-/** Toy models whose answers are known without a machine, and what several tests ask of them. */
+/** Toy models whose results can be computed by hand, and shared helpers to inspect reports. */
 import { Schema as S } from "@effect/schema";
 import {
   always,
@@ -18,7 +18,7 @@ type Toy = { readonly properties?: Record<string, Property> } & Omit<
   "parameters" | "perfect" | "silence" | "unused"
 >;
 
-// ── A graph: its places are the states, its edges the actions ───────────────────────────────────
+// ── Graph: vertices are states, edges are actions ───────────────────────────────────────────────
 
 const Place = S.Literal("a", "b", "c", "d", "e", "f", "g", "h");
 export type Place = typeof Place.Type;
@@ -31,13 +31,13 @@ const graphs = vocabulary({
 });
 
 export const seen = graphs.observe({ walker: ({ at }) => at });
-/** Places of walkers, or `down` for those that have crashed. */
+/** Observes each walker's vertex, or `down` if it has crashed. */
 export const standing = graphs.observe({ walker: ({ at }, { up }) => (up ? at : "down") });
-/** No walker is ever at a place. */
+/** The invariant that no walker is at the given vertex. */
 export const avoids = (place: Place): Property =>
   always(seen, ({ walker }) => !walker.includes(place));
 
-/** Walkers on a directed graph. Where each may start, is by what `from` says. */
+/** A model of walkers on a directed graph. `from` lists the possible start vertices. */
 export const graph = (
   edges: Edges,
   {
@@ -62,7 +62,7 @@ export const graph = (
     bugs: {},
   });
 
-// ── Mail: senders have posted some notes when it starts, a reader writes down what it reads ──────
+// ── Mail: senders post notes initially, and a reader logs the notes that it receives ────────────
 
 const Note = int(0, 3);
 const mails = vocabulary({
@@ -75,7 +75,7 @@ const mails = vocabulary({
 
 export const logged = mails.observe({ reader: ({ log }) => log });
 
-/** A list of notes for each sender. The reader takes those that `takes` says, up to four. */
+/** Takes one list of notes per sender. The reader logs up to four notes that `takes` accepts. */
 export const mail = (
   notes: readonly (readonly number[])[],
   {
@@ -106,7 +106,7 @@ export const mail = (
     bugs: {},
   });
 
-// ── Counters: each counts up by its timer and by its request ────────────────────────────────────
+// ── Counters: each increments on its timer and on its request ───────────────────────────────────
 
 const counters = vocabulary({
   parameters: S.Struct({}),
@@ -119,7 +119,9 @@ export const counted = counters.observe({ counter: ({ count }) => count });
 
 type Counting = Toy & { readonly nodes?: number; readonly tick?: number; readonly add?: number };
 
-/** `tick` and `add`: up to where each may count; not at all, unless said otherwise. */
+/**
+ * A model of counters. `tick` and `add` bound counting by timer and by request; both default to 0.
+ */
 export const counter = ({
   nodes = 1,
   tick = 0,
@@ -145,7 +147,7 @@ export const counter = ({
 
 // ── A binary tree: from n to 2n + 1 and 2n + 2 ──────────────────────────────────────────────────
 
-/** From here on, places are leaves. */
+/** Tree vertices from this number up are leaves. */
 export const BRANCHING = 2_000;
 const trees = vocabulary({
   parameters: S.Struct({}),
@@ -157,7 +159,7 @@ const trees = vocabulary({
   },
 });
 
-/** A climber on the tree. At one place, if it is said, there is a bell that does nothing. */
+/** A walk down a binary tree. The vertex `bell`, if given, also has a self-loop. */
 export const binary = (bell: number | null = null): Model =>
   trees.model({
     name: "tree",
@@ -175,9 +177,9 @@ export const binary = (bell: number | null = null): Model =>
     scenarios: { only: { parameters: {} } },
   });
 
-// ── What is asked ───────────────────────────────────────────────────────────────────────────────
+// ── Report helpers ──────────────────────────────────────────────────────────────────────────────
 
-/** States, generated and depth. */
+/** Checks a model and returns its distinct states, generated states and search depth. */
 export const figures = async (
   model: Model,
   options?: CheckOptions,
@@ -186,7 +188,7 @@ export const figures = async (
   return [states, generated, depth];
 };
 
-/** The steps of a counterexample, as `node action what`. */
+/** Formats the steps of a counterexample as `node action message`. */
 export const stepsOf = ({ counterexample }: CheckReport): readonly string[] | null =>
   counterexample?.steps.map(({ node, action, from, message }) => {
     const fields = Object.values((message?.payload ?? {}) as object).map(String);

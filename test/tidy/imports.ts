@@ -4,9 +4,9 @@ import { at, type Code } from "./source.ts";
 
 interface Import {
   readonly specifier: string;
-  /** The file meant, where it is one of ours. */
+  /** The imported file's path in this repository; null for packages. */
   readonly target: string | null;
-  /** What stands between `import` and `from`. */
+  /** The text between `import` and `from`. */
   readonly clause: string;
   readonly position: number;
 }
@@ -23,7 +23,7 @@ function importsOf({ path, code, uncommented }: Code): Import[] {
 }
 
 const LANGUAGE = /^models\/language\//;
-/** Vocabulary that several models of one folder share. */
+/** Matches the modules that several models of one folder share. */
 const SHARED = /^models\/[\w-]+\/shared\//;
 const CATALOGUE = "models/index.ts";
 const GALLERY = "models/gallery.ts";
@@ -48,7 +48,7 @@ const LAYERS = `
   .trim()
   .split(/\s+/);
 
-/** A file's subfolder of `checks` if that is a layer; otherwise its folder, or the file itself. */
+/** Returns a file's import layer: its subfolder of `checks` if listed, else its folder or name. */
 const layerOf = (path: string): string => {
   const [, folder = "", subfolder] = path.split("/");
   return LAYERS.includes(`${folder}/${subfolder}`) ? `${folder}/${subfolder}` : folder;
@@ -62,7 +62,7 @@ function upwards(from: string, to: string): string | null {
   return LAYERS.indexOf(other) < LAYERS.indexOf(layer) ? null : `${other} is above ${layer}`;
 }
 
-/** Explains why a file may not import another one of ours; null if it may. */
+/** Explains why an import between two files of this repository is forbidden; null if allowed. */
 function forbidden(from: string, to: string, clause: string): string | null {
   const [folder, target] = [from.split("/")[0], to.split("/")[0]];
   if (folder === "pages")
@@ -70,9 +70,9 @@ function forbidden(from: string, to: string, clause: string): string | null {
   if (folder !== "models" && folder !== "checks" && folder !== "impl") return null;
   if (LANGUAGE.test(from)) return LANGUAGE.test(to) ? null : "the language imports nothing of ours";
   if (to === "models/language/protocol.ts") return null;
-  // `ownKey` is no word of the language.
+  // `ownKey` is internal: the modelling language does not export it.
   if (to === "models/language/collections.ts" && from === "checks/model/by-value.ts") return null;
-  // Histories are judged without the schema library, which the rest of the language loads.
+  // Checking histories must not load the schema library, which the rest of the language imports.
   if (to === "models/language/objects.ts" && from.startsWith("checks/histories/")) return null;
   if (from === CATALOGUE) return target === "models" ? null : "the catalogue imports models only";
   if (from === GALLERY && SHARED.test(to)) return null;
@@ -118,7 +118,7 @@ function hostOnly(from: string, specifier: string): string | null {
   return free || !isBuiltin(specifier) ? null : "Node is for the CLI, reports, host and runtime";
 }
 
-/** What runs in a browser, each file by the way that leads to it. Types do not run. */
+/** Finds Node built-ins that browser code imports transitively. Type-only imports are ignored. */
 export function findNodeInPages(files: readonly Code[]): string[] {
   const byPath = new Map(files.map((file) => [file.path, file]));
   const seen = new Set<string>();
@@ -146,12 +146,12 @@ const HOST_WORDS = new RegExp(
   "g",
 );
 
-/** Clocks, randomness and the process: a search that reads them cannot be repeated. */
+/** Finds uses of clocks, randomness and `process`, which would make a search nondeterministic. */
 export function findHostWords(files: readonly Code[]): string[] {
   return (
     files
       .filter(({ path }) => /^(?:models|checks|impl)\//.test(path) && !HOST.test(path))
-      // It takes clock and dice away from protocol code.
+      // This file hides the clock and `Math.random` from protocol code, so it must name them.
       .filter(({ path }) => path !== "checks/model/moments.ts")
       .flatMap((file) =>
         [...file.code.matchAll(HOST_WORDS)].map(({ 0: word, index }) =>
@@ -161,7 +161,7 @@ export function findHostWords(files: readonly Code[]): string[] {
   );
 }
 
-/** Each cycle once, by the import that closes it. Imports of types count: they tie files too. */
+/** Reports each import cycle once, at the import that closes it. Type-only imports count too. */
 export function findCycles(files: readonly Code[]): string[] {
   const byPath = new Map(files.map((file) => [file.path, file]));
   const done = new Set<string>();

@@ -8,12 +8,12 @@ const programs = sources.filter(isProgram).map(toCode);
 
 const file = (path: string, ...lines: string[]): Code => toCode({ path, text: lines.join("\n") });
 
-describe("the shapes of implementations", () => {
-  it("are not those of the models of this repository", () => {
+describe("clone detection between implementations and models", () => {
+  it("finds no clone in this repository", () => {
     expect(findCopiedShapes(programs)).toEqual([]);
   });
 
-  it("would be, if an implementation had rules of its model under other names", () => {
+  it("finds a model's rules copied under other names", () => {
     const model = programs.find(({ path }) => path === "models/commit/two-phase-commit.ts")!;
     const rules = model.text.slice(model.text.indexOf("  Yes: "), model.text.indexOf("  Ack: "));
     const renamed = rules.replace(/\b(?:node|yes|become|quorum)\b/g, (word) => `${word}Of`);
@@ -47,18 +47,18 @@ describe("the shapes of implementations", () => {
   const copies = (impl: readonly string[], path = "impl/vote.ts"): string[] =>
     findCopiedShapes([file("models/vote.ts", ...model), file(path, ...impl)]);
 
-  it("are found where six lines were renamed, commented and set in another code", () => {
+  it("finds six lines that were renamed, commented and embedded in other code", () => {
     const impl = ["start();", ...renamed.flatMap((line) => ["// why", line, ""]), "  }", "stop();"];
     expect(copies(impl)).toEqual(["impl/vote.ts:3 has 6 lines of the shape of models/vote.ts:2"]);
   });
 
-  it("are their own where five lines are alike, or another stands between them", () => {
+  it("ignores five matching lines, or six with another line between them", () => {
     expect(copies(renamed.slice(1))).toEqual([]);
     expect(copies(renamed.with(3, "  done();"))).toEqual([]);
     expect(copies([...renamed.slice(0, 3), "f(x);", ...renamed.slice(3)])).toEqual([]);
   });
 
-  it("are compared with models only, and without imports and lone brackets", () => {
+  it("checks impl/ only, and ignores imports and lone brackets", () => {
     expect(copies(renamed, "checks/vote.ts")).toEqual([]);
     const imports = ["import {", "  a,", "  b,", "  c,", "  d,", "  e,", '} from "./f.ts";', "});"];
     const both = [file("models/a.ts", ...imports), file("impl/a.ts", ...imports)];

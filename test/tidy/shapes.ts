@@ -1,11 +1,11 @@
 import type { Code } from "./source.ts";
 
-/** So many lines of one shape, one after the other, are no accident. */
+/** The number of consecutive lines with equal token structure that counts as a code clone. */
 const LINES = 6;
 
 interface Line {
   readonly number: number;
-  /** Its words are gone, so that a copy with other names has the same. */
+  /** The line with identifiers and literals blanked, so that a renamed copy is equal. */
   readonly shape: string;
 }
 
@@ -15,7 +15,7 @@ interface Place {
   readonly start: number;
 }
 
-/** An implementation that repeats its model would agree with it in every mistake. */
+/** Finds code cloned from models: such an implementation would share its model's bugs. */
 export function findCopiedShapes(files: readonly Code[]): string[] {
   const models = placesOf(files.filter(({ path }) => path.startsWith("models/")));
   return files
@@ -23,7 +23,7 @@ export function findCopiedShapes(files: readonly Code[]): string[] {
     .flatMap((file) => copiesIn(file.path, linesOf(file), models));
 }
 
-/** Where each run of lines stands, by its shape. */
+/** Indexes every window of consecutive lines by its token structure. */
 function placesOf(files: readonly Code[]): ReadonlyMap<string, readonly Place[]> {
   const places = new Map<string, Place[]>();
   for (const code of files) {
@@ -37,7 +37,7 @@ function placesOf(files: readonly Code[]): ReadonlyMap<string, readonly Place[]>
   return places;
 }
 
-/** The longest copy that begins at a line; one that was found is left behind as a whole. */
+/** Reports the longest clone starting at each line, then continues after that clone. */
 function copiesIn(
   path: string,
   lines: readonly Line[],
@@ -77,7 +77,7 @@ function shapeAt(lines: readonly Line[], start: number): string {
 const IMPORT =
   /^(?:import|export)\b[^;"'`()]*?\bfrom\s*["'][^"'\n]*["'];?|^import\s*["'][^"'\n]*["'];?/gm;
 const WORD = /#?[\w$]+|"[^"\n]*"|'[^'\n]*'|`[^`\n]*`/g;
-// What a copyist cannot rename.
+// Keywords, which a copy cannot rename.
 const KEPT = new RegExp(
   `^(?:${[
     "break|case|class|const|continue|default|do|else|export|extends|for|function|if|in|interface",
@@ -85,7 +85,7 @@ const KEPT = new RegExp(
   ].join("|")})$`,
 );
 
-/** Lines of code that say something: neither comments nor imports, nor brackets alone. */
+/** Returns the significant lines of code: no comments, imports or lone brackets. */
 function linesOf({ code }: Code): readonly Line[] {
   return code
     .replace(IMPORT, (statement) => statement.replace(/[^\n]/g, ""))

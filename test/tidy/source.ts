@@ -1,27 +1,27 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** A file by its path from the root of the repository, always with `/`. */
+/** A file's text, and its path relative to the repository root, always with `/`. */
 export interface Source {
   readonly path: string;
   readonly text: string;
 }
 
-/** A source whose comments and strings are blank, so that words in prose break no rule. */
+/** A source file with comments and strings blanked, so that prose cannot trigger lint rules. */
 export interface Code extends Source {
-  /** Comments and the insides of strings are spaces; positions and lines stay. */
+  /** The text with comments and string contents replaced by spaces, preserving positions. */
   readonly code: string;
-  /** Comments are spaces. */
+  /** The text with only comments replaced by spaces. */
   readonly uncommented: string;
 }
 
 const GENERATED = new Set([".git", "node_modules", "dist", "coverage", "out"]);
 
-/** Every text file under the root, tracked or about to be; what tools generate is left out. */
+/** Reads every text file under the root, tracked or not, except generated folders. */
 export function readSources(root: string, folder = ""): Source[] {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = folder === "" ? entry.name : `${folder}/${entry.name}`;
-    // In a further worktree of a clone, .git is a file.
+    // Match by name, not type: in a linked git worktree, .git is a file.
     if (GENERATED.has(entry.name)) return [];
     if (entry.isDirectory()) return readSources(root, path);
     if (!entry.isFile()) return [];
@@ -35,7 +35,7 @@ export function isProgram({ path }: Source): boolean {
 }
 
 export function toCode({ path, text }: Source): Code {
-  // By units of UTF-16, as the positions of matches are.
+  // Split into UTF-16 code units, to agree with regex match positions.
   const code = text.split("");
   const uncommented = text.split("");
   for (const { start, end, comment } of proseOf(text)) {
@@ -57,12 +57,12 @@ interface Prose {
 
 const COMMENT = /\/\/.*|\/\*[^]*?\*\//;
 const QUOTED = /"(?:\\[^]|[^"\\\n])*"|'(?:\\[^]|[^'\\\n])*'/;
-// A slash opens a pattern only where an operand may stand; elsewhere it divides.
+// A slash starts a regex literal only where an operand is expected; elsewhere it is division.
 const OPERAND = /(?<=^|[(,=:[!&|?;{+*%<>~^-]\s*|\b(?:return|case|of|in|typeof)\s+)/;
 const PATTERN = /\/(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\\n[])+\//;
 const TOKEN = `${COMMENT.source}|${QUOTED.source}|${OPERAND.source}${PATTERN.source}|[\`{}]`;
 
-/** Comments, strings and patterns in order; code inside a template's `${}` counts as code. */
+/** Yields comments, strings and regex literals in order; a template's `${}` counts as code. */
 function* proseOf(text: string): Generator<Prose> {
   const token = new RegExp(TOKEN, "g");
   const template = /(?:\\[^]|\$(?!\{)|[^`\\$])*(?:`|\$\{|$)/y;
@@ -87,7 +87,7 @@ function* proseOf(text: string): Generator<Prose> {
   }
 }
 
-/** A violation as editors and terminals link it. */
+/** Formats a violation as `path:line message`, which editors and terminals turn into a link. */
 export function at({ path, text }: Source, position: number, what: string): string {
   return `${path}:${text.slice(0, position).split("\n").length} ${what}`;
 }

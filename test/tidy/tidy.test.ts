@@ -1,7 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { findCycles, findForbiddenImports, findHostWords, findNodeInPages } from "./imports.ts";
-import { findOddNames } from "./names.ts";
 import { isProgram, readSources, toCode, type Code } from "./source.ts";
 import { findBannedWords, findLeaningComments, findMachineWords } from "./words.ts";
 import { findOldActions } from "./workflows.ts";
@@ -9,8 +8,16 @@ import { findOldActions } from "./workflows.ts";
 const sources = readSources(fileURLToPath(new URL("../..", import.meta.url)));
 const programs = sources.filter(isProgram).map(toCode);
 
+const KEBAB = /^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.[a-z0-9]+(?:-[a-z0-9]+)*)*$/;
+
+function findOddNames(files: readonly Code[]): string[] {
+  return files
+    .filter(({ path }) => !path.split("/").every((name) => KEBAB.test(name)))
+    .map(({ path }) => `${path}:1 is not named in kebab-case`);
+}
+
 describe("this repository", () => {
-  it("imports only what the table of folders allows", () => {
+  it("has only imports that the layering rules allow", () => {
     expect(findForbiddenImports(programs)).toEqual([]);
   });
 
@@ -18,7 +25,7 @@ describe("this repository", () => {
     expect(findCycles(programs)).toEqual([]);
   });
 
-  it("uses clocks, randomness and the process only in modules for the host", () => {
+  it("uses clocks, randomness and `process` only in platform modules", () => {
     expect(findHostWords(programs)).toEqual([]);
   });
 
@@ -53,10 +60,10 @@ describe("this repository", () => {
   });
 });
 
-/** One source of a repository that exists only here. */
+/** Builds an in-memory source file for a test. */
 const file = (path: string, ...lines: string[]): Code => toCode({ path, text: lines.join("\n") });
 
-describe("the table of imports", () => {
+describe("the import layering check", () => {
   const imports = (from: string, line: string): string[] =>
     findForbiddenImports([file(from, "", line)]);
 
@@ -131,7 +138,7 @@ describe("the table of imports", () => {
   });
 });
 
-describe("a page", () => {
+describe("browser code", () => {
   const page = file("pages/main.tsx", `import { fold } from "../checks/fold.ts";`);
 
   it("cannot import Node modules, even indirectly", () => {
@@ -149,8 +156,8 @@ describe("a page", () => {
   });
 });
 
-describe("the search for cycles", () => {
-  it("reports a cycle once, through types and lazy imports alike", () => {
+describe("import cycle detection", () => {
+  it("reports a cycle once, including type-only and dynamic imports", () => {
     const cycle = [
       file("checks/a.ts", `import { b } from "./b.ts";`),
       file("checks/b.ts", `import type { C } from "./c/index.ts";`),
@@ -172,7 +179,7 @@ describe("the search for cycles", () => {
   });
 });
 
-describe("uses of the host", () => {
+describe("uses of clocks, randomness and `process`", () => {
   it.each([
     "Date.now()",
     "Math.random()",
@@ -189,7 +196,7 @@ describe("uses of the host", () => {
   });
 
   it.each([`"Date"`, "/Date/", "node.process.step", "const process = 1", "upDate", "// Date"])(
-    "are not seen in %s",
+    "are not reported in %s",
     (words) => {
       expect(findHostWords([file("checks/search.ts", words)])).toEqual([]);
     },
@@ -212,7 +219,7 @@ describe("the banned words", () => {
   it.each([
     ["/** What of it is left. */", "What"],
     ["/**\n * The same for a node.\n */", "The same"],
-  ])("begin no doc comment: %j", (comment, word) => {
+  ])("may not begin a doc comment: %j", (comment, word) => {
     expect(findLeaningComments([file("checks/search.ts", "", comment)])).toEqual([
       `checks/search.ts:2 a doc comment begins with "${word}": begin with its subject or verb`,
     ]);
@@ -246,7 +253,7 @@ describe("the banned words", () => {
   });
 });
 
-describe("traces of one machine", () => {
+describe("machine-specific paths and URLs", () => {
   const folder = (name: string): string => ["", name, "main"].join("/");
 
   it.each([

@@ -1,15 +1,15 @@
 import { at, type Code, type Source } from "./source.ts";
 
 const BANNED: readonly (readonly [RegExp, string])[] = [
-  [/\basync\b/g, "async: rules are pure, and so is all beside them"],
+  [/\basync\b/g, "async: rules and all other model code must be pure"],
   [/(?:[:<|&]|\bas|=>|\bextends)\s*any\b|\bany\s*(?:\[\]|>)/g, "any: schemas give the types"],
   [/\bthrow\b/g, "throw: a failed guard is null"],
 ];
 
-/** It refuses wrong arguments of the language while a model is loaded, and no rule calls it. */
+/** Exempt from the ban on `throw`: it validates arguments at model load time, never in a rule. */
 const ARGUMENTS = "models/language/arguments.ts";
 
-/** Words that no model needs. `Date` and `Math.random` are banned as words of the host. */
+/** Finds keywords that are banned in models. `findHostAccess` covers `Date` and `Math.random`. */
 export function findBannedWords(files: readonly Code[]): string[] {
   return files
     .filter(({ path }) => path.startsWith("models/") && path !== ARGUMENTS)
@@ -22,8 +22,9 @@ export function findBannedWords(files: readonly Code[]): string[] {
 }
 
 /**
- * Traitors belong to the engine. A model may count them in its parameters, in `traitors:` and in
- * `predicts`, but not from its first rules to its `model({`, nor in its properties.
+ * Finds rules and properties that mention traitors: only the engine injects Byzantine behaviour. A
+ * model may count traitors in its parameters, `traitors:` and `predicts`, but may not mention them
+ * between its first rules and `model({`, or in its properties.
  */
 function findTraitors(file: Code): string[] {
   const { code, uncommented } = file;
@@ -44,7 +45,7 @@ function after(text: string, pattern: RegExp, start: number): number | null {
   return index === -1 ? null : start + index;
 }
 
-/** Openings that lean on the line above, or keep the subject of a sentence for its end. */
+/** First words of a doc comment that depend on the previous line or delay the subject. */
 const LEANING =
   "The same|And|But|Or|So|Also|Those|Of|As|What|How|(?:In w|To w|W)hich|Who\\w*|Whatever";
 const OPENING = new RegExp(String.raw`/\*\*[\s*]*(${LEANING})\b`, "g");
@@ -60,14 +61,14 @@ export function findLeaningComments(files: readonly Source[]): string[] {
     );
 }
 
-// Written so that this file does not contain what it looks for.
+// These patterns are written so that this file does not match them.
 const MACHINE: readonly (readonly [RegExp, string])[] = [
-  [/\/(?:work|root)\//g, "a path of one machine"],
+  [/\/(?:work|root)\//g, "a machine-specific path"],
   [/\bregistry\.(?:npm|yarn)[a-z]*\./g, "the host of a registry"],
   [/"resolved": "https?:/g, "a lockfile tied to one registry"],
 ];
 
-/** What only the author's machine knows; the repository must work on any other. */
+/** Finds machine-specific paths and registry URLs, which would break on other machines. */
 export function findMachineWords(files: readonly Source[]): string[] {
   return files.flatMap((file) =>
     MACHINE.flatMap(([word, what]) =>

@@ -8,11 +8,13 @@ const FIRST: Readonly<Record<string, number>> = {
   "actions/download-artifact": 7,
 };
 
-/** In our workflows, and in those that users copy from the documentation. */
+/** Finds outdated GitHub Actions in the workflows and in the documentation's examples. */
 export function findOldActions(files: readonly Source[]): string[] {
   return files.flatMap((file) =>
     [...file.text.matchAll(/^ *- uses: ([\w/-]+)@v(\d+)/gm)]
       .filter(([, action = "", major]) => Number(major) < (FIRST[action] ?? Infinity))
-      .map(({ index, 0: line }) => at(file, index, `${line.trim()}: runs on a Node that is gone`)),
+      .map(({ index, 0: line }) =>
+        at(file, index, `${line.trim()}: needs an unsupported Node version`),
+      ),
   );
 }

@@ -1,31 +1,34 @@
 /**
- * Judges promises by trying everything: from each state all ways back to it, with all that has been
- * settled on each. It knows nothing of components, and takes no short cut.
+ * Brute-force liveness oracle: from each state, searches all cycles back to it while tracking
+ * fairness obligations. Uses no SCC algorithm and no optimisations.
  */
-export interface Vertex {
+export interface Vertex extends UnlabelledVertex {
   readonly isKept: boolean;
   readonly isDue: boolean;
-  /** Whether it is outside of the bounds, so that nobody knows what follows. */
+}
+
+export interface UnlabelledVertex {
+  /** Whether the state is outside the scenario's bounds, so that its successors are unknown. */
   readonly isOutside: boolean;
   readonly edges: readonly Edge[];
-  /** What a limit of the scenario alone keeps from being settled here. */
+  /** The fairness classes that are disabled in this state only by a scenario limit. */
   readonly limited: readonly string[];
-  /** Whether a limit disables any step here, also one whose messages a run may lose. */
+  /** Whether a scenario limit disables any step here, even one whose messages may all be lost. */
   readonly isCutShort: boolean;
 }
 
 interface Edge {
   readonly to: number;
   readonly isFault: boolean;
-  /** Whether fairness demands it. */
+  /** Whether the step is subject to weak fairness. */
   readonly isRequired: boolean;
-  /** The fairness classes of which it is a step, whether or not it is required. */
+  /** The fairness classes that this step belongs to, even if the step itself is unfair. */
   readonly settles: readonly string[];
 }
 
 export type Verdict = "holds" | "violated" | "undecided";
 
-/** All vertices can be reached. */
+/** Checks AG EF goal, reaching the goal without faults. All vertices must be reachable. */
 export const isAlwaysPossible = (graph: readonly Vertex[]): Verdict => {
   const answers = graph.map((vertex, from): Verdict => {
     if (vertex.isOutside) return "holds";
@@ -39,7 +42,7 @@ export const isAlwaysPossible = (graph: readonly Vertex[]): Verdict => {
   return worstOf(answers);
 };
 
-/** Whether each fair run keeps a promise after it fell due. */
+/** Checks leads-to: every fair run reaches the goal after each trigger. */
 export const isKeptInTheEnd = (graph: readonly Vertex[]): Verdict => {
   const isPending = (at: number): boolean => !graph[at]!.isKept;
   const starts = [...graph.keys()].filter((at) => graph[at]!.isDue && isPending(at));
@@ -68,8 +71,9 @@ const reachedFrom = (
 };
 
 /**
- * Whether a fair run can stay in a state for ever, or come back to it again and again, without
- * keeping the promise. @param withLimited whether it also owes what only a limit keeps from it.
+ * Whether a fair run can stop in a state, or revisit it infinitely often, without reaching the
+ * goal.
+ * @param withLimited whether steps disabled only by a scenario limit count as enabled for fairness.
  */
 const canStay = (graph: readonly Vertex[], home: number, withLimited: boolean): boolean => {
   const owedAt = (at: number): readonly string[] => {
@@ -79,7 +83,7 @@ const canStay = (graph: readonly Vertex[], home: number, withLimited: boolean): 
   };
   const owed = [...new Set(owedAt(home))];
   if (owed.length === 0) return true;
-  // Each situation is a state, and what of all that is owed at home is still to be settled.
+  // Search over pairs of a state and the start state's fairness obligations that are still unmet.
   const situations = new Map([[`${home} ${owed.join()}`, { at: home, owed }]]);
   for (const { at, owed: before } of situations.values())
     for (const { to, settles } of graph[at]!.edges) {

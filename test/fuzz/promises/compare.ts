@@ -1,4 +1,4 @@
-/** Promises about random models, judged by the engine and by brute force. */
+/** Differential test of liveness checking: the engine against a brute-force oracle. */
 import type { CheckReport } from "../../../checks/results/report.ts";
 import {
   alwaysPossible,
@@ -20,16 +20,16 @@ import { systemOf, withDrops } from "../semantics.ts";
 import { isAlwaysPossible, isKeptInTheEnd } from "./brute-force.ts";
 import { graphFor, placesOf } from "./graph.ts";
 
-/** The most states of a model that is judged by brute force. */
+/** The maximum number of states that the brute-force liveness oracle accepts. */
 const MAX_STATES = 200;
 
 export interface Comparison {
-  /** The answers that were compared, such as `eventually violated`. */
+  /** The compared results, such as `eventually violated`, for feature coverage. */
   readonly answers: readonly string[];
   readonly differences: readonly string[];
 }
 
-/** Null for a model that is too large. */
+/** Compares the engine's liveness verdicts with the oracle's; null if the model is too large. */
 export const comparePromises = async (model: Model, engine: Engine): Promise<Comparison | null> => {
   const scenario = withDrops(model.scenarios[SCENARIO]!, model);
   const bounds = scenario.within ? [scenario.within] : [];
@@ -40,7 +40,7 @@ export const comparePromises = async (model: Model, engine: Engine): Promise<Com
     Object.entries(model.properties).map(([name, property]) => {
       const graph = graphFor(property, system, places);
       if (property.kind === "alwaysPossible") return [name, isAlwaysPossible(graph)];
-      return [name, graph.some(({ isDue }) => isDue) ? isKeptInTheEnd(graph) : "never due"];
+      return [name, graph.some(({ isDue }) => isDue) ? isKeptInTheEnd(graph) : "never triggered"];
     }),
   );
   const answers = [...expected].map(
@@ -62,18 +62,18 @@ export const comparePromises = async (model: Model, engine: Engine): Promise<Com
 const answersOf = ({ properties, vacuity, problem }: CheckReport): ReadonlyMap<string, string> =>
   new Map(
     properties.map(({ name, status }) => {
-      const isNeverDue = vacuity.includes(`${name} is never due`);
-      return [name, isNeverDue ? "never due" : (problem?.message ?? status)];
+      const isNeverDue = vacuity.includes(`${name} is never triggered`);
+      return [name, isNeverDue ? "never triggered" : (problem?.message ?? status)];
     }),
   );
 
-/** A random model whose properties all are promises. */
+/** Generates a random model that has only liveness properties. */
 export const randomPromises = (dice: Dice): Model => {
-  // What a step beyond a limit would do, where the schema has no room for it, nobody can say.
+  // Omit the meter role: liveness checking tries steps beyond a limit, which overflow its schema.
   const recipe = { ...randomRecipe(dice), meter: null };
   const model = modelOf(recipe);
   const looks = { dice, roles: recipe.roles, remembers: recipe.recorded.length > 0 };
-  const names = Array.from({ length: 1 + dice.below(4) }, (_, at) => `promise-${at + 1}`);
+  const names = Array.from({ length: 1 + dice.below(4) }, (_, at) => `liveness-${at + 1}`);
   const tags = [...Object.keys(recipe.fields), ...recipe.joint.map(({ name }) => name)];
   const { outOfReach: _, ...scenario } = model.scenarios[SCENARIO]!;
   const known = tags.filter((tag) =>

@@ -1,16 +1,16 @@
-/** The state graph of a random model, as the reference explorer finds it. */
+/** Builds the explicit state graph of a random model with the reference semantics. */
 import type { Property, Scenario } from "../../../models/language/protocol.ts";
 import { isFault, isOptional, isWithin } from "../judge.ts";
 import { keyOfWorld, type Action, type System, type World } from "../semantics.ts";
 import { keyOf } from "../values.ts";
-import type { Vertex } from "./brute-force.ts";
+import type { UnlabelledVertex, Vertex } from "./brute-force.ts";
 
-interface Place extends Omit<Vertex, "isKept" | "isDue"> {
+interface Place extends UnlabelledVertex {
   readonly world: World;
   readonly isInitial: boolean;
 }
 
-/** Null for a model with more than `most` states. */
+/** Explores the whole state graph; null if it has more than `most` states. */
 export const placesOf = (
   system: System,
   scenario: Scenario,
@@ -48,7 +48,7 @@ export const placesOf = (
   return places;
 };
 
-/** The places as a promise sees them. */
+/** Labels each state with the trigger and the goal of a liveness property. */
 export const graphFor = (
   property: Property,
   system: System,
@@ -86,7 +86,8 @@ const settledBy = ({ kind, node, from, tag, payload, partners }: Action): readon
 };
 
 /**
- * Whether an action only sends messages that replace or equal their copies, and may all be lost.
+ * Whether an action only retransmits: its messages replace or equal earlier copies, and may be
+ * lost.
  */
 const onlyRepeats = (
   { network, faults }: Scenario,
@@ -105,7 +106,7 @@ const onlyRepeats = (
   );
 };
 
-/** The timers and joint steps that would change a world, if more were left of their limits. */
+/** Lists the state-changing timers and joint steps that are disabled only by an exhausted limit. */
 const limitedIn = (system: System, scenario: Scenario, world: World): readonly Action[] => {
   const isSpent = (tag: string): boolean => world.left[`limit of ${tag}`] === 0;
   if (!Object.keys(scenario.limits ?? {}).some(isSpent)) return [];

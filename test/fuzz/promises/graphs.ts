@@ -1,4 +1,4 @@
-/** A walker on a graph whose edges belong to timers and requests, and random ones of these. */
+/** Liveness test models: walkers on a given or random graph whose edges are timers and requests. */
 import { Schema as S } from "@effect/schema";
 import {
   alwaysPossible,
@@ -30,7 +30,7 @@ const { model, observe, rules } = vocabulary({
     },
   },
 });
-/** The places of the walkers, or -1 for those that are down. */
+/** Observes each walker's vertex, or -1 if it has crashed. */
 export const seen = observe({ walker: ({ at }, { up }) => (up ? at : -1) });
 
 export const isIn =
@@ -39,16 +39,16 @@ export const isIn =
     walker.every((at) => places.includes(at));
 
 interface Walk {
-  /** For each timer, where it leads from each place; absent or null: it does not expire there. */
+  /** Each timer's target vertex by source vertex; absent or null where the timer is disabled. */
   readonly edges: { readonly [T in Timer]?: Readonly<Record<number, number | null>> };
-  /** The places to which a walker can be called, from each place. */
+  /** The target vertices of client requests, by source vertex. */
   readonly calls?: Readonly<Record<number, readonly number[]>>;
   readonly walkers?: number;
   readonly properties: Model["properties"];
   readonly scenario?: Partial<Scenario>;
 }
 
-/** Walkers that begin at place 0. */
+/** Builds a model of graph walkers that start at vertex 0. */
 export const walkOn = ({ edges, calls = {}, walkers = 1, properties, scenario }: Walk): Model => {
   const expire = (timer: Timer) => (state: { readonly at: number }) => {
     const to = edges[timer]?.[state.at] ?? null;

@@ -1,4 +1,4 @@
-/** Many random models with promises, each judged by the engine and by brute force. */
+/** Runs the liveness differential test on many random models. */
 import type { Model } from "../../../models/language/protocol.ts";
 import type { Engine } from "../compare.ts";
 import { diceOf, type Dice } from "../dice.ts";
@@ -6,7 +6,7 @@ import { inSeries, type Outcome, type Span } from "../series.ts";
 import { comparePromises, randomPromises } from "./compare.ts";
 import { randomGraph } from "./graphs.ts";
 
-/** Random models of any kind, or walkers on random graphs. */
+/** The model generators for liveness fuzzing: general models, or walkers on random graphs. */
 export const DRAWN = { models: randomPromises, graphs: randomGraph } satisfies Record<
   string,
   (dice: Dice) => Model

@@ -1,4 +1,4 @@
-/** What a run is made of: nodes and their surroundings, worlds, and the actions between them. */
+/** Data types of the reference semantics: nodes, global states and actions. */
 import type {
   Context,
   Model,
@@ -23,12 +23,12 @@ export interface Cell {
 }
 export interface World {
   readonly cells: readonly Cell[];
-  /** What is left of each budget and limit, by the name of its pool. */
+  /** The remaining amount of each fault budget and limit, by name. */
   readonly left: Readonly<Record<string, number>>;
-  /** The links over which nothing passes, each as `linkOf` names it, sorted. */
+  /** The directed links that a partition blocks, as sorted `linkOf` keys. */
   readonly cut: readonly string[];
   readonly history: object;
-  /** They stay the same in a run. */
+  /** The Byzantine nodes, which are fixed throughout a run. */
   readonly traitors: readonly NodeId[];
 }
 
@@ -43,7 +43,7 @@ export type Kind =
   | ("crash" | "power-loss" | "restart" | "joint" | "partition" | "one-way" | "heal");
 export interface Action {
   readonly kind: Kind;
-  /** None where the network falls apart, or is healed. */
+  /** The acting node; null for partitions and heals. */
   readonly node: NodeId | null;
   readonly from: NodeId | null;
   readonly tag: string | null;
@@ -51,15 +51,15 @@ export interface Action {
   /** The rule that fired, as `role.Tag`. */
   readonly rule: string | null;
   readonly sends: readonly Sent[];
-  /** What did not leave, where the node crashed in the middle of the step. */
+  /** The messages left unsent by a crash in the middle of the step; null without such a crash. */
   readonly unsent: readonly Sent[] | null;
   readonly side: readonly NodeId[];
   readonly partners: readonly { readonly node: NodeId; readonly state: object }[];
   readonly next: World;
-  /** Set for a timer that expires only since a traitor keeps silent. */
+  /** Set for a failure detector timer that fires only because a Byzantine peer stays silent. */
   readonly isInduced?: boolean;
 }
-/** An action in which none of this plays a part. */
+/** Empty defaults for the fields of an action. */
 export const NOTHING = {
   node: null,
   from: null,
@@ -75,20 +75,20 @@ export const NOTHING = {
 /** A model in a scenario, as a transition system. */
 export interface System {
   readonly nodes: readonly NodeId[];
-  /** Whether any message may never arrive. */
+  /** Whether the network may lose any message. */
   readonly isLossy: boolean;
   readonly initial: readonly World[];
   readonly actions: (world: World) => readonly Action[];
   readonly see: (observation: Observation, world: World) => object;
 }
 
-/** What does not change in a run. */
+/** The static context of a search: model, scenario and nodes. */
 export interface Arena {
   readonly model: Model;
   readonly scenario: Scenario;
   readonly setting: Setting<string, object>;
   readonly nodes: readonly Node[];
-  /** History that nothing reads is no part of a state. */
+  /** Whether states include the history variable, which is omitted if no property reads it. */
   readonly remembers: boolean;
 }
 
@@ -96,9 +96,9 @@ interface Node {
   readonly role: string;
   readonly self: NodeId;
   readonly context: Context;
-  /** Every value of its timers and requests. */
+  /** The node's timers and requests, with every possible payload. */
   readonly unasked: readonly Unasked[];
-  /** Every message that a traitor may say to it. */
+  /** Every message that a Byzantine node can send to this node. */
   readonly sayable: readonly Pick<Unasked, "tag" | "payload">[];
 }
 export interface Unasked {
@@ -107,7 +107,7 @@ export interface Unasked {
   readonly payload: object;
 }
 
-/** `observed` is all that is judged. */
+/** @param observed all properties and state constraints that will be evaluated. */
 export const arenaOf = (
   model: Model,
   scenario: Scenario,
@@ -128,7 +128,8 @@ export const arenaOf = (
   const nodes = Object.entries(setting.nodes).flatMap(([role, alike]) =>
     alike.map((self): Node => {
       const context = { ...setting, self, peers: alike.filter((peer) => peer !== self) };
-      // Where nobody lies, a message may have fields without an end.
+      // Without Byzantine nodes, message fields may have infinite domains, so do not enumerate
+      // them.
       const said = model.traitors === undefined ? [] : sayable(role);
       return { role, self, context, unasked: unasked(role), sayable: said };
     }),
@@ -161,19 +162,19 @@ export const cellOf = (state: object, inbox: Cell["inbox"], up: boolean): Cell =
   return { key, state, inbox, up };
 };
 
-/** The same world but for one cell. */
+/** Returns a global state with one node's cell (local state and inbox) replaced. */
 export const withCell = (world: World, at: number, cell: Cell): World => ({
   ...world,
   cells: world.cells.with(at, cell),
 });
 
-/** Equal worlds have equal keys. */
+/** Returns a canonical string key for a global state. */
 export const keyOfWorld = ({ cells, left, cut, history, traitors }: World): string => {
   const around = [keyOf(left), cut.join(), keyOf(history), traitors.join()];
   return [...cells.map(({ key }) => key), ...around].join("\n");
 };
 
-/** Every set of some of these; the first of them is the lowest bit of the count. */
+/** Returns the power set in binary counting order, with the first element as the lowest bit. */
 export const subsets = <T>(of: readonly T[]): readonly (readonly T[])[] =>
   Array.from({ length: 2 ** of.length }, (_, bits) =>
     of.filter((_, at) => Math.floor(bits / 2 ** at) % 2 === 1),

@@ -1,11 +1,11 @@
-/** What may happen a number of times, in pools: one in all, or one for each of some names. */
+/** Fault budgets and action limits, as counters: one in total, or one per role or message type. */
 import type { Faults, Scenario } from "../../../models/language/protocol.ts";
 import type { World } from "./arena.ts";
 
 export interface Pool {
-  /** As a report speaks of it. */
+  /** The counter's name in reports, such as `budget of crash`. */
   readonly pool: string;
-  /** As a scenario lists it where it need not be used. */
+  /** The counter's name in a scenario's `unused` list. */
   readonly name: string;
   readonly amount: number;
 }
@@ -27,13 +27,13 @@ export const poolsOf = ({ faults = {}, limits = {} }: Scenario): readonly Pool[]
   ),
 ];
 
-/** The pools from which something was taken. */
+/** Lists the budget counters that a step decremented. */
 export const spentBetween = (before: Left, after: Left): readonly string[] =>
   Object.keys(before).filter((pool) => before[pool] !== after[pool]);
 
 const areSides = (fault: string): boolean => fault === "partition" || fault === "oneWay";
 
-/** What is left once a fault has happened once more, to a node or a tag of this name. */
+/** Charges one fault, for the named role or message type, to its budget; null if exhausted. */
 export const suffer = (
   { faults = {} }: Scenario,
   left: Left,
@@ -45,7 +45,7 @@ export const suffer = (
   return take(left, pool, 0);
 };
 
-/** What is left once a timer, a request or a joint step has been taken once more. */
+/** Charges one timer, request or joint step to its limit; null if exhausted. */
 export const use = (left: Left, name: string): Left | null =>
   take(left, `limit of ${name}`, Infinity);
 

@@ -1,4 +1,4 @@
-/** Nodes that stop, and how they start again, counted by hand. */
+/** Tests crashes and restarts in the reference semantics against hand-computed state counts. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
@@ -11,7 +11,7 @@ import {
 } from "../../../models/language/protocol.ts";
 import { answerTo, seenIn } from "../answers.ts";
 
-describe("a loss of power", () => {
+describe("a power loss", () => {
   const { model, rules } = vocabulary({
     parameters: S.Struct({}),
     roles: {
@@ -39,8 +39,8 @@ describe("a loss of power", () => {
     bugs: {},
   });
 
-  it("takes back what had not reached the disk", () => {
-    // Up at 00, 10 and 11; down at 00, to which 10 falls back too, and at 11.
+  it("rolls back unsynced writes", () => {
+    // States as (count, disk): up at 00, 10 and 11; down at 00 (10 rolls back to it) and 11.
     expect(answerTo(store, { faults: { powerLoss: 1 } })).toMatchObject({
       states: 5,
       generated: 6,
@@ -48,7 +48,7 @@ describe("a loss of power", () => {
     });
   });
 
-  it("is no crash, which leaves the state as it is", () => {
+  it("differs from a crash, which keeps unsynced writes", () => {
     expect(answerTo(store, { faults: { crash: 1 } })).toMatchObject({ states: 6, generated: 6 });
   });
 });
@@ -89,28 +89,28 @@ describe("a restart", () => {
     });
   const faults = { crash: 1, restart: 1 };
 
-  it("keeps what is durable, and starts all else afresh", () => {
-    // Up at 00 and 11, down at both, up again at 00 and, after work once more, at 11; and at 10.
+  it("keeps durable fields and resets all others", () => {
+    // States as (kept, lost): 00 and 11 each up, down and up after the restart; restarted at 10.
     const answer = answerTo(phoenix([{ kept: 0, lost: 0 }]), { faults });
     expect(answer).toMatchObject({ states: 7, generated: 7, depth: 4, vacuity: [] });
   });
 
-  it("is one action for each way to start that differs in what is not durable", () => {
+  it("is one action per initial state with distinct volatile fields", () => {
     const one = [
       { kept: 2, lost: 0 },
       { kept: 1, lost: 0 },
     ];
-    // Two ways to start, each of which may stop, and starts again in one way.
+    // Two initial states; each can crash, and has a single way to restart.
     expect(answerTo(phoenix(one), { faults })).toMatchObject({ states: 6, generated: 6 });
     const two = [
       { kept: 1, lost: 0 },
       { kept: 1, lost: 1 },
     ];
-    // Both of the two that stop may come up as either.
+    // Each of the two crashed states can restart into either initial state.
     expect(answerTo(phoenix(two), { faults })).toMatchObject({ states: 6, generated: 8 });
   });
 
-  it("does what its rule says, and not what it declines", () => {
+  it("runs the Restart rule, and is disabled if that returns null", () => {
     const Restart = ({ lost }: Phoenix) => (lost === 0 ? become({ kept: 2, lost }) : null);
     const starts = [
       { kept: 1, lost: 0 },
@@ -126,7 +126,7 @@ describe("a restart", () => {
     });
   });
 
-  it("is recorded, whether it has a rule or not", () => {
+  it("updates the history variable, with or without a Restart rule", () => {
     const observation = { history: ({ restarts }: { readonly restarts: number }) => restarts };
     const start = { kept: 1, lost: 0 };
     const plain = phoenix([start]);
@@ -179,19 +179,19 @@ describe("a crash in the middle of a step", () => {
     poster: ({ left }, { up, inboxEmpty }) => [left, up, inboxEmpty],
   });
 
-  it("lets any subset of what was sent leave", () => {
+  it("sends any subset of the step's messages", () => {
     const faults = { crashMidStep: { poster: 1 } };
     expect(answerTo(posts, { faults })).toMatchObject({ states: 10, generated: 10, depth: 2 });
     expect(seenIn(posts, { faults }, mail)).toHaveLength(4);
   });
 
-  it("loses what was on its way to the node itself, where links are reset", () => {
+  it("loses the node's messages to itself if crashes reset links", () => {
     const bounds = { faults: { crashMidStep: { poster: 1 } }, resetsLinks: true } as const;
     expect(answerTo(posts, bounds)).toMatchObject({ states: 6, generated: 10 });
     expect(seenIn(posts, bounds, mail)).toHaveLength(3);
   });
 
-  it("is charged to a budget of its own", () => {
+  it("is charged to a separate fault budget", () => {
     expect(answerTo(posts, { faults: { crash: 1, crashMidStep: { reader: 1 } } })).toMatchObject({
       vacuity: ["the budget of crashMidStep for reader is never used"],
     });
@@ -201,7 +201,7 @@ describe("a crash in the middle of a step", () => {
   });
 });
 
-describe("a link that is reset", () => {
+describe("a connection reset", () => {
   const { model, rules, to } = vocabulary({
     parameters: S.Struct({}),
     roles: {
@@ -226,17 +226,17 @@ describe("a link that is reset", () => {
     bugs: {},
   });
 
-  it("loses what comes to a node that stops, and what is sent to it while it is down", () => {
+  it("loses a crashed node's inbox, and messages sent to it while it is down", () => {
     const faults = { crash: { reader: 1 } };
-    // Up or down, before and after the letter.
+    // Four states: the reader is up or down, before or after the message is sent.
     expect(answerTo(post, { faults })).toMatchObject({ states: 4, generated: 5 });
-    // With no letter there, both ways lead to the same.
+    // The message is lost whether it is sent before or after the crash, so both orders merge.
     expect(answerTo(post, { faults, resetsLinks: true })).toMatchObject({
       states: 4,
       generated: 5,
     });
     const restarted = { crash: { reader: 1 }, restart: 1 };
-    // Up again: with the letter or before it. Then only what is sent later is there.
+    // The reader restarts before or after the send. With resets, only a later send arrives.
     expect(answerTo(post, { faults: restarted })).toMatchObject({ states: 6, generated: 8 });
     expect(answerTo(post, { faults: restarted, resetsLinks: true })).toMatchObject({
       states: 7,
@@ -244,12 +244,12 @@ describe("a link that is reset", () => {
     });
   });
 
-  it("still delivers what the node had sent before", () => {
+  it("still delivers messages that the node sent before crashing", () => {
     const faults = { crash: { writer: 1 } };
     expect(answerTo(post, { faults, resetsLinks: true })).toMatchObject(answerTo(post, { faults }));
   });
 
-  it("does not concern a role without durable fields, which stays down", () => {
+  it("does not restart a role without durable fields", () => {
     expect(answerTo(post, { faults: { crash: { writer: 1 }, restart: 1 } })).toMatchObject({
       vacuity: ["the budget of restart is never used"],
     });

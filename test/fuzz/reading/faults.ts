@@ -1,4 +1,4 @@
-/** What may go wrong at one node, and how it starts again. */
+/** Reference semantics of the faults at one node, and of restarts. */
 import type { Faults } from "../../../models/language/protocol.ts";
 import { keyOf } from "../values.ts";
 import {
@@ -27,7 +27,7 @@ export const faults = (arena: Arena, world: World, at: number): readonly Action[
   ];
 };
 
-/** A message is lost, or arrives once more. */
+/** Lists the actions that drop or duplicate a message in a node's inbox. */
 const upsets = (
   arena: Arena,
   world: World,
@@ -48,7 +48,7 @@ const upsets = (
   });
 };
 
-/** Only of timers that may not expire by themselves now. */
+/** Lists false suspicions: firings of failure detector timers that are otherwise disabled. */
 const suspicions = (arena: Arena, world: World, at: number): readonly Action[] => {
   const { self: node, unasked } = arena.nodes[at]!;
   return unasked.flatMap((timer): readonly Action[] => {
@@ -78,18 +78,18 @@ const stops = (
   return [{ ...NOTHING, kind: fault === "crash" ? "crash" : "power-loss", node, next }];
 };
 
-/** Where all is on disk, a loss of power would be a crash, which has a budget of its own. */
+/** Whether a role has unsynced fields. Without them a power loss would just be a crash. */
 const mayLose = ({ model }: Arena, role: string): boolean =>
   Object.keys(model.vocabulary.roles[role]!.unsynced ?? {}).length > 0;
 
-/** What had not reached the disk is what the disk says. */
+/** Rolls unsynced fields back to their on-disk values. */
 const fallenBack = ({ model, nodes }: Arena, at: number, { state, inbox, up }: Cell): Cell => {
   const { unsynced = {} } = model.vocabulary.roles[nodes[at]!.role]!;
   const onDisk = Object.entries(unsynced).map(([field, disk]) => [field, Object(state)[disk]]);
   return cellOf({ ...state, ...Object.fromEntries(onDisk) }, inbox, up);
 };
 
-/** One for each different state in which the node may come up, before its own rule sees it. */
+/** Lists restart actions: one per distinct recovered state, before the Restart rule runs. */
 const restarts = (arena: Arena, world: World, at: number): readonly Action[] => {
   const { self: node, role, context } = arena.nodes[at]!;
   const { state, inbox } = world.cells[at]!;

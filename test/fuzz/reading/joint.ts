@@ -1,4 +1,4 @@
-/** Steps of several nodes at once. */
+/** Reference semantics of joint steps: atomic steps of several nodes. */
 import type { Joint } from "../../../models/language/protocol.ts";
 import {
   cellOf,
@@ -29,8 +29,8 @@ const isThere = ({ nodes }: Arena, world: World, at: number): boolean =>
   world.cells[at]!.up && !isTraitor(world, nodes[at]!.self);
 
 /**
- * The places of partners who are up, loyal, and not cut off from the node in either direction;
- * where all others have to take part, all have to be.
+ * Lists the possible partner sets of a joint step: nodes that are up, not Byzantine, and connected
+ * to the initiator in both directions. With `partners: "all"`, every other node must qualify.
  */
 const setsOf = (
   arena: Arena,

@@ -1,11 +1,11 @@
-/** How a network falls apart, and comes together again. */
+/** Reference semantics of network partitions and heals. */
 import type { NodeId } from "../../../models/language/protocol.ts";
 import { keyOf } from "../values.ts";
 import { NOTHING, subsets, type Action, type Arena, type World } from "./arena.ts";
 import { poolsOf, suffer } from "./budgets.ts";
 import { linkOf } from "./network.ts";
 
-/** The links over which nothing passes at the start. */
+/** Lists the links that are partitioned in the initial state. */
 export const cutAtFirst = ({ scenario: { apart = [] }, setting }: Arena): World["cut"] =>
   linksAround(apart as readonly NodeId[], setting.everyone).toSorted();
 
@@ -17,7 +17,10 @@ export const links = (arena: Arena, world: World): readonly Action[] => [
     : [{ ...NOTHING, kind: "heal" as const, next: { ...world, cut: [] } }]),
 ];
 
-/** What is apart stays apart, unless the network may fall apart besides. */
+/**
+ * Whether partitions can heal. An initial partition is permanent unless there is a partition
+ * budget.
+ */
 const mayHeal = ({ scenario }: Arena): boolean =>
   poolsOf(scenario).some(
     ({ name, amount }) => (name === "partition" || name === "oneWay") && amount > 0,
@@ -36,7 +39,7 @@ const linksFrom = (side: readonly NodeId[], everyone: readonly NodeId[]): readon
     everyone.filter((node) => !side.includes(node)).map((to) => linkOf(from, to)),
   );
 
-/** Only where a link is cut that was not. */
+/** Lists the partition actions that block at least one more link. */
 const cuts = (arena: Arena, world: World, fault: "partition" | "oneWay"): readonly Action[] => {
   const left = suffer(arena.scenario, world.left, fault, "");
   if (left === null) return [];
@@ -49,7 +52,7 @@ const cuts = (arena: Arena, world: World, fault: "partition" | "oneWay"): readon
   });
 };
 
-/** Of the two halves of a partition, one stands for both: it is the same division. */
+/** Lists the possible partition sides. A two-way partition is listed for only one of its halves. */
 const sidesOf = (
   { scenario: { faults = {} }, setting: { everyone } }: Arena,
   fault: "partition" | "oneWay",

@@ -1,4 +1,6 @@
-/** What may arrive, be lost and be doubled, counted by hand. */
+/**
+ * Tests delivery, loss and duplication in the reference semantics against hand-computed results.
+ */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
@@ -23,7 +25,7 @@ const { model, observe, rules, to } = vocabulary({
 });
 type Letter = readonly ["Note" | "Memo", number];
 
-/** The writer has sent these letters before anything happens. */
+/** A model in which the given messages are in flight initially. */
 const letters = (sent: readonly Letter[], most: number, bounds: Partial<Scenario> = {}): Model => {
   const write = ({ log }: { readonly log: readonly number[] }, { n }: { readonly n: number }) =>
     log.length < most ? become({ log: [...log, n] }) : null;
@@ -45,14 +47,14 @@ const letters = (sent: readonly Letter[], most: number, bounds: Partial<Scenario
   });
 };
 const logs = observe({ reader: ({ log }) => log.join("") });
-/** Every log that the reader may have. */
+/** Lists every reachable log of received messages. */
 const read = (sent: readonly Letter[], most: number, bounds: Partial<Scenario>): string[] =>
   seenIn(letters(sent, most), bounds, logs).map(
     (seen) => (JSON.parse(seen) as { readonly reader: readonly string[] }).reader[0]!,
   );
 
-describe("the reference delivers, where each tag has its kind,", () => {
-  it("a queue in order, and what is beside it at any time", () => {
+describe("with a network kind per message type, the reference delivers", () => {
+  it("FIFO messages in order, and other messages at any time", () => {
     const sent: readonly Letter[] = [
       ["Note", 1],
       ["Memo", 2],
@@ -62,21 +64,21 @@ describe("the reference delivers, where each tag has its kind,", () => {
     expect(whole).toEqual(["123", "132", "213"]);
   });
 
-  it("all tags that are queued through one queue", () => {
+  it("all FIFO message types through one queue", () => {
     const network = { Note: "fifo", Memo: "fifo" } as const;
     const sent: readonly Letter[] = [
       ["Note", 1],
       ["Memo", 2],
     ];
     expect(read(sent, 3, { network })).toEqual(["", "1", "12"]);
-    // A message that is declined at the head is discarded, one that is not in a queue stays.
+    // A declined message is discarded at the head of a FIFO queue, but stays in a bag.
     expect(answerTo(letters(sent, 1), { network })).toMatchObject({ states: 3, generated: 3 });
     expect(answerTo(letters(sent, 1), {})).toMatchObject({ states: 3, generated: 3 });
     expect(answerTo(letters(sent, 0), { network })).toMatchObject({ states: 3, generated: 3 });
     expect(answerTo(letters(sent, 0), {})).toMatchObject({ states: 1, generated: 1 });
   });
 
-  it("of `latest` the newest alone, once, and of each tag by itself", () => {
+  it("only the newest `latest` message of each type, once", () => {
     const sent: readonly Letter[] = [
       ["Note", 1],
       ["Memo", 3],
@@ -86,35 +88,35 @@ describe("the reference delivers, where each tag has its kind,", () => {
     expect(read(sent, 3, { network: { Note: "latest" } })).toEqual(["", "2", "23", "3", "32"]);
   });
 
-  it("what is in a set again and again", () => {
+  it("a message in a set any number of times", () => {
     expect(read([["Note", 1]], 2, { network: { Note: "set" } })).toEqual(["", "1", "11"]);
   });
 });
 
 describe("the reference drops", () => {
-  it("one message, for ever", () => {
+  it("a message permanently", () => {
     const answer = answerTo(letters([["Note", 1]], 2), { faults: { drop: 1 } });
     expect(answer).toMatchObject({ states: 3, generated: 3, depth: 2 });
   });
 
-  it("from a set too", () => {
-    // Read never, once or twice, and then dropped or not.
+  it("a message from a set network too", () => {
+    // The message is read zero, one or two times, and then dropped or not.
     const answer = answerTo(letters([["Note", 1]], 2), { network: "set", faults: { drop: 1 } });
     expect(answer).toMatchObject({ states: 6, generated: 6 });
   });
 
-  it("what is at the head of a queue alone", () => {
+  it("only the head of a queue", () => {
     const sent: readonly Letter[] = [
       ["Note", 1],
       ["Note", 2],
     ];
     const bounds = { network: "fifo", faults: { drop: 1 } } as const;
     expect(read(sent, 3, bounds)).toEqual(["", "1", "12", "2"]);
-    // Three without a drop, and what is left of each of the first two after one, and 2 read then.
+    // Three states without a drop, two right after a drop, and one after dropping 1 and reading 2.
     expect(answerTo(letters(sent, 3), bounds)).toMatchObject({ states: 6, generated: 6 });
   });
 
-  it("messages of the tags that have a budget", () => {
+  it("only message types that have a drop budget", () => {
     const answer = answerTo(letters([["Note", 1]], 2), { faults: { drop: { Memo: 1 } } });
     expect(answer).toMatchObject({
       states: 2,
@@ -124,7 +126,7 @@ describe("the reference drops", () => {
     });
   });
 
-  it("nothing that is on its way to a node that is down", () => {
+  it("no message in flight to a crashed node", () => {
     const faults = { drop: 1, crash: { reader: 1 } };
     expect(answerTo(letters([["Note", 1]], 2), { faults })).toMatchObject({
       states: 6,
@@ -134,12 +136,12 @@ describe("the reference drops", () => {
 });
 
 describe("the reference duplicates", () => {
-  it("a message of a bag, of which there are then two", () => {
+  it("a message in a bag", () => {
     const answer = answerTo(letters([["Note", 1]], 2), { faults: { duplicate: 1 } });
     expect(answer).toMatchObject({ states: 5, generated: 5, depth: 4 });
   });
 
-  it("the head of a queue, right behind itself", () => {
+  it("the head of a queue, with the copy directly behind it", () => {
     const sent: readonly Letter[] = [
       ["Note", 1],
       ["Note", 2],
@@ -148,7 +150,7 @@ describe("the reference duplicates", () => {
     expect(logs.filter(({ length }) => length === 3)).toEqual(["112", "122"]);
   });
 
-  it.each(["set", "latest"] as const)("nothing of a `%s`", (network) => {
+  it.each(["set", "latest"] as const)("nothing in a `%s` network", (network) => {
     const sent = letters([["Note", 1]], 1);
     const { states, vacuity } = answerTo(sent, { network, faults: { duplicate: 1 } });
     expect(states).toBe(answerTo(sent, { network }).states);
@@ -156,13 +158,13 @@ describe("the reference duplicates", () => {
   });
 });
 
-describe("the reference counts as cut", () => {
+describe("the reference counts as out of bounds", () => {
   const two: readonly Letter[] = [
     ["Note", 1],
     ["Note", 1],
   ];
 
-  it("what has too many messages on their way, or too many copies of one", () => {
+  it("states with too many messages in flight, or too many copies of one", () => {
     const bounds = { faults: { duplicate: 1 } };
     expect(answerTo(letters(two, 0), bounds)).toMatchObject({ states: 2, cut: 0 });
     expect(answerTo(letters(two, 0), { ...bounds, caps: { inFlight: 2 } })).toMatchObject({

@@ -1,4 +1,4 @@
-/** How messages travel: what an inbox holds, and what of it may be delivered next. */
+/** Reference semantics of networks: inbox contents, and the messages that are deliverable next. */
 import type { NetworkKind, NodeId } from "../../../models/language/protocol.ts";
 import { keyOf } from "../values.ts";
 import { cellOf, type Arena, type Cell, type Envelope, type Sent, type World } from "./arena.ts";
@@ -7,17 +7,17 @@ import { isTraitor } from "./traitors.ts";
 export const kindOf = ({ scenario: { network = "bag" } }: Arena, tag: string): NetworkKind =>
   typeof network === "string" ? network : (network[tag] ?? "bag");
 
-/** Whether what is declined at the head of a queue has to go, to let others through. */
+/** Whether a declined message at the head of a queue is discarded, to unblock the queue. */
 export const isDiscarding = (arena: Arena, tag: string): boolean =>
   kindOf(arena, tag) === "fifo" && !arena.scenario.lossy;
 
-/** Whether messages keep their order; at the head of `fifo` they do not wait. */
+/** Whether the message type is delivered in order (`fifo` or `queue`). */
 const isQueue = (arena: Arena, tag: string): boolean =>
   ["fifo", "queue"].includes(kindOf(arena, tag));
 
 export const linkOf = (from: NodeId, to: NodeId): string => `${from}>${to}`;
 
-/** An inbox in the one order that stands for all those between which there is no difference. */
+/** Sorts an inbox into canonical order, preserving the order within each sender's queue. */
 const arrange = (arena: Arena, inbox: readonly Envelope[]): readonly Envelope[] => {
   const rank = ({ from }: Envelope): number => arena.setting.everyone.indexOf(from);
   const isQueued = ({ tag }: Envelope): boolean => isQueue(arena, tag);
@@ -38,7 +38,7 @@ const enter = (arena: Arena, inbox: Cell["inbox"], envelope: Envelope): Cell["in
   return arrange(arena, [...inbox.filter((other) => !isOlder(other)), envelope]);
 };
 
-/** What is sent to a traitor is lost, and where links are reset, to a node that is down. */
+/** Adds messages to inboxes, except those of traitors and, if links reset, of crashed nodes. */
 export const post = (arena: Arena, world: World, from: NodeId, sends: readonly Sent[]): World => {
   const cells = world.cells.map((cell, at) => {
     if (isTraitor(world, arena.nodes[at]!.self)) return cell;
@@ -56,13 +56,13 @@ export const post = (arena: Arena, world: World, from: NodeId, sends: readonly S
   return { ...world, cells };
 };
 
-/** What may be delivered to a node next, whatever its rules say to it. */
+/** Lists the messages that are deliverable to a node, whether or not its rules accept them. */
 export const offered = (arena: Arena, world: World, at: number): readonly Envelope[] =>
   nextIn(arena, world, at).filter(
     ({ from }) => !world.cut.includes(linkOf(from, arena.nodes[at]!.self)),
   );
 
-/** What is next in the inbox of a node that is up; of equal copies, one. */
+/** Lists the distinct queue heads and unordered messages in an inbox; none if the node is down. */
 export const nextIn = (arena: Arena, world: World, at: number): readonly Envelope[] => {
   const { inbox, up } = world.cells[at]!;
   if (!up) return [];
@@ -76,7 +76,7 @@ export const nextIn = (arena: Arena, world: World, at: number): readonly Envelop
   return inbox.filter(isHead);
 };
 
-/** The inbox after a delivery. What a lossy queue has not delivered by then never comes. */
+/** Returns the inbox after a delivery. In a lossy queue, overtaken messages are lost. */
 export const afterDelivery = (arena: Arena, cell: Cell, envelope: Envelope): Cell["inbox"] => {
   const { from, tag } = envelope;
   if (kindOf(arena, tag) === "set") return cell.inbox;
@@ -86,10 +86,10 @@ export const afterDelivery = (arena: Arena, cell: Cell, envelope: Envelope): Cel
   return without(cell, envelope).filter((it, at) => !isOvertaken(it, at));
 };
 
-/** The inbox with one copy less. */
+/** Removes one copy of a message from an inbox. */
 export const without = ({ inbox }: Cell, envelope: Envelope): Cell["inbox"] =>
   inbox.toSpliced(inbox.indexOf(envelope), 1);
 
-/** The inbox with a second copy, which in a queue is right behind the first. */
+/** Duplicates a message in an inbox, placing the copy next to the original. */
 export const twice = ({ inbox }: Cell, envelope: Envelope): Cell["inbox"] =>
   inbox.toSpliced(inbox.indexOf(envelope), 0, envelope);

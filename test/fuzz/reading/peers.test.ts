@@ -1,4 +1,4 @@
-/** Perfect timers, divided networks and joint steps, counted by hand. */
+/** Tests failure detectors, partitions and joint steps against hand-computed state counts. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
@@ -11,7 +11,7 @@ import {
 } from "../../../models/language/protocol.ts";
 import { answerTo } from "../answers.ts";
 
-describe("a perfect timer", () => {
+describe("a perfect failure detector", () => {
   const { model, rules, to } = vocabulary({
     parameters: S.Struct({}),
     roles: {
@@ -44,13 +44,13 @@ describe("a perfect timer", () => {
     bugs: {},
   });
 
-  it("never expires while its peer is up", () => {
+  it("never fires while its peer is up", () => {
     expect(answerTo(watch)).toMatchObject({ states: 2, generated: 2, fired: ["watcher.Beat"] });
     expect(answerTo(watch, { perfect: [] })).toMatchObject({ states: 4, generated: 5 });
   });
 
-  it("expires when the peer is down, and nothing from it is on its way", () => {
-    // The beat there or not, the peer up or down; and told, at the end.
+  it("fires when the peer is down and has no message in flight", () => {
+    // States: heartbeat in flight or read, times peer up or down; plus one after the timer fires.
     expect(answerTo(watch, { faults: { crash: { target: 1 } } })).toMatchObject({
       states: 5,
       generated: 6,
@@ -58,7 +58,7 @@ describe("a perfect timer", () => {
     });
   });
 
-  it("expires by a suspicion, charged to the limit of the timer too", () => {
+  it("fires on a false suspicion, which also counts against the timer's limit", () => {
     const faults = { suspect: 1 };
     expect(answerTo(watch, { faults })).toMatchObject({ states: 4, generated: 5 });
     expect(answerTo(watch, { faults: { suspect: { Gone: 1 } } })).toMatchObject({ states: 4 });
@@ -72,14 +72,14 @@ describe("a perfect timer", () => {
     });
   });
 
-  it("that may expire by itself is not suspected, but may stop in the middle", () => {
+  it("spends no suspicion on a crashed peer, and combines with mid-step crashes", () => {
     const target = { target: 1 };
-    // Before the crash as with suspicion alone; after it, told by suspicion or without.
+    // Before the crash, the states are those of suspicion alone; after it, detection is also free.
     const answer = answerTo(watch, { faults: { crash: target, suspect: 1 } });
     expect(answer).toMatchObject({ states: 9, generated: 13 });
     const faults = { crash: target, crashMidStep: { watcher: 1 }, suspect: 1 };
     expect(answerTo(watch, { faults, limits: { Gone: 0 } })).toMatchObject({
-      // The beat is there, was read, or was read in the last step; up or down but for suspicion.
+      // Heartbeat in flight, read, or read in a crashing step; times peer up or down.
       states: 6,
       vacuity: ["the budget of suspect is never used"],
     });
@@ -94,7 +94,7 @@ const { model, rules, to } = vocabulary({
 });
 type Joints = NonNullable<Model["joint"]>;
 const gone = { state: { at: 1 }, sends: [] };
-/** Nodes at 0, which may go to 1 together. */
+/** A model whose nodes move from 0 to 1 together, in one joint step. */
 const walkers = (nodes: number, partners?: number | null): Model => {
   const meet: Joints[string] = {
     role: "walker",
@@ -120,11 +120,11 @@ const walkers = (nodes: number, partners?: number | null): Model => {
   };
 };
 
-describe("a network falls apart", () => {
+describe("a network partition", () => {
   const still = walkers(3, null);
 
-  it("into any two sides, until it is healed", () => {
-    // As it was, one node apart from the others, and healed.
+  it("splits the nodes into any two sides, until it heals", () => {
+    // States: connected, each of three nodes isolated, and healed.
     expect(answerTo(still, { faults: { partition: 1 } })).toMatchObject({
       states: 5,
       generated: 7,
@@ -132,15 +132,15 @@ describe("a network falls apart", () => {
     });
   });
 
-  it("in one direction, from any side", () => {
+  it("can be one-way, from any side", () => {
     expect(answerTo(still, { faults: { oneWay: 1 } })).toMatchObject({ states: 8, generated: 13 });
   });
 
-  it("into the sides that are given, as often as is said", () => {
+  it("uses the given sides, at most the given number of times", () => {
     const sides = [["walker1"]];
     const once = answerTo(still, { faults: { partition: { times: 1, sides } } });
     expect(once).toMatchObject({ states: 3, generated: 3 });
-    // A second time only when it was healed, for before no other link would be cut.
+    // The second partition needs a heal first, since it must block at least one more link.
     const twice = answerTo(still, { faults: { partition: { times: 2, sides } } });
     expect(twice).toMatchObject({ states: 5, generated: 5 });
     const [alone] = [answerTo(walkers(1, null), { faults: { partition: 2, oneWay: 1 } })];
@@ -150,19 +150,19 @@ describe("a network falls apart", () => {
     });
   });
 
-  it("and what was sent waits", () => {
+  it("delays messages in flight", () => {
     const letter = (of: Context) => (of.self === "walker1" ? [to(of.peers[0]!, "Note")] : []);
     const sent: Model = {
       ...still,
       initial: { walker: (context) => [{ state: { at: 0 }, sends: letter(context) }] },
     };
     const towards = { oneWay: { times: 1, sides: [["walker1"]] } };
-    // The letter there or read: whole, cut and healed; it is read in the first and the last.
+    // Message in flight or read, times connected, partitioned or healed; no delivery while cut.
     expect(answerTo(sent, { faults: towards })).toMatchObject({ states: 6, generated: 7 });
     const back = { oneWay: { times: 1, sides: [["walker2"]] } };
     expect(answerTo(sent, { faults: back })).toMatchObject({ states: 6, generated: 8 });
     expect(answerTo(sent, { faults: { ...towards, drop: 1 } })).toMatchObject({
-      // As before, and three more in which the letter was dropped, while it was held back too.
+      // Three more states in which the message was dropped, which a partition does not prevent.
       states: 9,
       generated: 12,
     });
@@ -171,7 +171,7 @@ describe("a network falls apart", () => {
 
 describe("a joint step", () => {
   it("is tried for every node and every set of partners", () => {
-    // Three nodes with one of two others or both of them: three pairs, and all at once.
+    // Each of three nodes takes one or both others as partners: three pairs and one triple.
     expect(answerTo(walkers(3))).toMatchObject({
       states: 5,
       generated: 10,
@@ -183,7 +183,7 @@ describe("a joint step", () => {
     expect(answerTo(walkers(3, 3))).toMatchObject({ states: 1, generated: 1 });
   });
 
-  it("has a limit like any other", () => {
+  it("can be limited like any other action", () => {
     expect(answerTo(walkers(4, 1))).toMatchObject({ states: 1 + 6 + 1, generated: 1 + 12 + 12 });
     expect(answerTo(walkers(4, 1), { limits: { Meet: 1 } })).toMatchObject({
       states: 7,
@@ -194,7 +194,7 @@ describe("a joint step", () => {
     });
   });
 
-  it("is for those who are up and not cut off", () => {
+  it("needs participants that are up and connected", () => {
     expect(answerTo(walkers(2), { faults: { crash: 1 } })).toMatchObject({
       states: 6,
       generated: 7,
@@ -203,7 +203,7 @@ describe("a joint step", () => {
       states: 6,
       generated: 9,
     });
-    // One direction is enough, whichever it is.
+    // A one-way partition in either direction disables the joint step.
     expect(answerTo(walkers(2), { faults: { oneWay: 1 } })).toMatchObject({
       states: 8,
       generated: 13,

@@ -1,4 +1,4 @@
-/** The steps that nodes take by themselves, whole or with a crash in the middle. */
+/** Reference semantics of single-node steps, including crashes in the middle of a step. */
 import type { NodeId, Recorder } from "../../../models/language/protocol.ts";
 import { firstNodeField } from "../values.ts";
 import {
@@ -17,7 +17,7 @@ import { suffer, use } from "./budgets.ts";
 import { afterDelivery, isDiscarding, linkOf, offered, post, without } from "./network.ts";
 import { isTraitor } from "./traitors.ts";
 
-/** What a rule made of its node, before anything it sends has left. */
+/** The result of firing a rule, before its messages enter the network. */
 export interface Fired {
   readonly rule: string;
   readonly world: World;
@@ -42,11 +42,11 @@ interface Step {
   readonly at: number;
   readonly tag: string;
   readonly event: object;
-  /** The state before it, where the rule is given another one, as after a restart. */
+  /** The node's previous state, if it differs from the rule's input, as after a restart. */
   readonly before?: object;
 }
 
-/** The world after a step, with what the recorder of the step makes of the history. */
+/** Updates the history variable after a step, if the step has a recorder. */
 export const remembering = (
   arena: Arena,
   world: World,
@@ -68,13 +68,13 @@ const recorderOf = (
   return typeof given === "function" ? given : given?.[tag];
 };
 
-/** One for each receiver, in their order. */
+/** Expands multicast sends into one message per receiver, in order. */
 export const copiesOf = (
   sends: readonly { readonly to: readonly NodeId[]; readonly tag: string; payload: object }[],
 ): readonly Sent[] =>
   sends.flatMap(({ to, tag, payload }) => to.map((receiver) => ({ to: receiver, tag, payload })));
 
-/** An event that a rule takes, with what has become of the network and of the limits before. */
+/** An event that a rule accepts, with its effect on the inbox and limits already applied. */
 interface Event {
   readonly kind: "deliver" | "timer" | "request";
   readonly from: NodeId | null;
@@ -84,7 +84,7 @@ interface Event {
   readonly fired: Fired;
 }
 
-/** What a node may do next of itself: deliveries, timers, then requests. */
+/** Lists a node's enabled events: deliveries, forged messages, timers, then requests. */
 const eventsOf = (arena: Arena, world: World, at: number): readonly Event[] => [
   ...offered(arena, world, at).flatMap((envelope): readonly Event[] => {
     const { from, tag, payload } = envelope;
@@ -98,7 +98,7 @@ const eventsOf = (arena: Arena, world: World, at: number): readonly Event[] => [
   ...arena.nodes[at]!.unasked.flatMap((unasked): readonly Event[] => {
     if (!world.cells[at]!.up || isHeldUp(arena, world, at, unasked)) return [];
     const fired = fireUnasked(arena, world, at, unasked);
-    // With a loyal peer that is up and has sent nothing, it would be held up.
+    // A timer is traitor-induced if it would be disabled were its peer correct and up.
     const cells = world.cells.map((cell) => ({ ...cell, up: true }));
     const isInduced =
       world.traitors.length > 0 &&
@@ -110,7 +110,7 @@ const eventsOf = (arena: Arena, world: World, at: number): readonly Event[] => [
   }),
 ];
 
-/** Whatever a traitor may say, if it makes a difference: it changes, sends or records something. */
+/** Lists the Byzantine messages that have an effect: a state change, a send or a history update. */
 const lies = (arena: Arena, world: World, at: number): readonly Event[] => {
   const { self, sayable } = arena.nodes[at]!;
   const cell = world.cells[at]!;
@@ -127,7 +127,7 @@ const lies = (arena: Arena, world: World, at: number): readonly Event[] => {
   );
 };
 
-/** The timer or request is charged to its limit. */
+/** Fires a timer or request, and charges it to its limit. */
 export const fireUnasked = (
   arena: Arena,
   world: World,
@@ -139,8 +139,8 @@ export const fireUnasked = (
 };
 
 /**
- * Of a perfect timer: its peer is up, or has something on its way to the node. One of silence is
- * not held up while nothing passes from there, and neither is by a traitor.
+ * Whether a failure detector timer is disabled: its peer is up or has a message in flight to the
+ * node. A Byzantine peer never disables it, nor does a partitioned peer disable a `silence` timer.
  */
 export const isHeldUp = (
   { model, scenario, nodes }: Arena,
@@ -169,7 +169,9 @@ export const steps = (arena: Arena, world: World, at: number): readonly Action[]
   ];
 };
 
-/** What is declined at the head of a queue must not hold up what is behind it. */
+/**
+ * Lists discards of declined messages at the head of a FIFO queue, which would otherwise block it.
+ */
 const discards = (arena: Arena, world: World, at: number): readonly Action[] => {
   const cell = world.cells[at]!;
   const node = arena.nodes[at]!.self;
@@ -182,7 +184,9 @@ const discards = (arena: Arena, world: World, at: number): readonly Action[] => 
   });
 };
 
-/** After the step, down; and any subset of what was sent has left by then. */
+/**
+ * Lists mid-step crashes: the node takes a step, sends any subset of its messages, and goes down.
+ */
 export const crashesMidStep = (arena: Arena, world: World, at: number): readonly Action[] => {
   const { self: node, role } = arena.nodes[at]!;
   const suffered = suffer(arena.scenario, world.left, "crashMidStep", role);
@@ -200,6 +204,6 @@ export const crashesMidStep = (arena: Arena, world: World, at: number): readonly
   });
 };
 
-/** The state stays, and so does the inbox, unless links are reset. */
+/** Marks a node as crashed. It keeps its state, and its inbox unless crashes reset links. */
 export const stopped = ({ scenario }: Arena, { state, inbox }: Cell): Cell =>
   cellOf(state, scenario.resetsLinks ? [] : inbox, false);

@@ -1,15 +1,15 @@
-/** Who the traitors are. They have no state, and nothing that a loyal node does is done by them. */
+/** Traitors (Byzantine nodes) in the reference semantics: they have no state and run no rules. */
 import type { Model, NodeId, Scenario } from "../../../models/language/protocol.ts";
 import { cellOf, type Cell, type World } from "./arena.ts";
 
-/** Stands where a loyal node would have its state and its inbox. */
+/** The placeholder for a Byzantine node's state and inbox. */
 export const ABSENT: Cell = cellOf({}, [], true);
 
-/** How many of the nodes are traitors. */
+/** Returns the number of Byzantine nodes in a scenario. */
 export const traitorsIn = ({ traitors }: Model, { parameters }: Scenario): number =>
   traitors === undefined ? 0 : Number(Object(parameters)[traitors]);
 
-/** Every set of so many of these. */
+/** Returns all subsets of the given size. */
 export const setsOf = <T>(size: number, of: readonly T[]): readonly (readonly T[])[] =>
   size === 0
     ? [[]]

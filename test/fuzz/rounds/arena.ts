@@ -1,4 +1,4 @@
-/** What does not change in the runs of a model: its nodes, and what they may be told. */
+/** The static context of a synchronous model: its nodes, and the messages that each can receive. */
 import type {
   Context,
   Model,
@@ -16,7 +16,7 @@ export interface Node {
   readonly menu: readonly Message[];
 }
 
-/** Nodes are numbered in the order of their roles, and within a role by index. */
+/** A model with its nodes, which are numbered in role order and then by index. */
 export interface Arena {
   readonly model: Model;
   readonly nodes: readonly Node[];
@@ -59,7 +59,7 @@ export const arenaOf = (model: Model, given: object): Arena => {
   return { model, nodes, traitors };
 };
 
-/** Every way to choose so many of the numbers below `from`. */
+/** Returns all combinations of `count` integers below `from`. */
 export const choices = (from: number, count: number): readonly (readonly number[])[] => {
   if (count === 0) return [[]];
   if (count > from) return [];
@@ -72,7 +72,7 @@ export interface Effect {
   readonly sends: readonly Envelope[];
 }
 
-/** Nothing, where the rule declines. */
+/** Runs one rule at a node; null if the rule is disabled. */
 export const apply = (
   arena: Arena,
   at: number,
@@ -98,7 +98,7 @@ export const posted = ({ nodes }: Arena, from: number, sends: Sends): readonly E
     }),
   );
 
-/** What was sent by one node to another, in the order in which it is read. */
+/** Returns the messages from one node to another, in delivery order. */
 export const between = (
   { nodes }: Arena,
   envelopes: readonly Envelope[],
@@ -112,7 +112,7 @@ export const between = (
     .toSorted((a, b) => menu.indexOf(a) - menu.indexOf(b));
 };
 
-/** What a property sees of the loyal nodes; all else is out of its sight. */
+/** Evaluates an observation on the correct nodes only: properties cannot see Byzantine ones. */
 export const see = (
   { nodes }: Arena,
   loyal: readonly number[],

@@ -1,4 +1,4 @@
-/** One random synchronous model, searched by both; and all in which the answers differ. */
+/** Differential test of one random synchronous model: the engine against the reference. */
 import type { CheckReport } from "../../../checks/results/report.ts";
 import type { Engine } from "../compare.ts";
 import { SCENARIO } from "../names.ts";
@@ -9,16 +9,16 @@ import { enumerate, type Answer } from "./reference.ts";
 import { faultInTrace } from "./replay.ts";
 import type { Cost, Limits } from "./turns.ts";
 
-/** Rules that are asked: most models need a few thousand, and some millions. */
+/** The reference's limit on rule calls. Most models need a few thousand, some millions. */
 const MAX_RULES = 7_000;
 
-/** Nothing, where the model is too large for the reference. All its properties are looked into. */
+/** Runs the reference on all properties of a random model; null if the model is too large. */
 export const answerTo = (recipe: Recipe, talk: Limits["talk"] = "useful"): Answer | null => {
   const model = modelOf(recipe);
   return enumerate(model, model.scenarios[SCENARIO]!, model.properties, { talk, left: MAX_RULES });
 };
 
-/** One line each; none, where both agree. */
+/** Returns one line per disagreement between engine and reference. */
 export const differencesIn = async (
   recipe: Recipe,
   answer: Answer,
@@ -42,16 +42,18 @@ export const differencesIn = async (
   }
 };
 
-/** What is violated may hide what takes more lies, which is therefore asked for alone too. */
+/**
+ * Also checks each violated property alone, since one violation can mask another with more lies.
+ */
 const askedOf = (recipe: Recipe, answer: Answer): readonly Recipe[] => {
   const hidden = violableIn(recipe).filter(({ name }) => answer.costs.has(name));
-  const alone = hidden.map(({ name }) => ({ ...recipe, judged: [name] }));
+  const alone = hidden.map(({ name }): Recipe => ({ ...recipe, judged: [name] }));
   return hidden.length > 1 ? [recipe, ...alone] : [recipe];
 };
 
 type Figures = ReadonlyMap<string, string>;
 
-/** What the engine should say. Where it may stop early, it need not know of all properties. */
+/** Returns the expected report fields. After a violation, property statuses are not compared. */
 const expected = (recipe: Recipe, answer: Answer): Figures => {
   const verdict = verdictOf(recipe, answer);
   if (verdict === "vacuous" && answer.loyal < 2) return new Map([["verdict", verdict]]);
@@ -85,14 +87,14 @@ export const verdictOf = (recipe: Recipe, answer: Answer): CheckReport["verdict"
   return isAsked ? "holds-within-bounds" : "vacuous";
 };
 
-/** Of all that is violated: fewest lies, then fewest messages. */
+/** Returns the minimal cost of any violation: fewest lies first, then fewest messages. */
 export const cheapestIn = (recipe: Recipe, answer: Answer): Cost | null => {
   if (answer.loyal < 2) return null;
   const costs = violableIn(recipe).flatMap(({ name }) => answer.costs.get(name) ?? []);
   return costs.toSorted((a, b) => a.lies - b.lies || a.length - b.length)[0] ?? null;
 };
 
-/** What may be violated. To meet a witness that should be out of reach is a violation too. */
+/** Lists the properties that can be violated, including witnesses declared unreachable. */
 const violableIn = (recipe: Recipe): Recipe["properties"] =>
   judgedIn(recipe).filter(
     ({ name, kind }) => kind !== "sometimes" || recipe.outOfReach.includes(name),
@@ -111,7 +113,7 @@ const figuresOf = (report: CheckReport): Figures => {
   ]);
 };
 
-/** Of what is expected only: the engine may say more. */
+/** Compares the expected fields only: the engine may report more. */
 const differencesBetween = (reference: Figures, engine: Figures): readonly string[] =>
   [...reference].flatMap(([name, value]) =>
     engine.get(name) === value
@@ -119,12 +121,16 @@ const differencesBetween = (reference: Figures, engine: Figures): readonly strin
       : [`${name}: reference ${value}, engine ${engine.get(name) ?? "nothing"}`],
   );
 
-/** Where no run ends within the bounds, the engine has to say so, and nothing else. */
+/**
+ * Checks that the engine reaches the reference's states. If no run terminates within the bounds,
+ * the engine must report exactly that vacuity.
+ */
 const strayStates = (
   { ended }: Answer,
   { verdict, property, problem, vacuity }: CheckReport,
 ): readonly string[] => {
-  const wanted = ended.size > 0 ? [] : ["ends-as-known is never asked: nothing ever comes to rest"];
+  const wanted =
+    ended.size > 0 ? [] : ["ends-as-known is never checked: no reachable state is quiescent"];
   const isWanted = verdict === (ended.size > 0 ? "holds-within-bounds" : "vacuous");
   return isWanted && vacuity.join() === wanted.join()
     ? []

@@ -1,4 +1,4 @@
-/** Every message that a traitor may say to a role, read off its schemas. */
+/** Enumerates from a role's schemas every message that a Byzantine node can send to it. */
 import { Schema as S, SchemaAST as AST } from "@effect/schema";
 import {
   BoundsId,
@@ -9,15 +9,15 @@ import {
 import { keyOf, product } from "../values.ts";
 
 export interface Message {
-  /** Equal messages have equal keys. */
+  /** A canonical string key for the message. */
   readonly key: string;
   readonly tag: string;
   readonly payload: object;
-  /** The tag and the positions: of two messages with the same slot, one stands for the other. */
+  /** The message type and its `position` fields. Messages with equal slots are alternatives. */
   readonly slot: string;
 }
 
-/** In the order in which a node reads them, if one sender says them all. */
+/** Lists all messages that a role can receive, in the order of delivery from a single sender. */
 export const menuOf = (
   receives: Model["vocabulary"]["roles"][string]["receives"] = {},
   setting: Setting<string, object>,
@@ -50,7 +50,7 @@ const domain = (ast: AST.AST, setting: Setting<string, object>): readonly unknow
   if (AST.isRefinement(ast)) return domain(ast.from, setting).filter(S.is(S.make(ast)));
   if (AST.isLiteral(ast)) return [ast.literal];
   if (AST.isBooleanKeyword(ast)) return [false, true];
-  // Literals come before all else, so that null is the first of what may be null.
+  // Literals come first, so that null is the first value of a nullable type.
   if (AST.isUnion(ast))
     return [
       ...ast.types.filter(AST.isLiteral),
@@ -62,7 +62,7 @@ const domain = (ast: AST.AST, setting: Setting<string, object>): readonly unknow
     );
     return product(fields).map((row) => Object.fromEntries(row) as object);
   }
-  throw new RangeError(`the reference does not know the values of ${String(ast)}`);
+  throw new RangeError(`the reference cannot enumerate the values of ${String(ast)}`);
 };
 
 type Bounds = { readonly min: number | string; readonly max: number | string };

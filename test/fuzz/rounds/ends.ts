@@ -1,9 +1,13 @@
-/** When a run is over: no rule fires any more, and no traitor can be waiting to speak. */
+/**
+ * Termination of synchronous runs: no rule fires, and no Byzantine message can still be expected.
+ */
 import type { Arena } from "./arena.ts";
 import { readingsOf, type Limits } from "./turns.ts";
 import { after, nextRound, startsOf, type World } from "./worlds.ts";
 
-/** How many rounds the longest run of loyal nodes has. Nothing, where it takes too long. */
+/**
+ * Returns the number of rounds of the longest run without traitors; null if over the work limit.
+ */
 export const roundsInGoodFaith = (arena: Arena, limits: Limits): number | null => {
   let most = 0;
   for (let world of startsOf(arena, [])) {
@@ -22,7 +26,7 @@ export const roundsInGoodFaith = (arena: Arena, limits: Limits): number | null =
   return most;
 };
 
-/** No run with traitors ends before one of loyal nodes would. */
+/** Whether a run has ended. With traitors it lasts at least as long as any run without them. */
 export const isOver = (world: World, leastRounds: number): boolean =>
   world.waiting.length === 0 &&
   !world.fired &&

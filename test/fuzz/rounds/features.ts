@@ -1,4 +1,4 @@
-/** What a random synchronous model has in it, so that a run shows that nothing is left out. */
+/** Feature coverage of random synchronous models, to show that a fuzz run exercised everything. */
 import { cheapestIn, verdictOf } from "./compare.ts";
 import type { Recipe, SendRecipe } from "./recipe.ts";
 import type { Answer } from "./reference.ts";
@@ -11,31 +11,32 @@ const TABLE: Readonly<Record<string, (recipe: Recipe, answer: Answer) => boolean
   "one traitor": ({ traitors }) => traitors === 1,
   "two traitors": ({ traitors }) => traitors === 2,
   "fewer than two loyal nodes": (_, { loyal }) => loyal < 2,
-  "a coalition of two roles": ({ traitors, roles }) => traitors > 1 && roles.length > 1,
+  "two traitors and two roles": ({ traitors, roles }) => traitors > 1 && roles.length > 1,
   "two rounds or more": (_, { rounds }) => rounds > 1,
   "four rounds": (_, { rounds }) => rounds > 3,
-  "a quiet first round": (_, { rounds }) => rounds === 1,
+  "no rule fires in the first round": (_, { rounds }) => rounds === 1,
   "several initial states": ({ roles }) => roles.some(({ initial }) => initial.length > 1),
   "initial sends": ({ roles }) =>
     roles.some(({ initial }) => initial.some(({ sends }) => sends.length > 0)),
   "self-sends": (recipe) => sendsOf(recipe).some(({ role, to }) => SELF.has(to) || to === role),
-  "equal copies": (recipe) => sendsOf(recipe).some(({ to }) => to === "twice"),
+  "identical messages": (recipe) => sendsOf(recipe).some(({ to }) => to === "twice"),
   relays: (recipe) => sendsOf(recipe).some(({ tag }) => tag !== "Round"),
   positions: ({ roles }) => roles.some(({ positions }) => positions.length > 0),
-  "two tags": ({ fields }) => Object.keys(fields).length > 1,
-  "order of reading": ({ roles }) => roles.some(({ memory }) => memory.includes("log")),
+  "two message types": ({ fields }) => Object.keys(fields).length > 1,
+  "state depends on delivery order": ({ roles }) =>
+    roles.some(({ memory }) => memory.includes("log")),
   always: (recipe) => hasKind(recipe, "always"),
   sometimes: (recipe) => hasKind(recipe, "sometimes"),
   atQuiescence: (recipe) => hasKind(recipe, "atQuiescence"),
   within: ({ within }) => within !== null,
-  "cut states": (_, { outside }) => outside.size > 0,
-  "out of reach": ({ outOfReach }) => outOfReach.length > 0,
-  "some properties judged": ({ judged }) => judged !== null,
-  "a noticed silence": (_, { seen }) => seen.has("silence"),
-  "a lie in a slot": (_, { seen }) => seen.has("change"),
-  "a message that nobody was to send": (_, { seen }) => seen.has("addition"),
-  "two messages in a slot": (_, { seen }) => seen.has("pair"),
-  "a true message of a traitor": (_, { seen }) => seen.has("truth"),
+  "states outside the bounds": (_, { outside }) => outside.size > 0,
+  "witnesses declared unreachable": ({ outOfReach }) => outOfReach.length > 0,
+  "a subset of properties checked": ({ judged }) => judged !== null,
+  "a traitor omits a message": (_, { seen }) => seen.has("silence"),
+  "a traitor alters a message": (_, { seen }) => seen.has("change"),
+  "a traitor adds a message": (_, { seen }) => seen.has("addition"),
+  "a traitor sends conflicting messages to one node": (_, { seen }) => seen.has("pair"),
+  "a traitor sends a correct message": (_, { seen }) => seen.has("truth"),
   violated: (recipe, answer) => verdictOf(recipe, answer) === "violated",
   vacuous: (recipe, answer) => answer.loyal > 1 && verdictOf(recipe, answer) === "vacuous",
   holds: (recipe, answer) => verdictOf(recipe, answer) === "holds-within-bounds",
@@ -57,7 +58,7 @@ const SELF: ReadonlySet<string> = new Set(["self", "everyone"]);
 const hasKind = ({ properties }: Recipe, kind: Recipe["properties"][number]["kind"]): boolean =>
   properties.some((property) => property.kind === kind);
 
-/** With the role that sends, and the tag of the rule in which it does. */
+/** Lists all sends of a model, each with the sending role and the event type of its rule. */
 const sendsOf = ({ roles }: Recipe): readonly (SendRecipe & { readonly role: string })[] =>
   roles.flatMap(({ name, rules }) =>
     Object.entries(rules).flatMap(([tag, byPhase]) =>

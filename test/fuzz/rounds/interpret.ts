@@ -1,4 +1,4 @@
-/** Makes a synchronous model of a recipe, in the public language alone. */
+/** Builds a synchronous model from a recipe (its plain-data description), using the public API. */
 import { Schema as S } from "@effect/schema";
 import {
   add,
@@ -29,7 +29,7 @@ const MEMORY = {
   last: S.NullOr(NodeId),
   log: list(int(0, 1), 2),
 } satisfies Record<Memory, S.Schema.AnyNoContext>;
-/** The words are not declared in the order of a dictionary, which is not the one to be kept. */
+/** Payload schemas. Literals are not alphabetical, to test that declaration order is used. */
 const FIELDS = {
   flag: S.Boolean,
   word: S.Literal("two", "one"),
@@ -38,7 +38,7 @@ const FIELDS = {
   maybe: S.NullOr(int(1, 1)),
 } satisfies Record<FieldRecipe["kind"], S.Schema.AnyNoContext>;
 
-/** Every field that a node may have; each role has some of them. */
+/** All possible state fields of a random model's node; each role uses a subset. */
 interface Local {
   readonly phase: string;
   readonly count?: number;
@@ -52,7 +52,7 @@ interface Heard {
   readonly value?: unknown;
   readonly at?: unknown;
 }
-/** What is reacted to, where, and by the rule of which tag. */
+/** The inputs of one rule call: event type, node state, event and context. */
 interface Moment {
   readonly recipe: Recipe;
   readonly tag: string | null;
@@ -205,7 +205,7 @@ const shrunk = ({ count = 0, seen = new Set(), log = [] }: Local) => ({
   log: log.slice(1),
 });
 
-/** To all receivers that take the message: who does not must not be sent it. */
+/** Builds a rule's sends, only to receivers whose role accepts the message type. */
 const sendsOf = (moment: Moment, sends: readonly SendRecipe[]): readonly Send[] => {
   const { recipe, context } = moment;
   return sends.map(({ tag, to, value, at }) => {

@@ -1,4 +1,4 @@
-/** Asks of the engine whether it comes to the same states of the loyal nodes as the reference. */
+/** Tests that the engine reaches the same states of the correct nodes as the reference. */
 import {
   always,
   atQuiescence,
@@ -10,10 +10,13 @@ import { SCENARIO } from "../names.ts";
 import { nameOf } from "./arena.ts";
 import type { Answer } from "./reference.ts";
 
-/** Each of these is a property of its own: a few say as much as many. */
+/** The number of sampled states. Each needs a separate `sometimes` property, and a few suffice. */
 const MAX_WITNESSES = 24;
 
-/** It holds if no state is strange to the reference, and none of a sample is out of reach. */
+/**
+ * Builds a model whose properties hold if the engine reaches only states that the reference
+ * reached, and reaches a sample of them.
+ */
 export const mirrorOf = (model: Model, { reached, outside, ended }: Answer): Model => {
   const { parameters, within } = model.scenarios[SCENARIO]!;
   const roles = Object.keys(model.vocabulary.roles);

@@ -1,13 +1,13 @@
-/** Draws a synchronous recipe: small enough for recursion, odd enough to meet every corner. */
+/** Generates random synchronous models: small enough for brute force, varied for corner cases. */
 import type { Dice } from "../dice.ts";
 import { propertiesOf } from "./properties.ts";
 import type { FieldRecipe, Guard, Memory, Reaction, Reactions, Recipe } from "./recipe.ts";
 import type { RoleRecipe, SendRecipe, StartRecipe } from "./recipe.ts";
 
-/** Neither in the order of a dictionary, nor declared in the same order by every role. */
+/** Message types, deliberately not alphabetical. Roles declare them in varying order. */
 const MESSAGES = ["Vote", "Echo"];
 
-/** Nodes, by the number of their roles; a role may have none. */
+/** Candidate node counts per role, keyed by the number of roles. A role may have no nodes. */
 type Populations = Readonly<Record<number, readonly string[]>>;
 const OF_FOUR: Populations = { 1: ["4"], 2: ["2 2", "1 3", "3 1", "2 2"] };
 const OF_ANY: Populations = {
@@ -15,7 +15,7 @@ const OF_ANY: Populations = {
   2: ["1 1", "0 3", "2 2", "1 3", "3 1", "1 2", "1 2", "1 2", "1 2", "2 1", "2 1", "2 1"],
 };
 
-/** What all the roles of a model share. */
+/** Generator settings shared by all roles of a random model. */
 interface Plan {
   readonly dice: Dice;
   readonly names: readonly string[];
@@ -25,7 +25,7 @@ interface Plan {
 }
 
 export const randomRecipe = (dice: Dice): Recipe => {
-  // Two traitors multiply what may be said: then there is less of all else.
+  // Two traitors multiply the possible messages, so keep the rest of such a model small.
   const wanted = dice.pick([0, 0, 1, 1, 1, 1, 1, 2, 2, 2]);
   const isTight = wanted > 1;
   const names = ["a", "b"].slice(0, dice.pick([1, 1, 2, 2, 2]));
@@ -37,7 +37,7 @@ export const randomRecipe = (dice: Dice): Recipe => {
     .split(" ")
     .map(Number);
   const nodes = populations.reduce((sum, count) => sum + count, 0);
-  // Fewer than two loyal nodes are vacuous, whatever they do: now and then is enough.
+  // With fewer than two correct nodes every verdict is vacuous, so generate that only rarely.
   const most = Math.max(dice.chance(0.04) ? nodes : nodes - 2, 0);
   const traitors = Math.min(dice.chance(0.04) ? 3 : wanted, most);
   const plan = { dice, names, messages, fields, rounds };
@@ -110,7 +110,7 @@ interface Place {
   readonly population: number;
 }
 
-/** What a node does unasked has to start somewhere, and messages are mostly heeded. */
+/** Generates a rule's reactions, biased so that nodes act in an early round and handle messages. */
 const reactionsOf = (plan: Plan, place: Place): Reactions => {
   const { dice } = plan;
   const isRound = place.tag === "Round";

@@ -1,4 +1,4 @@
-/** Draws what is demanded of a random synchronous model. */
+/** Generates the properties of a random synchronous model. */
 import type { Dice } from "../dice.ts";
 import { phaseName } from "../names.ts";
 import type { Clause, Condition } from "../recipe.ts";
@@ -9,7 +9,7 @@ const CANDIDATES = 10;
 type Part = Pick<Recipe, "properties" | "within" | "outOfReach" | "judged">;
 
 export const propertiesOf = (dice: Dice, roles: readonly RoleRecipe[]): Part => {
-  const names = Array.from({ length: CANDIDATES }, (_, at) => `claim-${at + 1}`);
+  const names = Array.from({ length: CANDIDATES }, (_, at) => `property-${at + 1}`);
   const properties = names.map((name) => propertyOf(dice, roles, name));
   const witnesses = properties.filter(({ kind }) => kind === "sometimes").map(({ name }) => name);
   return {
@@ -20,7 +20,9 @@ export const propertiesOf = (dice: Dice, roles: readonly RoleRecipe[]): Part => 
   };
 };
 
-/** Most of what is forbidden is several things at once: one alone would often need no lie. */
+/**
+ * Generates a property that usually forbids a conjunction: one clause often fails without any lie.
+ */
 const propertyOf = (dice: Dice, roles: readonly RoleRecipe[], name: string): PropertyRecipe => {
   const kind = dice.pick(["always", "always", "always", "sometimes", "atQuiescence"] as const);
   const count = dice.pick(kind === "sometimes" ? [1, 1, 2] : [1, 2, 2, 3]);
@@ -41,7 +43,7 @@ const clauseOf = (dice: Dice, role: RoleRecipe): Clause => {
   return { role: role.name, view, is: dice.pick(valuesOf(role, view)), how };
 };
 
-/** What a node starts with is left out, in most cases. */
+/** Lists the values to compare a field with, mostly excluding its initial value. */
 const valuesOf = (role: RoleRecipe, view: "phase" | Memory): readonly Clause["is"][] => {
   const { name, phases, population } = role;
   const values = {
@@ -57,8 +59,8 @@ const valuesOf = (role: RoleRecipe, view: "phase" | Memory): readonly Clause["is
 type Costs = ReadonlyMap<string, { readonly lies: number }>;
 
 /**
- * A few of those drawn. What is violated without any lie would hide all else, so that mostly it is
- * left out; and sometimes all is left out but what takes the most lies.
+ * Selects a few of the generated properties. Usually drops those violated without any lie, which
+ * would mask the others; sometimes keeps only those that need the most lies.
  */
 export const someOf = (dice: Dice, recipe: Recipe, costs: Costs): Recipe => {
   const liesFor = ({ name, kind }: PropertyRecipe): number | null =>
@@ -68,7 +70,7 @@ export const someOf = (dice: Dice, recipe: Recipe, costs: Costs): Recipe => {
   const most = Math.max(...recipe.properties.map((property) => liesFor(property) ?? 0));
   const least = dice.pick([0, 1, 1, 1, most, most, Infinity]);
   const bearable = recipe.properties.filter((property) => (liesFor(property) ?? Infinity) >= least);
-  // An unmet witness would make nearly everything vacuous that is not violated.
+  // Drop most unreachable `sometimes` properties: they would make nearly every pass vacuous.
   const met = bearable.filter(
     ({ name, kind }) => kind !== "sometimes" || costs.has(name) || dice.chance(0.2),
   );

@@ -1,6 +1,6 @@
 /**
- * A random synchronous model as plain data: it can be drawn from a seed, printed, and made simpler,
- * part by part. Whatever a recipe says, the model made of it keeps to its schemas.
+ * A recipe describes a random synchronous model as plain data, so that it can be generated from a
+ * seed, printed and shrunk. The model built from any recipe conforms to its schemas.
  */
 import type { Condition, PropertyRecipe as AnyPropertyRecipe } from "../recipe.ts";
 
@@ -9,18 +9,18 @@ export interface PropertyRecipe extends AnyPropertyRecipe {
 }
 
 export interface Recipe {
-  /** The most that a node counts to, and the greatest number in a message. */
+  /** The upper bound of node counters and of numbers in messages. */
   readonly top: number;
-  /** From this round on no rule fires, so that every run ends. */
+  /** No rule fires from this round on, so that every run terminates. */
   readonly rounds: number;
   readonly traitors: number;
-  /** Of the messages, in the order in which they are declared. */
+  /** The payload fields of each message type, in declaration order. */
   readonly fields: Readonly<Record<string, readonly FieldRecipe[]>>;
   readonly roles: readonly RoleRecipe[];
   readonly properties: readonly PropertyRecipe[];
   readonly within: Condition | null;
   readonly outOfReach: readonly string[];
-  /** The properties that the check is asked to judge; null: all of them. */
+  /** The names of the properties to check; null for all. */
   readonly judged: readonly string[] | null;
 }
 
@@ -29,7 +29,7 @@ export interface FieldRecipe {
   readonly kind: "flag" | "word" | "number" | "node" | "maybe";
 }
 
-/** `log` keeps the order in which messages were read. */
+/** The optional state fields of a node. `log` records the order of message delivery. */
 export type Memory = "count" | "seen" | "last" | "log";
 
 export interface RoleRecipe {
@@ -38,10 +38,10 @@ export interface RoleRecipe {
   readonly phases: number;
   readonly memory: readonly Memory[];
   readonly receives: readonly string[];
-  /** The fields that are positions, as `Tag.field`: another role may read the same field else. */
+  /** The message fields that this role marks with `position`, as `Tag.field`; roles may differ. */
   readonly positions: readonly string[];
   readonly initial: readonly StartRecipe[];
-  /** By tag, or `Round`, and then by phase. */
+  /** The role's reactions by message type or `Round`, and then by phase. */
   readonly rules: Readonly<Record<string, readonly Reactions[]>>;
 }
 
@@ -50,7 +50,7 @@ export interface StartRecipe {
   readonly sends: readonly SendRecipe[];
 }
 
-/** The first whose guard is open; if none is, the rule declines. */
+/** Guarded alternatives: the first enabled one fires; if none is, the rule returns null. */
 export type Reactions = readonly Reaction[];
 
 export interface Reaction {
@@ -61,9 +61,9 @@ export interface Reaction {
 }
 
 /**
- * `round`: it is round `at`; `late`: it is a later one; `value`: the field is its domain's `at`-th;
- * `position`: so is the other field; `sender`: it comes from the `at`-th node; `fresh`: the sender
- * is not among those seen; `heard`: as many are seen or counted.
+ * A rule's guard. `round`: the round is `at`; `late`: it is later; `value`, `position`: the
+ * message's `value` or `at` field has index `at` in its domain; `sender`: the sender is node `at`;
+ * `fresh`: the sender is not in `seen`; `heard`: `count`, `seen` or `log` has reached size `at`.
  */
 export interface Guard {
   readonly is: "none" | "round" | "late" | "value" | "position" | "sender" | "fresh" | "heard";
@@ -72,9 +72,11 @@ export interface Guard {
 
 export interface SendRecipe {
   readonly tag: string;
-  /** Those of them that take the message. A role's name stands for its nodes. */
+  /** The receivers, filtered to those that accept the message. A role name means all its nodes. */
   readonly to: "self" | "sender" | "peers" | "others" | "everyone" | "twice" | (string & {});
-  /** What the value is made of: of the event, of what was counted or logged, or of a number. */
+  /**
+   * The source of the payload value: a constant index, the received message, or the node's state.
+   */
   readonly value: number | "copy" | "memory";
   readonly at: number | "copy" | "round";
 }

@@ -1,4 +1,4 @@
-/** The reference for rounds against published answers, and against others counted by hand. */
+/** Tests the synchronous reference explorer against published and hand-computed results. */
 import { describe, expect, it } from "vitest";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
 import { diceOf } from "../dice.ts";
@@ -9,7 +9,7 @@ import { sized } from "../../support/night.ts";
 
 const MOST = 10_000_000;
 
-/** The fewest lies that break a property, and then the fewest messages; null: it cannot break. */
+/** Returns the minimal cost of a violation (lies first, then messages); null if there is none. */
 const cheapestIn = (nodes: number, traitors: number, m: number) => {
   const { ic1, ic2 } = oralMessages.properties;
   const judged = { ic1: ic1!, ic2: ic2! };
@@ -23,11 +23,11 @@ const cheapestIn = (nodes: number, traitors: number, m: number) => {
 };
 
 describe("oral messages in the reference", () => {
-  it("break among three generals by one lie, once two messages are read", () => {
+  it("fail for three generals with one lie, after two messages", () => {
     expect(cheapestIn(3, 1, 1)).toEqual({ lies: 1, length: 2 });
   });
 
-  // The published table of fewest lies, as far as plain recursion goes.
+  // The published minimal numbers of lies, for the sizes that brute force can handle.
   it.each([
     [3, 1, 0, 1],
     [3, 1, 2, 1],
@@ -39,13 +39,13 @@ describe("oral messages in the reference", () => {
     [4, 2, 1, 2],
     [5, 2, 0, 1],
     [4, 0, 1, null],
-  ])("take as many lies as published among %i with %i traitors, m = %i", (nodes, t, m, lies) => {
+  ])("need the published number of lies: %i nodes, %i traitors, m = %i", (nodes, t, m, lies) => {
     expect(cheapestIn(nodes, t, m)?.lies ?? null).toBe(lies);
   });
 });
 
-describe("leaving out what is not worth saying", () => {
-  it("changes neither costs nor states, in random models", () => {
+describe("pruning Byzantine messages that have no effect", () => {
+  it("changes neither minimal costs nor reachable states, in random models", () => {
     const recipes = Array.from({ length: sized(60, 250) }, (_, run) =>
       randomRecipe(diceOf(1, run + 1)),
     );

@@ -1,4 +1,6 @@
-/** The reference for rounds: plain recursion over all that traitors may say, to its very end. */
+/**
+ * The reference explorer for synchronous rounds: exhaustive recursion over all Byzantine messages.
+ */
 import type { Model, Property, Scenario, Within } from "../../../models/language/protocol.ts";
 import { arenaOf, choices, nameOf, see, type Arena } from "./arena.ts";
 import { readingsOf, type Cost, type Limits, type Talk } from "./turns.ts";
@@ -8,15 +10,15 @@ import { isOver, roundsInGoodFaith } from "./ends.ts";
 export interface Answer {
   readonly coalitions: number;
   readonly loyal: number;
-  /** For each property, what it takes to violate it, or to meet it; absent: it cannot be. */
+  /** The minimal cost of violating or meeting each property; absent if that is impossible. */
   readonly costs: ReadonlyMap<string, Cost>;
-  /** The states of the loyal nodes, after every turn. */
+  /** The reachable states of the correct nodes, recorded after each node's turn. */
   readonly reached: ReadonlySet<string>;
-  /** Those that the scenario's `within` leaves out: only `always` is judged there. */
+  /** The states outside the scenario's `within` constraint, where only invariants are checked. */
   readonly outside: ReadonlySet<string>;
-  /** Those in which a run ends. */
+  /** The states in which a run terminates. */
   readonly ended: ReadonlySet<string>;
-  /** In the longest run. */
+  /** The number of rounds of the longest run. */
   readonly rounds: number;
   readonly seen: ReadonlySet<Talk>;
 }
@@ -36,13 +38,13 @@ interface Search {
   readonly judged: Model["properties"];
   readonly within: Within | undefined;
   readonly findings: Findings;
-  /** Of the longest run in which nobody is a traitor: no run with traitors ends before it would. */
+  /** The rounds of the longest run without traitors: a lower bound for runs with traitors. */
   readonly leastRounds: number;
-  /** Of each state of the loyal nodes, what the properties say: asked once, since it recurs. */
+  /** Memo of the properties that are violated or met in each state of the correct nodes. */
   readonly verdicts: Map<string, readonly string[]>;
 }
 
-/** Nothing, where it takes too long. */
+/** Explores all runs of a synchronous model; null if the work limit is exceeded. */
 export const enumerate = (
   model: Model,
   { parameters, within }: Pick<Scenario, "parameters" | "within">,
@@ -70,7 +72,7 @@ export const enumerate = (
   return isComplete ? { ...findings, coalitions: coalitions.length, loyal } : null;
 };
 
-/** Judges a state, and what follows from it. Whether it came to its end. */
+/** Checks a state and recurses into its successors. Returns false if the work limit is exceeded. */
 const arrive = (search: Search, world: World): boolean => {
   const { arena, within, findings } = search;
   const loyal = loyalTo(arena, world.coalition);
@@ -118,7 +120,7 @@ const judge = (
   }
 };
 
-/** The properties that would be violated in such a state, or met. */
+/** Lists the properties that this state would violate or, for `sometimes`, meet. */
 const shownIn = ({ arena, judged }: Search, { states, coalition }: World): readonly string[] => {
   const loyal = loyalTo(arena, coalition);
   const isShown = ([, property]: [string, Property]): boolean =>

@@ -1,4 +1,4 @@
-/** Follows the engine's counterexample with the reference's own rules. */
+/** Replays the engine's counterexample in the synchronous reference semantics. */
 import type { CheckReport, Counterexample, Step } from "../../../checks/results/report.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { SCENARIO } from "../names.ts";
@@ -8,22 +8,24 @@ import { isOver, roundsInGoodFaith } from "./ends.ts";
 import { readingWith, type Read, type Turn } from "./turns.ts";
 import { after, loyalTo, nextRound, startsOf, type World } from "./worlds.ts";
 
-/** What is wrong with a counterexample; nothing, where it breaks the property. */
+/** Returns the reason why a counterexample is invalid; null if it violates the property. */
 export const faultInTrace = (model: Model, report: CheckReport): string | null => {
   const { property, counterexample: trace } = report;
   if (property === null || trace === null)
-    return (property === null) === (trace === null) ? null : "trace: one without the other";
+    return (property === null) === (trace === null)
+      ? null
+      : "trace: violation and counterexample must be reported together";
   const arena = arenaOf(model, model.scenarios[SCENARIO]!.parameters);
   const coalition = [...arena.nodes.keys()].filter((at) =>
     trace.traitors.includes(arena.nodes[at]!.self),
   );
-  if (coalition.length !== arena.traitors) return "trace: another number of traitors";
+  if (coalition.length !== arena.traitors) return "trace: wrong number of traitors";
   const starts = startsOf(arena, coalition).filter(({ states }) =>
     arena.nodes.every(({ self }, at) => isSame(states[at], trace.initial[self])),
   );
-  if (starts.length === 0) return "trace: it cannot start so";
+  if (starts.length === 0) return "trace: invalid initial state";
   const faults = starts.map((start) => faultFrom(arena, property, trace, start));
-  // States that are alike may have sent different messages: one of these starts is meant.
+  // Initial states with equal node states can differ in sent messages: one match is enough.
   return faults.includes(null) ? null : faults[0]!;
 };
 
@@ -45,41 +47,41 @@ const faultFrom = (
     return `trace: ${world.length} messages are read, not ${trace.length}`;
   const broken = arena.model.properties[property]!;
   const { kind, observation } = broken;
-  if (kind === "atQuiescence" && !isOver(world, leastRounds)) return "trace: the run goes on";
+  if (kind === "atQuiescence" && !isOver(world, leastRounds)) return "trace: the run has not ended";
   const loyal = loyalTo(arena, world.coalition);
   const isBroken =
     broken.holds(see(arena, loyal, observation, world.states)) === (kind === "sometimes");
-  return isBroken ? null : "trace: its last state breaks nothing";
+  return isBroken ? null : "trace: its last state does not violate the property";
 };
 
-/** The world after a turn, or why it cannot be taken. */
+/** Replays one node's turn. Returns the next state, or the reason why the turn is invalid. */
 const follow = (arena: Arena, before: World, step: Step, leastRounds: number): World | string => {
   const world = before.waiting.length > 0 ? before : nextRound(arena, before);
-  if (isOver(before, leastRounds)) return "the run was over";
+  if (isOver(before, leastRounds)) return "the run had already ended";
   const [at, ...waiting] = world.waiting;
-  if (at === undefined || arena.nodes[at]!.self !== step.node) return "it is not its turn";
-  if (step.action !== "turn" || step.round !== world.round) return "it is not this round";
+  if (at === undefined || arena.nodes[at]!.self !== step.node) return "wrong node";
+  if (step.action !== "turn" || step.round !== world.round) return "wrong round";
   const turn = { ...world, at, state: world.states[at]! };
   const said = saidIn(arena, turn, step);
   const reading = readingWith(arena, turn, said);
   const isRead = (one: Read, index: number): boolean =>
     one.from === said[index]?.from && one.message === said[index].message;
   if (reading.read.length !== said.length || !reading.read.every(isRead))
-    return `it does not read this: ${JSON.stringify(step.reads)}`;
+    return `the node cannot read these messages: ${JSON.stringify(step.reads)}`;
   if (reading.length !== step.reads.length)
-    return `${step.reads.length} reads, where ${reading.length} count`;
-  if (reading.lies > 0 !== step.lie) return `it has ${reading.lies} lies`;
-  if (!isSame(reading.state, step.state)) return "it leads to another state";
+    return `${step.reads.length} reads, expected ${reading.length}`;
+  if (reading.lies > 0 !== step.lie) return `the reference counts ${reading.lies} lies`;
+  if (!isSame(reading.state, step.state)) return "wrong next state";
   const sends = reading.sends.map(({ to, message: { tag, payload } }) => ({
     to: arena.nodes[to]!.self,
     tag,
     payload,
   }));
-  if (!isSame(new Set(sends), step.sends)) return "it sends something else";
+  if (!isSame(new Set(sends), step.sends)) return "wrong sent messages";
   return { ...after(world, at, reading), waiting };
 };
 
-/** Without the silences. */
+/** Lists the messages read in a trace step, skipping the entries for omitted messages. */
 const saidIn = ({ nodes }: Arena, { at }: Turn, { reads }: Step): readonly Read[] =>
   reads.flatMap(({ from, message }) => {
     if (message === null) return [];
@@ -92,7 +94,9 @@ const saidIn = ({ nodes }: Arena, { at }: Turn, { reads }: Step): readonly Read[
     ];
   });
 
-/** A set is an array in a report, in an order that is not for the reference to know. */
+/**
+ * Deep equality that ignores set order, since reports serialise sets in an engine-defined order.
+ */
 const isSame = (ours: unknown, theirs: unknown): boolean => {
   if (ours instanceof Set)
     return (

@@ -1,4 +1,4 @@
-/** Many random synchronous models, each of them compared. */
+/** Runs the differential test on many random synchronous models. */
 import type { Engine } from "../compare.ts";
 import { diceOf } from "../dice.ts";
 import { inSeries, type Outcome, type Span } from "../series.ts";
@@ -11,7 +11,7 @@ import type { Answer } from "./reference.ts";
 
 interface Plan extends Span {
   readonly engine: Engine;
-  /** Has a mistake, to see whether it is found. */
+  /** Replaces the reference explorer with a buggy one, to test that the fuzzer detects it. */
   readonly reference?: (recipe: Recipe) => Answer | null;
 }
 

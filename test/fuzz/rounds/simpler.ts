@@ -1,7 +1,7 @@
-/** Synchronous recipes that are simpler by one part. */
+/** Shrinks random synchronous models. */
 import type { Reaction, Recipe, RoleRecipe } from "./recipe.ts";
 
-/** Every recipe with one part less; the larger parts come first. */
+/** Yields shrink candidates: every model description with one part removed, larger parts first. */
 export function* simpler(recipe: Recipe): Generator<Recipe> {
   const { traitors, rounds, roles, properties, outOfReach, judged } = recipe;
   if (judged !== null) yield { ...recipe, judged: null };

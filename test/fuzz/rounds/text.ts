@@ -1,4 +1,4 @@
-/** A random synchronous model as a reader would want it, and as one line that a test can keep. */
+/** Prints a random synchronous model readably, and as one line of JSON for a regression test. */
 import { phaseName } from "../names.ts";
 import type { Condition } from "../recipe.ts";
 import type { Reaction, Recipe, RoleRecipe, SendRecipe } from "./recipe.ts";
@@ -17,7 +17,7 @@ export const textOf = (recipe: Recipe): string => {
       const reach = outOfReach.includes(property.name) ? " (out of reach)" : "";
       return `${property.name}: ${property.kind}${reach} ${conditionText(property)}`;
     }),
-    ...(judged === null ? [] : [`judged: ${judged.join(", ")}`]),
+    ...(judged === null ? [] : [`checked: ${judged.join(", ")}`]),
     `as data: ${JSON.stringify(recipe)}`,
   ].join("\n");
 };

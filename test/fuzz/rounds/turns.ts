@@ -1,8 +1,9 @@
 /**
- * One turn of a loyal node: every way in which traitors may speak to it, each counted in lies.
+ * One correct node's turn in a round: enumerates every set of messages that traitors (Byzantine
+ * nodes) can send to it, each with its number of lies.
  *
- * Nothing comes from `checks/`, and nothing is merged: two independent readings of the same rules
- * of the game that agree are the point of the fuzz test.
+ * Imports nothing from `checks/` and merges no cases: the fuzz test relies on two independent
+ * implementations of the same semantics.
  */
 import { keyOf } from "../values.ts";
 import { apply, between, type Arena, type Envelope } from "./arena.ts";
@@ -10,11 +11,11 @@ import type { Message } from "./domains.ts";
 
 export interface Limits {
   /**
-   * What of all that may be said is tried: everything, that which may matter, or only that which
-   * has an effect (a mistake, to see whether it is found).
+   * The Byzantine messages to try: all, only those that can matter, or only those with an effect (a
+   * deliberate bug, to test the fuzzer).
    */
   readonly talk: "anything" | "useful" | "felt";
-  /** How many more rules may be asked: the reference gives up where it takes more. */
+  /** The remaining number of rule calls before the reference gives up. */
   left: number;
 }
 
@@ -22,7 +23,7 @@ export interface Turn {
   readonly at: number;
   readonly round: number;
   readonly state: object;
-  /** What was sent to everybody; of a traitor, what it would have sent in good faith. */
+  /** All messages of the round; for a traitor, those that it would send if it were correct. */
   readonly inbox: readonly Envelope[];
   readonly coalition: readonly number[];
 }
@@ -32,10 +33,10 @@ export interface Read {
   readonly message: Message;
 }
 
-/** How what a traitor says in a slot compares with what it would say in good faith. */
+/** Classifies a Byzantine node's message relative to the one that a correct node would send. */
 export type Talk = "silence" | "change" | "addition" | "pair" | "truth";
 
-/** What has come of a turn, or of a part of it. */
+/** The accumulated result of a node's complete or partial turn in a round. */
 interface Hearing {
   readonly state: object;
   readonly sends: readonly Envelope[];
@@ -45,7 +46,7 @@ interface Hearing {
 
 export interface Cost {
   readonly lies: number;
-  /** The messages that were read, and the silences where something was to be said. */
+  /** The number of messages read, plus expected messages that a traitor omitted. */
   readonly length: number;
 }
 
@@ -53,7 +54,7 @@ export interface Reading extends Hearing, Cost {
   readonly talk: readonly Talk[];
 }
 
-/** Nothing, where it takes too long. */
+/** Lists all outcomes of one node's turn in a round; null if the work limit is exceeded. */
 export const readingsOf = (arena: Arena, turn: Turn, limits: Limits): readonly Reading[] | null => {
   const due = dueIn(arena, turn);
   let hearings: readonly Hearing[] = [startOf(turn)];
@@ -72,7 +73,7 @@ export const readingsOf = (arena: Arena, turn: Turn, limits: Limits): readonly R
   return hearings.map((so) => endOf(arena, turn, so, due));
 };
 
-/** What comes of a turn in which traitors say just this, and loyal nodes what they sent. */
+/** Returns the outcome of a turn in which the Byzantine nodes send exactly the given messages. */
 export const readingWith = (arena: Arena, turn: Turn, forged: readonly Read[]): Reading => {
   const due = dueIn(arena, turn);
   let so = startOf(turn);
@@ -88,7 +89,7 @@ export const readingWith = (arena: Arena, turn: Turn, forged: readonly Read[]): 
   return endOf(arena, turn, so, due);
 };
 
-/** Of each node, what it sent, or would have sent in good faith. */
+/** Lists, per sender, the messages that the protocol prescribes for this receiver. */
 const dueIn = (arena: Arena, { inbox, at }: Turn): readonly (readonly Message[])[] =>
   [...arena.nodes.keys()].map((from) => between(arena, inbox, from, at));
 
@@ -96,7 +97,7 @@ const startOf = ({ state }: Turn): Hearing => ({ state, sends: [], fired: false,
 
 interface Heard {
   readonly heard: Hearing;
-  /** It changed the state, or something was sent. */
+  /** Whether the message changed the node's state or caused a send. */
   readonly isFelt: boolean;
 }
 
@@ -117,9 +118,9 @@ const then = (so: Hearing, effect: ReturnType<typeof apply>): Hearing =>
     : { ...so, state: effect.state, sends: [...so.sends, ...effect.sends], fired: true };
 
 /**
- * Said or not. A forged message without effect is as good as not sent, except that it is no lie
- * where a loyal node would have sent it; elsewhere it can only make a lie of a silence, and so it
- * is not worth saying.
+ * Branches on sending or omitting a Byzantine message. One without effect matters only if a correct
+ * node would have sent it, since sending it then saves a lie; otherwise it can only add a lie, and
+ * is pruned.
  */
 const freely = (so: Hearing, { heard, isFelt }: Heard, isWorth: boolean): readonly Hearing[] => {
   if (isFelt) return [so, heard];

@@ -1,4 +1,4 @@
-/** Where a run stands, how it starts, and how it goes on from turn to turn and round to round. */
+/** Global states of the synchronous reference: initial states, turns and round changes. */
 import { product } from "../values.ts";
 import { apply, between, posted, type Arena, type Envelope } from "./arena.ts";
 import type { Cost, Reading, Turn } from "./turns.ts";
@@ -6,10 +6,12 @@ import type { Cost, Reading, Turn } from "./turns.ts";
 export interface World extends Cost {
   readonly coalition: readonly number[];
   readonly round: number;
-  /** Who still has a turn in this round. */
+  /** The nodes that have not yet taken their turn in this round. */
   readonly waiting: readonly number[];
   readonly fired: boolean;
-  /** Of a traitor, those of its shadow: it plays by the rules, and nobody hears it. */
+  /**
+   * The node states. A traitor's entry is its shadow: a correct copy whose sends are not delivered.
+   */
   readonly states: readonly object[];
   readonly inbox: readonly Envelope[];
   readonly sent: readonly Envelope[];
@@ -43,7 +45,7 @@ export const after = (world: World, at: number, reading: Reading): World => ({
   length: world.length + reading.length,
 });
 
-/** Once all loyal nodes had their turns: the shadows have theirs, and all that was sent arrives. */
+/** Starts the next round: runs the traitors' shadows (correct copies), then delivers all sends. */
 export const nextRound = (arena: Arena, world: World): World => {
   const { coalition, round, inbox, states } = world;
   const shadows = coalition.map((at) => ({
@@ -61,7 +63,7 @@ export const nextRound = (arena: Arena, world: World): World => {
   };
 };
 
-/** What a traitor would have done, had it and its fellows been loyal to each other and to all. */
+/** Computes a Byzantine node's turn as if it and all other Byzantine nodes were correct. */
 const inGoodFaith = (arena: Arena, turn: Turn): Pick<Reading, "state" | "sends"> => {
   let [state, sends] = [turn.state, [] as readonly Envelope[]];
   const step = (tag: string, event: object): void => {
