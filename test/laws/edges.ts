@@ -59,7 +59,10 @@ export const OF_FAIRNESS: Edges = [
   },
 ];
 
-/** Only a traitor in the hub can violate it: no other coalition hides a run that the hub loses. */
+/**
+ * A liveness property that holds trivially unless the traitor is the hub, so that other coalitions
+ * cannot mask a lost run.
+ */
 const OF_LOYAL_NODES = [{ ...about("eventually")[0]!, needsLoyal: 2 }];
 
 export const OF_TRAITORS: Edges = [
@@ -82,7 +85,7 @@ export const OF_BUDGETS: Edges = [
   { tables: COUNTER, claims: about("always"), pings: false, scenario: { symmetric: true } },
 ];
 
-/** Two learners, whose disagreement shows each way of doing more than counting. */
+/** Two learners that disagree if a rule or property does more than count votes. */
 const SPLIT = {
   holds: "records",
   voters: 2,

@@ -2,15 +2,15 @@
 import { type Dice, diceOf } from "../fuzz/dice.ts";
 
 export interface Law<Spec = unknown> {
-  /** In kebab-case, for the command line. */
+  /** The law's name on the command line, in kebab-case. */
   readonly name: string;
   readonly claim: string;
   draw(dice: Dice): Spec;
   /** Returns the kinds of cases that it compared, or null to skip the model. Throws if broken. */
   test(spec: Spec): Promise<readonly string[] | null>;
-  /** Kinds of cases without which the law would say little. */
+  /** Kinds of cases that must occur, or the law would pass vacuously. */
   readonly covers: readonly string[];
-  /** The number of models that is enough for that, by day. */
+  /** The number of models in a test run: enough for every kind in `covers` to occur. */
   readonly byDay: number;
 }
 

@@ -1,4 +1,4 @@
-/** Laws of the commands beside `check`: they agree with it, or say what they have left out. */
+/** Laws of `simulate` and `bounds`: they agree with `check`, or report what they did not check. */
 import { strict as assert } from "node:assert";
 import { Schema as S } from "@effect/schema";
 import { bounds, simulate } from "../../checks/index.ts";
@@ -37,7 +37,7 @@ const simulation = law({
 
 const grid = law({
   name: "bounds",
-  claim: "a cell of bounds is violated just if check finds a violation",
+  claim: "a cell of bounds is violated if and only if check finds a violation",
   draw: (dice) => {
     const nodes = 1 + dice.below(2);
     return { nodes, traitors: dice.below(nodes + 1), clients: dice.below(3) };

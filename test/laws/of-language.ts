@@ -1,4 +1,4 @@
-/** Laws of the language: two ways to say the same have one verdict. */
+/** Laws of the modelling language: equivalent formulations get the same verdict. */
 import { strict as assert } from "node:assert";
 import { Schema as S } from "@effect/schema";
 import * as language from "../../models/language/protocol.ts";
@@ -15,7 +15,7 @@ import { law } from "./law.ts";
 import { checked, expectSame, reference, varied } from "./outcome.ts";
 import type { Any } from "./table-models.ts";
 
-/** A model with one scenario; its parts are given the vocabulary. */
+/** Builds a model with one scenario. `partsOf` receives the model's vocabulary. */
 const modelWith = (declared: object, partsOf: (words: Any) => object): Model => {
   const words: Any = language.vocabulary({ parameters: S.Struct({}), ...declared } as Any);
   const scenarios = { one: { parameters: {} } };
@@ -29,7 +29,7 @@ const CODINGS = {
   set: { schema: S.ReadonlySet(int(0, 2)), of: (id: number) => new Set([id]) },
 };
 
-/** Each asks whether the node has seen a key. `key` makes a new, equal one at each call. */
+/** Ways to test whether a node has seen a key. `key` returns a fresh, equal value at each call. */
 const LOOKUPS: Readonly<Record<string, (node: Any, key: () => unknown) => boolean>> = {
   has: ({ seen }, key) => seen.has(key()),
   "has of a copy": ({ seen }, key) => new Set(seen).has(key()),
@@ -222,7 +222,8 @@ const clocks = law({
       scenarios: { one: { parameters: { traitors: 0 } } },
     }));
     assert.equal((await checked(model)).verdict, "violated");
-    // The lease is beyond the clock's range, but a crash could hide that it is not.
+    // The limit on Tick keeps the lease from expiring, so the verdict must name that a crash stops
+    // the clock.
     const scenario = afterCrash
       ? { faults: { crash: 1 }, limits: { Tick: lease - 1 }, unused: [] }
       : more;

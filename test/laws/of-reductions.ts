@@ -17,7 +17,10 @@ const FAVOURED = [
   "initial",
 ];
 
-/** Often a rule, a recorder, a start, a claim of `obsolete` or a property singles out one node. */
+/**
+ * Generates a model in which a rule, recorder, initial state, `obsolete` predicate or property
+ * often breaks symmetry.
+ */
 const nearlySymmetric = (dice: Dice): Spec => {
   const spec = randomSpec(dice);
   const nodes = dice.pick([2, 3, 3]);
@@ -52,13 +55,13 @@ const symmetry = law({
 });
 
 /**
- * Nodes that count, of which one function treats one differently. Random models seldom show that in
- * a verdict; here the status of some witness shows it.
+ * Generates three counters with at most one asymmetry. Random models rarely show one in their
+ * verdict; here the status of a census witness does.
  */
 const oneAsymmetry = (dice: Dice): Spec => {
   const part = dice.pick(["node.A", "joint.Meet", "history", "initial", "property", "none"]);
   const [rank, x] = [dice.below(3), dice.below(2)];
-  const counter = { "00": [1], ...(dice.chance(0.5) && { "10": [3] }) } as const;
+  const counter: Spec["tables"][string] = dice.chance(0.5) ? { "00": [1], "10": [3] } : { "00": [1] };
   const kind = dice.pick(["always", "sometimes", "leadsTo"] as const);
   return {
     nodes: 3,
@@ -120,7 +123,7 @@ const lossy = law({
 
 const obsolete = law({
   name: "obsolete",
-  claim: "a claim of obsolete is refused, changes no status, or is named in the verdict",
+  claim: "an obsolete declaration is refused, changes no status, or is named in the verdict",
   draw: (dice) => ({
     obsoleteAt: dice.pick([1, 2, 2, 3]),
     ...edges.steered(dice, randomSpec(dice), edges.OF_OBSOLETE),
@@ -128,7 +131,7 @@ const obsolete = law({
   }),
   test: async ({ obsoleteAt, more, ...spec }) => {
     const plain = await reference(varied(modelOf(spec), more));
-    // What is obsolete does not count against caps, so that they bound another set of states.
+    // Obsolete messages do not count against caps, so caps bound a different set of states.
     if (plain === null || plain.cut > 0) return null;
     const reduced = await checked(varied(modelOf({ ...spec, obsoleteAt }), more));
     if (reduced.problem?.rule.startsWith("obsolete.")) return ["refused"];

@@ -15,7 +15,10 @@ import { modelOf, randomSpec, type Spec } from "./table-models.ts";
 
 const MONOTONE = ["always", "alwaysStep", "eventually", "infinitelyOften", "leadsTo"] as const;
 
-/** Restarts are left out: they are fair, so that a budget for them removes runs. */
+/**
+ * Draws a scenario change that only adds runs. Restarts are excluded: they are fair, so a budget
+ * for them removes runs.
+ */
 const moreRunsOf = (dice: Dice, network: string): object =>
   dice.pick([
     { lossy: true },

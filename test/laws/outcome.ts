@@ -1,11 +1,11 @@
-/** Checks a generated model, and compares what two checks say of it. */
+/** Checks generated models and compares the reports of two checks. */
 import { strict as assert } from "node:assert";
 import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
 import { replayTrace } from "../../checks/semantics/traces/replay.ts";
 import { check, type CheckOptions, type CheckReport } from "../../checks/index.ts";
 import type { Model, Scenario } from "../../models/language/protocol.ts";
 
-/** Larger models are skipped. Many generated ones have no end. */
+/** Larger models are skipped: many generated state spaces are infinite. */
 export const MAX_STATES = 600;
 
 /** The model with more fields in its only scenario; faults are added to those that it has. */
@@ -15,7 +15,7 @@ export const varied = (model: Model, more: object): Model => {
   return { ...model, scenarios: { one: { ...one, ...other, faults } } };
 };
 
-/** Gives every property a status. A counterexample has to replay from its JSON. */
+/** Checks every property, and asserts that a counterexample replays from its JSON. */
 export const checked = async (model: Model, options: CheckOptions = {}): Promise<CheckReport> => {
   const report = await check(model, { goOn: true, maxStates: MAX_STATES, ...options });
   const trace = recordedOf(report, Object.keys(model.properties));
@@ -36,14 +36,20 @@ export const statusesOf = ({ properties, problem }: CheckReport): readonly strin
     ? properties.map(({ name, status }) => `${name} ${status}`)
     : [`invalid: ${problem.rule}: ${problem.message}`];
 
-/** A reduced check says what the plain one says. Returns whether it fell back, and the verdict. */
+/**
+ * Asserts that a reduced check agrees with the plain one. Returns whether it fell back, and the
+ * verdict.
+ */
 export const expectSame = (reduced: CheckReport, plain: CheckReport): readonly string[] => {
   assert.deepEqual(statusesOf(reduced), statusesOf(plain));
   assert.equal(reduced.verdict === "violated", plain.verdict === "violated");
   return [reduced.fallbacks === undefined ? "reduced" : "fell back", plain.verdict];
 };
 
-/** What is violated with fewer runs does not hold with more. Returns the kinds compared. */
+/**
+ * Asserts monotonicity: a property violated with fewer runs does not hold with more. Returns the
+ * kinds compared.
+ */
 export const expectStillViolated = (fewer: CheckReport, more: CheckReport): readonly string[] =>
   fewer.properties.flatMap(({ name, kind, status }, at) => {
     if (status !== "violated" || ["atQuiescence", "noDeadlock", "alwaysPossible"].includes(kind))

@@ -20,7 +20,7 @@ export const KINDS = [
 
 interface Claim {
   readonly kind: (typeof KINDS)[number];
-  /** About every node, some node, or the one with this rank. */
+  /** Quantifier of the property: every node, some node, or the node with this rank. */
   readonly of: "every" | "some" | number;
   readonly x: number;
   readonly readsInbox: boolean;
@@ -82,7 +82,7 @@ const PATTERNS: readonly Tables[] = [
     "node.B": { "10": [3] },
     "node.Pong": { "30": [2] },
   },
-  // Counters.
+  // A counter without messages.
   { "node.A": { "00": [1], "10": [3], "30": [2] } },
 ];
 
@@ -131,7 +131,7 @@ const NODE = {
 };
 const HUB = { state: State, durable: [], receives, timers: { A: {} } };
 
-/** Returns the rule behind a name of the tables. */
+/** Returns a lookup from a table name, such as `node.Pong`, to its rule. */
 const rulesIn = ({ tables, favours, isRenamed }: Spec, to: Any, node: string, hub: string) => {
   const rankOf = ({ self, nodes }: Any): number =>
     (isRenamed ? nodes[node].toReversed() : nodes[node]).indexOf(self);

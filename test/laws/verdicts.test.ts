@@ -1,4 +1,4 @@
-/** The right verdict, and its words, for one small model at each edge that the laws explore. */
+/** Pins the verdict and its wording for one small model at each edge case that the laws explore. */
 import { describe, expect, it } from "vitest";
 import { check, simulate } from "../../checks/index.ts";
 import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
@@ -27,7 +27,7 @@ const COUNTER = { "node.A": { "00": [1], "10": [3], "30": [2] } } as const;
 
 describe("fairness", () => {
   it.each([{}, { lossy: true }, { unfair: ["Pong"] }, { faults: { drop: Infinity } }])(
-    "lets messages keep a node from its timers: %o",
+    "allows message handling to starve a node's timers: %o",
     async (scenario) => {
       expect(await verdictOf(table("eventually", LIVELOCK, { scenario }))).toBe("violated");
     },
@@ -63,7 +63,7 @@ describe("fairness", () => {
 });
 
 describe("a limit", () => {
-  it("that hides whether a cycle is fair is named, with the cycle and the ways out", async () => {
+  it("that hides whether a cycle is fair is named, with the cycle and the remedies", async () => {
     const tables = {
       ...ECHO,
       "node.Pong": { "00": [0, "from", "Ping"] },
@@ -74,7 +74,7 @@ describe("a limit", () => {
     const [reason] = (await checked(table("eventually", tables, { scenario }))).vacuity;
     expect(reason).toMatch(/the limit of A, a run can repeat hub.Ping, node.Pong for ever.*unfair/);
     expect((await checked(table("alwaysPossible", tables, { scenario }))).vacuity).toEqual([
-      "alwaysPossible-0 is undecided: some runs end at the limit of A before that",
+      "alwaysPossible-0 is undecided: some runs end at the limit of A before reaching the goal",
     ]);
   });
 
@@ -90,7 +90,7 @@ describe("a limit", () => {
     expect(reason).toMatch(/past the limit of B, a run can repeat joint.Meet.*list B in unfair/);
   });
 
-  it("of depth closes no trap", async () => {
+  it("on depth does not make a goal unreachable", async () => {
     const model = table("alwaysPossible", COUNTER, { nodes: 2 });
     expect(await verdictOf(model, { maxDepth: 3 })).toBe("budget-exceeded");
     expect(await verdictOf(model)).toBe("holds-within-bounds");
@@ -142,7 +142,7 @@ describe("a search that continues a trace", () => {
   };
   const STOPS = { "node.A": { "00": [1], "10": [3] } } as const;
 
-  it("knows what the trace has triggered, and what it has met", async () => {
+  it("takes into account which obligations the trace has triggered and discharged", async () => {
     expect(await continued("leadsTo", 2, STOPS)).toBe("violated");
     expect(await continued("eventually", 1, STOPS)).toBe("holds-within-bounds");
   });
@@ -190,7 +190,7 @@ describe("symmetry", () => {
     expect([verdict, await verdictOf(model, limits)]).toEqual(["violated", "violated"]);
   });
 
-  it("does not hide a false claim of obsolete", async () => {
+  it("does not hide a false obsolete declaration", async () => {
     const tables = {
       "node.A": { "00": [1, "self", "Pong"] },
       "node.B": { "10": [3] },

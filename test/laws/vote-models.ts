@@ -1,4 +1,7 @@
-/** Small models in which learners count votes, and now and then do more with them. */
+/**
+ * Generates small quorum models whose learners count votes, and sometimes use them in ways that
+ * `countsVotes` must detect.
+ */
 import { Schema as S } from "@effect/schema";
 import * as language from "../../models/language/protocol.ts";
 import {
