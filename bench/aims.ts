@@ -1,7 +1,7 @@
 /** Performance targets. They are reported but never fail a run, since machines differ. */
 import { CEILING, LARGE, PAXOS, PBFT, PLAIN, RAFT, SMALL } from "./cases.ts";
 import type { Case } from "./case.ts";
-import { LONG } from "./long.ts";
+import { STRESS } from "./stress-cases.ts";
 import type { Result } from "./result.ts";
 
 export interface Aim {
@@ -49,7 +49,7 @@ export const aimsOf = (results: readonly Result[]): readonly Aim[] => {
     atMost(1, `seconds, ${PAXOS.name}`, named(PAXOS)?.seconds),
     // Baselines: a model of similar size, and one large enough to reach full speed.
     ...[SMALL, LARGE].flatMap((than) =>
-      LONG.map((of) =>
+      STRESS.map((of) =>
         atMost(5, `times slower than ${than.name}, ${of.name}`, times(rate(than), rate(of))),
       ),
     ),
@@ -58,21 +58,21 @@ export const aimsOf = (results: readonly Result[]): readonly Aim[] => {
 
 type Measured = number | null | undefined;
 
-const atLeast = (kind: Aim["kind"], required: number, name: string, figure: Measured): Aim => {
-  const measured = figure ?? null;
+const atLeast = (kind: Aim["kind"], required: number, name: string, value: Measured): Aim => {
+  const measured = value ?? null;
   const met = measured === null ? null : measured >= required;
   return { kind, name, is: "at least", required, measured, met };
 };
 
-const atMost = (required: number, name: string, figure: Measured): Aim => {
-  const measured = figure ?? null;
+const atMost = (required: number, name: string, value: Measured): Aim => {
+  const measured = value ?? null;
   const met = measured === null ? null : measured <= required;
   return { kind: "aim", name, is: "at most", required, measured, met };
 };
 
 export const aimText = ({ kind, name, is, required, measured, met }: Aim): string => {
-  const answer = measured === null ? "not measured" : `${shown(measured)}, ${verdict(met)}`;
-  return `${kind} ${is} ${required} ${name}: ${answer}`;
+  const outcome = measured === null ? "not measured" : `${shown(measured)}, ${verdict(met)}`;
+  return `${kind} ${is} ${required} ${name}: ${outcome}`;
 };
 
 const shown = (measured: number): string => measured.toFixed(measured < 10 ? 2 : 1);

@@ -1,7 +1,7 @@
 /** All benchmark cases, in the order in which they run. */
 import pbft from "../models/traitors/pbft.ts";
 import type { Case } from "./case.ts";
-import { LOCAL_STATES, LONG, SHORT } from "./long.ts";
+import { LOCAL_STATES, STRESS, STRESS_SMOKE } from "./stress-cases.ts";
 
 /** Published counts: by TLC for two-phase commit, by Stateright for Paxos. */
 const TWO_PHASE_3 = {
@@ -117,7 +117,7 @@ const SMOKE: readonly Case[] = [
   },
   TINY_RAFT,
   pbftCase("1 view", "one-view", "smoke"),
-  ...SHORT,
+  ...STRESS_SMOKE,
 ];
 
 export const CASES: readonly Case[] = [
@@ -133,7 +133,7 @@ export const CASES: readonly Case[] = [
   pbftCase("2 views", "two-views", "always"),
   PBFT,
   PLAIN,
-  ...LONG,
+  ...STRESS,
   LOCAL_STATES,
   ...SMOKE,
 ];

@@ -74,13 +74,13 @@ class Explorer {
   /** Population count of every bit set, as a lookup table. */
   readonly #counts: Uint8Array;
   /** The number of successors in the batch. */
-  #made = 0;
+  #batchSize = 0;
   /** Accumulates prefetched slots, so that the compiler cannot remove the reads. */
   touched = 0;
 
   constructor(rms: number) {
     this.#rms = rms;
-    this.#place(0, 1);
+    this.#insertDistinct(0, 1);
     this.#counts = Uint8Array.from({ length: 1 << rms }, (_, set) => countOf(set));
   }
 
@@ -92,8 +92,8 @@ class Explorer {
   expandLevel(from: number, to: number): void {
     for (let row = from; row < to;) {
       row = this.#expand(row, to);
-      this.#makeRoom();
-      this.#insert(this.#sift());
+      this.#reserve();
+      this.#insert(this.#dropRecent());
     }
   }
 
@@ -108,7 +108,7 @@ class Explorer {
     let [row, at] = [from, 0];
     for (; row < to && at < 2 * BATCH; row++) {
       const phases = rows[2 * row]!;
-      const told = rows[2 * row + 1]!;
+      const messages = rows[2 * row + 1]!;
       const low = phases & all;
       const high = (phases >>> WIDTH) & all;
       const working = all & ~(low | high);
@@ -116,24 +116,24 @@ class Explorer {
       for (let rest = working; rest !== 0; rest &= rest - 1) {
         const rm = rest & -rest;
         batch[at++] = phases | rm;
-        batch[at++] = told | (rm << WIDTH);
+        batch[at++] = messages | (rm << WIDTH);
         batch[at++] = phases | rm | (rm << WIDTH);
-        batch[at++] = told;
+        batch[at++] = messages;
       }
       if (phases < COMMIT) {
-        const known = told & all;
-        const tellers = told >>> WIDTH;
-        generated += counts[tellers]! + 1;
-        for (let rest = tellers & ~known; rest !== 0; rest &= rest - 1) {
+        const known = messages & all;
+        const senders = messages >>> WIDTH;
+        generated += counts[senders]! + 1;
+        for (let rest = senders & ~known; rest !== 0; rest &= rest - 1) {
           batch[at++] = phases;
-          batch[at++] = told | (rest & -rest);
+          batch[at++] = messages | (rest & -rest);
         }
         batch[at++] = phases | ABORT;
-        batch[at++] = told;
+        batch[at++] = messages;
         if (known !== all) continue;
         generated++;
         batch[at++] = phases | COMMIT;
-        batch[at++] = told;
+        batch[at++] = messages;
         continue;
       }
       generated += rms;
@@ -142,31 +142,31 @@ class Explorer {
       for (let rest = all & ~(aborts ? low & high : high & ~low); rest !== 0; rest &= rest - 1) {
         const rm = rest & -rest;
         batch[at++] = aborts ? phases | rm | (rm << WIDTH) : (phases & ~rm) | (rm << WIDTH);
-        batch[at++] = told;
+        batch[at++] = messages;
       }
     }
     this.generated = generated;
-    this.#made = at >>> 1;
+    this.#batchSize = at >>> 1;
     return row;
   }
 
   /** Drops recent duplicates from the batch and hashes the rest. Returns the number kept. */
-  #sift(): number {
+  #dropRecent(): number {
     const batch = this.#batch;
     const hashes = this.#hashes;
     const recent = this.#recent;
-    const end = 2 * this.#made;
+    const end = 2 * this.#batchSize;
     let kept = 0;
     for (let at = 0; at < end; at += 2) {
       const phases = batch[at]!;
-      const told = batch[at + 1]!;
-      const hash = hashOf(phases, told);
+      const messages = batch[at + 1]!;
+      const hash = hashOf(phases, messages);
       const place = 2 * (hash >>> (32 - RECENT_BITS));
-      if (recent[place] === phases && recent[place + 1] === told) continue;
+      if (recent[place] === phases && recent[place + 1] === messages) continue;
       recent[place] = phases;
-      recent[place + 1] = told;
+      recent[place + 1] = messages;
       batch[2 * kept] = phases;
-      batch[2 * kept + 1] = told;
+      batch[2 * kept + 1] = messages;
       hashes[kept++] = hash;
     }
     return kept;
@@ -176,8 +176,8 @@ class Explorer {
    * Reserves space for the whole batch. Call it before `#sift`, since rehashing overwrites
    * `#hashes`.
    */
-  #makeRoom(): void {
-    const rows = this.size + this.#made;
+  #reserve(): void {
+    const rows = this.size + this.#batchSize;
     if (2 * rows > this.#rows.length) {
       const longer = new Int32Array(2 * this.#rows.length);
       longer.set(this.#rows);
@@ -187,11 +187,11 @@ class Explorer {
     this.#bits++;
     this.#slots = new Int32Array(2 ** this.#bits);
     for (let row = 0; row < this.size; row += BATCH)
-      this.#place(row, Math.min(row + BATCH, this.size));
+      this.#insertDistinct(row, Math.min(row + BATCH, this.size));
   }
 
   /** Inserts rows that are known to be distinct into the visited set. */
-  #place(from: number, to: number): void {
+  #insertDistinct(from: number, to: number): void {
     const slots = this.#slots;
     const shift = 32 - this.#bits;
     const mask = (1 << this.#bits) - 1;
@@ -222,27 +222,27 @@ class Explorer {
     next: for (let i = 0; i < count; i++) {
       const hash = hashes[i]!;
       const phases = batch[2 * i]!;
-      const told = batch[2 * i + 1]!;
+      const messages = batch[2 * i + 1]!;
       const tag = hash << bits;
       let slot = hash >>> shift;
       for (let entry = slots[slot]!; entry !== 0; entry = slots[slot]!) {
         if ((entry ^ tag) >>> bits === 0) {
           const row = 2 * ((entry & mask) - 1);
-          if (rows[row] === phases && rows[row + 1] === told) continue next;
+          if (rows[row] === phases && rows[row + 1] === messages) continue next;
         }
         slot = (slot + 1) & mask;
       }
       rows[2 * size] = phases;
-      rows[2 * size + 1] = told;
+      rows[2 * size + 1] = messages;
       slots[slot] = tag | ++size;
     }
     this.size = size;
   }
 }
 
-const hashOf = (phases: number, told: number): number => {
+const hashOf = (phases: number, messages: number): number => {
   let hash = Math.imul(phases, 0x9e3779b1);
-  hash = Math.imul(hash ^ (hash >>> 15) ^ told, 0x2c1b3c6d);
+  hash = Math.imul(hash ^ (hash >>> 15) ^ messages, 0x2c1b3c6d);
   return hash ^ (hash >>> 14);
 };
 

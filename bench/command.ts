@@ -1,7 +1,7 @@
 /** Runs child processes, and terminates them when this process is interrupted. */
 import { spawn } from "node:child_process";
 
-export interface Ended {
+export interface ProcessResult {
   /** The exit status; null if the process was killed by a signal or could not be started. */
   readonly status: number | null;
   readonly signal: NodeJS.Signals | null;
@@ -15,7 +15,7 @@ const interruption = new AbortController();
  * Turns signals into errors: the running child is killed and `run` rejects, so that `finally`
  * blocks clean up.
  */
-export const heedInterruptions = (): void => {
+export const abortOnSignals = (): void => {
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
     process.once(signal, () => interruption.abort());
 };
@@ -28,7 +28,7 @@ export const run = (
   command: string,
   args: readonly string[],
   options: { readonly cwd?: string } = {},
-): Promise<Ended> =>
+): Promise<ProcessResult> =>
   new Promise((resolve, reject) => {
     const child = spawn(command, args, {
       ...options,
@@ -46,7 +46,7 @@ export const run = (
   });
 
 /** Runs a compiled benchmark script and parses its JSON output. @throws if the script fails */
-export const answerOf = async (script: string, args: readonly string[]): Promise<unknown> => {
+export const runJsonScript = async (script: string, args: readonly string[]): Promise<unknown> => {
   const { status, signal, stdout, stderr } = await run(process.execPath, [
     // The memory held at the end can be measured only after a garbage collection.
     "--expose-gc",

@@ -1,12 +1,12 @@
 /** The results of all benchmarks, as a JSON document and as a table. */
 import { aimsOf, type Aim } from "./aims.ts";
-import type { EdgesRead } from "./edges.ts";
-import type { HistoryJudged } from "./histories.ts";
+import type { EdgePassTiming } from "./edges.ts";
+import type { HistoryTiming } from "./histories.ts";
 import type { Phases } from "./phases.ts";
-import type { PromisesJudged } from "./promises.ts";
+import type { LivenessTiming } from "./liveness.ts";
 import type { Reads } from "./reads.ts";
 import type { Result } from "./result.ts";
-import type { Catch } from "./simulate.ts";
+import type { BugDetection } from "./simulate.ts";
 import type { Start } from "./start.ts";
 
 /** A measurement, with the name of the case on which it was taken. */
@@ -22,15 +22,15 @@ export interface Document {
   /** A profile of the largest model by phase; null if it was skipped. */
   readonly phases: Named<Phases> | null;
   /** Timing of an extra pass over all edges of a state graph; null if skipped. */
-  readonly edges: Named<EdgesRead> | null;
+  readonly edges: Named<EdgePassTiming> | null;
   /** Timings of liveness checking after a search; empty if skipped. */
-  readonly promises: readonly PromisesJudged[];
+  readonly promises: readonly LivenessTiming[];
   /** Timings of linearizability checks on long client histories; empty if skipped. */
-  readonly histories: readonly HistoryJudged[];
+  readonly histories: readonly HistoryTiming[];
   /** Start-up times of whole programs; empty if they were skipped. */
   readonly starts: readonly Start[];
   /** Bug detection rates of random simulation; empty if skipped. */
-  readonly catches: readonly Catch[];
+  readonly catches: readonly BugDetection[];
   readonly aims: readonly Aim[];
   /** Notes on benchmarks that could not run on this machine. */
   readonly notMeasured: readonly string[];
@@ -100,12 +100,12 @@ export const phaseTexts = ({ name, seconds, parts }: Named<Phases>): readonly st
   ),
 ];
 
-export const edgesText = ({ name, edges, searching, reading }: Named<EdgesRead>): string =>
+export const edgesText = ({ name, edges, searching, reading }: Named<EdgePassTiming>): string =>
   `${name}: all ${edges.toLocaleString("en")} edges are traversed again in ` +
   `${reading.toFixed(2)} CPU seconds, ${(reading / searching).toFixed(2)} of the search time`;
 
-export const promisesText = (judged: PromisesJudged): string => {
-  const { model, searching, judging, bytesPerState } = judged;
+export const livenessText = (timing: LivenessTiming): string => {
+  const { model, searching, judging, bytesPerState } = timing;
   const kinds = Object.entries(judging).map(
     ([kind, seconds]) => `${kind} ${(seconds / searching).toFixed(2)}`,
   );
@@ -115,8 +115,8 @@ export const promisesText = (judged: PromisesJudged): string => {
   );
 };
 
-export const historyText = (judged: HistoryJudged): string => {
-  const { object, calls, clients, seconds, bytes } = judged;
+export const historyText = (timing: HistoryTiming): string => {
+  const { object, calls, clients, seconds, bytes } = timing;
   return (
     `${object}: ${calls.toLocaleString("en")} operations of ${clients} clients are checked in ` +
     `${seconds.toFixed(2)} seconds, with ${(bytes / 2 ** 20).toFixed(0)} MiB`

@@ -3,11 +3,11 @@
  * a two-phase commit scenario. Search and traversal are timed in one process, so that their ratio
  * is comparable between machines.
  */
-import type { JudgedSearch } from "../checks/engine/search/judged-search.ts";
+import type { CheckingSearch } from "../checks/engine/search/checking-search.ts";
 import twoPhase from "../test/reference/two-phase.ts";
-import { cpuSeconds, searched } from "./searched.ts";
+import { cpuSeconds, timedSearch } from "./timed-search.ts";
 
-export interface EdgesRead {
+export interface EdgePassTiming {
   readonly states: number;
   readonly edges: number;
   /** CPU seconds of the search, and of one pass over all edges (median of several). */
@@ -17,14 +17,14 @@ export interface EdgesRead {
 
 const PASSES = 5;
 
-const measure = async (scenario: string): Promise<EdgesRead> => {
-  const { search, searching } = await searched(twoPhase, scenario);
+const measure = async (scenario: string): Promise<EdgePassTiming> => {
+  const { search, searching } = await timedSearch(twoPhase, scenario);
   const passes = Array.from({ length: PASSES }, () => pass(search));
   const { edges, seconds } = passes.toSorted((a, b) => a.seconds - b.seconds)[PASSES >> 1]!;
   return { states: search.states, edges, searching, reading: seconds };
 };
 
-const pass = ({ found }: JudgedSearch): { readonly edges: number; readonly seconds: number } => {
+const pass = ({ found }: CheckingSearch): { readonly edges: number; readonly seconds: number } => {
   const since = cpuSeconds();
   let edges = 0;
   for (let row = 0; row < found.size; row++) {

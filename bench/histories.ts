@@ -7,7 +7,7 @@ import { OBJECTS, type ObjectKind } from "../checks/histories/linearizability/hi
 import { jsonLinesOf, simulated } from "../test/histories/linearizability/simulated.ts";
 import { run } from "./command.ts";
 
-export interface HistoryJudged {
+export interface HistoryTiming {
   readonly object: ObjectKind;
   readonly calls: number;
   readonly clients: number;
@@ -27,12 +27,12 @@ export const measureHistories = async (
   root: string,
   compiled: string,
   calls: number,
-): Promise<readonly HistoryJudged[]> => {
+): Promise<readonly HistoryTiming[]> => {
   const folder = mkdtempSync(join(tmpdir(), "strategos-histories-"));
   const [file, probe] = [join(folder, "history.jsonl"), join(folder, "probe.mjs")];
   const program = ["--import", probe, join(root, "dist/checks/cli/main.js")];
   const size = { clients: CLIENTS, calls };
-  const judged: HistoryJudged[] = [];
+  const timings: HistoryTiming[] = [];
   try {
     writeFileSync(
       probe,
@@ -49,9 +49,9 @@ export const measureHistories = async (
       ]);
       if (status !== 0) throw new Error(`expected a linearizable ${object}:\n${stdout}${stderr}`);
       const seconds = (performance.now() - since) / 1_000;
-      judged.push({ object, ...size, seconds, bytes: Number(stderr) });
+      timings.push({ object, ...size, seconds, bytes: Number(stderr) });
     }
-    return judged;
+    return timings;
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -20,31 +20,31 @@
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { aimText } from "./aims.ts";
-import { answerOf, heedInterruptions, run } from "./command.ts";
+import { runJsonScript, abortOnSignals, run } from "./command.ts";
 import {
   documentOf,
   edgesText,
   heading,
   historyText,
   phaseTexts,
-  promisesText,
+  livenessText,
   readText,
   rowOf,
   type Document,
 } from "./document.ts";
 import { LARGE, MIDDLE, TINY } from "./cases.ts";
-import type { EdgesRead } from "./edges.ts";
+import type { EdgePassTiming } from "./edges.ts";
 import type { Phases } from "./phases.ts";
-import type { PromisesJudged } from "./promises.ts";
-import { type HistoryJudged, measureHistories } from "./histories.ts";
-import { inRounds, type Options } from "./rounds.ts";
-import { catchesOf, catchTexts } from "./simulate.ts";
+import type { LivenessTiming } from "./liveness.ts";
+import { type HistoryTiming, measureHistories } from "./histories.ts";
+import { measureRepeatedly, type Options } from "./rounds.ts";
+import { detectionsOf, detectionTexts } from "./simulate.ts";
 import { measureStarts, startTexts } from "./start.ts";
 import { NOT_INSTALLED, withSpin } from "./spin.ts";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 const COMPILED = `${ROOT}node_modules/.cache/strategos-bench/bench`;
-const SPIN_TEXTS = `${ROOT}bench/spin`;
+const PROMELA_FOLDER = `${ROOT}bench/spin`;
 
 const main = async (): Promise<number> => {
   const options = readArguments();
@@ -53,17 +53,17 @@ const main = async (): Promise<number> => {
     return 2;
   }
   // This never yields to the event loop, so Ctrl-C only works before signal handlers are installed.
-  const catches = catchesOf(options);
-  heedInterruptions();
+  const catches = detectionsOf(options);
+  abortOnSignals();
   await compile();
-  const measured = await withSpin(SPIN_TEXTS, options["spin-all"], async (spin) => ({
-    ...(await inRounds(options, COMPILED, spin)),
+  const measured = await withSpin(PROMELA_FOLDER, options["spin-all"], async (spin) => ({
+    ...(await measureRepeatedly(options, COMPILED, spin)),
     notMeasured: spin === null ? [NOT_INSTALLED] : [],
   }));
   const starts = await measureStarts(options, ROOT);
   const phases = await phasesOf(options);
   const edges = await edgesOf(options);
-  const promises = await promisesOf(options);
+  const promises = await livenessOf(options);
   const histories = await historiesOf(options);
   const document = documentOf(
     { ...measured, phases, edges, promises, histories, starts, catches },
@@ -95,24 +95,24 @@ const compile = async (): Promise<void> => {
 const phasesOf = async ({ quick, smoke, only }: Options): Promise<Document["phases"]> => {
   const { name, scenario } = smoke ? TINY : LARGE;
   if (quick || !`${name} by phase`.toLowerCase().includes(only.toLowerCase())) return null;
-  return { name, ...((await answerOf(`${COMPILED}/phases.js`, [scenario])) as Phases) };
+  return { name, ...((await runJsonScript(`${COMPILED}/phases.js`, [scenario])) as Phases) };
 };
 
 const edgesOf = async ({ quick, smoke, only }: Options): Promise<Document["edges"]> => {
   if (quick || !"edges".includes(only.toLowerCase())) return null;
   const { name, scenario } = smoke ? TINY : MIDDLE;
-  return { name, ...((await answerOf(`${COMPILED}/edges.js`, [scenario])) as EdgesRead) };
+  return { name, ...((await runJsonScript(`${COMPILED}/edges.js`, [scenario])) as EdgePassTiming) };
 };
 
-const promisesOf = async ({ quick, smoke, only }: Options): Promise<readonly PromisesJudged[]> => {
+const livenessOf = async ({ quick, smoke, only }: Options): Promise<readonly LivenessTiming[]> => {
   if (quick || !"promises".includes(only.toLowerCase())) return [];
-  return (await answerOf(
+  return (await runJsonScript(
     `${COMPILED}/liveness.js`,
     smoke ? ["--smoke"] : [],
-  )) as readonly PromisesJudged[];
+  )) as readonly LivenessTiming[];
 };
 
-const historiesOf = async ({ smoke, only }: Options): Promise<readonly HistoryJudged[]> =>
+const historiesOf = async ({ smoke, only }: Options): Promise<readonly HistoryTiming[]> =>
   "histories".includes(only.toLowerCase())
     ? measureHistories(ROOT, COMPILED, smoke ? 100 : 10_000)
     : [];
@@ -131,12 +131,12 @@ const textOf = ({
 }: Document): string =>
   [
     ...startTexts(starts),
-    ...catchTexts(catches),
+    ...detectionTexts(catches),
     ...(results.length === 0 ? [] : [heading, ...results.map(rowOf), readText(read)]),
     ...notMeasured,
     ...(phases === null ? [] : phaseTexts(phases)),
     ...(edges === null ? [] : [edgesText(edges)]),
-    ...promises.map(promisesText),
+    ...promises.map(livenessText),
     ...histories.map(historyText),
     ...(results.length === 0 ? [] : aims.map(aimText)),
   ].join("\n");

@@ -18,7 +18,7 @@ export const PHASES = [
 ] as const;
 export type Phase = (typeof PHASES)[number] | "other" | "unmarked";
 
-export interface Text {
+export interface SourceFile {
   readonly path: string;
   readonly text: string;
 }
@@ -32,7 +32,7 @@ const isKnown = (name: string): name is Phase =>
  * Maps 1-based line numbers to phases. The files' line numbers must be disjoint: see
  * `padToDisjointLines`.
  */
-export const phasesByLine = (texts: readonly Text[]): ReadonlyMap<number, Phase> => {
+export const phasesByLine = (texts: readonly SourceFile[]): ReadonlyMap<number, Phase> => {
   const phases = new Map<number, Phase>();
   for (const { path, text } of texts) {
     let phase: Phase = "other";
@@ -53,7 +53,7 @@ export const phasesByLine = (texts: readonly Text[]): ReadonlyMap<number, Phase>
  * Pads source files with empty lines so that no two share line numbers. V8 profiles give the line
  * of an inlined function, but not its file.
  */
-export const apart = (texts: readonly Text[]): readonly Text[] => {
+export const padToDisjointLines = (texts: readonly SourceFile[]): readonly SourceFile[] => {
   let lines = 0;
   return texts.map(({ path, text }) => {
     const moved = "\n".repeat(lines) + text;

@@ -4,7 +4,7 @@ import { check } from "../checks/index.ts";
 import { exploreTwoPhase } from "./ceiling.ts";
 import { MODELS } from "./models.ts";
 import { peakMemory } from "./peak-memory.ts";
-import { explorePlainly } from "./plain.ts";
+import { exploreNaively } from "./plain.ts";
 
 export interface Measurement {
   readonly verdict: string;
@@ -39,7 +39,7 @@ export interface Arrays {
  * Minimum interval between memory samples: sampling is slow, and some searches report a million
  * levels.
  */
-const LOOKS_APART_MS = 5;
+const SAMPLE_INTERVAL_MS = 5;
 
 const measure = async (explorer: string, name: string, scenario: string): Promise<Measurement> => {
   const found =
@@ -58,7 +58,7 @@ const explore = (explorer: string, name: string, scenario: string): Found => {
     const seconds = secondsSince();
     return { ...found, ...counts, seconds, arrays: { reserved: bytes, held: bytes } };
   }
-  const { violated, ...counts } = explorePlainly(model, parameters);
+  const { violated, ...counts } = exploreNaively(model, parameters);
   const seconds = secondsSince();
   return { ...found, ...counts, ...(violated && { verdict: violated }), seconds, arrays: null };
 };
@@ -66,7 +66,7 @@ const explore = (explorer: string, name: string, scenario: string): Found => {
 const search = async (name: string, scenario: string): Promise<Found> => {
   const before = outsideHeap();
   const since = performance.now();
-  let [last, looked, gap, reserved, collecting] = [since, since, 0, 0, 0];
+  let [last, sampledAt, gap, reserved, collecting] = [since, since, 0, 0, 0];
   let held: number | null = null;
   const onProgress = ({ frontier }: { readonly frontier: number }): void => {
     const now = performance.now();
@@ -74,14 +74,14 @@ const search = async (name: string, scenario: string): Promise<Found> => {
     last = now;
     // Liveness checks keep reporting an empty frontier. A GC on each report would starve them.
     const isOver = frontier === 0 && held === null;
-    if (!isOver && now < looked + LOOKS_APART_MS) return;
+    if (!isOver && now < sampledAt + SAMPLE_INTERVAL_MS) return;
     reserved = Math.max(reserved, process.memoryUsage().arrayBuffers);
-    looked = performance.now();
+    sampledAt = performance.now();
     if (!isOver) return;
     // The search has finished, but its arrays are still allocated.
     held = outsideHeap() - before;
     last = performance.now();
-    collecting += last - looked;
+    collecting += last - sampledAt;
   };
   const { verdict, states, generated, depth } = await check(MODELS[name]!, {
     scenario,

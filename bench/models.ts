@@ -3,7 +3,7 @@ import type { Model } from "../models/language/protocol.ts";
 import pbft from "../models/traitors/pbft.ts";
 import paxos from "../test/reference/paxos.ts";
 import twoPhase from "../test/reference/two-phase.ts";
-import { longModels } from "./long-models.ts";
+import { stressModels } from "./stress-models.ts";
 import raft from "./raft.ts";
 
 export const MODELS: Readonly<Record<string, Model>> = {
@@ -11,5 +11,5 @@ export const MODELS: Readonly<Record<string, Model>> = {
   pbft,
   raft,
   "two-phase": twoPhase,
-  ...longModels,
+  ...stressModels,
 };

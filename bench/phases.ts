@@ -21,7 +21,7 @@ import { Session, type Profiler } from "node:inspector/promises";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type * as engine from "../checks/index.ts";
 import type * as reference from "../test/reference/two-phase.ts";
-import { apart, PHASES, phasesByLine, type Phase } from "./markers.ts";
+import { padToDisjointLines, PHASES, phasesByLine, type Phase } from "./markers.ts";
 
 export interface Phases {
   /** Duration of the search, including the profiler's small overhead. */
@@ -40,26 +40,26 @@ export interface Phases {
 
 const COMPILED = fileURLToPath(new URL("..", import.meta.url));
 /** A copy of the compiled engine in which no two files share line numbers. */
-const APART = `${COMPILED.replace(/[\\/]$/, "")}-apart`;
+const PADDED = `${COMPILED.replace(/[\\/]$/, "")}-apart`;
 const INTERVAL_MICROSECONDS = 1_000;
 
 /** Writes the line-padded copy of the engine. Returns the phase of each of its lines. */
-const writeApart = (): ReadonlyMap<number, Phase> => {
-  rmSync(APART, { recursive: true, force: true });
-  cpSync(COMPILED, APART, { recursive: true });
-  const paths = readdirSync(APART, { recursive: true, encoding: "utf8" });
+const writePaddedCopy = (): ReadonlyMap<number, Phase> => {
+  rmSync(PADDED, { recursive: true, force: true });
+  cpSync(COMPILED, PADDED, { recursive: true });
+  const paths = readdirSync(PADDED, { recursive: true, encoding: "utf8" });
   const sources = paths.filter((path) => path.endsWith(".js")).toSorted();
-  const texts = apart(
-    sources.map((path) => ({ path, text: readFileSync(`${APART}/${path}`, "utf8") })),
+  const texts = padToDisjointLines(
+    sources.map((path) => ({ path, text: readFileSync(`${PADDED}/${path}`, "utf8") })),
   );
-  for (const { path, text } of texts) writeFileSync(`${APART}/${path}`, text);
+  for (const { path, text } of texts) writeFileSync(`${PADDED}/${path}`, text);
   return phasesByLine(texts.filter(({ path }) => path.startsWith("checks")));
 };
 
 /** @param of the name of a two-phase commit scenario */
 const measure = async (of: string): Promise<Phases> => {
-  const phases = writeApart();
-  const at = (path: string): string => pathToFileURL(`${APART}/${path}`).href;
+  const phases = writePaddedCopy();
+  const at = (path: string): string => pathToFileURL(`${PADDED}/${path}`).href;
   const { check } = (await import(at("checks/index.js"))) as typeof engine;
   const { default: model } = (await import(at("test/reference/two-phase.js"))) as typeof reference;
   const session = new Session();
@@ -70,9 +70,9 @@ const measure = async (of: string): Promise<Phases> => {
   const { seconds, generated } = await check(model, { scenario: of });
   const { profile } = await session.post("Profiler.stop");
   session.disconnect();
-  const looks = looksByPhase(profile, phases);
-  const all = [...looks.values()].reduce((sum, count) => sum + count, 0);
-  const parts = [...looks].map(([phase, count]) => ({
+  const samples = samplesByPhase(profile, phases);
+  const all = [...samples.values()].reduce((sum, count) => sum + count, 0);
+  const parts = [...samples].map(([phase, count]) => ({
     phase,
     share: count / all,
     nanoseconds: (count / all) * ((seconds * 1e9) / generated),
@@ -80,17 +80,17 @@ const measure = async (of: string): Promise<Phases> => {
   return { seconds, parts };
 };
 
-const looksByPhase = (
+const samplesByPhase = (
   { nodes }: Profiler.Profile,
   phases: ReadonlyMap<number, Phase>,
 ): ReadonlyMap<Phase, number> => {
   const rest: Phase = phases.size === 0 ? "unmarked" : "other";
   const named: readonly Phase[] = [...PHASES, "other"];
-  const looks = new Map(named.map((phase) => [phase, 0]));
+  const samples = new Map(named.map((phase) => [phase, 0]));
   const count = (phase: Phase, more: number): void => {
-    looks.set(phase, (looks.get(phase) ?? 0) + more);
+    samples.set(phase, (samples.get(phase) ?? 0) + more);
   };
-  const engineUrl = pathToFileURL(`${APART}/checks`).href;
+  const engineUrl = pathToFileURL(`${PADDED}/checks`).href;
   for (const { callFrame, hitCount = 0, positionTicks = [] } of nodes) {
     let left = callFrame.functionName === "(idle)" ? 0 : hitCount;
     if (callFrame.url.startsWith(engineUrl))
@@ -100,7 +100,7 @@ const looksByPhase = (
       }
     count("other", left);
   }
-  return looks;
+  return samples;
 };
 
 const [, , scenario = ""] = process.argv;

@@ -27,7 +27,7 @@ export interface Counts {
   readonly violated: string | null;
 }
 
-export const explorePlainly = (model: Model, parameters: object): Counts => {
+export const exploreNaively = (model: Model, parameters: object): Counts => {
   const nodes = nodesOf(model, parameters);
   const invariants = Object.entries(model.properties).filter(([, { kind }]) => kind === "always");
   const initial = initialWorld(model, nodes);
@@ -74,7 +74,7 @@ const successors = (model: Model, nodes: readonly Node[], world: World): readonl
   };
   return [
     ...world.network.flatMap(({ to, tag, from, payload }) => fire(to, tag, { ...payload, from })),
-    ...nodes.flatMap(({ unasked }, at) => unasked.flatMap((tag) => fire(at, tag, {}))),
+    ...nodes.flatMap(({ spontaneous }, at) => spontaneous.flatMap((tag) => fire(at, tag, {}))),
   ];
 };
 
@@ -116,7 +116,7 @@ interface Node {
   readonly role: string;
   readonly self: NodeId;
   readonly context: Context;
-  readonly unasked: readonly string[];
+  readonly spontaneous: readonly string[];
 }
 const nodesOf = ({ population, vocabulary }: Model, parameters: object): readonly Node[] => {
   const counts = population(parameters);
@@ -126,16 +126,16 @@ const nodesOf = ({ population, vocabulary }: Model, parameters: object): readonl
   });
   const setting = {
     nodes: Object.fromEntries(ids),
-    everyone: ids.flatMap(([, alike]) => alike),
+    everyone: ids.flatMap(([, sameRole]) => sameRole),
     quorum: (some: ReadonlySet<NodeId>, all: readonly NodeId[]) => 2 * some.size > all.length,
     parameters,
   };
-  return ids.flatMap(([role, alike]) => {
+  return ids.flatMap(([role, sameRole]) => {
     const { timers = {}, requests = {} } = vocabulary.roles[role]!;
-    const unasked = [...Object.keys(timers), ...Object.keys(requests)];
-    return alike.map((self) => {
-      const peers = alike.filter((peer) => peer !== self);
-      return { role, self, unasked, context: { ...setting, self, peers } };
+    const spontaneous = [...Object.keys(timers), ...Object.keys(requests)];
+    return sameRole.map((self) => {
+      const peers = sameRole.filter((peer) => peer !== self);
+      return { role, self, spontaneous, context: { ...setting, self, peers } };
     });
   });
 };

@@ -1,7 +1,7 @@
 /** Runs all benchmark cases, interleaved over several repetitions. */
 import { CASES } from "./cases.ts";
 import type { Case } from "./case.ts";
-import { answerOf } from "./command.ts";
+import { runJsonScript } from "./command.ts";
 import type { Measurement } from "./measure.ts";
 import type { Reads } from "./reads.ts";
 import { resultOf, type Result } from "./result.ts";
@@ -25,7 +25,7 @@ interface Entry {
 const ROUNDS = 3;
 
 /** @param compiled the folder of the compiled scripts */
-export const inRounds = async (
+export const measureRepeatedly = async (
   options: Options,
   compiled: string,
   spin: Spin | null,
@@ -36,15 +36,17 @@ export const inRounds = async (
   );
   const reads: Reads[] = [];
   for (let round = 1; round <= rounds; round++) {
-    say(`round ${round} of ${rounds}`);
-    reads.push((await answerOf(`${compiled}/reads.js`, options.smoke ? ["--smoke"] : [])) as Reads);
+    showProgress(`round ${round} of ${rounds}`);
+    reads.push(
+      (await runJsonScript(`${compiled}/reads.js`, options.smoke ? ["--smoke"] : [])) as Reads,
+    );
     for (const { of, measure, measurements } of entries) {
       if (round > 1 && of.when === "full, once") continue;
-      say(`round ${round} of ${rounds}: ${of.name}`);
+      showProgress(`round ${round} of ${rounds}: ${of.name}`);
       measurements.push(await measure());
     }
   }
-  say("");
+  showProgress("");
   const ordered = reads.toSorted((a, b) => a.nanoseconds - b.nanoseconds);
   const read = ordered[Math.floor(rounds / 2)]!;
   const results = entries.map(({ of, measurements, isDepthFirst }) => ({
@@ -65,7 +67,7 @@ const entryOf = (of: Case, compiled: string): Entry => ({
   isDepthFirst: null,
   measure: async () => {
     const args = [of.explorer, of.model, of.scenario];
-    return (await answerOf(`${compiled}/measure.js`, args)) as Measurement;
+    return (await runJsonScript(`${compiled}/measure.js`, args)) as Measurement;
   },
   measurements: [],
 });
@@ -81,6 +83,6 @@ const entriesOfSpin = (of: Case, spin: Spin | null): readonly Entry[] =>
   }));
 
 /** Shows progress in a single line of a terminal. */
-const say = (what: string): void => {
+const showProgress = (what: string): void => {
   if (process.stderr.isTTY) process.stderr.write(`\r${what.padEnd(60)}\r`);
 };

@@ -6,7 +6,7 @@ import type { Model } from "../models/language/protocol.ts";
 import type { Options } from "./rounds.ts";
 
 /** The result for one bug with one seed. */
-export interface Catch {
+export interface BugDetection {
   /** The names of the model and the bug. */
   readonly name: string;
   /** Length of the shortest counterexample: actions, or messages read in synchronous models. */
@@ -23,14 +23,16 @@ const RUNS = 1_000;
 const STEPS = 200;
 
 /** Runs only with `--only` or `--smoke`: simulating every bug takes far longer than the rest. */
-export const catchesOf = ({ quick, smoke, only }: Options): readonly Catch[] => {
+export const detectionsOf = ({ quick, smoke, only }: Options): readonly BugDetection[] => {
   if (quick || (only === "" && !smoke) || !TITLE.includes(only.toLowerCase())) return [];
   const models = smoke ? catalogue.slice(0, 1) : catalogue;
-  return models.flatMap((model) => Object.keys(model.bugs).map((bug) => catchOf(model, bug, RUNS)));
+  return models.flatMap((model) =>
+    Object.keys(model.bugs).map((bug) => detectionOf(model, bug, RUNS)),
+  );
 };
 
 /** Unlike `simulate`, continues after the first schedule that finds the bug. */
-export const catchOf = (model: Model, bug: string, runs: number): Catch => {
+export const detectionOf = (model: Model, bug: string, runs: number): BugDetection => {
   const random = { seed: SEED, steps: STEPS };
   const simulation = new Simulation(instanceOf(model, { bug }), {}, random);
   const finds: number[] = [];
@@ -39,7 +41,7 @@ export const catchOf = (model: Model, bug: string, runs: number): Catch => {
   return { name: `${model.name} ${bug}`, length, first: finds[0] ?? null, found: finds.length };
 };
 
-export const catchTexts = (catches: readonly Catch[]): readonly string[] => {
+export const detectionTexts = (catches: readonly BugDetection[]): readonly string[] => {
   if (catches.length === 0) return [];
   const caught = catches.filter(({ found }) => found > 0).length;
   const row = (...[name, ...cells]: readonly [string, ...string[]]): string =>

@@ -9,7 +9,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { run, type Ended } from "./command.ts";
+import { run, type ProcessResult } from "./command.ts";
 import type { Measurement } from "./measure.ts";
 
 export const NOT_INSTALLED =
@@ -19,45 +19,45 @@ interface Variant {
   readonly name: string;
   /** Whether this SPIN configuration is a baseline of the speed target, or only for comparison. */
   readonly isDepthFirst: boolean;
-  readonly compiled: readonly string[];
-  readonly started: readonly string[];
+  readonly compilerFlags: readonly string[];
+  readonly verifierFlags: readonly string[];
 }
 
 const FLAGS = ["-DSAFETY", "-DNOREDUCE", "-DNOFAIR", "-DNOCLAIM", "-DXUSAFE", "-DMEMLIM=8192"];
 /**
  * Verifier flags. Paths have at most 30 steps; `-n -E` mute unreached code and invalid end states.
  */
-const STARTED = ["-m1000", "-n", "-E"];
+const VERIFIER_FLAGS = ["-m1000", "-n", "-E"];
 
 const FASTEST: Variant = {
   name: "depth-first",
   isDepthFirst: true,
-  compiled: ["-O3", "-DNOBOUNDCHECK", ...FLAGS],
-  started: ["-w26", ...STARTED],
+  compilerFlags: ["-O3", "-DNOBOUNDCHECK", ...FLAGS],
+  verifierFlags: ["-w26", ...VERIFIER_FLAGS],
 };
 const OTHERS: readonly Variant[] = [
   {
     name: "smaller table",
     isDepthFirst: true,
-    compiled: ["-O2", ...FLAGS],
-    started: ["-w24", ...STARTED],
+    compilerFlags: ["-O2", ...FLAGS],
+    verifierFlags: ["-w24", ...VERIFIER_FLAGS],
   },
   {
     name: "COLLAPSE",
     isDepthFirst: false,
-    compiled: ["-O3", "-DCOLLAPSE", ...FLAGS],
-    started: ["-w24", ...STARTED],
+    compilerFlags: ["-O3", "-DCOLLAPSE", ...FLAGS],
+    verifierFlags: ["-w24", ...VERIFIER_FLAGS],
   },
   {
     name: "breadth-first",
     isDepthFirst: false,
-    compiled: ["-O3", "-DBFS", ...FLAGS],
-    started: ["-w24", ...STARTED],
+    compilerFlags: ["-O3", "-DBFS", ...FLAGS],
+    verifierFlags: ["-w24", ...VERIFIER_FLAGS],
   },
 ];
 
 /** A Promela file in `spin/`, and the size N for which it is compiled. */
-export interface Text {
+export interface PromelaModel {
   readonly name: string;
   readonly size: number;
 }
@@ -65,7 +65,7 @@ export interface Text {
 /** Runs SPIN verifiers, compiling each on first use. */
 export interface Spin {
   readonly variants: readonly Variant[];
-  readonly measure: (variant: Variant, text: Text) => Promise<Measurement>;
+  readonly measure: (variant: Variant, text: PromelaModel) => Promise<Measurement>;
 }
 
 /**
@@ -73,7 +73,7 @@ export interface Spin {
  * @param promelaFolder the folder of the Promela files
  */
 export const withSpin = async <T>(
-  texts: string,
+  promelaFolder: string,
   hasAll: boolean,
   task: (spin: Spin | null) => Promise<T>,
 ): Promise<T> => {
@@ -82,12 +82,15 @@ export const withSpin = async <T>(
   const folder = await mkdtemp(join(tmpdir(), "strategos-spin-"));
   const built = new Map<string, string>();
   try {
-    const measure = async (variant: Variant, { name, size }: Text): Promise<Measurement> => {
+    const measure = async (
+      variant: Variant,
+      { name, size }: PromelaModel,
+    ): Promise<Measurement> => {
       const key = `${variant.name}, ${name} ${size}`;
-      const defined = [`-DN=${size}`, join(texts, `${name}.pml`)];
+      const defined = [`-DN=${size}`, join(promelaFolder, `${name}.pml`)];
       const program = built.get(key) ?? (await build(folder, defined, variant, built.size));
       built.set(key, program);
-      return measurementOf(succeeded("SPIN", await run(program, variant.started)));
+      return measurementOf(succeeded("SPIN", await run(program, variant.verifierFlags)));
     };
     return await task({ variants: hasAll ? [FASTEST, ...OTHERS] : [FASTEST], measure });
   } finally {
@@ -106,33 +109,33 @@ const build = async (
 ): Promise<string> => {
   const program = join(cwd, `explorer-${number}`);
   succeeded("spin", await run("spin", ["-a", ...defined], { cwd }));
-  const args = [...variant.compiled, "-w", "-o", program, "pan.c"];
+  const args = [...variant.compilerFlags, "-w", "-o", program, "pan.c"];
   succeeded("gcc", await run("gcc", args, { cwd }));
   return program;
 };
 
-const succeeded = (what: string, { status, signal, stdout, stderr }: Ended): string => {
+const succeeded = (what: string, { status, signal, stdout, stderr }: ProcessResult): string => {
   if (status === 0) return stdout;
   throw new Error(`${what} failed (${signal ?? `exit status ${status}`}):\n${stdout}${stderr}`);
 };
 
 /** Parses the output of SPIN. */
 export const measurementOf = (output: string): Measurement => {
-  const figure = (pattern: RegExp): number => {
+  const numberAt = (pattern: RegExp): number => {
     const [, found] = pattern.exec(output) ?? [];
     if (found === undefined)
       throw new Error(`SPIN's output does not match ${pattern.source}:\n${output}`);
     return Number(found);
   };
-  const errors = figure(/errors: (\d+)/);
-  const seconds = figure(/elapsed time ([\d.e+-]+) seconds/);
+  const errors = numberAt(/errors: (\d+)/);
+  const seconds = numberAt(/elapsed time ([\d.e+-]+) seconds/);
   return {
     verdict: errors === 0 && !output.includes("Search not completed") ? HOLDS : "violated",
-    states: figure(/([\d.e+]+) states, stored/),
-    generated: figure(/([\d.e+]+) transitions/),
+    states: numberAt(/([\d.e+]+) states, stored/),
+    generated: numberAt(/([\d.e+]+) transitions/),
     depth: null,
     seconds,
-    peak: figure(/([\d.]+)\s+total actual memory usage/) * 2 ** 20,
+    peak: numberAt(/([\d.]+)\s+total actual memory usage/) * 2 ** 20,
     arrays: null,
     gap: null,
   };

@@ -11,14 +11,14 @@ export type {
   Difference,
   Random,
   Reaction,
-  ToldEvent,
+  DeliveredEvent,
 } from "./results/conform-report.ts";
-export { judge } from "./histories/linearizability/judge.ts";
+export { checkHistory } from "./histories/linearizability/check-history.ts";
 export type {
   Call,
   Guarantee,
-  Judgement,
-  JudgeOptions,
+  CheckHistoryResult,
+  CheckHistoryOptions,
   ObjectKind,
   Operation,
 } from "./histories/linearizability/history.ts";
@@ -31,7 +31,7 @@ export type {
   Counterexample,
   Json,
   Problem,
-  Pile,
+  UnboundedChannel,
   Progress,
   PropertyReport,
   Step,
@@ -47,16 +47,26 @@ export type { SimulateOptions, SimulateReport } from "./results/simulate-report.
 export { simulate } from "./analyses/simulate/simulate.ts";
 export { scenes } from "./analyses/scenes/scenes.ts";
 export type {
-  Ballot,
+  VoteTally,
   Case,
   Scene,
   ScenesOptions,
   ScenesReport,
-  Told,
+  ReportedLie,
 } from "./results/scenes-report.ts";
 export {
   transactions,
   type Anomaly,
   type TransactionsOptions,
   type TransactionsReport,
-} from "./histories/transactions/judge.ts";
+} from "./histories/transactions/check-transactions.ts";
+
+// Earlier names, kept as aliases.
+export { checkHistory as judge } from "./histories/linearizability/check-history.ts";
+export type {
+  CheckHistoryOptions as JudgeOptions,
+  CheckHistoryResult as Judgement,
+} from "./histories/linearizability/history.ts";
+export type { DeliveredEvent as ToldEvent } from "./results/conform-report.ts";
+export type { UnboundedChannel as Pile } from "./results/report.ts";
+export type { ReportedLie as Told, VoteTally as Ballot } from "./results/scenes-report.ts";

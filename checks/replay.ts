@@ -4,7 +4,7 @@ import { replayTrace } from "./semantics/traces/replay.ts";
 import type { Trace } from "./semantics/traces/recorded.ts";
 import { CannotHappen } from "./base/errors.ts";
 import { storyOf } from "./reports/trace/story.ts";
-import { harmless } from "./reports/text/terminal.ts";
+import { sanitize } from "./reports/text/terminal.ts";
 
 export interface Replay {
   /** `cannot-happen`: the model has changed, and a step of the trace is no longer enabled. */
@@ -25,7 +25,7 @@ export interface Replay {
 export const replay = (model: Model, trace: Trace): Replay => {
   try {
     const { show, ...passed } = replayTrace(model, trace);
-    const property = harmless(passed.property);
+    const property = sanitize(passed.property);
     const words =
       passed.outcome === "violates"
         ? { title: "counterexample", end: `violates ${property}` }
@@ -37,7 +37,7 @@ export const replay = (model: Model, trace: Trace): Replay => {
     if (!(error instanceof CannotHappen) || property === null) throw error;
     const { message: reason } = error;
     const length = lengthOf(counterexample.steps);
-    return { outcome: "cannot-happen", property, length, reason, story: harmless(reason) };
+    return { outcome: "cannot-happen", property, length, reason, story: sanitize(reason) };
   }
 };
 

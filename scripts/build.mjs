@@ -35,7 +35,8 @@ const PAGES = "node_modules/vite/bin/vite.js";
 const inputs = digestOf(INPUTS);
 if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== inputs) {
   const modules = modulesByName();
-  if (![COMPILER, PAGES, "node_modules/rolldown"].every((tool) => existsSync(tool))) refuse();
+  if (![COMPILER, PAGES, "node_modules/rolldown"].every((tool) => existsSync(tool)))
+    exitWithoutTools();
   rmSync("dist", { recursive: true, force: true });
   await Promise.all([
     run(COMPILER, "-p", "tsconfig.build.json"),
@@ -54,7 +55,7 @@ if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== inputs) {
  * Exits because the dev dependencies are missing. An installation with --omit=dev should still
  * succeed, but a package without its programs must not be packed.
  */
-function refuse() {
+function exitWithoutTools() {
   // npx in a fresh clone: install the dependencies first, as npm start does.
   if (process.env.npm_command === "exec") {
     const { status } = spawnSync(process.execPath, ["scripts/ready.mjs"], { stdio: [0, 2, 2] });

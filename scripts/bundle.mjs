@@ -67,7 +67,7 @@ for (const { name, fileName, code, map, moduleIds } of chunks) {
   const isMapped = sources.some((source) => /^(?:models|impl)\b/.test(source));
   if (isMapped && map !== null) write(`${fileName}.map`, map.toString());
   const text = isMapped ? code : code.replace(/\/\/# sourceMappingURL=.*\s*$/, "");
-  write(fileName, name === "effect" ? await smaller(text) : text);
+  write(fileName, name === "effect" ? await minified(text) : text);
 }
 write("LICENSES.txt", licencesOf(chunks.flatMap(({ moduleIds }) => moduleIds)));
 
@@ -86,7 +86,7 @@ function write(name, text) {
  *
  * @param {string} code
  */
-async function smaller(code) {
+async function minified(code) {
   const keepNames = { function: true, class: true };
   const options = { compress: { keepNames }, mangle: { toplevel: true, keepNames } };
   return (await minify("effect.js", code, options)).code;

@@ -5,7 +5,7 @@
 import { fileURLToPath } from "node:url";
 import { commandLine } from "../checks/base/command-line.ts";
 import { check } from "../checks/index.ts";
-import { GENERATED } from "../checks/reports/protocol-page/page.ts";
+import { GENERATED } from "./protocol-page/page.ts";
 import {
   assumedOf,
   cellsOf,
@@ -31,18 +31,18 @@ export const comparisonPage = async (): Promise<string> => {
   const registers = await sideBySide(modelOf(capAndBase), capAndBase, check);
   const paragraphs = [
     "# Agreement protocols compared",
-    WHAT,
+    INTRODUCTION,
     tableOf(HEADS, protocols.map(rowOf)).join("\n"),
     COLUMNS.map(([head, meaning]) => `- **${head}**: ${meaning}`).join("\n"),
     ...protocols.flatMap(assumedOf),
-    SAID,
+    SUMMARY,
     "## Which one?",
     CHOICE,
     "## CAP and BASE",
     `\`${commandLine("compare", capAndBase.model)}\` shows what a register loses in a partition:`,
     block("text", sideBySideText(registers).trimEnd()).join("\n"),
     "## Not in the table",
-    [...leftOut, ...notAsked()].map(leftOutText).join("\n"),
+    [...leftOut, ...notCompared()].map(leftOutText).join("\n"),
     "## The runs",
     ...protocols.flatMap(runsOf),
     "---",
@@ -51,7 +51,7 @@ export const comparisonPage = async (): Promise<string> => {
   return `${paragraphs.join("\n\n")}\n`;
 };
 
-const WHAT =
+const INTRODUCTION =
   "How many messages does a decision cost, and which faults are tolerated? The checker found a " +
   "shortest run to a decision, then checked what remains possible if servers crash permanently, " +
   "or one is partitioned away, after any step of that run. Each row links to its run. " +
@@ -81,7 +81,7 @@ const CHOICE = tableOf(
   ],
 ).join("\n");
 
-const SAID =
+const SUMMARY =
   "Paxos gives the same guarantees as Raft and ZAB: no two servers decide differently, and any " +
   "majority can make progress. PBFT, HotStuff and Tendermint preserve agreement with one " +
   "Byzantine server, for which they need four servers instead of three.\n\n" +
@@ -90,7 +90,7 @@ const SAID =
   "to wait for its coordinator.";
 
 /** Lists the models that are neither compared nor explicitly excluded. */
-const notAsked = (): typeof leftOut => {
+const notCompared = (): typeof leftOut => {
   const named = new Set([
     ...agreements.map(({ model }) => model),
     ...leftOut.flatMap(({ names }) => names),

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 const reports = process.argv.slice(2).map((file) => {
   try {
     const report = JSON.parse(readFileSync(file, "utf8"));
-    const broken = report.testResults.filter(brokeOutside).length;
+    const broken = report.testResults.filter(failedOutsideTests).length;
     return { passed: report.numPassedTests, failed: report.numFailedTests + broken };
   } catch {
     // Vitest exited before writing a report, and has already printed the reason.
@@ -17,14 +17,14 @@ const reports = process.argv.slice(2).map((file) => {
 const all = (what) => reports.reduce((sum, counts) => sum + counts[what], 0);
 
 console.log(`${all("passed")} passed, ${all("failed")} failed`);
-const isShown = reports.length > 0 && reports.every(({ passed }) => passed > 0);
-process.exitCode = isShown && all("failed") === 0 ? 0 : 1;
+const hasResults = reports.length > 0 && reports.every(({ passed }) => passed > 0);
+process.exitCode = hasResults && all("failed") === 0 ? 0 : 1;
 
 /**
  * Whether a file failed outside its tests, for example when it was imported.
  *
  * @param {{ status: string; assertionResults: { status: string }[] }} file
  */
-function brokeOutside({ status, assertionResults }) {
+function failedOutsideTests({ status, assertionResults }) {
   return status === "failed" && assertionResults.every((test) => test.status !== "failed");
 }

@@ -16,7 +16,13 @@ const { CLI_PAGE, cliPage } = await import("./command-reference.ts");
 const { COMPARISON, comparisonPage } = await import("./comparison-page.ts");
 const { GALLERY, galleryPage } = await import("./gallery-page.ts");
 const { SPLIT_BRAIN, splitBrainPage } = await import("./split-brain-page.ts");
-const { askedProtocols, PAGES, pagesOf, TRACES, tracesOf } = await import("./protocol-pages.ts");
+const {
+  checkProtocols: askedProtocols,
+  PAGES,
+  pagesOf,
+  TRACES,
+  tracesOf,
+} = await import("./protocol-pages.ts");
 
 const names = process.argv.slice(2);
 if (names.length === 0) {

@@ -1,7 +1,7 @@
 /** Generates the gallery of famous bugs from the checker's counterexamples. */
 import { fileURLToPath } from "node:url";
 import { check } from "../checks/index.ts";
-import { choiceOf, foundBug, soundModelOf } from "../checks/reports/gallery/found-bug.ts";
+import { choiceOf, foundBug, fixedModelOf } from "../checks/reports/gallery/found-bug.ts";
 import type { GalleryPage } from "../checks/reports/page/document.ts";
 import { pageOfGallery } from "../checks/reports/page/gallery-page.ts";
 import { gallery } from "../models/gallery.ts";
@@ -13,11 +13,11 @@ export const GALLERY: string = fileURLToPath(new URL("../docs/gallery.html", imp
 const modelOf = (name: string): Model => catalogue.find((model) => model.name === name)!;
 
 /** @param runCheck `check`, or a memoised version of it. */
-export const galleryPage = async (ask: typeof check = check): Promise<GalleryPage> => {
+export const galleryPage = async (runCheck: typeof check = check): Promise<GalleryPage> => {
   const found = [];
   for (const famous of gallery) {
-    const [model, sound] = [modelOf(famous.model), modelOf(soundModelOf(famous))];
-    found.push(foundBug({ model, sound }, famous, await ask(model, choiceOf(famous)))!);
+    const [model, sound] = [modelOf(famous.model), modelOf(fixedModelOf(famous))];
+    found.push(foundBug({ model, sound }, famous, await runCheck(model, choiceOf(famous)))!);
   }
   return pageOfGallery(found);
 };

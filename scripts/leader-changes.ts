@@ -3,8 +3,8 @@
  * across a leader change. Its entries come from check results and witness traces.
  */
 import type { check, CheckReport, Counterexample, Json, PropertyReport } from "../checks/index.ts";
-import { propertyLink } from "../checks/reports/protocol-page/links.ts";
-import type { Protocol, ScenarioReports } from "../checks/reports/protocol-page/protocol.ts";
+import { propertyLink } from "./protocol-page/links.ts";
+import type { Protocol, ScenarioReports } from "./protocol-page/protocol.ts";
 import { code, tableOf } from "../checks/reports/text/markdown.ts";
 import { messageText } from "../checks/reports/trace/message-text.ts";
 import type { Model } from "../models/language/protocol.ts";
@@ -64,12 +64,12 @@ export interface Witness {
 export const witnessesOf = async (
   model: Model,
   scenarios: readonly ScenarioReports[],
-  ask: typeof check,
+  runCheck: typeof check,
 ): Promise<readonly Witness[]> => {
   const witnesses: Witness[] = [];
   for (const name of model.name in SUBJECTS ? [LOST, SAVED] : []) {
     const { scenario } = scenarios.find(({ report }) => statusOf(report, name) === "met")!.report;
-    const { counterexample } = await ask(model, { scenario, seek: name });
+    const { counterexample } = await runCheck(model, { scenario, seek: name });
     witnesses.push({ name, trace: counterexample! });
   }
   return witnesses;
@@ -89,11 +89,11 @@ interface Compared extends Protocol {
 /** Renders the section on leader changes as Markdown paragraphs. */
 export const leaderChangesText = (protocols: readonly Compared[]): readonly string[] => [
   "## When the leader changes",
-  WHAT,
+  INTRODUCTION,
   tableOf(HEADS, protocols.filter(({ witnesses }) => witnesses.length > 0).map(rowOf)).join("\n"),
 ];
 
-const WHAT =
+const INTRODUCTION =
   "These protocols replicate a log under one leader at a time. Each period of leadership has a " +
   "new number: a term, a ballot or an epoch. The leader commits an entry once a quorum of " +
   "servers has it, and then replies to the client. The table shows what happens to a leader's " +
@@ -119,7 +119,7 @@ const rowOf = (protocol: Compared): readonly string[] => {
   const isKept = scenarios.every(({ complete }) => statusOf(complete, keeps) === "holds");
   const { trace } = witnesses.find(({ name }) => name === SAVED)!;
   const leader = trace.steps.at(-1)!.state;
-  const [its, old] = [
+  const [ownTerm, entryTerm] = [
     Number(valueAt(leader, own)),
     Math.floor(Number(valueAt(leader, entry)) / unit),
   ];
@@ -131,7 +131,7 @@ const rowOf = (protocol: Compared): readonly string[] => {
     receivedIn(trace, subject)
       .map((text) => link(code(text), SAVED))
       .join("<br>"),
-    link(`${old === its ? "its own" : "the old"} ${number}, ${old}`, SAVED),
+    link(`${entryTerm === ownTerm ? "its own" : "the old"} ${number}, ${entryTerm}`, SAVED),
   ];
 };
 
@@ -148,8 +148,8 @@ const receivedIn = ({ steps }: Counterexample, { leads }: Subject): readonly str
     Object.entries(leads).every(([field, value]) => valueAt(state, [field]) === value),
   );
   const elected = isLeading.lastIndexOf(false) + 1;
-  const stood = own.slice(0, elected).findLastIndex(({ action }) => action === "timer");
+  const electionStart = own.slice(0, elected).findLastIndex(({ action }) => action === "timer");
   return own
-    .slice(stood, elected + 1)
+    .slice(electionStart, elected + 1)
     .flatMap(({ action, message }) => (action === "deliver" ? [messageText(message!)] : []));
 };

@@ -14,16 +14,12 @@ import {
 } from "../checks/index.ts";
 import { cellCommand } from "../checks/reports/grid/cell-command.ts";
 import { gridOf, type Grid } from "../checks/reports/grid/grid.ts";
-import { indexOf } from "../checks/reports/protocol-page/index-page.ts";
-import { pageOf } from "../checks/reports/protocol-page/page.ts";
-import type {
-  Protocol,
-  ScenarioReports,
-  Success,
-} from "../checks/reports/protocol-page/protocol.ts";
-import { fileNamed } from "../checks/base/host/places.ts";
-import type { Answering } from "../checks/analyses/suite/answering.ts";
-import { boundsBy } from "../checks/analyses/bounds/bounds.ts";
+import { indexOf } from "./protocol-page/index-page.ts";
+import { pageOf } from "./protocol-page/page.ts";
+import type { Protocol, ScenarioReports, Success } from "./protocol-page/protocol.ts";
+import { fileNamed } from "../checks/base/host/paths.ts";
+import type { CheckRunner } from "../checks/analyses/suite/runner.ts";
+import { boundsWith } from "../checks/analyses/bounds/bounds.ts";
 import { catalogue, groups } from "../models/index.ts";
 import type { Model } from "../models/language/protocol.ts";
 import { storyOf } from "../checks/reports/trace/story.ts";
@@ -37,7 +33,7 @@ export const TRACES: string = `${ROOT}test/traces/`;
 /** File contents, keyed by path. */
 type Texts = ReadonlyMap<string, string>;
 
-interface AskedProtocol extends Protocol {
+interface CheckedProtocol extends Protocol {
   /** Witness traces for the table in `leader-changes.ts`; empty for most protocols. */
   readonly witnesses: readonly Witness[];
 }
@@ -48,18 +44,18 @@ interface AskedProtocol extends Protocol {
  * @param names the models to check; all by default.
  * @param hasGrids false skips the `bounds` grids, which take as long as everything else together.
  */
-export const askedProtocols = async (
-  ask: typeof check = check,
+export const checkProtocols = async (
+  runCheck: typeof check = check,
   names: readonly string[] = catalogue.map(({ name }) => name),
   hasGrids = true,
-): Promise<readonly AskedProtocol[]> => {
-  const protocols: AskedProtocol[] = [];
+): Promise<readonly CheckedProtocol[]> => {
+  const protocols: CheckedProtocol[] = [];
   for (const model of catalogue)
-    if (names.includes(model.name)) protocols.push(await protocolOf(model, ask, hasGrids));
+    if (names.includes(model.name)) protocols.push(await protocolOf(model, runCheck, hasGrids));
   return protocols;
 };
 
-export const pagesOf = (protocols: readonly AskedProtocol[]): Texts =>
+export const pagesOf = (protocols: readonly CheckedProtocol[]): Texts =>
   new Map([
     ["README.md", withLeaderChanges(indexOf(byPurpose(protocols)), protocols)],
     ...protocols.map((protocol) => [`${protocol.model.name}.md`, pageOf(protocol)] as const),
@@ -72,17 +68,17 @@ const byPurpose = (protocols: readonly Protocol[]) =>
   }));
 
 /** Appends the leader change table to the index, above the "generated" footer. */
-const withLeaderChanges = (index: string, protocols: readonly AskedProtocol[]): string =>
+const withLeaderChanges = (index: string, protocols: readonly CheckedProtocol[]): string =>
   index.replace(/(?=\n---\n)/, () => `\n${leaderChangesText(protocols).join("\n\n")}\n`);
 
 /**
  * Renders the counterexample of each bug and each violated scenario, as `check` prints it, and the
  * witness traces for the leader change table.
  */
-export const tracesOf = (protocols: readonly AskedProtocol[]): Texts =>
+export const tracesOf = (protocols: readonly CheckedProtocol[]): Texts =>
   new Map(
     protocols.flatMap(({ model, scenarios, bugs, witnesses }) => {
-      const told = (name: string, trace: Counterexample, title: string, end: string) => {
+      const traceFile = (name: string, trace: Counterexample, title: string, end: string) => {
         const story = storyOf(trace, { title, end }, model.vocabulary.synchronous === true);
         return [`${model.name}/${name}.txt`, `${story}\n`] as const;
       };
@@ -90,37 +86,39 @@ export const tracesOf = (protocols: readonly AskedProtocol[]): Texts =>
         ...[...scenarios.map(({ report }) => report), ...bugs].flatMap((report) => {
           const { counterexample, property, bug, scenario } = report;
           if (counterexample === null) return [];
-          return [told(bug ?? scenario, counterexample, "counterexample", `violates ${property}`)];
+          return [
+            traceFile(bug ?? scenario, counterexample, "counterexample", `violates ${property}`),
+          ];
         }),
-        ...witnesses.map(({ name, trace }) => told(name, trace, "witness", `meets ${name}`)),
+        ...witnesses.map(({ name, trace }) => traceFile(name, trace, "witness", `meets ${name}`)),
       ];
     }),
   );
 
 const protocolOf = async (
   model: Model,
-  ask: typeof check,
+  runCheck: typeof check,
   hasGrids: boolean,
-): Promise<AskedProtocol> => {
+): Promise<CheckedProtocol> => {
   const file = relative(ROOT, fileNamed(`${model.name}.ts`, `${ROOT}models`));
   const scenarios: ScenarioReports[] = [];
   for (const [scenario, { nightly }] of Object.entries(model.scenarios))
-    if (!nightly) scenarios.push(await answerOf(model, scenario, ask));
+    if (!nightly) scenarios.push(await scenarioReportsOf(model, scenario, runCheck));
   const bugs: CheckReport[] = [];
   for (const [bug, { nightly }] of Object.entries(model.bugs))
-    if (!nightly) bugs.push(await ask(model, { bug }));
+    if (!nightly) bugs.push(await runCheck(model, { bug }));
   const hasGrid = hasGrids && (model.traitors !== undefined || model.grid !== undefined);
-  const grid = hasGrid && model.predicts !== undefined ? await gridAsked(model, ask) : null;
+  const grid = hasGrid && model.predicts !== undefined ? await checkGrid(model, runCheck) : null;
   return {
     model,
     file,
     source: sourceOf(`${ROOT}${file}`),
     scenarios,
     bugs,
-    success: await successOf(model, scenarios, ask),
+    success: await successOf(model, scenarios, runCheck),
     grid,
     scenes: await scenesOf(model, grid),
-    witnesses: await witnessesOf(model, scenarios, ask),
+    witnesses: await witnessesOf(model, scenarios, runCheck),
     commands: {
       of: commandLine,
       again: (trace, choices) => pathLines(model.name, [trace], choices),
@@ -137,17 +135,17 @@ const sourceOf = (file: string): string => {
   return [text, ...shared].join("\n");
 };
 
-const answerOf = async (
+const scenarioReportsOf = async (
   model: Model,
   scenario: string,
-  ask: typeof check,
+  runCheck: typeof check,
 ): Promise<ScenarioReports> => {
-  const report = await ask(model, { scenario });
+  const report = await runCheck(model, { scenario });
   const { properties, rules } = report;
   const isComplete =
     properties.every(({ status }) => status !== "unknown") && rules.every(({ fired }) => fired);
   if (report.verdict !== "violated" || isComplete) return { report, complete: report };
-  return { report, complete: await ask(model, { scenario, goOn: true }) };
+  return { report, complete: await runCheck(model, { scenario, goOn: true }) };
 };
 
 /** Scenarios below this many states are small enough to search again for an example run. */
@@ -160,7 +158,7 @@ const FEW_STATES = 50_000;
 const successOf = async (
   model: Model,
   scenarios: readonly ScenarioReports[],
-  ask: typeof check,
+  runCheck: typeof check,
 ): Promise<Success | null> => {
   const reports = scenarios.map(({ report }) => report);
   const holding = reports.filter(({ verdict }) => verdict === "holds-within-bounds");
@@ -169,22 +167,22 @@ const successOf = async (
     const first = meeting.find(({ states }) => states < FEW_STATES) ?? meeting[0];
     if (first === undefined) continue;
     const { scenario } = first;
-    const { counterexample } = await ask(model, { scenario, seek: witness });
+    const { counterexample } = await runCheck(model, { scenario, seek: witness });
     return { witness, scenario, trace: counterexample! };
   }
   return null;
 };
 
 /** Computes a model's `bounds` report, checking each parameter combination with `runCheck`. */
-export const boundsAsked = (model: Model, ask: typeof check): Promise<BoundsReport> => {
-  const answering: Answering = async function* (checks) {
-    for (const { options } of checks) yield { report: await ask(model, options), memory: 0 };
+export const boundsReportOf = (model: Model, runCheck: typeof check): Promise<BoundsReport> => {
+  const runner: CheckRunner = async function* (checks) {
+    for (const { options } of checks) yield { report: await runCheck(model, options), memory: 0 };
   };
-  return boundsBy(answering, model, {});
+  return boundsWith(runner, model, {});
 };
 
-const gridAsked = async (model: Model, ask: typeof check): Promise<Grid> => {
-  const report = await boundsAsked(model, ask);
+const checkGrid = async (model: Model, runCheck: typeof check): Promise<Grid> => {
+  const report = await boundsReportOf(model, runCheck);
   return gridOf(model, report, {}, (cell) => cellCommand(["check", model.name], report.axes, cell));
 };
 

@@ -5,11 +5,14 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { check } from "../checks/index.ts";
-import { GENERATED } from "../checks/reports/protocol-page/page.ts";
-import { commentAbove } from "../checks/reports/protocol-page/source-comments.ts";
+import { GENERATED } from "./protocol-page/page.ts";
+import { commentAbove } from "../checks/reports/text/source-comments.ts";
 import { leadersText, runText } from "../checks/reports/terminal/split-brain-text.ts";
 import { block, prose, tableOf } from "../checks/reports/text/markdown.ts";
-import { dividedElection, type DividedElection } from "../checks/analyses/compare/split-brain.ts";
+import {
+  checkSplitBrain,
+  type PartitionedElection,
+} from "../checks/analyses/compare/split-brain.ts";
 import failover from "../models/elections/failover.ts";
 import { catalogue } from "../models/index.ts";
 import { elections } from "../models/split-brain.ts";
@@ -19,29 +22,29 @@ export const SPLIT_BRAIN: string = fileURLToPath(
 );
 
 /** @param runCheck `check`, or a memoised version of it. */
-export const splitBrainPage = async (ask: typeof check = check): Promise<string> => {
-  const answers: DividedElection[] = [];
+export const splitBrainPage = async (runCheck: typeof check = check): Promise<string> => {
+  const results: PartitionedElection[] = [];
   for (const election of elections) {
     const model = catalogue.find(({ name }) => name === election.model)!;
-    answers.push(await dividedElection(model, election, check));
+    results.push(await checkSplitBrain(model, election, check));
   }
   const paragraphs = [
     "# Split brain",
-    WHAT,
-    answersTable(answers),
-    LATER,
+    INTRODUCTION,
+    resultsTable(results),
+    OLD_LEADER_NOTE,
     "## Remedies",
-    HELP,
-    await remediesTable(ask),
+    REMEDIES,
+    await remediesTable(runCheck),
     "## The runs",
-    ...answers.flatMap(runsOf),
+    ...results.flatMap(runsOf),
     "---",
     GENERATED,
   ];
   return `${paragraphs.join("\n\n")}\n`;
 };
 
-const WHAT =
+const INTRODUCTION =
   "A cluster with two leaders that do not know of each other has a split brain: each accepts " +
   "writes, and the replicas diverge. For every election protocol in [the " +
   "catalogue](protocols/README.md), the table shows how many nodes can lead simultaneously if " +
@@ -49,17 +52,17 @@ const WHAT =
   "messages and timers; where elections can repeat forever, it explored two of " +
   "them. Each row links to its shortest runs. `npx strategos split-brain` recomputes the table.";
 
-const LATER =
+const OLD_LEADER_NOTE =
   "A leader elected before the partition may stay active on the minority side for a while. With " +
   "majority quorums, it can no longer commit anything there.";
 
-const HELP =
+const REMEDIES =
   "A standby takes over when the leader is silent, but cannot distinguish a partition " +
   "from a crashed leader. [failover](protocols/failover.md) compares the usual remedies.";
 
-const answersTable = (answers: readonly DividedElection[]): string => {
-  const heads = answers[0]!.divisions.map(({ sides }) => sides.join(" and "));
-  const rows = answers.map(({ model, because, divisions }) => [
+const resultsTable = (results: readonly PartitionedElection[]): string => {
+  const heads = results[0]!.divisions.map(({ sides }) => sides.join(" and "));
+  const rows = results.map(({ model, because, divisions }) => [
     `[${model}](#${model})`,
     ...divisions.map(leadersText).map((text) => (text === "two" ? "**two**" : text)),
     because,
@@ -67,11 +70,11 @@ const answersTable = (answers: readonly DividedElection[]): string => {
   return tableOf(["election", ...heads, "because"], rows).join("\n");
 };
 
-const remediesTable = async (ask: typeof check): Promise<string> => {
+const remediesTable = async (runCheck: typeof check): Promise<string> => {
   const source = readFileSync(new URL("../models/elections/failover.ts", import.meta.url), "utf8");
   const rows: string[][] = [];
   for (const scenario of Object.keys(failover.scenarios)) {
-    const { verdict, properties } = await ask(failover, { scenario });
+    const { verdict, properties } = await runCheck(failover, { scenario });
     const takesOver = properties.find(({ name }) => name === "standby-writes")!.status === "met";
     rows.push([
       `[${scenario}](protocols/failover.md#scenarios)`,
@@ -84,7 +87,7 @@ const remediesTable = async (ask: typeof check): Promise<string> => {
   return tableOf(heads, rows).join("\n");
 };
 
-const runsOf = ({ model, because, divisions }: DividedElection): readonly string[] => [
+const runsOf = ({ model, because, divisions }: PartitionedElection): readonly string[] => [
   `### ${model}`,
   because,
   ...divisions.map((division) => block("text", runText(division).join("\n")).join("\n")),

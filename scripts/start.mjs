@@ -7,9 +7,9 @@ import { fileURLToPath } from "node:url";
 
 const main = fileURLToPath(new URL("../dist/checks/cli/main.js", import.meta.url));
 
-const questions = [
+const demos = [
   {
-    asks: "How many Byzantine traitors can n generals tolerate, whatever the traitors send?",
+    title: "How many Byzantine traitors can n generals tolerate, whatever the traitors send?",
     args: ["bounds", "oral-messages", "--nodes", "3..7", "--traitors", "0..2"],
     out: ".strategos/bounds",
   },
@@ -32,9 +32,9 @@ const questions = [
   },
 ];
 
-for (const [index, { asks, args: asked, out }] of questions.entries()) {
-  const args = [...asked, "--out", out, "--force"];
-  console.log(`${index + 1}. ${asks}\n\n$ npx strategos ${args.join(" ")}\n`);
+for (const [index, { title, args: command, out }] of demos.entries()) {
+  const args = [...command, "--out", out, "--force"];
+  console.log(`${index + 1}. ${title}\n\n$ npx strategos ${args.join(" ")}\n`);
   const { status, signal, error } = spawnSync(process.execPath, [main, ...args], {
     stdio: "inherit",
   });

@@ -20,7 +20,7 @@ const work = mkdtempSync(join(tmpdir(), "strategos-package-"));
  * @param {string[]} args
  */
 function run(folder, command, ...args) {
-  return ended(0, folder, command, args);
+  return runExpecting(0, folder, command, args);
 }
 
 /**
@@ -29,7 +29,7 @@ function run(folder, command, ...args) {
  * @param {string} command
  * @param {string[]} args
  */
-function ended(expected, folder, command, args) {
+function runExpecting(expected, folder, command, args) {
   console.log(`$ ${[command, ...args].join(" ")}`);
   const { status, signal, error, stdout } = spawnSync(command, args, {
     cwd: folder,
@@ -82,7 +82,7 @@ function bytesOf(path) {
  * @param {number} bytes
  * @param {number} limit
  */
-function weigh(what, bytes, limit) {
+function assertSize(what, bytes, limit) {
   console.log(
     `${what}: ${bytes.toLocaleString("en-US")} bytes, of ${limit.toLocaleString("en-US")}`,
   );
@@ -123,8 +123,8 @@ function tryTraces(project, model) {
   const bug = ["--bug", "no-fence"];
   const found = strategos("check", model, ...bug, "--out", "test/pinned");
   const pinned = ["--no-install", "vitest", "run", "test/pinned"];
-  expectIn(ended(1, project, "npx", pinned), /fenced is not violated by these \d+ actions/);
-  weigh("the page of a trace", bytesOf(join(project, "test/pinned/trace.html")), LIMITS.page);
+  expectIn(runExpecting(1, project, "npx", pinned), /fenced is not violated by these \d+ actions/);
+  assertSize("the page of a trace", bytesOf(join(project, "test/pinned/trace.html")), LIMITS.page);
   const again = expectIn(found, /^ {2}npx strategos (replay \S+ --path .*)$/m);
   expectIn(strategos(...again.split(" ")), /^violates fenced \(/m);
   expectIn(strategos("simulate", model), /^nothing found$/m);
@@ -158,7 +158,7 @@ function tryShipped(project, language) {
 function tryInstalled(tarball) {
   const alone = projectCalled("alone");
   run(alone, "npm", "install", "--no-audit", "--no-fund", tarball);
-  weigh(
+  assertSize(
     "the installation with dependencies",
     bytesOf(join(alone, "node_modules")),
     LIMITS.installed,
@@ -172,7 +172,7 @@ try {
   run(root, "npm", "pack", "--pack-destination", work);
   const name = readdirSync(work).find((file) => file.endsWith(".tgz")) ?? "";
   const tarball = join(work, name);
-  weigh("the tarball", statSync(tarball).size, LIMITS.tarball);
+  assertSize("the tarball", statSync(tarball).size, LIMITS.tarball);
   if (!process.argv.includes("--pack-only")) tryInstalled(tarball);
 } finally {
   rmSync(work, { recursive: true, force: true });

@@ -8,9 +8,9 @@ const MAX_REPLAYED = 300_000;
  * @param replay replays a subset. Returns the items that were used if the failure reproduces,
  * otherwise null.
  */
-export const minimal = <T>(
+export const ddmin = <T>(
   all: readonly T[],
-  played: (items: readonly T[]) => readonly T[] | null,
+  replay: (items: readonly T[]) => readonly T[] | null,
 ): readonly T[] => {
   let items = all;
   let [size, work] = [Math.max(1, all.length >> 1), 0];
@@ -20,7 +20,7 @@ export const minimal = <T>(
     for (let end = items.length; end > 0 && work < MAX_REPLAYED; end -= size) {
       const rest = items.toSpliced(Math.max(0, end - size), Math.min(size, end));
       work += rest.length + 1;
-      items = played(rest) ?? items;
+      items = replay(rest) ?? items;
     }
     if (size === 1 && items.length === before) break;
     size = Math.max(1, size >> 1);

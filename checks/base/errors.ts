@@ -10,7 +10,7 @@ export class UsageError extends Error {
  * A model parameter has an invalid value. The CLI replaces the parameter's name in the message with
  * the flag that the user typed.
  */
-export class WrongParameter extends UsageError {
+export class InvalidParameter extends UsageError {
   readonly parameter: string;
   /** The message after the parameter's name: `: expected ...`, ` is missing: ...`. */
   readonly fault: string;
@@ -35,7 +35,7 @@ export class MalformedStep extends UsageError {
 }
 
 /** Locates a defect in a model: the function called, its event, and the offending field. */
-export interface FaultPlace {
+export interface DefectLocation {
   readonly rule: string;
   /** Describes the event. Lazy, since rules run far more often than they fail. */
   readonly event?: () => string;
@@ -48,7 +48,7 @@ export class InvalidModel extends Error {
   readonly rule: string;
   readonly event: string | null;
   readonly field: string | null;
-  constructor(message: string, place: FaultPlace) {
+  constructor(message: string, place: DefectLocation) {
     super(message);
     this.rule = place.rule;
     this.event = place.event?.() ?? null;

@@ -17,8 +17,8 @@ export const nearestOf = (name: string, known: readonly string[]): string | null
 export const misspelt = (name: string, known: readonly string[]): string | null => {
   const nearest = known.length === 0 ? null : closest(name, [...known]);
   if (nearest === null) return null;
-  const slips = distance(name, nearest);
-  return slips <= 2 && slips * 2 < name.length ? nearest : null;
+  const edits = distance(name, nearest);
+  return edits <= 2 && edits * 2 < name.length ? nearest : null;
 };
 
 /** An error message lists all known names if there are at most this many. */
@@ -26,7 +26,7 @@ const MANY = 8;
 /** The number of closest names to suggest when there are too many to list. */
 const NEAREST = 3;
 
-interface Whereabouts {
+interface NameContext {
   /** The owner of the names, such as a model; mentioned in the error message. */
   readonly of?: string;
   /** Returns the command that lists all names; null if there is none. */
@@ -41,13 +41,15 @@ export const unknownName = (
   what: string,
   name: string,
   known: readonly string[],
-  { of, list }: Whereabouts = {},
+  { of, list }: NameContext = {},
 ): string => {
   const where = of === undefined ? "" : ` of ${of}`;
   const hint = hintFor(name, known);
   const command = known.length > MANY ? (list?.() ?? null) : null;
   const choice =
-    command === null ? allOf(known) : `${fewOf(name, known)}${command} shows all ${known.length}`;
+    command === null
+      ? allOf(known)
+      : `${listNearest(name, known)}${command} shows all ${known.length}`;
   return `unknown ${what} "${name}"${where}${hint} (${choice})`;
 };
 
@@ -63,8 +65,8 @@ const hintFor = (name: string, known: readonly string[]): string => {
 const negates = (negative: string, word: string): boolean =>
   word.length > 3 &&
   [/^(?:un|non?-?|im)(.+)$/i, /^a(sy.+)$/, /^(.+)less$/].some((pattern) => {
-    const stem = pattern.exec(negative)?.[1]?.toLowerCase();
-    return stem === word || `${stem}y` === word;
+    const root = pattern.exec(negative)?.[1]?.toLowerCase();
+    return root === word || `${root}y` === word;
   });
 
 const allOf = (known: readonly string[]): string =>
@@ -74,12 +76,13 @@ const allOf = (known: readonly string[]): string =>
  * Lists the closest known names, or nothing if none is close. Hyphenated parts are compared too, so
  * that `paxox` is close to `multi-paxos`.
  */
-const fewOf = (name: string, known: readonly string[]): string => {
+const listNearest = (name: string, known: readonly string[]): string => {
   const first = nearestOf(name, known);
   if (first === null) return "";
-  const farness = (one: string): number => distance(name, one) / Math.max(name.length, one.length);
+  const relativeDistance = (one: string): number =>
+    distance(name, one) / Math.max(name.length, one.length);
   const rankOf = (one: string): number =>
-    one === first ? -1 : Math.min(...[one, ...one.split("-")].map(farness));
+    one === first ? -1 : Math.min(...[one, ...one.split("-")].map(relativeDistance));
   const sorted = known.toSorted((a, b) => rankOf(a) - rankOf(b));
   return `nearest: ${sorted.slice(0, NEAREST).join(", ")}; `;
 };

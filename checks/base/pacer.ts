@@ -8,9 +8,9 @@ import type { Host } from "./host/host.ts";
 /** Length of a time slice: seconds between yields to the event loop. */
 const SLICE = 0.03;
 /** `isSliceOver` reads the clock once per this many calls. */
-const ASKS_APART = 8;
+const CLOCK_INTERVAL = 8;
 /** `exhausted` samples memory usage, which needs a system call, once per this many calls. */
-export const LOOKS_APART = 64;
+export const MEMORY_INTERVAL = 64;
 
 export interface PacerOptions {
   /** The time limit in seconds. */
@@ -33,8 +33,8 @@ export class Pacer {
   readonly #options: PacerOptions;
   readonly #since: number;
   #sliceEnds: number;
-  #asks = 0;
-  #looks = 0;
+  #slicePolls = 0;
+  #memoryPolls = 0;
 
   constructor(host: Host, options: PacerOptions) {
     this.host = host;
@@ -55,7 +55,7 @@ export class Pacer {
 
   /** Whether the time slice has ended. Reads the clock only every eighth call, for short steps. */
   get isSliceOver(): boolean {
-    if (this.#asks++ % ASKS_APART === 0) this.wasSliceOver = this.isDue;
+    if (this.#slicePolls++ % CLOCK_INTERVAL === 0) this.wasSliceOver = this.shouldYield;
     return this.wasSliceOver;
   }
 
@@ -65,7 +65,7 @@ export class Pacer {
   }
 
   /** Whether the current time slice has ended. Always reads the clock. */
-  get isDue(): boolean {
+  get shouldYield(): boolean {
     return this.host.now() >= this.#sliceEnds;
   }
 
@@ -75,7 +75,7 @@ export class Pacer {
    */
   async isOver(): Promise<boolean> {
     if (this.stopped !== null) return true;
-    if (!this.isDue) return false;
+    if (!this.shouldYield) return false;
     const { timeout, signal, onPause } = this.#options;
     onPause?.(this.seconds);
     await this.host.pause();
@@ -89,12 +89,12 @@ export class Pacer {
    * The resource that is exhausted, or null. Memory is sampled on every 64th call, or always with
    * `mustSample`.
    */
-  runOut(mustLook = false): "time" | "memory" | "heap" | null {
+  exhausted(mustSample = false): "time" | "memory" | "heap" | null {
     const { timeout } = this.#options;
     if (timeout !== Infinity && this.seconds >= timeout) return "time";
     if (this.host.isHeapFull()) return "heap";
-    const looks = mustLook || ++this.#looks % LOOKS_APART === 0;
-    return looks && this.#isOutOfMemory() ? "memory" : null;
+    const samples = mustSample || ++this.#memoryPolls % MEMORY_INTERVAL === 0;
+    return samples && this.#isOutOfMemory() ? "memory" : null;
   }
 
   #isOutOfMemory(): boolean {

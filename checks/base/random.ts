@@ -10,15 +10,15 @@ export class Random {
 
   /** @param run selects one of the independent streams of a seed. */
   constructor(seed: number, run = 0) {
-    this.#seed = scattered(seed);
+    this.#seed = fmix32(seed);
     this.#run = run;
   }
 
   /** A uniform random number in [0, 1). */
   next(): number {
     this.#drawn++;
-    const ofRun = scattered(this.#seed + Math.imul(this.#run, STRIDE));
-    return scattered(ofRun ^ scattered(Math.imul(this.#drawn, STRIDE))) / 2 ** 32;
+    const ofRun = fmix32(this.#seed + Math.imul(this.#run, STRIDE));
+    return fmix32(ofRun ^ fmix32(Math.imul(this.#drawn, STRIDE))) / 2 ** 32;
   }
 
   /** A uniform random integer in [0, limit). */
@@ -28,7 +28,7 @@ export class Random {
 }
 
 /** The finalizer of MurmurHash3: every input bit affects all output bits. */
-const scattered = (number: number): number => {
+const fmix32 = (number: number): number => {
   let bits = number | 0;
   bits = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b);
   bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35);

@@ -1,8 +1,8 @@
 /** Detects asynchronous functions, which are not allowed in models. */
 
 /** Whether a value is a Promise. Suppresses its rejection, since it is never awaited. */
-export const isPromise = (answer: unknown): answer is Promise<unknown> => {
-  if (!(answer instanceof Promise)) return false;
-  answer.catch(() => undefined);
+export const isPromise = (value: unknown): value is Promise<unknown> => {
+  if (!(value instanceof Promise)) return false;
+  value.catch(() => undefined);
   return true;
 };

@@ -1,7 +1,7 @@
 /** Runs one check with a progress line, and lets Ctrl-C stop it. */
 import type { Model } from "../../models/language/protocol.ts";
-import type { CheckOptions, CheckReport, Pile, Progress } from "../results/report.ts";
-import { warnOfPile } from "../reports/text/pile-text.ts";
+import type { CheckOptions, CheckReport, UnboundedChannel, Progress } from "../results/report.ts";
+import { warnOfUnboundedChannel } from "../reports/text/unbounded-channel-text.ts";
 import { DUPLICATE_MS, INTERRUPTED } from "./watchdog.ts";
 import { exitWith } from "./process-exit.ts";
 import { progressLine, type ProgressLine } from "../reports/terminal/progress.ts";
@@ -55,7 +55,7 @@ export const explore = async (
 interface ShownProgress<Check> {
   readonly options: {
     readonly onProgress: (progress: Progress, check: Check) => void;
-    readonly onPile: (pile: Pile, check: Check) => void;
+    readonly onPile: (channel: UnboundedChannel, check: Check) => void;
   };
   /** Clears the progress line. Call it before writing anything else. */
   readonly clear: () => void;
@@ -77,9 +77,9 @@ export const progressOf = <Check = void>(
   return {
     options: {
       onProgress: (progress, check) => lineOf(check).show?.(progress),
-      onPile: (pile, check) => {
+      onPile: (channel, check) => {
         lineOf(check).clear();
-        warnOfPile(nameOf(check), pile);
+        warnOfUnboundedChannel(nameOf(check), channel);
       },
     },
     clear: () => shown?.line.clear(),

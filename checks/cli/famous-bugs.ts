@@ -7,7 +7,7 @@ const checkOf = ({ model, shown }: FamousBug): string =>
   commandLine("check", model, ...choiceWords("bug" in shown ? shown : { scenario: shown.fails }));
 
 /** The error message for a famous bug's name given as a model; null for any other name. */
-export const insteadOfFamousBug = (name: string): string | null => {
+export const famousBugAsModelText = (name: string): string | null => {
   const famous = gallery.find((bug) => bug.name === name);
   if (famous === undefined) return null;
   const commands = `${commandLine("gallery", name)} shows it, and ${checkOf(famous)} finds it`;

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** Entry point of the `strategos` executable: sets up signals, streams and process exit. */
 import * as nodeModule from "node:module";
-import { cacheFolder } from "../base/host/places.ts";
+import { cacheFolder } from "../base/host/paths.ts";
 import { exitWith, reportUnexpectedExits } from "./process-exit.ts";
 import { watchInterrupts } from "./watchdog.ts";
 
@@ -14,7 +14,7 @@ const { run } = await import("./run.ts");
 /**
  * Exits quietly when the reader closes the pipe, as `head` does. Other write errors are reported.
  */
-const endWhenNobodyReads = (stream: NodeJS.WriteStream): void => {
+const exitOnClosedPipe = (stream: NodeJS.WriteStream): void => {
   stream.on("error", (error: NodeJS.ErrnoException) => {
     if (error.code === "EPIPE") exitWith();
     process.stderr.write(`strategos: cannot write output: ${error.message}\n`);
@@ -33,8 +33,8 @@ if (process.argv[2] === "linearize") (await import("./small-memory.ts")).preferS
 else watchInterrupts();
 
 reportUnexpectedExits();
-endWhenNobodyReads(process.stdout);
-endWhenNobodyReads(process.stderr);
+exitOnClosedPipe(process.stdout);
+exitOnClosedPipe(process.stderr);
 process.exitCode = await run(process.argv.slice(2));
 await Promise.all([flushed(process.stdout), flushed(process.stderr)]);
 // Exit explicitly: timers or sockets of a user's module could keep the process alive.

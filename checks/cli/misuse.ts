@@ -42,7 +42,7 @@ const otherCommand = (option: string, program: Command): string | null => {
 };
 
 const unknownCommand = async (word: string, program: Command): Promise<string> => {
-  const famous = (await import("./famous-bugs.ts")).insteadOfFamousBug(word);
+  const famous = (await import("./famous-bugs.ts")).famousBugAsModelText(word);
   if (famous !== null) return famous;
   const names = program.commands.map((known) => known.name());
   const hint =

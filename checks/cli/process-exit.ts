@@ -3,8 +3,8 @@
  * never look like success.
  */
 import { writeSync } from "node:fs";
-import { placeOfThrow } from "../base/host/stack.ts";
-import { harmless } from "../reports/text/terminal.ts";
+import { throwLocation } from "../base/host/stack.ts";
+import { sanitize } from "../reports/text/terminal.ts";
 import { described } from "../model/schema/print.ts";
 
 /** Exit status for errors in the user's code; the same as for usage errors. */
@@ -28,8 +28,8 @@ export const reportUnexpectedExits = (): void => {
   process.on("exit", () => {
     if (isExpected) return;
     process.exitCode = USER_ERROR;
-    const place = placeOfThrow(new Error("ended here")) ?? "a module";
-    complain(
+    const place = throwLocation(new Error("ended here")) ?? "a module";
+    printErrorSync(
       isIdle
         ? "a module awaits a promise that never settles, so there is no result"
         : `${place} ended the process, so there is no result`,
@@ -41,35 +41,36 @@ export const reportUnexpectedExits = (): void => {
 
 const failed = (reason: unknown): void => {
   const { text, status } = uncaught(reason, " (unhandled)");
-  say(text);
+  writeStderr(text);
   exitWith(status);
 };
 
 /**
  * The message and exit status for an uncaught error: one line if a user's module threw it,
  * otherwise a stack trace for a bug report.
- * @param aside a suffix for the one-line message.
+ * @param suffix a suffix for the one-line message.
  */
 export const uncaught = (
   reason: unknown,
-  aside: string = "",
+  suffix: string = "",
 ): { readonly text: string; readonly status: number } => {
   const error = reason instanceof Error ? reason : new Error(described(reason));
-  const place = placeOfThrow(error);
+  const place = throwLocation(error);
   if (place !== null || !(reason instanceof Error)) {
-    const line = `${place ?? "a module"}: ${error.name}: ${error.message}${aside}`;
+    const line = `${place ?? "a module"}: ${error.name}: ${error.message}${suffix}`;
     return { text: lineOf(line), status: USER_ERROR };
   }
-  const stack = (error.stack ?? error.message).split("\n").map(harmless).join("\n");
-  return { text: `${lineOf(OURS)}${stack}\n`, status: INTERNAL_ERROR };
+  const stack = (error.stack ?? error.message).split("\n").map(sanitize).join("\n");
+  return { text: `${lineOf(INTERNAL_BUG)}${stack}\n`, status: INTERNAL_ERROR };
 };
 
-const OURS = "this is a bug in strategos, not in your model; please report it with these lines:";
+const INTERNAL_BUG =
+  "this is a bug in strategos, not in your model; please report it with these lines:";
 
-const lineOf = (text: string): string => `strategos: ${harmless(text.replaceAll(/\s+/g, " "))}\n`;
+const lineOf = (text: string): string => `strategos: ${sanitize(text.replaceAll(/\s+/g, " "))}\n`;
 
 /** Writes synchronously, since the process may be about to exit. */
-const say = (text: string): void => {
+const writeStderr = (text: string): void => {
   writeSync(2, text);
 };
-const complain = (line: string): void => say(lineOf(line));
+const printErrorSync = (line: string): void => writeStderr(lineOf(line));

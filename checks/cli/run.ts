@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CommanderError } from "commander";
-import { UsageError, WrongParameter } from "../base/errors.ts";
-import { packageRoot } from "../base/host/places.ts";
-import { complain } from "./complain.ts";
+import { UsageError, InvalidParameter } from "../base/errors.ts";
+import { packageRoot } from "../base/host/paths.ts";
+import { printError } from "./print-error.ts";
 import { withCommand } from "./implicit-command.ts";
 import { uncaught } from "./process-exit.ts";
 import { misuseText } from "./misuse.ts";
@@ -15,7 +15,7 @@ export const run = async (typed: readonly string[]): Promise<number> => {
   const program = programOf(versionOf(), (ended) => (status = ended));
   if (typed.length === 0) {
     process.stderr.write(program.helpInformation());
-    complain("no command was given");
+    printError("no command was given");
     return 2;
   }
   const args = await withCommand(typed, program);
@@ -33,11 +33,11 @@ const failed = async (
   args: readonly string[],
 ): Promise<number> => {
   if (error instanceof CommanderError && error.exitCode === 0) return 0;
-  if (error instanceof CommanderError) complain(await misuseText(error, program, args));
-  else if (error instanceof WrongParameter)
-    complain(`${placeTyped(error.parameter, args)}${error.fault}`);
-  else if (error instanceof UsageError) complain(error.message);
-  else if (isNamed(error, "InvalidModel")) complain(`invalid model: ${whereAndWhat(error)}`);
+  if (error instanceof CommanderError) printError(await misuseText(error, program, args));
+  else if (error instanceof InvalidParameter)
+    printError(`${flagOfParameter(error.parameter, args)}${error.fault}`);
+  else if (error instanceof UsageError) printError(error.message);
+  else if (isNamed(error, "InvalidModel")) printError(`invalid model: ${whereAndWhat(error)}`);
   else {
     const { text, status } = uncaught(error);
     process.stderr.write(text);
@@ -61,7 +61,7 @@ const versionOf = (): string =>
  * Names a parameter in an error by the flag that set it, such as `--param prepare` or `--nodes`;
  * `parameter m` if no flag did.
  */
-const placeTyped = (parameter: string, args: readonly string[]): string => {
+const flagOfParameter = (parameter: string, args: readonly string[]): string => {
   const isAssigned = args.some((word, at) =>
     word === "--param"
       ? args[at + 1]?.startsWith(`${parameter}=`)

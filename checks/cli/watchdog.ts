@@ -3,7 +3,7 @@
  * loop, which such a rule blocks, so a watchdog thread receives SIGINT and forwards it.
  */
 import { Worker } from "node:worker_threads";
-import { builtFile } from "../base/host/places.ts";
+import { builtFile } from "../base/host/paths.ts";
 import { exitWith } from "./process-exit.ts";
 
 /** Exit status of a process ended by SIGINT: 128 + 2. */

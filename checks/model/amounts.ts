@@ -28,12 +28,12 @@ export const refuseUnknown = (
   all: readonly string[] = known,
   why?: string,
 ): void => {
-  const stranger = given.find((name) => !known.includes(name));
-  if (stranger === undefined) return;
-  if (all.includes(stranger) && why !== undefined)
-    throw new UsageError(`${where}.${stranger}: ${why}`);
+  const unknown = given.find((name) => !known.includes(name));
+  if (unknown === undefined) return;
+  if (all.includes(unknown) && why !== undefined)
+    throw new UsageError(`${where}.${unknown}: ${why}`);
   const reason = why === undefined ? "" : `; ${why}`;
-  throw new UsageError(`${where}: ${unknownName("name", stranger, known)}${reason}`);
+  throw new UsageError(`${where}: ${unknownName("name", unknown, known)}${reason}`);
 };
 
 /** @throws UsageError unless the value is a record such as `{ name: 1 }`. */
@@ -59,9 +59,9 @@ export const expectNodes = (
   nodes: readonly string[],
   hint = "",
 ): void => {
-  const stranger = given.find((name) => !nodes.includes(name));
-  if (stranger !== undefined)
-    throw new UsageError(`${where}: ${unknownName("node", stranger, nodes)}${hint}`);
+  const unknown = given.find((name) => !nodes.includes(name));
+  if (unknown !== undefined)
+    throw new UsageError(`${where}: ${unknownName("node", unknown, nodes)}${hint}`);
 };
 
 /** The union of the keys of several records. */

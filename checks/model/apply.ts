@@ -3,13 +3,13 @@
  * exceptions, Promises and malformed return values become `InvalidModel`.
  */
 import type { Context, Outcome, Rule, Send } from "../../models/language/protocol.ts";
-import { InvalidModel, type FaultPlace, WrongCall } from "../base/errors.ts";
+import { InvalidModel, type DefectLocation, WrongCall } from "../base/errors.ts";
 import { isPromise } from "../base/thenable.ts";
 import { described } from "./schema/print.ts";
 import { firstDifference } from "./difference.ts";
 import { isMutation } from "./freeze.ts";
 import { messageOf } from "./missing-exports.ts";
-import { enter, expectDeterministic, hasReadHost, leave } from "./moments.ts";
+import { enterModel, expectDeterministic, hasReadHost, leaveModel } from "./determinism.ts";
 
 export type AnyRule = Rule<object, object, Context>;
 export type RuleResult = Outcome<object> | null;
@@ -23,47 +23,51 @@ export const applyRule = (
   state: object,
   event: object,
   context: Context,
-  place: FaultPlace,
+  place: DefectLocation,
 ): RuleResult => {
   // Hot path, so allocate no closure: most calls, especially with Byzantine messages, return null.
-  let answer: unknown;
-  enter();
+  let result: unknown;
+  enterModel();
   try {
-    answer = rule(state, event, context);
+    result = rule(state, event, context);
   } catch (error) {
-    throw faultOf(error, place, () => {
+    throw toInvalidModel(error, place, () => {
       const copy = structuredClone({ state, event });
       attempt(() => rule(copy.state, copy.event, context));
       return firstDifference({ state, event }, copy);
     });
   } finally {
-    leave();
+    leaveModel();
   }
-  if (hasReadHost()) expectDeterministic(answer, () => rule(state, event, context), place);
-  return checkedOutcome(answer, place);
+  if (hasReadHost()) expectDeterministic(result, () => rule(state, event, context), place);
+  return checkedOutcome(result, place);
 };
 
 /**
  * Calls a function of the model other than a rule.
  * @throws InvalidModel if it throws, is asynchronous, or depends on the clock or on randomness.
  */
-export const callModel = <T>(call: () => T, place: FaultPlace): T => {
-  let answer: T;
-  enter();
+export const callModel = <T>(call: () => T, place: DefectLocation): T => {
+  let result: T;
+  enterModel();
   try {
-    answer = call();
+    result = call();
   } catch (error) {
-    throw faultOf(error, place, () => null);
+    throw toInvalidModel(error, place, () => null);
   } finally {
-    leave();
+    leaveModel();
   }
-  if (isPromise(answer)) throw new InvalidModel("it is asynchronous", place);
-  if (hasReadHost()) expectDeterministic(answer, call, place);
-  return answer;
+  if (isPromise(result)) throw new InvalidModel("it is asynchronous", place);
+  if (hasReadHost()) expectDeterministic(result, call, place);
+  return result;
 };
 
 /** Wraps an exception as `InvalidModel`. `mutated` finds the field if frozen input was written. */
-const faultOf = (error: unknown, place: FaultPlace, mutated: () => string | null): InvalidModel => {
+const toInvalidModel = (
+  error: unknown,
+  place: DefectLocation,
+  mutated: () => string | null,
+): InvalidModel => {
   if (error instanceof InvalidModel) return error;
   if (error instanceof WrongCall) return new InvalidModel(error.message, place);
   const text = error instanceof Error ? messageOf(error) : String(error);
@@ -81,20 +85,20 @@ const attempt = (act: () => unknown): void => {
   }
 };
 
-export const checkedOutcome = (answer: unknown, place: FaultPlace): RuleResult => {
-  if (answer === null) return null;
-  if (isPromise(answer)) throw new InvalidModel("it is asynchronous", place);
-  if (isOutcome(answer)) return answer;
-  throw new InvalidModel(`expected null or become(...), actual ${described(answer)}`, place);
+export const checkedOutcome = (result: unknown, place: DefectLocation): RuleResult => {
+  if (result === null) return null;
+  if (isPromise(result)) throw new InvalidModel("it is asynchronous", place);
+  if (isOutcome(result)) return result;
+  throw new InvalidModel(`expected null or become(...), actual ${described(result)}`, place);
 };
 
-const isOutcome = (answer: unknown): answer is Outcome<object> =>
-  typeof answer === "object" &&
-  answer !== null &&
-  "state" in answer &&
-  "sends" in answer &&
-  Array.isArray(answer.sends) &&
-  answer.sends.every(isSend);
+const isOutcome = (result: unknown): result is Outcome<object> =>
+  typeof result === "object" &&
+  result !== null &&
+  "state" in result &&
+  "sends" in result &&
+  Array.isArray(result.sends) &&
+  result.sends.every(isSend);
 
 const isSend = (send: unknown): send is Send =>
   typeof send === "object" && send !== null && "to" in send && Array.isArray(send.to);

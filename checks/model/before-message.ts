@@ -1,6 +1,6 @@
 /** Composes a role's `BeforeMessage` hook with each of its message handlers. */
 import type { Role } from "../../models/language/protocol.ts";
-import type { FaultPlace } from "../base/errors.ts";
+import type { DefectLocation } from "../base/errors.ts";
 import { type AnyRule, checkedOutcome } from "./apply.ts";
 import { deepFreeze } from "./freeze.ts";
 
@@ -25,7 +25,7 @@ export const precedingRule = (
  * Runs the hook `before`, then the message handler in the resulting state. Either may return null;
  * the composed rule is enabled if at least one of them is.
  */
-export const preceded = (before: AnyRule, rule: AnyRule, place: FaultPlace): AnyRule => {
+export const preceded = (before: AnyRule, rule: AnyRule, place: DefectLocation): AnyRule => {
   const both: AnyRule = (state, event, context) => {
     const first = checkedOutcome(before(state, event, context), place);
     if (first === null) return rule(state, event, context);

@@ -24,7 +24,7 @@ interface Pool {
   /** Display name, such as `the budget of crash for worker` or `the limit of Tick`. */
   readonly name: string;
   /** The name to list in a scenario's `unused` to allow this budget never to be spent. */
-  readonly excuse: string;
+  readonly unusedName: string;
   readonly amount: number;
 }
 
@@ -44,13 +44,13 @@ interface Entry extends Pool {
 export const budgetsOf = (model: Model, scenario: Scenario): Budgets => {
   const { faults = {}, limits = {} } = scenario;
   expectRecord("limits", limits);
-  const known = knownTo(model, scenario);
+  const known = faultTargets(model, scenario);
   // Collect every name in the model, so errors can distinguish "not applicable" from "unknown".
-  const names = Object.values(knownTo(model, { ...scenario, network: "bag" })).flat();
+  const names = Object.values(faultTargets(model, { ...scenario, network: "bag" })).flat();
   const pools = FAULTS.flatMap((fault) => poolsOf(fault, faults[fault], known[fault], names));
-  refuseUnknown("limits", Object.keys(limits), inputsOf(model));
+  refuseUnknown("limits", Object.keys(limits), limitableTags(model));
   const limited = Object.entries(limits).map(([name, amount = 0]): Entry => {
-    const pool = { name: `the limit of ${name}`, excuse: name };
+    const pool = { name: `the limit of ${name}`, unusedName: name };
     return { ...pool, key: `limit ${name}`, amount: amountOf(`limits.${name}`, amount) };
   });
   const all = [...pools, ...limited];
@@ -73,7 +73,7 @@ const poolsOf = (
   known: readonly string[],
   all: readonly string[],
 ): readonly Entry[] => {
-  const of = { excuse: fault, name: `the budget of ${fault}` };
+  const of = { unusedName: fault, name: `the budget of ${fault}` };
   const where = `faults.${fault}`;
   if (budget === undefined) return [];
   if (typeof budget !== "number") expectRecord(where, budget);
@@ -82,17 +82,17 @@ const poolsOf = (
       typeof budget === "number"
         ? amountOf(where, budget)
         : amountOf(`${where}.times`, budget.times);
-    refuseEndless(fault, amount);
+    rejectInfinite(fault, amount);
     if (amount > 0 && known.length === 0)
       throw new UsageError(
-        `${where}: ${CANNOT[fault] ?? "the model has nothing that this fault applies to"}`,
+        `${where}: ${NOT_APPLICABLE[fault] ?? "the model has nothing that this fault applies to"}`,
       );
     return amount === 0 ? [] : [{ ...of, key: fault, amount }];
   }
-  refuseUnknown(where, Object.keys(budget), known, all, CANNOT[fault]);
+  refuseUnknown(where, Object.keys(budget), known, all, NOT_APPLICABLE[fault]);
   return Object.entries(budget).flatMap(([name, given]): readonly Entry[] => {
     const amount = given === undefined ? 0 : amountOf(`${where}.${name}`, given);
-    refuseEndless(fault, amount);
+    rejectInfinite(fault, amount);
     const entry = { ...of, name: `${of.name} for ${name}`, key: `${fault} ${name}`, amount };
     return amount === 0 ? [] : [entry];
   });
@@ -102,7 +102,7 @@ const poolsOf = (
  * Rejects an infinite power-loss budget: only the remaining amount distinguishes a state after a
  * power loss from one after a crash.
  */
-const refuseEndless = (fault: Fault, amount: number): void => {
+const rejectInfinite = (fault: Fault, amount: number): void => {
   if (fault === "powerLoss" && amount === Infinity)
     throw new UsageError("faults.powerLoss: expected a whole number, actual Infinity");
 };
@@ -111,7 +111,7 @@ const refuseEndless = (fault: Fault, amount: number): void => {
 const PARTITION_FAULTS: ReadonlySet<Fault> = new Set(["partition", "oneWay"]);
 
 /** Error hints that explain why a fault does not apply to a given role, message or timer. */
-const CANNOT: Partial<Readonly<Record<Fault, string>>> = {
+const NOT_APPLICABLE: Partial<Readonly<Record<Fault, string>>> = {
   duplicate: "a set network already redelivers messages, and latest keeps one copy of each",
   powerLoss: "only a role with unsynced fields can lose data",
   restart: "only a role that declares its durable fields can restart (durable: [] if none)",
@@ -119,7 +119,10 @@ const CANNOT: Partial<Readonly<Record<Fault, string>>> = {
 };
 
 /** The roles, messages or timers that each fault applies to in a scenario. */
-const knownTo = (model: Model, scenario: Scenario): Readonly<Record<Fault, readonly string[]>> => {
+const faultTargets = (
+  model: Model,
+  scenario: Scenario,
+): Readonly<Record<Fault, readonly string[]>> => {
   const { perfect = [], silence = [] } = scenario;
   const entries = Object.entries(model.vocabulary.roles);
   const roles = entries.map(([role]) => role);
@@ -143,7 +146,7 @@ const knownTo = (model: Model, scenario: Scenario): Readonly<Record<Fault, reado
 };
 
 /** The tags that `limits` accepts: timers, requests and joint steps. */
-export const inputsOf = ({ vocabulary, joint = {} }: Model): readonly string[] => [
+export const limitableTags = ({ vocabulary, joint = {} }: Model): readonly string[] => [
   ...namesOf(Object.values(vocabulary.roles).flatMap(({ timers, requests }) => [timers, requests])),
   ...Object.keys(joint),
 ];

@@ -1,12 +1,12 @@
 /** Computes the initial states of a model's nodes. */
 import type { Outcome } from "../../models/language/protocol.ts";
 import { InvalidModel } from "../base/errors.ts";
-import { guardedContext } from "./guarded.ts";
-import { askPredicate } from "./ask.ts";
+import { guardedContext } from "./misspelt-reads.ts";
+import { evaluatePredicate } from "./predicate.ts";
 import { observedBy } from "./observed.ts";
 import { firstDifference } from "./difference.ts";
 import { deepFreeze } from "./freeze.ts";
-import { expectGenuine } from "./genuine.ts";
+import { assertNoForgery } from "./forgery.ts";
 import type { Instance } from "./instance.ts";
 import { outcomesOf } from "./outcomes.ts";
 import { insideSchema } from "./inside-schema.ts";
@@ -23,7 +23,7 @@ export const initialOutcomes = (instance: Instance): readonly (readonly Outcome<
     const outcomes = outcomesOf(instance.model, role, context);
     if (!(FROM_RUN in instance.model.initial[role]!))
       for (const outcome of outcomes)
-        expectGenuine(instance, id, { given: () => [] }, outcome, { rule: `initial.${role}` });
+        assertNoForgery(instance, id, { given: () => [] }, outcome, { rule: `initial.${role}` });
     return startsDown ? outcomes.map(({ state }) => ({ state, sends: [] })) : outcomes;
   });
 
@@ -37,17 +37,17 @@ export const mayStart = (
   const place = { rule: "initially" };
   const receivers = new Set(outcomes.flatMap(({ sends }) => sends.flatMap(({ to }) => to)));
   const seen = Object.entries(observation).map(([name, look]) => {
-    const alike = nodes.filter(({ role }) => role === name);
-    const values = alike.map(({ id, index, context, state, startsDown }) => {
+    const members = nodes.filter(({ role }) => role === name);
+    const values = members.map(({ id, index, context, state, startsDown }) => {
       const bytes = insideSchema("state", { rule: `initial.${name}` }, () =>
         state.encode(outcomes[index]!.state),
       );
       const given = deepFreeze(state.decode(bytes) as object);
-      const isDeaf = startsDown && scenario.resetsLinks === true;
-      const inboxEmpty = isDeaf || !receivers.has(id);
+      const dropsMessages = startsDown && scenario.resetsLinks === true;
+      const inboxEmpty = dropsMessages || !receivers.has(id);
       const surroundings = guardedContext({ ...context, up: !startsDown, inboxEmpty });
       const [one, two] = [1, 2].map(() =>
-        observedBy(() => (look as Look)(given, surroundings), place),
+        observedBy(() => (look as ObserveFunction)(given, surroundings), place),
       );
       if (firstDifference(one, two) === null) return one;
       throw new InvalidModel("it is not deterministic: two calls return different results", {
@@ -56,10 +56,14 @@ export const mayStart = (
     });
     return [name, values];
   });
-  return askPredicate((...of) => holds(...of), [Object.fromEntries(seen) as object], "initially");
+  return evaluatePredicate(
+    (...of) => holds(...of),
+    [Object.fromEntries(seen) as object],
+    "initially",
+  );
 };
 
-type Look = (state: object, context: object) => unknown;
+type ObserveFunction = (state: object, context: object) => unknown;
 
 /** The Cartesian product of the ranges `0..count - 1`; the last index varies fastest. */
 export function* combinations(counts: readonly number[]): Generator<readonly number[]> {

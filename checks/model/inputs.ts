@@ -30,7 +30,7 @@ interface Detection {
   /** The node that the failure detector monitors. */
   readonly peer: string;
   /** Whether the failure detector also suspects a peer that is behind a network partition. */
-  readonly seesCuts: boolean;
+  readonly detectsPartitions: boolean;
   /** The index of the budget for false suspicions; -1 if there are none. */
   readonly suspect: number;
 }
@@ -63,9 +63,12 @@ const inputsOfKind = (
     const shape = shapeOfFields(declared, parameters);
     if (isSigned(shape))
       throw new UsageError(`${role}.${tag} has a signed field, but a ${kind} cannot be signed`);
-    const seesCuts = scenario.silence?.includes(tag) === true;
-    const detects = kind === "timer" && (seesCuts || scenario.perfect?.includes(tag) === true);
-    const peerField = detects ? fieldOfPeer(seesCuts ? "silence" : "perfect", tag, shape) : null;
+    const detectsPartitions = scenario.silence?.includes(tag) === true;
+    const detects =
+      kind === "timer" && (detectsPartitions || scenario.perfect?.includes(tag) === true);
+    const peerField = detects
+      ? fieldOfPeer(detectsPartitions ? "silence" : "perfect", tag, shape)
+      : null;
     const suspect = budgets.ofFault("suspect", tag);
     const input = {
       kind,
@@ -84,7 +87,10 @@ const inputsOfKind = (
     return payloads.map((payload) => ({
       ...input,
       payload: deepFreeze(payload),
-      detects: peerField === null ? null : { peer: String(payload[peerField]), seesCuts, suspect },
+      detects:
+        peerField === null
+          ? null
+          : { peer: String(payload[peerField]), detectsPartitions, suspect },
     }));
   });
 

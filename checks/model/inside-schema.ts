@@ -1,9 +1,9 @@
-import { InvalidModel, OutsideSchema, type FaultPlace } from "../base/errors.ts";
+import { InvalidModel, OutsideSchema, type DefectLocation } from "../base/errors.ts";
 
 /**
  * Runs an encoder. Turns `OutsideSchema` into an `InvalidModel` that names the rule and the field.
  */
-export const insideSchema = <T>(field: string, place: FaultPlace, intern: () => T): T => {
+export const insideSchema = <T>(field: string, place: DefectLocation, intern: () => T): T => {
   try {
     return intern();
   } catch (error) {

@@ -20,9 +20,9 @@ import { print } from "./schema/print.ts";
 import { type Shape } from "./schema/shape.ts";
 import { budgetsOf, type Budgets } from "./budgets.ts";
 import type { AnyRule } from "./apply.ts";
-import { apartAtFirst, downAtFirst } from "./at-first.ts";
+import { initialPartition, initiallyDown } from "./initial-faults.ts";
 import { preceded, precedingRule } from "./before-message.ts";
-import { guardedContext } from "./guarded.ts";
+import { guardedContext } from "./misspelt-reads.ts";
 import { deepFreeze } from "./freeze.ts";
 import { inputsOf, type Input } from "./inputs.ts";
 import { jointStepsOf, type JointStep } from "./joint-steps.ts";
@@ -30,7 +30,7 @@ import { isInOrder, kindOfNetwork } from "./network-kinds.ts";
 import { obsoleteOf, type Obsolete } from "./obsolete.ts";
 import { partitionsOf, type Cut, type Partition } from "./partitions.ts";
 import { powerLossOf, refuseUnknownFields, restartsOf } from "./restarts.ts";
-import { genuineNodes } from "./genuine.ts";
+import { withForgeryChecks } from "./forgery.ts";
 import { settingOf } from "./setting.ts";
 import { Signatures } from "./signatures.ts";
 import { votesOf, type Votes } from "./votes.ts";
@@ -169,7 +169,7 @@ export const instanceWithout = (
     ...receives.map((one) => one.shape),
   ]);
   const signatures = new Signatures(shapes, setting.everyone);
-  const nodes = genuineNodes({ signatures, nodes: plain, indexOf });
+  const nodes = withForgeryChecks({ signatures, nodes: plain, indexOf });
   return {
     model,
     scenarioName,
@@ -187,7 +187,7 @@ export const instanceWithout = (
     partitions: inScenario(scenarioName, () =>
       partitionsOf(scenario.faults ?? {}, Object.keys(setting.nodes), setting.everyone, budgets),
     ),
-    apart: inScenario(scenarioName, () => apartAtFirst(scenario, setting)),
+    apart: inScenario(scenarioName, () => initialPartition(scenario, setting)),
     joint: jointStepsOf(model, { bug, nodes, parameters, ids: setting.everyone, budgets }),
     history: historyOf(model, parameters, setting),
     signatures,
@@ -241,13 +241,13 @@ interface Parts {
 
 const nodesOf = (parts: Parts): readonly Node[] => {
   const { setting } = parts;
-  const down = downAtFirst(parts.scenario, setting);
+  const down = initiallyDown(parts.scenario, setting);
   const kinds = Object.entries(setting.nodes).flatMap(([role, ids]) => {
     const kind = kindOf(parts, role);
-    return ids.map((id) => ({ ...kind, id, alike: ids }));
+    return ids.map((id) => ({ ...kind, id, roleIds: ids }));
   });
-  return kinds.map(({ alike, ...kind }, index) => {
-    const peers = alike.filter((peer) => peer !== kind.id);
+  return kinds.map(({ roleIds, ...kind }, index) => {
+    const peers = roleIds.filter((peer) => peer !== kind.id);
     const context: Context = deepFreeze(guardedContext({ ...setting, self: kind.id, peers }));
     const restarts = kind.faults.restart < 0 ? [] : restartsOf(parts.model, context, kind);
     const inputs = [...kind.inputsFor(peers), ...restarts];

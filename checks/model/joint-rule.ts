@@ -3,8 +3,8 @@ import type { Outcome } from "../../models/language/protocol.ts";
 import { InvalidModel } from "../base/errors.ts";
 import { print } from "./schema/print.ts";
 import { callModel, checkedOutcome } from "./apply.ts";
-import { askPredicate } from "./ask.ts";
-import { expectGenuine } from "./genuine.ts";
+import { evaluatePredicate } from "./predicate.ts";
+import { assertNoForgery } from "./forgery.ts";
 import type { Instance } from "./instance.ts";
 import type { JointStep } from "./joint-steps.ts";
 
@@ -16,10 +16,10 @@ const UNKNOWN = new InvalidModel("only the state of the node is known", { rule: 
  * return null before reading a partner's state.
  * @throws InvalidModel
  */
-export const isWilling = (instance: Instance, step: JointStep, state: object): boolean => {
+export const mayInitiate = (instance: Instance, step: JointStep, state: object): boolean => {
   const { node, when, rule, name, payload } = step;
   const { context } = instance.nodes[node]!;
-  if (when !== null && !askPredicate((one) => when(one, context), [state], name)) return false;
+  if (when !== null && !evaluatePredicate((one) => when(one, context), [state], name)) return false;
   let hasLooked = false;
   const look = (): never => {
     hasLooked = true;
@@ -41,7 +41,7 @@ export const isWilling = (instance: Instance, step: JointStep, state: object): b
  * Runs the rule of a joint (multi-node) step; returns null if it is not enabled.
  * @throws InvalidModel if the rule throws, or returns anything but null or one outcome per node.
  */
-export const askJointly = (
+export const applyJointRule = (
   instance: Instance,
   { node, partners, rule, name, payload }: JointStep,
   [state, ...others]: readonly object[],
@@ -49,12 +49,12 @@ export const askJointly = (
   const { nodes, signatures } = instance;
   const place = { rule: name };
   const together = { ...payload, partners: partners.map((partner) => nodes[partner]!.id) };
-  const answer: unknown = callModel(
+  const result: unknown = callModel(
     () => rule(state!, others, together, nodes[node]!.context),
     place,
   );
-  if (answer === null) return null;
-  const parts = Object(answer) as { readonly node?: unknown; readonly partners?: unknown };
+  if (result === null) return null;
+  const parts = Object(result) as { readonly node?: unknown; readonly partners?: unknown };
   const given = [
     parts.node,
     ...(Array.isArray(parts.partners) ? (parts.partners as unknown[]) : []),
@@ -62,7 +62,7 @@ export const askJointly = (
   if (given.length !== 1 + partners.length)
     throw new InvalidModel(
       `expected null, or an outcome of the node and of each of its ${partners.length} partners, ` +
-        `actual ${print(answer)}`,
+        `actual ${print(result)}`,
       place,
     );
   const acting = [node, ...partners].map((index) => nodes[index]!);
@@ -71,7 +71,7 @@ export const askJointly = (
   return given.map((outcome, at) => {
     const checked = checkedOutcome(outcome, place);
     if (checked === null) throw new InvalidModel("expected become(...), actual null", place);
-    expectGenuine(instance, acting[at]!.id, { given: () => seen }, checked, place, signers);
+    assertNoForgery(instance, acting[at]!.id, { given: () => seen }, checked, place, signers);
     return checked;
   });
 };

@@ -38,26 +38,26 @@ const MAX_PARTNERS = 12;
 /** Wildcard that lets a joint step's partners have any role. */
 const ANY_ROLE = "*";
 
-interface Seat {
+interface Participant {
   readonly index: number;
   readonly role: string;
 }
 
-interface Surroundings {
+interface JointContext {
   readonly bug: Bug | null;
-  readonly nodes: readonly Seat[];
+  readonly nodes: readonly Participant[];
   readonly parameters: object;
   readonly ids: readonly string[];
   readonly budgets: Budgets;
 }
 
-export const jointStepsOf = (model: Model, around: Surroundings): readonly JointStep[] =>
+export const jointStepsOf = (model: Model, context: JointContext): readonly JointStep[] =>
   Object.entries(model.joint ?? {}).flatMap(([tag, written]) => {
-    const joint = { ...written, ...around.bug?.joint?.[tag] };
+    const joint = { ...written, ...context.bug?.joint?.[tag] };
     validateJoint(model, `joint.${tag}`, joint);
-    return around.nodes
+    return context.nodes
       .filter(({ role }) => role === joint.role)
-      .flatMap((node) => stepsOf(tag, joint, node, around));
+      .flatMap((node) => stepsOf(tag, joint, node, context));
   });
 
 /** @throws InvalidModel */
@@ -81,8 +81,8 @@ const validateJoint = (
 const stepsOf = (
   tag: string,
   { with: others, partners, fields = {}, when, rule }: Joint,
-  { index, role }: Seat,
-  { nodes, parameters, ids, budgets }: Surroundings,
+  { index, role }: Participant,
+  { nodes, parameters, ids, budgets }: JointContext,
 ): readonly JointStep[] => {
   const name = `joint.${tag}`;
   const peers = nodes.filter((node) => node.role === role && node.index !== index);
@@ -116,7 +116,7 @@ const stepsOf = (
 /** The non-empty subsets of nodes, or those of one size, in bitmask order. */
 const subsets = (
   name: string,
-  among: readonly Seat[],
+  among: readonly Participant[],
   size: number | "all" | undefined,
 ): readonly (readonly number[])[] => {
   if (size === "all") return among.length === 0 ? [] : [among.map(({ index }) => index)];

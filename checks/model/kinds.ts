@@ -15,14 +15,14 @@ export type Kind = Property["kind"];
  * - `step`: on transitions that change the observed values;
  * - `run`: on whole runs, after the state space has been explored.
  */
-export type Asked = "state" | "final" | "deadlock" | "step" | "run";
+export type PropertyScope = "state" | "final" | "deadlock" | "step" | "run";
 
 interface KindRules {
-  readonly asked: Asked;
+  readonly scope: PropertyScope;
   /** True for reachability goals, met where the predicate holds; others fail where it does not. */
   readonly isWitness: boolean;
   /** The models that support this kind; `without rounds` excludes synchronous models. */
-  readonly judgedIn: "all" | "without rounds";
+  readonly supportedIn: "all" | "without rounds";
 }
 
 /**
@@ -31,28 +31,28 @@ interface KindRules {
  */
 type Supported = KindRules &
   (
-    | { readonly asked: "state" }
-    | { readonly asked: "final" | "deadlock" | "step"; readonly isWitness: false }
-    | { readonly asked: "run"; readonly isWitness: false; readonly judgedIn: "without rounds" }
+    | { readonly scope: "state" }
+    | { readonly scope: "final" | "deadlock" | "step"; readonly isWitness: false }
+    | { readonly scope: "run"; readonly isWitness: false; readonly supportedIn: "without rounds" }
   );
 
 export const KINDS = {
-  always: { asked: "state", isWitness: false, judgedIn: "all" },
-  alwaysStep: { asked: "step", isWitness: false, judgedIn: "without rounds" },
-  sometimes: { asked: "state", isWitness: true, judgedIn: "all" },
-  atQuiescence: { asked: "final", isWitness: false, judgedIn: "all" },
-  noDeadlock: { asked: "deadlock", isWitness: false, judgedIn: "without rounds" },
-  alwaysPossible: { asked: "run", isWitness: false, judgedIn: "without rounds" },
-  eventually: { asked: "run", isWitness: false, judgedIn: "without rounds" },
-  infinitelyOften: { asked: "run", isWitness: false, judgedIn: "without rounds" },
-  leadsTo: { asked: "run", isWitness: false, judgedIn: "without rounds" },
+  always: { scope: "state", isWitness: false, supportedIn: "all" },
+  alwaysStep: { scope: "step", isWitness: false, supportedIn: "without rounds" },
+  sometimes: { scope: "state", isWitness: true, supportedIn: "all" },
+  atQuiescence: { scope: "final", isWitness: false, supportedIn: "all" },
+  noDeadlock: { scope: "deadlock", isWitness: false, supportedIn: "without rounds" },
+  alwaysPossible: { scope: "run", isWitness: false, supportedIn: "without rounds" },
+  eventually: { scope: "run", isWitness: false, supportedIn: "without rounds" },
+  infinitelyOften: { scope: "run", isWitness: false, supportedIn: "without rounds" },
+  leadsTo: { scope: "run", isWitness: false, supportedIn: "without rounds" },
 } as const satisfies Readonly<Record<Kind, Supported>>;
 
 /** Whether a property kind is liveness: it has a goal that every fair run must reach. */
 export const isLiveness = (kind: string): boolean =>
   kind !== "alwaysPossible" &&
-  Object.entries(KINDS).some(([name, { asked }]) => name === kind && asked === "run");
+  Object.entries(KINDS).some(([name, { scope }]) => name === kind && scope === "run");
 
 /** Whether a property kind is a witness (reachability goal). Accepts kinds of other versions. */
-export const asksForWitness = (kind: string): boolean =>
+export const isWitnessKind = (kind: string): boolean =>
   Object.entries(KINDS).some(([name, { isWitness }]) => name === kind && isWitness);

@@ -3,8 +3,8 @@ import { Schema as S } from "@effect/schema";
 import type { Property } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
 import { isRecord } from "../base/records.ts";
-import { locateRules } from "../base/host/locate.ts";
-import type { Form } from "./forms.ts";
+import { locateRules } from "../base/host/host.ts";
+import type { Validator } from "./validators.ts";
 import { KINDS } from "./kinds.ts";
 
 const isProperty = (value: unknown): value is Property =>
@@ -22,7 +22,7 @@ const INSTEAD: Readonly<Record<string, string>> = {
 };
 
 /** Rejects nested properties, such as `always(eventually(...))`. */
-export const notNested: Form = (value, of, part) => {
+export const notNested: Validator = (value, of, part) => {
   const inner = isProperty(value) ? Object.values(value).find(isProperty) : undefined;
   if (inner === undefined) return;
   const { kind } = value as Property;
@@ -35,7 +35,7 @@ export const notNested: Form = (value, of, part) => {
 };
 
 /** Rejects a scenario option that requests fairness, since weak fairness is the default. */
-export const notFair: Form = (value, of, part) => {
+export const notFair: Validator = (value, of, part) => {
   const names = isRecord(value) ? Object.keys(value) : [];
   const name = names.find((one) => /fair/i.test(one) && !/^unfair/i.test(one));
   if (name === undefined) return;
@@ -46,7 +46,7 @@ export const notFair: Form = (value, of, part) => {
 };
 
 /** Rejects a schema given where the fields of a message, timer or request are expected. */
-export const notASchema: Form = (value, of, part) => {
+export const notASchema: Validator = (value, of, part) => {
   if (!S.isSchema(value)) return;
   throw new UsageError(
     `${of}: ${part}: expected fields, actual a schema; write { value: Value }, without S.Struct`,

@@ -3,7 +3,7 @@ import type { Model } from "../../models/language/protocol.ts";
 import { commandLine } from "../base/command-line.ts";
 import { UsageError } from "../base/errors.ts";
 import { unknownName } from "../base/names.ts";
-import { fileOf } from "../base/host/model-file.ts";
+import { fileOf } from "../base/host/host.ts";
 
 /** Looks up an entry by name. @throws UsageError that lists the known names. */
 export const named = <T>(

@@ -3,7 +3,7 @@
  * representation, whatever the insertion order of their sets and maps.
  */
 import type { Observed } from "../../models/language/protocol.ts";
-import { InvalidModel, type FaultPlace } from "../base/errors.ts";
+import { InvalidModel, type DefectLocation } from "../base/errors.ts";
 import { callModel } from "./apply.ts";
 import { described, print } from "./schema/print.ts";
 
@@ -11,7 +11,7 @@ import { described, print } from "./schema/print.ts";
  * Calls an observation function and returns its canonicalized value.
  * @throws InvalidModel if it throws, or returns a value that cannot be compared.
  */
-export const observedBy = (look: () => unknown, place: FaultPlace): Observed =>
+export const observedBy = (look: () => unknown, place: DefectLocation): Observed =>
   readBy(look, place).value;
 
 export interface Seen {
@@ -20,14 +20,14 @@ export interface Seen {
 }
 
 /** Calls an observation function; returns its value and canonical string. @throws InvalidModel */
-export const readBy = (look: () => unknown, place: FaultPlace): Seen =>
+export const readBy = (look: () => unknown, place: DefectLocation): Seen =>
   callModel(() => read(look(), place, () => ""), place);
 
 export const textOf = (value: Observed): string =>
   read(value, { rule: "observation" }, () => "").text;
 
 /** Canonicalizes a value recursively. `at` returns its path, for error messages. */
-const read = (part: unknown, place: FaultPlace, at: () => string): Seen => {
+const read = (part: unknown, place: DefectLocation, at: () => string): Seen => {
   if (part === null || typeof part === "string" || typeof part === "boolean")
     return { text: JSON.stringify(part), value: part };
   // Adding 0 turns -0 into 0.
@@ -49,7 +49,11 @@ const read = (part: unknown, place: FaultPlace, at: () => string): Seen => {
   });
 };
 
-const readMap = (map: ReadonlyMap<unknown, unknown>, place: FaultPlace, at: () => string): Seen => {
+const readMap = (
+  map: ReadonlyMap<unknown, unknown>,
+  place: DefectLocation,
+  at: () => string,
+): Seen => {
   const entries = [...map].map(([key, item]) => {
     const name = read(key, place, at);
     const { text, value } = read(item, place, () => `${at()}.${print(key)}`);
@@ -60,7 +64,7 @@ const readMap = (map: ReadonlyMap<unknown, unknown>, place: FaultPlace, at: () =
 };
 
 /** Canonicalizes a record: the value keeps its field order, while the string sorts the fields. */
-const readRecord = (record: object, place: FaultPlace, at: () => string): Seen => {
+const readRecord = (record: object, place: DefectLocation, at: () => string): Seen => {
   const fields = Object.entries(record).map(([name, field]) => {
     const { text, value } = read(field, place, () => `${at()}.${name}`);
     return { text: `${JSON.stringify(name)}:${text}`, value: [name, value] as const };

@@ -1,13 +1,13 @@
 /** Resolves, validates and parses the parameters of a model. */
 import { Either, ParseResult, Schema as S, SchemaAST as AST } from "@effect/schema";
 import type { Model } from "../../models/language/protocol.ts";
-import { OutsideSchema, UsageError, WrongParameter } from "../base/errors.ts";
-import { guardedParameters } from "./guarded.ts";
+import { OutsideSchema, UsageError, InvalidParameter } from "../base/errors.ts";
+import { guardedParameters } from "./misspelt-reads.ts";
 import { callModel } from "./apply.ts";
 import { unknownPart } from "./named.ts";
 import type { Json } from "../results/report.ts";
 import { ANY, type Bounds, declaredBounds } from "./schema/bounds.ts";
-import { faultOf } from "./schema/explain.ts";
+import { schemaErrorOf } from "./schema/explain.ts";
 import { fromJson } from "./schema/json.ts";
 import { print } from "./schema/print.ts";
 import { shapeOf, typeOfField } from "./schema/read.ts";
@@ -28,20 +28,22 @@ export const parametersOf = (model: Model, given: object, replaced: object): Val
   for (const name of Object.keys(chosen))
     if (!known.has(name)) throw unknownPart("parameter", name, [...known.keys()], model);
   // Validate the explicit parameters first, since defaults may be computed from them.
-  const required = [...known].filter(([name]) => !isOpen(model, chosen, name));
+  const required = [...known].filter(([name]) => !needsDefault(model, chosen, name));
   for (const [name, field] of required) assertParameter(name, field, chosen);
-  const asked = guardedParameters(chosen, [...known.keys()]);
-  const all = withDefaults(model, asked);
+  const guarded = guardedParameters(chosen, [...known.keys()]);
+  const all = withDefaults(model, guarded);
   for (const [name, field] of known) assertParameter(name, field, all);
-  return withPrototypeOf(asked, { ...consistent(model, { ...all }) });
+  return withPrototypeOf(guarded, { ...consistent(model, { ...all }) });
 };
 
-const isOpen = ({ defaults = {} }: Model, chosen: Values, name: string): boolean =>
+const needsDefault = ({ defaults = {} }: Model, chosen: Values, name: string): boolean =>
   defaults[name] !== undefined && chosen[name] === undefined;
 
 /** Fills in default parameter values. @throws InvalidModel if computing a default throws. */
 export const withDefaults = (model: Model, chosen: Values): Values => {
-  const open = Object.entries(model.defaults ?? {}).filter(([name]) => isOpen(model, chosen, name));
+  const open = Object.entries(model.defaults ?? {}).filter(([name]) =>
+    needsDefault(model, chosen, name),
+  );
   return open.reduce<Values>((known, [name, value], at) => {
     const later = open.slice(at).map(([other]) => other);
     const given = callModel(() => value(withoutLater(known, later)), { rule: `defaults.${name}` });
@@ -71,12 +73,12 @@ export const parametersFromJson = (model: Model, json: Readonly<Record<string, J
     const field = known.get(name);
     if (field === undefined) return [name, value];
     const fault = (error: OutsideSchema): string => `parameter ${name}: ${error.message}`;
-    return [name, orMisuse(() => fromJson(outlineOf(field), [], value), fault)];
+    return [name, orUsageError(() => fromJson(outlineOf(field), [], value), fault)];
   });
   return Object.fromEntries(read);
 };
 
-const orMisuse = <T>(read: () => T, message: (error: OutsideSchema) => string): T => {
+const orUsageError = <T>(read: () => T, message: (error: OutsideSchema) => string): T => {
   try {
     return read();
   } catch (error) {
@@ -107,10 +109,13 @@ export const textToParameter = (model: Model, name: string, text: string): unkno
   const field = fields.get(name);
   if (field === undefined) throw unknownPart("parameter", name, [...fields.keys()], model);
   const shape = outlineOf(field);
-  const value = readings(text).find((reading) => faultOf(shape, [], reading) === null);
+  const value = readings(text).find((reading) => schemaErrorOf(shape, [], reading) === null);
   if (value !== undefined) return value;
   const [best] = readings(text);
-  throw new WrongParameter(name, `: expected ${expectedOf(shape, null)}, actual ${actualOf(best)}`);
+  throw new InvalidParameter(
+    name,
+    `: expected ${expectedOf(shape, null)}, actual ${actualOf(best)}`,
+  );
 };
 
 interface Parameter {
@@ -136,12 +141,12 @@ const assertParameter = (name: string, field: Parameter, values: Values): void =
   if (value === undefined && field.optional) return;
   const shape = shapeOf(S.make(field.ast), values);
   if (value === undefined)
-    throw new WrongParameter(name, ` is missing: expected ${expectedOf(shape, null)}`);
-  const fault = faultOf(shape, [], value);
+    throw new InvalidParameter(name, ` is missing: expected ${expectedOf(shape, null)}`);
+  const fault = schemaErrorOf(shape, [], value);
   if (fault === null) return;
   // Append the error's path to the parameter's name, as in `weights[1]`.
   const joint = fault.path === "" ? ": " : ".";
-  throw new WrongParameter(name, `${fault.path.startsWith("[") ? "" : joint}${fault.message}`);
+  throw new InvalidParameter(name, `${fault.path.startsWith("[") ? "" : joint}${fault.message}`);
 };
 
 /** Checks constraints between parameters (filters on the whole struct). @throws UsageError */
@@ -156,7 +161,7 @@ const consistent = (model: Model, values: Values): Values => {
   const fault = `: ${sentence(issue?.message ?? "")}`;
   throw name === undefined
     ? new UsageError(`${together(values)}${fault}`)
-    : new WrongParameter(String(name), fault);
+    : new InvalidParameter(String(name), fault);
 };
 
 const together = (values: Values): string =>

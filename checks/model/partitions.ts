@@ -41,7 +41,7 @@ export const partitionsOf = (
   return [
     ...(both < 0 ? [] : sidesOf("partition", partition, ids, false)).map((side) => ({
       kind: "partition" as const,
-      ...cutAround(side, ids.length),
+      ...twoWayCut(side, ids.length),
       budget: both,
     })),
     ...(one < 0 ? [] : sidesOf("oneWay", oneWay, ids, true)).map((side) => ({
@@ -102,13 +102,13 @@ export const sideOf = (
 };
 
 /** The two-way partition that separates `side` from all other nodes. */
-export const cutAround = (side: readonly number[], nodes: number): Cut => ({
+export const twoWayCut = (side: readonly number[], nodes: number): Cut => ({
   side,
   links: [...linksFrom(side, nodes), ...linksTo(side, nodes)],
 });
 
 /** Whether the scenario has any network partition, initially or as a fault. */
-export const losesLinks = ({
+export const hasPartitions = ({
   partitions,
   apart,
 }: {

@@ -29,15 +29,15 @@ import {
   names,
   oneOf,
   optional,
-  perhaps,
+  orUndefined,
   record,
-  refusalIn,
+  nameCheckerIn,
   schema,
   table,
   text,
   textOrTable,
-  type Form,
-} from "./forms.ts";
+  type Validator,
+} from "./validators.ts";
 import { KINDS, type Kind } from "./kinds.ts";
 import { notASchema, notFair, notNested } from "./misuses.ts";
 
@@ -63,7 +63,7 @@ const vocabulary = record<Vocabulary>({
 });
 
 const observation = each(callable);
-const within: Form = record<Within>(
+const within: Validator = record<Within>(
   { observation, holds: callable },
   "within(observation, predicate)",
 );
@@ -71,7 +71,7 @@ const condition = record<StateProperty | StepProperty>(
   { kind: oneOf(...Object.keys(KINDS)), observation, holds: callable },
   "always(observation, predicate) or another kind",
 );
-const PROPERTIES: ReadonlyMap<unknown, Form> = new Map(
+const PROPERTIES: ReadonlyMap<unknown, Validator> = new Map(
   Object.entries({
     always: condition,
     alwaysStep: condition,
@@ -85,10 +85,10 @@ const PROPERTIES: ReadonlyMap<unknown, Form> = new Map(
       { kind: oneOf("leadsTo"), observation, due: callable, holds: callable },
       "leadsTo(observation, due, predicate)",
     ),
-  } satisfies Record<Kind, Form>),
+  } satisfies Record<Kind, Validator>),
 );
 /** Validates a property, whose fields depend on its kind. */
-const property: Form = (value, of, part) => {
+const property: Validator = (value, of, part) => {
   const { kind } = (value ?? {}) as Partial<Property>;
   (PROPERTIES.get(kind) ?? condition)(value, of, part);
 };
@@ -103,8 +103,8 @@ const joint = record<Joint>({
 });
 /** Validates a table that has, per role, one function or one function per event tag. */
 const functions = each(
-  perhaps((value, of, part) => {
-    if (typeof value !== "function") each(perhaps(callable))(value, of, part);
+  orUndefined((value, of, part) => {
+    if (typeof value !== "function") each(orUndefined(callable))(value, of, part);
   }),
 );
 const history = record<History>({ initial: table, record: functions });
@@ -121,7 +121,7 @@ const recursion = record<Recursion>({
   relays: callable,
   vote: callable,
   tells: callable,
-  shows: each(perhaps(callable)),
+  shows: each(orUndefined(callable)),
 });
 const changedRecursion = record<Partial<Recursion>>({
   commander: optional(text),
@@ -130,7 +130,7 @@ const changedRecursion = record<Partial<Recursion>>({
   relays: optional(callable),
   vote: optional(callable),
   tells: optional(callable),
-  shows: optional(each(perhaps(callable))),
+  shows: optional(each(orUndefined(callable))),
 });
 
 const changedJoint = record<Partial<Joint>>({
@@ -147,16 +147,16 @@ const bug = record<Bug>({
   in: optional(text),
   length: optional(count),
   nightly: optional(oneOf(true)),
-  rules: optional(each(perhaps(each(perhaps(callable))))),
+  rules: optional(each(orUndefined(each(orUndefined(callable))))),
   parameters: optional(table),
   joint: optional(each(changedJoint)),
-  durable: optional(each(perhaps(names))),
+  durable: optional(each(orUndefined(names))),
   quorum: optional(callable),
   obsolete: optional(functions),
   recursion: optional(changedRecursion),
 });
 
-const EXPECTED: Readonly<Record<Expected["verdict"], Form>> = {
+const EXPECTED: Readonly<Record<Expected["verdict"], Validator>> = {
   "holds-within-bounds": record<Named<"holds-within-bounds">>({
     verdict: text,
     states: optional(count),
@@ -170,10 +170,10 @@ const EXPECTED: Readonly<Record<Expected["verdict"], Form>> = {
   }),
 };
 /** Validates a scenario's `expect`, whose fields depend on the verdict. */
-const expected: Form = (value, of, part) => {
+const expected: Validator = (value, of, part) => {
   table(value, of, part);
   const { verdict } = value as Expected;
-  refusalIn(of)("verdict", print(verdict), Object.keys(EXPECTED));
+  nameCheckerIn(of)("verdict", print(verdict), Object.keys(EXPECTED));
   EXPECTED[verdict](value, of, part);
 };
 
@@ -237,7 +237,7 @@ export const validateParts = (given: Model): void => {
 
 /** Rejects rules that no declared event triggers, since they would silently never fire. */
 const validateRules = ({ name, vocabulary, initial, rules, bugs }: Model): void => {
-  const refuse = refusalIn(name);
+  const refuse = nameCheckerIn(name);
   const roles = Object.keys(vocabulary.roles);
   for (const role of Object.keys({ ...initial, ...rules })) refuse("role", role, roles);
   for (const [role, table] of Object.entries(rules)) {

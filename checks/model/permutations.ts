@@ -8,7 +8,7 @@ export const MAX_PERMUTATIONS = 720;
 /** A permutation of nodes: maps each node's index to the index of its image. */
 export type Permutation = readonly number[];
 
-type Exchangeable = Pick<
+type Permutable = Pick<
   Instance,
   "model" | "nodes" | "partitions" | "scenarioName" | "scenario" | "parameters"
 >;
@@ -18,24 +18,24 @@ type Exchangeable = Pick<
  * @throws UsageError if the group is too large, is trivial with the scenario's own parameters, or
  * does not preserve the scenario's partitions.
  */
-export const permutationsOf = (instance: Exchangeable): readonly Permutation[] => {
+export const permutationsOf = (instance: Permutable): readonly Permutation[] => {
   const { nodes, partitions, scenarioName, scenario, parameters } = instance;
   const refuse = (why: string): never => {
     throw new UsageError(`scenario ${scenarioName}: symmetric: ${why}`);
   };
-  const alike = alikeIn(instance);
-  const count = exchangesAmong(alike);
+  const classes = symmetryClasses(instance);
+  const count = countPermutations(classes);
   const isAsWritten = Object.entries(scenario.parameters).every(
     ([name, value]) => parameters[name] === value,
   );
   if (count === 1 && isAsWritten) refuse("no two nodes are interchangeable");
   if (count > MAX_PERMUTATIONS)
     refuse(`${count} node permutations are too many (at most ${MAX_PERMUTATIONS})`);
-  const permutations = permutationsAmong(alike, nodes.length);
+  const permutations = permutationsAmong(classes, nodes.length);
   const cuts = new Set(partitions.map(({ kind, links }) => textOfCut(kind, links)));
   const areNamed = permutations.some((permutation) =>
     partitions.some(({ kind, links }) => {
-      const moved = links.map((link) => movedLink(link, permutation));
+      const moved = links.map((link) => permutedLink(link, permutation));
       return !cuts.has(textOfCut(kind, moved));
     }),
   );
@@ -43,7 +43,7 @@ export const permutationsOf = (instance: Exchangeable): readonly Permutation[] =
 };
 
 /** The classes of interchangeable nodes: one per role that is not `ordered`. */
-export const alikeIn = ({
+export const symmetryClasses = ({
   model,
   nodes,
 }: Pick<Instance, "model" | "nodes">): readonly (readonly Node[])[] =>
@@ -53,7 +53,7 @@ export const alikeIn = ({
 
 /** Generators of the symmetry group: at most one transposition and one rotation per role. */
 export const generatorsOf = (instance: Pick<Instance, "model" | "nodes">): readonly Permutation[] =>
-  alikeIn(instance).flatMap((group) =>
+  symmetryClasses(instance).flatMap((group) =>
     [...new Set([2, group.length])]
       .filter((size) => size >= 2 && size <= group.length)
       .map((size) =>
@@ -65,7 +65,7 @@ export const generatorsOf = (instance: Pick<Instance, "model" | "nodes">): reado
   );
 
 /** The order of the symmetry group: the product of the factorials of the class sizes. */
-export const exchangesAmong = (groups: readonly (readonly unknown[])[]): number =>
+export const countPermutations = (groups: readonly (readonly unknown[])[]): number =>
   groups.reduce((product, { length }) => product * factorial(length), 1);
 
 /** All permutations of nodes within their symmetry classes; the identity comes first. */
@@ -74,7 +74,7 @@ const permutationsAmong = (
   nodes: number,
 ): readonly Permutation[] =>
   groups.reduce<readonly Permutation[]>(
-    (known, group) => known.flatMap((one) => exchangesOf(group).map((other) => other(one))),
+    (known, group) => known.flatMap((one) => permutersOf(group).map((other) => other(one))),
     [[...Array(nodes).keys()]],
   );
 
@@ -82,7 +82,7 @@ const textOfCut = (kind: string, links: readonly number[]): string =>
   [kind, ...links.toSorted((a, b) => a - b)].join(" ");
 
 /** Applies a node permutation to both ends of a link encoded as `from * nodes + to`. */
-export const movedLink = (link: number, permutation: Permutation): number => {
+export const permutedLink = (link: number, permutation: Permutation): number => {
   const { length } = permutation;
   return permutation[Math.floor(link / length)]! * length + permutation[link % length]!;
 };
@@ -110,7 +110,7 @@ const factorial = (n: number): number => (n < 2 ? 1 : n * factorial(n - 1));
 /**
  * For each permutation of one symmetry class, a function that merges it into a full permutation.
  */
-const exchangesOf = (group: readonly Node[]): readonly ((one: Permutation) => Permutation)[] => {
+const permutersOf = (group: readonly Node[]): readonly ((one: Permutation) => Permutation)[] => {
   const places = group.map(({ index }) => index);
   return orders(places).map((order) => (one) => {
     const moved = [...one];

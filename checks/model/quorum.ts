@@ -14,12 +14,12 @@ const majority: Decides = (members, of) => 2 * members.size > of.length;
 export const quorumOf =
   (decides: Decides = majority, parameters: unknown): Setting["quorum"] =>
   (members, of) => {
-    const asked = nodesIn(of);
-    const voters = new Set(asked);
+    const electorate = nodesIn(of);
+    const voters = new Set(electorate);
     const some = nodesIn(members).filter((node) => voters.has(node));
-    const answer: unknown = decides(new Set(some), asked, parameters);
-    if (typeof answer === "boolean") return answer;
-    throw new WrongCall(`quorum: expected true or false, actual ${described(answer)}`);
+    const result: unknown = decides(new Set(some), electorate, parameters);
+    if (typeof result === "boolean") return result;
+    throw new WrongCall(`quorum: expected true or false, actual ${described(result)}`);
   };
 
 const nodesIn = (nodes: unknown): readonly NodeId[] => {

@@ -1,6 +1,6 @@
 /** Runs recorders: the model's functions that update the history variable after a step. */
 import type { Model, Recorder } from "../../models/language/protocol.ts";
-import { guardedContext } from "./guarded.ts";
+import { guardedContext } from "./misspelt-reads.ts";
 import type { Instance, Node } from "./instance.ts";
 import type { JointStep } from "./joint-steps.ts";
 
@@ -14,7 +14,7 @@ interface Recorded {
 }
 
 /** A joint (multi-node) step with its nodes' states before and after, the initiator first. */
-export interface RecordedTogether {
+export interface RecordedJointStep {
   readonly step: JointStep;
   readonly before: readonly object[];
   readonly after: readonly object[];
@@ -40,27 +40,27 @@ const wholeRecorderOf = ({ history }: Model, { role }: Node): Recorder | null =>
 };
 
 /** Whether a joint (multi-node) step updates the history variable. */
-export const isRecordedTogether = ({ model, nodes }: Instance, step: JointStep): boolean =>
+export const isJointStepRecorded = ({ model, nodes }: Instance, step: JointStep): boolean =>
   step.nodes.some((at) => wholeRecorderOf(model, nodes[at]!) !== null);
 
 /**
  * The history variable after a joint step: applies each participant's recorder in turn. Runs model
  * code, so call it within `callModel`.
  */
-export const recordedTogether = (
+export const recordJointStep = (
   { model, nodes }: Instance,
   history: object,
-  { step, before, after }: RecordedTogether,
+  { step, before, after }: RecordedJointStep,
 ): object =>
   step.nodes.reduce((now, index, at) => {
     const node = nodes[index]!;
     const recorder = wholeRecorderOf(model, node);
-    const told = {
+    const change = {
       node,
       tag: step.tag,
       event: step.payload,
       before: before[at]!,
       after: after[at]!,
     };
-    return recorder === null ? now : recorded(recorder, now, told);
+    return recorder === null ? now : recorded(recorder, now, change);
   }, history);

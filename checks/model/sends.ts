@@ -1,6 +1,6 @@
 /** Expands a rule's sends into envelopes (message, sender, receiver), in sending order. */
 import type { Outcome } from "../../models/language/protocol.ts";
-import { InvalidModel, type FaultPlace } from "../base/errors.ts";
+import { InvalidModel, type DefectLocation } from "../base/errors.ts";
 import { insideSchema } from "./inside-schema.ts";
 import type { Instance } from "./instance.ts";
 
@@ -23,7 +23,7 @@ export const envelopesOf = (
   intern: InternEnvelope,
   sender: number,
   { sends }: Outcome<object>,
-  place: FaultPlace,
+  place: DefectLocation,
 ): readonly number[] =>
   sends.flatMap(({ to, tag, payload }, at) =>
     to.flatMap((id) => {

@@ -4,7 +4,7 @@ import { InvalidModel } from "../base/errors.ts";
 import { unknownName } from "../base/names.ts";
 import { callModel } from "./apply.ts";
 import { deepFreeze } from "./freeze.ts";
-import { guardedContext, guardedNodes } from "./guarded.ts";
+import { guardedContext, guardedNodes } from "./misspelt-reads.ts";
 import { quorumOf } from "./quorum.ts";
 import { warn } from "./warnings.ts";
 

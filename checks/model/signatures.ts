@@ -116,7 +116,7 @@ export class Signatures {
     const isProved =
       contents.length <= proves.needed &&
       new Set(signers.flat()).size >= proves.needed &&
-      haveOneEach(signers);
+      hasDistinctRepresentatives(signers);
     return isProved || has(this.keyOf(signed));
   }
 
@@ -255,9 +255,9 @@ export class Signatures {
 type Vote = { readonly by: string };
 
 /** Whether the lists have a system of distinct representatives: a different member from each. */
-export const haveOneEach = (
+export const hasDistinctRepresentatives = (
   [first, ...others]: readonly (readonly string[])[],
   taken: readonly string[] = [],
 ): boolean =>
   first === undefined ||
-  first.some((id) => !taken.includes(id) && haveOneEach(others, [...taken, id]));
+  first.some((id) => !taken.includes(id) && hasDistinctRepresentatives(others, [...taken, id]));

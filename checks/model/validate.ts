@@ -3,11 +3,11 @@ import { isRecord } from "../base/records.ts";
 import type { Model, Within } from "../../models/language/protocol.ts";
 import { InvalidModel, UsageError } from "../base/errors.ts";
 import { amountOf, namesOf } from "./amounts.ts";
-import { FAULTS, inputsOf } from "./budgets.ts";
-import { assertJudgeable } from "./judgeable.ts";
-import { asksForWitness, KINDS } from "./kinds.ts";
+import { FAULTS, limitableTags } from "./budgets.ts";
+import { assertCheckable } from "./checkable.ts";
+import { isWitnessKind, KINDS } from "./kinds.ts";
 import { print } from "./schema/print.ts";
-import { refusalIn } from "./forms.ts";
+import { nameCheckerIn } from "./validators.ts";
 import { validateObsolete } from "./obsolete.ts";
 import { validateVotes } from "./votes.ts";
 import { validateParts } from "./parts.ts";
@@ -23,7 +23,7 @@ export const isModel = (value: unknown): value is Model =>
  */
 export const validate = (model: Model): void => {
   validateParts(model);
-  refuseWhatIsNotBuilt(model);
+  rejectUnsupported(model);
   const ending = model.vocabulary.synchronous ? ["Round"] : [];
   for (const [role, { receives, timers, requests }] of Object.entries(model.vocabulary.roles)) {
     if (typeof model.initial[role] !== "function")
@@ -41,13 +41,15 @@ const validateObservations = (model: Model): void => {
   const { properties, vocabulary, scenarios, initially, history } = model;
   const roles = Object.keys(vocabulary.roles);
   const known = [...roles, ...(vocabulary.history ? ["history"] : [])];
-  const looks: readonly (readonly [string, Within | undefined])[] = [
-    ...Object.entries(properties).map(([name, asked]) => [`property ${name}`, asked] as const),
+  const conditions: readonly (readonly [string, Within | undefined])[] = [
+    ...Object.entries(properties).map(
+      ([name, condition]) => [`property ${name}`, condition] as const,
+    ),
     ...Object.entries(scenarios).map(([name, of]) => [`within of ${name}`, of.within] as const),
     ["initially", initially],
   ];
-  for (const [rule, asked] of looks)
-    for (const role of Object.keys(asked?.observation ?? {}))
+  for (const [rule, condition] of conditions)
+    for (const role of Object.keys(condition?.observation ?? {}))
       if (!known.includes(role))
         throw new InvalidModel(`it observes "${role}", which is none of ${known.join(", ")}`, {
           rule,
@@ -66,10 +68,10 @@ const validateObservations = (model: Model): void => {
 /** @throws UsageError if a bug refers to an unknown property, role or rule. */
 export const validateBug = (model: Model, name: string): void => {
   const { breaks, rules = {}, joint = {}, durable = {}, obsolete } = model.bugs[name]!;
-  const refuse = refusalIn(`bug ${name}`);
+  const refuse = nameCheckerIn(`bug ${name}`);
   validateObsolete(model, obsolete, `bug ${name}`);
   refuse("property", breaks, Object.keys(model.properties));
-  assertJudgeable(model, breaks);
+  assertCheckable(model, breaks);
   for (const role of Object.keys({ ...rules, ...durable }))
     refuse("role", role, Object.keys(model.vocabulary.roles));
   for (const tag of Object.keys(joint)) refuse("joint step", tag, Object.keys(model.joint ?? {}));
@@ -111,10 +113,10 @@ export const validateScenario = (model: Model, name: string): void => {
   const scenario = model.scenarios[name]!;
   const { network = "bag", outOfReach = [], unused = [], unfair = [], expect } = scenario;
   const { perfect = [], silence = [] } = scenario;
-  const refuse = refusalIn(`scenario ${name}`);
+  const refuse = nameCheckerIn(`scenario ${name}`);
   if (expect?.verdict === "violated") {
     refuse("property", print(expect.property), Object.keys(model.properties));
-    assertJudgeable(model, expect.property);
+    assertCheckable(model, expect.property);
   }
   const { messages, timers } = tagsOf(model);
   if (typeof network === "string") refuse("network", network, NETWORKS);
@@ -138,8 +140,8 @@ export const validateScenario = (model: Model, name: string): void => {
       `scenario ${name}: lossy: a lost message stays in flight, so a timer in perfect or silence ` +
         "would wait for it; use faults.drop",
     );
-  for (const name of unused) refuse("name in unused", name, [...FAULTS, ...inputsOf(model)]);
-  const mayBeUnfair = [...messages, ...inputsOf(model), "restart", "heal"];
+  for (const name of unused) refuse("name in unused", name, [...FAULTS, ...limitableTags(model)]);
+  const mayBeUnfair = [...messages, ...limitableTags(model), "restart", "heal"];
   for (const name of unfair) refuse("name in unfair", name, mayBeUnfair);
   for (const [cap, most] of Object.entries(scenario.caps ?? {})) {
     refuse("cap", cap, CAPS);
@@ -152,7 +154,7 @@ export const validateScenario = (model: Model, name: string): void => {
           `scenario ${name}: ${model.name} runs in synchronous rounds, which take no ${what}`,
         );
   const witnesses = Object.entries(model.properties)
-    .filter(([, { kind }]) => asksForWitness(kind) || KINDS[kind].asked === "run")
+    .filter(([, { kind }]) => isWitnessKind(kind) || KINDS[kind].scope === "run")
     .map(([witness]) => witness);
   for (const witness of outOfReach) refuse("witness", witness, witnesses);
 };
@@ -170,7 +172,7 @@ const refuseWithVotes = ({ name: of, votes, scenarios }: Model, name: string): v
   if (apart !== undefined) refuse("leave out apart, which concerns single votes");
 };
 
-const refuseWhatIsNotBuilt = (model: Model): void => {
+const rejectUnsupported = (model: Model): void => {
   if (model.vocabulary.synchronous) refuseInRounds(model);
 };
 

@@ -5,7 +5,7 @@
 import { equal, type Model, type NodeId } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
 import { type Field, hasSignatures, isSigned, type Shape } from "./schema/shape.ts";
-import { refusalIn } from "./forms.ts";
+import { nameCheckerIn } from "./validators.ts";
 
 /** The set-valued state field in which a node collects the votes of one message type. */
 export interface Votes {
@@ -48,9 +48,12 @@ const setOf = (state: object, { field }: Votes): ReadonlySet<unknown> =>
   (state as State)[field] as ReadonlySet<unknown>;
 
 /** Adds received votes to a node's state. */
-export const withVotes = (state: object, votes: Votes, heard: readonly Vote[]): object => ({
+export const withVotes = (state: object, votes: Votes, received: readonly Vote[]): object => ({
   ...state,
-  [votes.field]: new Set([...setOf(state, votes), ...heard.map((vote) => memberOf(votes, vote))]),
+  [votes.field]: new Set([
+    ...setOf(state, votes),
+    ...received.map((vote) => memberOf(votes, vote)),
+  ]),
 });
 
 export const holdsVote = (state: object, votes: Votes, vote: Vote): boolean => {
@@ -85,7 +88,8 @@ export const votesOf = (
   const { item } = set;
   if (!isSigned(message)) return { field, has: item.kind === "node" ? "nodes" : "records" };
   const [vote, another] = fieldsOf(message);
-  const isVote = vote !== undefined && another === undefined && isSignedAlike(vote.shape, item);
+  const isVote =
+    vote !== undefined && another === undefined && hasSameSignedSchema(vote.shape, item);
   if (!isVote)
     throw new UsageError(
       `${place}: the message needs one field, signed by its sender, and ${field} a set of these`,
@@ -95,7 +99,7 @@ export const votesOf = (
 
 const fieldsOf = (shape: Shape): readonly Field[] => (shape.kind === "struct" ? shape.fields : []);
 
-const isSignedAlike = (vote: Shape, item: Shape): boolean =>
+const hasSameSignedSchema = (vote: Shape, item: Shape): boolean =>
   hasSignatures(vote) &&
   hasSignatures(item) &&
   vote.signed === item.signed &&
@@ -106,8 +110,12 @@ const isSignedAlike = (vote: Shape, item: Shape): boolean =>
 /** @throws UsageError if `votes` names an unknown role or message. */
 export const validateVotes = ({ name, votes = {}, vocabulary: { roles } }: Model): void => {
   for (const [role, tags] of Object.entries(votes)) {
-    refusalIn(name)("role in votes", role, Object.keys(roles));
+    nameCheckerIn(name)("role in votes", role, Object.keys(roles));
     for (const tag of Object.keys(tags))
-      refusalIn(name)(`message in votes.${role}`, tag, Object.keys(roles[role]!.receives ?? {}));
+      nameCheckerIn(name)(
+        `message in votes.${role}`,
+        tag,
+        Object.keys(roles[role]!.receives ?? {}),
+      );
   }
 };

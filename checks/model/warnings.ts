@@ -1,5 +1,5 @@
 /** Collects warnings about model code that is valid but probably unintended. */
-import { locateRules } from "../base/host/locate.ts";
+import { locateRules } from "../base/host/host.ts";
 
 /** The warnings of each model instance, keyed by its parameters object. */
 const WARNINGS = new WeakMap<object, Set<string>>();
@@ -15,6 +15,6 @@ export const warn = (parameters: unknown, at: object | string | null, text: stri
 };
 
 /** The warnings recorded so far for the model instance with these parameters. */
-export const warningsBeside = (parameters: object): readonly string[] => [
+export const modelWarningsOf = (parameters: object): readonly string[] => [
   ...(WARNINGS.get(parameters) ?? []),
 ];

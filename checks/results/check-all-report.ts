@@ -51,7 +51,7 @@ export interface Shard {
 }
 
 /** A measured count, such as the number of states, that differs from the model's expected value. */
-export interface ChangedFigure {
+export interface ChangedCount {
   readonly of: "scenarios" | "bugs";
   /** The name of the scenario or bug. */
   readonly name: string;
@@ -78,7 +78,7 @@ export interface CheckAllReport {
   /**
    * The expected counts that `--update` rewrote; `line` is null if one was not found in the file.
    */
-  readonly updated?: readonly (ChangedFigure & {
+  readonly updated?: readonly (ChangedCount & {
     readonly file: string;
     readonly line: number | null;
   })[];

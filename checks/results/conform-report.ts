@@ -42,7 +42,7 @@ export interface Random {
 export interface Difference {
   readonly node: string;
   /** The event that exposes the difference; null if the initial states already differ. */
-  readonly event: ToldEvent | null;
+  readonly event: DeliveredEvent | null;
   /** The model's rule for the event, as `role.Tag`. */
   readonly rule: string | null;
   /** Whether the model's rule is enabled. If not, the implementation must ignore the event. */
@@ -63,7 +63,7 @@ export interface Difference {
    * Earlier events given to the implementation that are not steps of `path`: those of the same
    * round, or those without effect.
    */
-  readonly told: readonly ToldEvent[];
+  readonly told: readonly DeliveredEvent[];
   readonly traitors: readonly string[];
   readonly initial: Counterexample["initial"];
   readonly down?: NonNullable<Counterexample["down"]>;
@@ -80,7 +80,7 @@ export interface Reaction {
 }
 
 /** An event delivered to the implementation. For `restart`, the node is restarted with no input. */
-export interface ToldEvent {
+export interface DeliveredEvent {
   readonly kind: "message" | "timer" | "request" | "round" | "restart";
   readonly tag: string;
   readonly from: string | null;

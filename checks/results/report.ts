@@ -24,7 +24,7 @@ export type Method = "search" | "composition";
 export const MAX_DRAWN = 2_000;
 
 /** User-supplied resource limits at which a search stops. */
-export interface AskedLimits {
+export interface LimitOptions {
   /** The maximum number of distinct states. */
   readonly maxStates?: number;
   /** The maximum number of BFS levels, counting the initial states as the first. */
@@ -36,7 +36,7 @@ export interface AskedLimits {
 }
 
 /** The options of `check`. */
-export interface CheckOptions extends AskedLimits {
+export interface CheckOptions extends LimitOptions {
   /** The scenario to check. Default: the bug's scenario, or else the model's first. */
   readonly scenario?: string;
   /** The name of a bug to inject, from the model's `bugs`. */
@@ -78,7 +78,7 @@ export interface CheckOptions extends AskedLimits {
    * Called at most once, after a few seconds, if an unbounded channel keeps the search from
    * terminating.
    */
-  readonly onPile?: (pile: Pile) => void;
+  readonly onPile?: (pile: UnboundedChannel) => void;
 }
 
 /** Passed to `onProgress` about 30 times a second during a search, and after each BFS level. */
@@ -232,7 +232,7 @@ export interface Coverage {
     readonly values: number;
   }[];
   /** The message type that accumulates without bound, if one was detected. */
-  readonly pile: Pile | null;
+  readonly pile: UnboundedChannel | null;
   /** If a limit ended the search: the event with the largest branching factor in one state. */
   readonly widest?: {
     /** The event's rule, as `role.Tag` or `joint.Name`. */
@@ -244,7 +244,7 @@ export interface Coverage {
 }
 
 /** An unbounded channel: a message type whose number in flight grows with the search depth. */
-export interface Pile {
+export interface UnboundedChannel {
   /** The type of the messages that accumulate. */
   readonly tag: string;
   /** The maximum number of these messages in flight in any one state. */

@@ -1,9 +1,9 @@
 /** The public types of `scenes`, which searches for indistinguishability (impossibility) proofs. */
-import type { Adversary, AskedLimits, CheckOptions, Json, Read, Stop, Verdict } from "./report.ts";
+import type { Adversary, LimitOptions, CheckOptions, Json, Read, Stop, Verdict } from "./report.ts";
 
 export type ScenesOptions = Pick<
   CheckOptions,
-  keyof AskedLimits | "parameters" | "maxStrategies" | "signal" | "onProgress"
+  keyof LimitOptions | "parameters" | "maxStrategies" | "signal" | "onProgress"
 >;
 
 export interface ScenesReport extends Stop {
@@ -59,7 +59,7 @@ export interface Scene {
   /** The number of Byzantine lies in this run. */
   readonly lies: number;
   /** The lies that the Byzantine nodes send in this run. */
-  readonly told: readonly Told[];
+  readonly told: readonly ReportedLie[];
   /** Each loyal (non-Byzantine) node's view: all messages that it received. */
   readonly views: Readonly<Record<string, Json>>;
   /**
@@ -75,11 +75,11 @@ export interface Scene {
 export interface Case extends Pick<Scene, "traitors" | "order"> {
   readonly runs: number;
   /** Each loyal (non-Byzantine) node's vote tally and decision. */
-  readonly votes: Readonly<Record<string, Ballot>>;
+  readonly votes: Readonly<Record<string, VoteTally>>;
 }
 
 /** One node's vote tally and resulting decision. */
-export interface Ballot {
+export interface VoteTally {
   /** The votes that the node counted, by sender. */
   readonly counts: Readonly<Record<string, Json>>;
   readonly decides: Json;
@@ -88,7 +88,7 @@ export interface Ballot {
 /**
  * A lie: a Byzantine node's message, or silence, that differs from what a correct node would send.
  */
-export interface Told extends Pick<Read, "from" | "message" | "truth"> {
+export interface ReportedLie extends Pick<Read, "from" | "message" | "truth"> {
   readonly round: number;
   readonly to: string;
 }

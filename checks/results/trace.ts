@@ -56,11 +56,11 @@ export interface Counterexample {
    */
   readonly loop?: number;
   /** Set if the trace ends in a state from which a goal is unreachable (`alwaysPossible`). */
-  readonly trap?: Trap;
+  readonly trap?: UnreachableGoalReport;
 }
 
 /** Explains an `alwaysPossible` violation: a state from which the goal is unreachable. */
-export interface Trap {
+export interface UnreachableGoalReport {
   /** Rules that can still fire infinitely often, as `role.Tag`; empty if all runs terminate. */
   readonly goesOn: readonly string[];
   /**

@@ -57,15 +57,15 @@ export const isOptional = (kind: Kind, isLossy: boolean): boolean =>
   FAULTS.has(kind) || (isLossy && kind === "deliver");
 
 /** Whether traitors control whether an action happens. */
-export const isUpToTraitors = ({ said, isInduced }: Action): boolean =>
+export const isTraitorControlled = ({ said, isInduced }: Action): boolean =>
   said !== undefined || isInduced === true;
 
 /**
  * Whether a run may end while this action is enabled: a fault, a traitor's choice, or a lossy
  * delivery.
  */
-export const isLeftToChance = (action: Action, isLossy: boolean): boolean =>
-  isUpToTraitors(action) || isFault(action) || isOptional(action.kind, isLossy);
+export const isOptionalAction = (action: Action, isLossy: boolean): boolean =>
+  isTraitorControlled(action) || isFault(action) || isOptional(action.kind, isLossy);
 
 /** Whether two actions are equal, ignoring whether they are marked as lies. */
 export const isSameAction = (one: Action, other: Action | undefined): boolean =>

@@ -11,7 +11,7 @@
  */
 import type { Instance } from "../model/instance.ts";
 import type { EnvelopeTable } from "./network/envelopes.ts";
-import { isLeftToChance, type Action, type Kind } from "./actions.ts";
+import { isOptionalAction, type Action, type Kind } from "./actions.ts";
 
 type Described = Pick<Action, "node" | "subject"> & { readonly kind: Kind };
 
@@ -74,11 +74,11 @@ export class Fairness {
    * listed as `unfair`.
    */
   isRequired(action: Action): boolean {
-    return !isLeftToChance(action, this.#envelopes.isLossy) && !this.isCalledUnfair(action);
+    return !isOptionalAction(action, this.#envelopes.isLossy) && !this.isListedUnfair(action);
   }
 
   /** Whether the scenario lists an action as unfair. */
-  isCalledUnfair(action: Described): boolean {
+  isListedUnfair(action: Described): boolean {
     return this.#unfair.size > 0 && this.#unfair.has(this.#nameOf(action));
   }
 

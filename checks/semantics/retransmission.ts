@@ -2,7 +2,7 @@
  * Distinguishes a quiescent state of a lossy network from a state in which a node retransmits
  * forever.
  */
-import { isLeftToChance } from "./actions.ts";
+import { isOptionalAction } from "./actions.ts";
 import type { Transition } from "./fairness.ts";
 
 /**
@@ -11,14 +11,14 @@ import type { Transition } from "./fairness.ts";
  * @param transitions all transitions of a state that only deliveries and faults can change.
  */
 export const retransmits = (transitions: readonly Transition[]): boolean => {
-  const own = transitions.filter(({ action }) => !isLeftToChance(action, true));
+  const own = transitions.filter(({ action }) => !isOptionalAction(action, true));
   const repeated = new Set(own.flatMap(({ sends }) => sends));
   for (const envelope of repeated)
     for (const { action, changesState, sends } of transitions) {
       if (action.kind !== "deliver" || action.subject !== envelope || action.leaving !== undefined)
         continue;
       if (changesState) return true;
-      for (const answer of sends) repeated.add(answer);
+      for (const response of sends) repeated.add(response);
     }
   return false;
 };

@@ -3,79 +3,79 @@
  * to reproduce it.
  */
 import { match } from "ts-pattern";
-import { faultOf } from "../reports/text/problem-text.ts";
+import { problemLine } from "../reports/text/problem-text.ts";
 import { boundsOf, parametersText } from "../reports/text/bounds-text.ts";
 import { tracesText, traceText } from "../reports/trace/counterexample-text.ts";
-import { statesText } from "../reports/text/figures.ts";
+import { statesText } from "../reports/text/numbers.ts";
 import { HEAP, limitWords } from "../reports/text/limits.ts";
 import { counted, grouped } from "../base/counted.ts";
-import { harmlessReport } from "../reports/text/harmless-report.ts";
-import { harmless, wrapped } from "../reports/text/terminal.ts";
+import { sanitizeReport } from "../reports/text/sanitize-report.ts";
+import { sanitize, wrapped } from "../reports/text/terminal.ts";
 import { commandLine } from "../base/command-line.ts";
 import { fileOf } from "../base/host/model-file.ts";
 import { choiceWords } from "../reports/text/command-lines.ts";
 import type { CheckReport } from "../results/report.ts";
-import type { Answer } from "./answer.ts";
+import type { MatcherOutcome } from "./outcome.ts";
 import { caveatNotes } from "../reports/text/caveats.ts";
 
-export const failureText = (answer: Answer, isNot: boolean): string => {
-  const { model, asked, isSo } = answer;
-  const found = isSo === null ? unsettledText(answer) : answer.found;
-  const headline = harmless(`expected ${model.name} ${isNot ? "not " : ""}to ${asked}: ${found}`);
-  const again = againText(answer);
+export const failureText = (outcome: MatcherOutcome, isNot: boolean): string => {
+  const { model, expectation: asked, isSatisfied: isSo } = outcome;
+  const found = isSo === null ? inconclusiveText(outcome) : outcome.found;
+  const headline = sanitize(`expected ${model.name} ${isNot ? "not " : ""}to ${asked}: ${found}`);
+  const again = rerunCommand(outcome);
   const parts = [
     [headline],
-    circumstancesOf(answer),
-    traceOf(answer),
-    again === null ? [] : ["to see it again:", `  ${harmless(again)}`],
+    circumstancesOf(outcome),
+    traceOf(outcome),
+    again === null ? [] : ["to see it again:", `  ${sanitize(again)}`],
   ];
   const filled = parts.filter((lines) => lines.length > 0).map((lines) => lines.join("\n"));
   return filled.join("\n\n");
 };
 
-const circumstancesOf = ({ model, options, report }: Answer): readonly string[] => {
+const circumstancesOf = ({ model, options, report }: MatcherOutcome): readonly string[] => {
   const { scenario, bug, parameters, states, method, generated, depth, verdict } = report;
   const given = parametersText(parameters);
   const variant = bug === null ? "" : `, with the bug ${bug}`;
   const bounds = [...given, ...boundsOf(model, scenario, report.fallbacks)].join("; ");
-  const figures = `${statesText(states, method)}, ${grouped(generated)} generated, depth ${depth}`;
+  const countsText = `${statesText(states, method)}, ${grouped(generated)} generated, depth ${depth}`;
   // `check` reports a witness that is reached as `violated`, which would confuse here.
   const verdictRow = options.seek === undefined ? [["verdict   ", verdict] as const] : [];
   const rows = [
     ...verdictRow,
     ["scenario  ", `${scenario}${variant}`] as const,
     ["bounds    ", bounds] as const,
-    ["explored  ", figures] as const,
+    ["explored  ", countsText] as const,
     ...caveatNotes(report).map((note) => ["note      ", note] as const),
     ...report.warnings.map((text) => ["warning   ", text] as const),
   ];
-  return rows.map(([label, text]) => wrapped(label, harmless(text)));
+  return rows.map(([label, text]) => wrapped(label, sanitize(text)));
 };
 
-const traceOf = ({ model, options, report }: Answer): readonly string[] => {
-  const shown = harmlessReport(report);
+const traceOf = ({ model, options, report }: MatcherOutcome): readonly string[] => {
+  const shown = sanitizeReport(report);
   const inRounds = model.vocabulary.synchronous === true;
   if (options.seek === undefined) return tracesText(shown, inRounds)[0] ?? [];
   if (shown.counterexample === null) return [];
-  const words = { title: "witness", end: `meets ${harmless(options.seek)}` };
+  const words = { title: "witness", end: `meets ${sanitize(options.seek)}` };
   return traceText(shown.counterexample, words, inRounds);
 };
 
 /**
  * Explains why a check was inconclusive: a limit, vacuity, an invalid model, or no minimal trace.
  */
-const unsettledText = (answer: Answer): string => {
-  const { report } = answer;
+const inconclusiveText = (outcome: MatcherOutcome): string => {
+  const { report } = outcome;
   return match(report.verdict)
-    .with("budget-exceeded", () => `unknown, since ${stopText(answer)}`)
-    .with("vacuous", () => `the check is vacuous: ${vacuityText(answer)}`)
-    .with("invalid-model", () => `the model is invalid: ${problemText(answer)}`)
-    .with("violated", () => `${answer.found}, but a shorter counterexample may exist`)
-    .with("holds-within-bounds", () => answer.found)
+    .with("budget-exceeded", () => `unknown, since ${stopText(outcome)}`)
+    .with("vacuous", () => `the check is vacuous: ${vacuityText(outcome)}`)
+    .with("invalid-model", () => `the model is invalid: ${problemText(outcome)}`)
+    .with("violated", () => `${outcome.found}, but a shorter counterexample may exist`)
+    .with("holds-within-bounds", () => outcome.found)
     .exhaustive();
 };
 
-const stopText = ({ options, report }: Answer): string => {
+const stopText = ({ options, report }: MatcherOutcome): string => {
   const { stopped, states, method, depth } = report;
   const limit = match(stopped)
     .with("states", () => `maxStates (${options.maxStates})`)
@@ -91,16 +91,16 @@ const stopText = ({ options, report }: Answer): string => {
   return `${limit} ended the search (${covered})`;
 };
 
-const vacuityText = ({ report }: Answer): string => report.vacuity.join("; ");
+const vacuityText = ({ report }: MatcherOutcome): string => report.vacuity.join("; ");
 
-const problemText = ({ report }: Answer): string =>
-  report.problem === null ? "unknown reason" : faultOf(report.problem);
+const problemText = ({ report }: MatcherOutcome): string =>
+  report.problem === null ? "unknown reason" : problemLine(report.problem);
 
 /**
  * Builds the command line that reproduces a matcher's result. Returns null if the model's file is
  * unknown, or a parameter cannot be passed as an argument.
  */
-const againText = ({ model, options, report }: Answer): string | null => {
+const rerunCommand = ({ model, options, report }: MatcherOutcome): string | null => {
   const file = fileOf(model);
   const assigned = Object.keys(options.parameters ?? {}).map(
     (name) => [name, textOf(report, name)] as const,
@@ -117,10 +117,10 @@ const againText = ({ model, options, report }: Answer): string | null => {
   const limits = report.counterexample === null ? limitWords(options) : [];
   const path = report.counterexample?.path ?? null;
   if (seek !== undefined) return commandLine("witness", file, seek, ...choiceWords(chosen, limits));
-  const judged = { ...chosen, ...(properties !== undefined && { property: properties }) };
-  if (path !== null) return commandLine("replay", file, "--path", path, ...choiceWords(judged));
+  const selected = { ...chosen, ...(properties !== undefined && { property: properties }) };
+  if (path !== null) return commandLine("replay", file, "--path", path, ...choiceWords(selected));
   const method = options.method === undefined ? [] : ["--method", options.method];
-  return commandLine("check", file, ...choiceWords(judged, [...method, ...limits]));
+  return commandLine("check", file, ...choiceWords(selected, [...method, ...limits]));
 };
 
 const textOf = ({ parameters }: CheckReport, name: string): string | null => {

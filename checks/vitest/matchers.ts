@@ -3,9 +3,9 @@ import { UsageError } from "../base/errors.ts";
 import { isModel } from "../model/validate.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import type { CheckOptions } from "../results/report.ts";
-import type { Answer } from "./answer.ts";
+import type { MatcherOutcome } from "./outcome.ts";
 import { failureText } from "./failure-text.ts";
-import { holding, reaching, violating } from "./questions.ts";
+import { checkHolds, checkReaches, checkViolates } from "./run-matcher.ts";
 
 /** Options that a matcher passes on to `check`. The matcher sets `seek` itself. */
 export type Asked = Omit<CheckOptions, "seek" | "from">;
@@ -31,7 +31,7 @@ interface Result {
 export const matchers = {
   async toHold(this: Matching, received: unknown, options: Asked = {}): Promise<Result> {
     const model = modelFor("toHold", received);
-    return resultOf(await holding(model, options), this.isNot);
+    return resultOf(await checkHolds(model, options), this.isNot);
   },
 
   async toViolate(
@@ -40,9 +40,9 @@ export const matchers = {
     ...[first, second]: [(string | AskedWithin)?, AskedWithin?]
   ): Promise<Result> {
     const model = modelFor("toViolate", received);
-    const [property, asked] = typeof first === "object" ? [undefined, first] : [first, second];
-    const { within, ...options } = asked ?? {};
-    return resultOf(await violating(model, property, most(within), options), this.isNot);
+    const [property, given] = typeof first === "object" ? [undefined, first] : [first, second];
+    const { within, ...options } = given ?? {};
+    return resultOf(await checkViolates(model, property, maxLengthOf(within), options), this.isNot);
   },
 
   async toReach(
@@ -52,14 +52,14 @@ export const matchers = {
     { within, ...options }: AskedWithin = {},
   ): Promise<Result> {
     const model = modelFor("toReach", received);
-    return resultOf(await reaching(model, witness, most(within), options), this.isNot);
+    return resultOf(await checkReaches(model, witness, maxLengthOf(within), options), this.isNot);
   },
 };
 
 /** An inconclusive check fails the test, whether or not the matcher is negated with `.not`. */
-const resultOf = (answer: Answer, isNot: boolean): Result => ({
-  pass: answer.isSo ?? isNot,
-  message: () => failureText(answer, isNot),
+const resultOf = (outcome: MatcherOutcome, isNot: boolean): Result => ({
+  pass: outcome.isSatisfied ?? isNot,
+  message: () => failureText(outcome, isNot),
 });
 
 const modelFor = (matcher: string, received: unknown): Model => {
@@ -67,7 +67,7 @@ const modelFor = (matcher: string, received: unknown): Model => {
   throw new UsageError(`${matcher} expects a model, as returned by model({ ... })`);
 };
 
-const most = (within: number | undefined): number => {
+const maxLengthOf = (within: number | undefined): number => {
   if (within === undefined) return Infinity;
   if (Number.isInteger(within) && within >= 0) return within;
   throw new UsageError(`within: expected a whole number of at least 0, actual ${String(within)}`);

@@ -69,8 +69,8 @@ export class Outbox {
   }
 
   /** Publishes up to `limit` unacknowledged messages, oldest first. Call it periodically. */
-  relay(most: number): Output<Message> {
-    const letters = [...this.#rows.values()].slice(0, most);
+  relay(limit: number): Output<Message> {
+    const letters = [...this.#rows.values()].slice(0, limit);
     return send(...letters.map((letter) => ({ to: [BROKER], kind: "publish" as const, letter })));
   }
 

@@ -52,19 +52,19 @@ export class Coordinator {
   }
 
   /** Participants that have voted yes (while collecting) or acknowledged (after commit). */
-  get answered(): readonly number[] {
+  get responded(): readonly number[] {
     return this.#participants.filter((site) => !this.#missing.has(site));
   }
 
   /** Resends a logged commit, which may not have reached every participant. Call after recovery. */
   wake(): Output<Message> {
-    return this.#phase === "committed" ? this.#tell("commit") : NOTHING;
+    return this.#phase === "committed" ? this.#broadcast("commit") : NOTHING;
   }
 
   begin(): Output<Message, CoordinatorRecord> {
     if (this.#phase !== "idle") return NOTHING;
     this.#phase = "collecting";
-    return this.#tell("prepare");
+    return this.#broadcast("prepare");
   }
 
   voteTimeout(): Output<Message, CoordinatorRecord> {
@@ -73,7 +73,7 @@ export class Coordinator {
 
   receive(from: number, kind: Kind): Output<Message, CoordinatorRecord> {
     if (!(from >= 1 && from <= this.#participants.length)) return NOTHING;
-    if (kind === "inquiry") return this.#inform(from);
+    if (kind === "inquiry") return this.#handleInquiry(from);
     if (kind === "ack" && this.#phase === "committed") return this.#acknowledge(from);
     if (this.#phase !== "collecting") return NOTHING;
     if (kind === "no") return this.#giveUp();
@@ -84,7 +84,7 @@ export class Coordinator {
     this.#missing.delete(from);
     if (this.#missing.size > 0) return NOTHING;
     this.#settle("committed");
-    return { ...this.#tell("commit"), records: ["commit"] };
+    return { ...this.#broadcast("commit"), records: ["commit"] };
   }
 
   #acknowledge(from: number): Output<Message, CoordinatorRecord> {
@@ -97,13 +97,13 @@ export class Coordinator {
   /** Aborts without logging: under presumed abort, a missing record means abort. */
   #giveUp(): Output<Message, CoordinatorRecord> {
     this.#settle("aborted");
-    return this.#tell("abort");
+    return this.#broadcast("abort");
   }
 
-  #inform(asker: number): Output<Message, CoordinatorRecord> {
-    if (this.#phase === "committed") return reply(asker, "commit");
+  #handleInquiry(inquirer: number): Output<Message, CoordinatorRecord> {
+    if (this.#phase === "committed") return reply(inquirer, "commit");
     const undecided = this.#phase === "idle" || this.#phase === "collecting";
-    return undecided ? NOTHING : reply(asker, "abort");
+    return undecided ? NOTHING : reply(inquirer, "abort");
   }
 
   #settle(phase: "committed" | "aborted" | "forgotten"): void {
@@ -111,7 +111,7 @@ export class Coordinator {
     for (const site of this.#participants) this.#missing.add(site);
   }
 
-  #tell(kind: Kind): Output<Message> {
+  #broadcast(kind: Kind): Output<Message> {
     return send({ to: this.#participants, kind });
   }
 }
@@ -164,7 +164,7 @@ export class Participant {
   receive(from: number, kind: Kind): Output<Message, ParticipantRecord> {
     if (!this.#others.includes(from)) return NOTHING;
     if (kind === "prepare") return from === COORDINATOR ? this.#vote() : NOTHING;
-    if (kind === "inquiry") return this.#inform(from);
+    if (kind === "inquiry") return this.#handleInquiry(from);
     return kind === "commit" || kind === "abort" ? this.#learn(kind) : NOTHING;
   }
 
@@ -177,11 +177,11 @@ export class Participant {
    * Handles a decision request. A participant that has not voted aborts, so that it can never vote
    * yes afterwards.
    */
-  #inform(asker: number): Output<Message, ParticipantRecord> {
+  #handleInquiry(inquirer: number): Output<Message, ParticipantRecord> {
     if (this.#phase === "ready") return NOTHING;
-    if (this.#phase === "committed") return reply(asker, "commit");
+    if (this.#phase === "committed") return reply(inquirer, "commit");
     this.giveUp();
-    return reply(asker, "abort");
+    return reply(inquirer, "abort");
   }
 
   /** Repeated commits are acknowledged too, since the coordinator may have missed the first ack. */

@@ -64,17 +64,17 @@ export class Coordinator {
 
   receive(from: number, kind: Kind): Output<Message> {
     if (this.#phase === "waiting" && kind === "no") return this.#enter("aborted", "abort");
-    if (this.#phase === "waiting" && kind === "yes") return this.#tick(from);
-    return this.#phase === "prepared" && kind === "ack" ? this.#tick(from) : NOTHING;
+    if (this.#phase === "waiting" && kind === "yes") return this.#markDone(from);
+    return this.#phase === "prepared" && kind === "ack" ? this.#markDone(from) : NOTHING;
   }
 
   /** Handles a participant's crash: a missing vote aborts; a missing pre-commit ack is skipped. */
   stopped(site: number): Output<Message> {
     if (!this.#pending.has(site)) return NOTHING;
-    return this.#phase === "waiting" ? this.#enter("aborted", "abort") : this.#tick(site);
+    return this.#phase === "waiting" ? this.#enter("aborted", "abort") : this.#markDone(site);
   }
 
-  #tick(site: number): Output<Message> {
+  #markDone(site: number): Output<Message> {
     if (!this.#pending.delete(site) || this.#pending.size > 0) return NOTHING;
     return this.#phase === "waiting"
       ? this.#enter("prepared", "preCommit")
@@ -147,7 +147,7 @@ export class Participant {
       case "moveToPrepared":
         return this.#follow(from, "prepared");
       case "moved":
-        return this.#isMoving ? this.#tick(from) : NOTHING;
+        return this.#isMoving ? this.#markDone(from) : NOTHING;
       case "yes":
       case "no":
       case "ack":
@@ -160,7 +160,7 @@ export class Participant {
    * a backup coordinator monitors the higher-numbered sites.
    */
   stopped(site: number): Output<Message> {
-    if (this.#leader === this.#self) return this.#isMoving ? this.#tick(site) : NOTHING;
+    if (this.#leader === this.#self) return this.#isMoving ? this.#markDone(site) : NOTHING;
     if (site !== this.#leader) return NOTHING;
     this.refuse();
     this.#leader = site + 1;
@@ -192,7 +192,7 @@ export class Participant {
     );
   }
 
-  #tick(site: number): Output<Message> {
+  #markDone(site: number): Output<Message> {
     return this.#pending.delete(site) && this.#pending.size === 0 ? this.#conclude() : NOTHING;
   }
 

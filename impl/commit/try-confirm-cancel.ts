@@ -16,18 +16,18 @@ export type Call = Addressed & { readonly transaction: string } & (
     | { readonly kind: "confirm" | "cancel" }
   );
 
-export interface Answer extends Addressed {
+export interface Reply extends Addressed {
   readonly transaction: string;
   readonly kind: "reserved" | "refused" | "done";
 }
 
-const reply = (to: number, kind: Answer["kind"], transaction: string): Output<Answer> =>
+const reply = (to: number, kind: Reply["kind"], transaction: string): Output<Reply> =>
   send({ to: [to], kind, transaction });
 
 export type Phase = "idle" | "trying" | "confirming" | "cancelling" | "confirmed" | "cancelled";
 
 /** For each phase: the reply expected from every branch, and the phase that follows. */
-const STEPS: Readonly<Partial<Record<Phase, readonly [Answer["kind"], Phase]>>> = {
+const STEPS: Readonly<Partial<Record<Phase, readonly [Reply["kind"], Phase]>>> = {
   trying: ["reserved", "confirming"],
   confirming: ["done", "confirmed"],
   cancelling: ["done", "cancelled"],
@@ -63,7 +63,7 @@ export class Manager {
   }
 
   /** Branches that have sent the expected reply in the current phase. */
-  get answered(): readonly number[] {
+  get responded(): readonly number[] {
     return [...this.#amounts.keys()].filter((site) => !this.#missing.has(site));
   }
 
@@ -84,7 +84,7 @@ export class Manager {
     return this.#phase === "trying" ? NOTHING : send(...this.#calls());
   }
 
-  receive(from: number, { kind, transaction }: Answer): Output<Call, Phase> {
+  receive(from: number, { kind, transaction }: Reply): Output<Call, Phase> {
     if (transaction !== this.#transaction || !this.#amounts.has(from)) return NOTHING;
     if (kind === "refused") return this.tryTimeout();
     const [awaited, next] = STEPS[this.#phase] ?? [];
@@ -152,26 +152,26 @@ export class Branch {
     return this.#fence.get(transaction)?.status ?? null;
   }
 
-  receive(from: number, call: Call): Output<Answer, Row> {
+  receive(from: number, call: Call): Output<Reply, Row> {
     if (call.kind === "try") return this.#reserve(from, call.transaction, call.amount);
     return call.kind === "confirm"
       ? this.#confirm(from, call.transaction)
       : this.#cancel(from, call.transaction);
   }
 
-  #reserve(from: number, transaction: string, amount: number): Output<Answer, Row> {
+  #reserve(from: number, transaction: string, amount: number): Output<Reply, Row> {
     if (this.#fence.has(transaction)) return NOTHING;
     if (!(amount >= 0 && amount <= this.available)) return reply(from, "refused", transaction);
     return this.#enter(from, "reserved", { transaction, status: "tried", amount });
   }
 
-  #confirm(from: number, transaction: string): Output<Answer, Row> {
+  #confirm(from: number, transaction: string): Output<Reply, Row> {
     const row = this.#fence.get(transaction);
     if (row?.status === "tried") return this.#enter(from, "done", { ...row, status: "committed" });
     return row?.status === "committed" ? reply(from, "done", transaction) : NOTHING;
   }
 
-  #cancel(from: number, transaction: string): Output<Answer, Row> {
+  #cancel(from: number, transaction: string): Output<Reply, Row> {
     const row = this.#fence.get(transaction);
     // The cancel overtook its try: record it, so that the late try reserves nothing.
     if (row === undefined)
@@ -180,7 +180,7 @@ export class Branch {
     return row.status === "committed" ? NOTHING : reply(from, "done", transaction);
   }
 
-  #enter(from: number, kind: Answer["kind"], row: Row): Output<Answer, Row> {
+  #enter(from: number, kind: Reply["kind"], row: Row): Output<Reply, Row> {
     this.#write(row);
     return { records: [row], messages: [{ to: [from], kind, transaction: row.transaction }] };
   }

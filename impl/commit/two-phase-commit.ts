@@ -21,7 +21,7 @@ const COORDINATOR: readonly number[] = [0];
 const ACKNOWLEDGED: Output<Message> = send({ to: COORDINATOR, kind: "ack" });
 
 /** A set of participants, with a constant-time check that it contains all of them. */
-class RollCall {
+class ParticipantSet {
   readonly #seen: Uint8Array;
   #missing: number;
 
@@ -30,12 +30,12 @@ class RollCall {
     this.#missing = sites;
   }
 
-  knows(site: number): boolean {
+  isParticipant(site: number): boolean {
     return site > 0 && this.#seen[site] !== undefined;
   }
 
-  tick(site: number): void {
-    if (!this.knows(site) || this.#seen[site] === 1) return;
+  add(site: number): void {
+    if (!this.isParticipant(site) || this.#seen[site] === 1) return;
     this.#seen[site] = 1;
     this.#missing--;
   }
@@ -44,7 +44,7 @@ class RollCall {
     return this.#missing === 0;
   }
 
-  present(): readonly number[] {
+  members(): readonly number[] {
     return [...this.#seen.keys()].filter((site) => this.#seen[site] === 1);
   }
 }
@@ -62,13 +62,13 @@ const AFTER: Readonly<Record<CoordinatorRecord, CoordinatorPhase>> = {
 export class Coordinator {
   #phase: CoordinatorPhase = "idle";
   readonly #participants: readonly number[];
-  readonly #yes: RollCall;
-  readonly #acks: RollCall;
+  readonly #yes: ParticipantSet;
+  readonly #acks: ParticipantSet;
 
   constructor(participants: number) {
     this.#participants = Array.from({ length: participants }, (_, index) => index + 1);
-    this.#yes = new RollCall(participants);
-    this.#acks = new RollCall(participants);
+    this.#yes = new ParticipantSet(participants);
+    this.#acks = new ParticipantSet(participants);
   }
 
   /**
@@ -86,11 +86,11 @@ export class Coordinator {
   }
 
   get yes(): readonly number[] {
-    return this.#yes.present();
+    return this.#yes.members();
   }
 
   get acknowledged(): readonly number[] {
-    return this.#acks.present();
+    return this.#acks.members();
   }
 
   /** Whether all participants have acknowledged the decision, so that the log can be deleted. */
@@ -109,8 +109,8 @@ export class Coordinator {
   }
 
   receive(from: number, kind: Kind): Output<Message, CoordinatorRecord> {
-    if (!this.#acks.knows(from)) return NOTHING;
-    if (kind === "ack") this.#acks.tick(from);
+    if (!this.#acks.isParticipant(from)) return NOTHING;
+    if (kind === "ack") this.#acks.add(from);
     return this.#phase === "collecting" ? this.#count(from, kind) : NOTHING;
   }
 
@@ -118,7 +118,7 @@ export class Coordinator {
   #count(from: number, kind: Kind): Output<Message, CoordinatorRecord> {
     if (kind === "no") return this.#enter("abort", "abort");
     if (kind !== "yes") return NOTHING;
-    this.#yes.tick(from);
+    this.#yes.add(from);
     return this.#yes.isComplete ? this.#enter("commit", "commit") : NOTHING;
   }
 

@@ -41,24 +41,24 @@ export interface Cluster {
 /** A Paxos client. It may resend its request to the proposers until it learns the chosen value. */
 export class Client {
   readonly #cluster: Cluster;
-  #answer: Value | null = null;
+  #chosen: Value | null = null;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
   }
 
   /** The chosen value, which may be another client's; null until it is learned. */
-  get answer(): Value | null {
-    return this.#answer;
+  get chosen(): Value | null {
+    return this.#chosen;
   }
 
-  ask(value: Value): Output<Message> {
-    if (this.#answer !== null) return NOTHING;
+  request(value: Value): Output<Message> {
+    if (this.#chosen !== null) return NOTHING;
     return send({ to: this.#cluster.proposers, kind: "request", value });
   }
 
   receive(message: Content): void {
-    if (message.kind === "learned") this.#answer ??= message.value;
+    if (message.kind === "learned") this.#chosen ??= message.value;
   }
 }
 
@@ -132,14 +132,14 @@ export class Proposer {
     if (message.kind !== "promise" || message.ballot !== this.#ballot) return NOTHING;
     if (this.#phase !== "preparing" || !this.#cluster.acceptors.includes(from)) return NOTHING;
     this.#promises.set(from, message.accepted);
-    return this.#promises.size < this.#cluster.quorums.prepare ? NOTHING : this.#ask();
+    return this.#promises.size < this.#cluster.quorums.prepare ? NOTHING : this.#sendAccept();
   }
 
   /**
    * Paxos phase 2a: proposes the highest-ballot value among the promises, which may already be
    * chosen, or else the proposer's own value (section 2.2).
    */
-  #ask(): Output<Message> {
+  #sendAccept(): Output<Message> {
     const [latest] = [...this.#promises.values()]
       .filter((accepted) => accepted !== null)
       .toSorted((one, other) => other.ballot - one.ballot);

@@ -44,9 +44,9 @@ export class Reads {
   }
 
   /** @param ackedRound the latest heartbeat round that a quorum has acknowledged */
-  takeConfirmed(answered: number): readonly Read[] {
-    const confirmed = this.#waiting.filter(({ round }) => round <= answered);
-    this.#waiting = this.#waiting.filter(({ round }) => round > answered);
+  takeConfirmed(ackedRound: number): readonly Read[] {
+    const confirmed = this.#waiting.filter(({ round }) => round <= ackedRound);
+    this.#waiting = this.#waiting.filter(({ round }) => round > ackedRound);
     return confirmed;
   }
 }

@@ -18,7 +18,7 @@ export class Contender {
   readonly #others: readonly number[];
   #leader: number | null;
   /** Higher-numbered nodes that were sent `Election` and have neither responded nor timed out. */
-  #asked: ReadonlySet<number> = new Set();
+  #pending: ReadonlySet<number> = new Set();
   /** The higher-numbered node that responded `Alive` and has taken over the election. */
   #deputy: number | null = null;
 
@@ -35,8 +35,8 @@ export class Contender {
     return this.#leader;
   }
 
-  get asked(): readonly number[] {
-    return [...this.#asked];
+  get pending(): readonly number[] {
+    return [...this.#pending];
   }
 
   get deputy(): number | null {
@@ -48,33 +48,33 @@ export class Contender {
     if (this.#greater.length === 0) return this.#lead();
     this.#leader = null;
     this.#deputy = null;
-    this.#asked = new Set(this.#greater);
+    this.#pending = new Set(this.#greater);
     return send({ to: this.#greater, kind: "Election" });
   }
 
-  missLeader(site: number): Output<Message> {
+  leaderTimeout(site: number): Output<Message> {
     return site === this.#leader && site !== this.#site ? this.elect() : NOTHING;
   }
 
-  missAnswer(site: number): Output<Message> {
-    if (!this.#asked.has(site)) return NOTHING;
-    this.#asked = new Set(this.asked.filter((other) => other !== site));
-    return this.#asked.size === 0 ? this.#lead() : NOTHING;
+  aliveTimeout(site: number): Output<Message> {
+    if (!this.#pending.has(site)) return NOTHING;
+    this.#pending = new Set(this.pending.filter((other) => other !== site));
+    return this.#pending.size === 0 ? this.#lead() : NOTHING;
   }
 
-  missVictory(site: number): Output<Message> {
+  victoryTimeout(site: number): Output<Message> {
     return site === this.#deputy ? this.elect() : NOTHING;
   }
 
   receive(from: number, kind: Message["kind"]): Output<Message> {
-    if (kind === "Election") return this.#answer(from);
+    if (kind === "Election") return this.#handleElection(from);
     if (kind === "Alive") this.#yieldTo(from);
     else if (from < this.#site) return this.elect();
     else this.#follow(from);
     return NOTHING;
   }
 
-  #answer(from: number): Output<Message> {
+  #handleElection(from: number): Output<Message> {
     const isElecting = this.#leader === null;
     const { messages } = isElecting ? NOTHING : this.elect();
     return send({ to: [from], kind: "Alive" }, ...messages);
@@ -82,14 +82,14 @@ export class Contender {
 
   /** Yields the election to the first node that responds `Alive`. Later responses are ignored. */
   #yieldTo(site: number): void {
-    if (this.#asked.size === 0) return;
-    this.#asked = new Set();
+    if (this.#pending.size === 0) return;
+    this.#pending = new Set();
     this.#deputy = site;
   }
 
   #follow(leader: number): void {
     this.#leader = leader;
-    this.#asked = new Set();
+    this.#pending = new Set();
     this.#deputy = null;
   }
 

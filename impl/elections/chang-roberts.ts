@@ -7,27 +7,27 @@
  */
 export class Station {
   readonly #own: number;
-  readonly #stands: boolean;
+  readonly #initiates: boolean;
   #isAwake = false;
   /** Whether this station is still a candidate: it sent its id and has seen no smaller one. */
-  #isInTheRace = false;
+  #isCandidate = false;
   #isElected = false;
 
-  constructor(own: number, stands: boolean) {
+  constructor(own: number, initiates: boolean) {
     this.#own = own;
-    this.#stands = stands;
+    this.#initiates = initiates;
   }
 
-  get stands(): boolean {
-    return this.#stands;
+  get initiates(): boolean {
+    return this.#initiates;
   }
 
   get isAwake(): boolean {
     return this.#isAwake;
   }
 
-  get isInTheRace(): boolean {
-    return this.#isInTheRace;
+  get isCandidate(): boolean {
+    return this.#isCandidate;
   }
 
   get isElected(): boolean {
@@ -37,16 +37,16 @@ export class Station {
   start(): number | null {
     if (this.#isAwake) return null;
     this.#isAwake = true;
-    this.#isInTheRace = this.#stands;
-    return this.#stands ? this.#own : null;
+    this.#isCandidate = this.#initiates;
+    return this.#initiates ? this.#own : null;
   }
 
   receive(id: number): number | null {
     // An elected leader drops the losing ids that are still circulating.
     if (!this.#isAwake || this.#isElected) return null;
-    if (!this.#isInTheRace) return id;
+    if (!this.#isCandidate) return id;
     if (id > this.#own) return null;
-    this.#isInTheRace = false;
+    this.#isCandidate = false;
     this.#isElected = id === this.#own;
     return this.#isElected ? null : id;
   }

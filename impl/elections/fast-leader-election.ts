@@ -10,8 +10,8 @@ import { type Addressed, NOTHING, type Output, send } from "../output.ts";
 import type { Quorums } from "./quorums.ts";
 
 /** The bounds of the exponential backoff while waiting for a notification. */
-const LEAST_MS = 200;
-const MOST_MS = 60_000;
+const MIN_TIMEOUT_MS = 200;
+const MAX_TIMEOUT_MS = 60_000;
 
 /** The end of a server's log: the epoch of the last leader it followed, and its last zxid. */
 export interface LogEnd {
@@ -31,17 +31,17 @@ export interface Notification {
 export type Message = Addressed & Notification;
 
 /** The empty vote, which an observer holds until it receives a vote for some server. */
-export const NOBODY: Vote = { leader: -1, epoch: -1, zxid: -1 };
+export const NO_VOTE: Vote = { leader: -1, epoch: -1, zxid: -1 };
 
 export class Elector {
   readonly #sid: number;
   readonly #quorums: Quorums;
   #state: Notification["state"] | "stopped" = "stopped";
   #round = 0;
-  #own = NOBODY;
-  #vote = NOBODY;
+  #own = NO_VOTE;
+  #vote = NO_VOTE;
   /** The votes of the current election round, by sender (ZooKeeper's `recvset`). */
-  readonly #ballots = new Map<number, Vote>();
+  readonly #receivedVotes = new Map<number, Vote>();
   /**
    * The last notification from each server that is following or leading, in any round (ZooKeeper's
    * `outofelection`).
@@ -49,7 +49,7 @@ export class Elector {
   readonly #settled = new Map<number, Notification>();
   /** Whether the vote has a quorum, and the server is in the finalize wait for a better vote. */
   #isFinal = false;
-  #timeout_ms = LEAST_MS;
+  #timeout_ms = MIN_TIMEOUT_MS;
 
   constructor(sid: number, quorums: Quorums) {
     this.#sid = sid;
@@ -69,8 +69,8 @@ export class Elector {
     return this.#vote;
   }
 
-  get ballots(): ReadonlyMap<number, Vote> {
-    return this.#ballots;
+  get receivedVotes(): ReadonlyMap<number, Vote> {
+    return this.#receivedVotes;
   }
 
   get settled(): ReadonlyMap<number, Notification> {
@@ -82,14 +82,14 @@ export class Elector {
   }
 
   get timeout_ms(): number {
-    return this.#isFinal ? LEAST_MS : this.#timeout_ms;
+    return this.#isFinal ? MIN_TIMEOUT_MS : this.#timeout_ms;
   }
 
   /** Starts the next election round. */
   look(log: LogEnd): Output<Message> {
     this.#state = "looking";
-    this.#own = this.#quorums.isVoter(this.#sid) ? { leader: this.#sid, ...log } : NOBODY;
-    this.#timeout_ms = LEAST_MS;
+    this.#own = this.#quorums.isVoter(this.#sid) ? { leader: this.#sid, ...log } : NO_VOTE;
+    this.#timeout_ms = MIN_TIMEOUT_MS;
     this.#enter(this.#round + 1);
     return this.#propose();
   }
@@ -100,23 +100,23 @@ export class Elector {
       this.#leave(this.#round, this.#vote);
       return NOTHING;
     }
-    this.#timeout_ms = Math.min(2 * this.#timeout_ms, MOST_MS);
+    this.#timeout_ms = Math.min(2 * this.#timeout_ms, MAX_TIMEOUT_MS);
     return this.#propose();
   }
 
-  receive(from: number, heard: Notification): Output<Message> {
+  receive(from: number, received: Notification): Output<Message> {
     if (this.#state === "stopped") return NOTHING;
     const isVoter = this.#quorums.isVoter(from);
     const isSettled = this.#state !== "looking";
-    const isStale = heard.state === "looking" && (isSettled || heard.round < this.#round);
-    const answer = isStale || !isVoter ? this.#tell([from]) : NOTHING;
-    if (isSettled || !isVoter || !this.#quorums.isVoter(heard.vote.leader)) return answer;
-    if (this.#isFinal && !this.#isBetter(heard.vote)) return answer;
+    const isStale = received.state === "looking" && (isSettled || received.round < this.#round);
+    const reply = isStale || !isVoter ? this.#notify([from]) : NOTHING;
+    if (isSettled || !isVoter || !this.#quorums.isVoter(received.vote.leader)) return reply;
+    if (this.#isFinal && !this.#isBetter(received.vote)) return reply;
     this.#isFinal = false;
-    if (isStale) return answer;
-    if (heard.state === "looking") return this.#compare(from, heard);
-    this.#join(from, heard);
-    return answer;
+    if (isStale) return reply;
+    if (received.state === "looking") return this.#compare(from, received);
+    this.#join(from, received);
+    return reply;
   }
 
   #compare(from: number, { round, vote }: Notification): Output<Message> {
@@ -124,25 +124,25 @@ export class Elector {
     if (isNew) this.#enter(round);
     const isConvinced = this.#isBetter(vote);
     if (isConvinced) this.#vote = vote;
-    this.#ballots.set(from, vote);
+    this.#receivedVotes.set(from, vote);
     if (isNew || isConvinced) return this.#propose();
     this.#count();
     return NOTHING;
   }
 
   /** Joins an existing leader if a quorum follows it and it reports that it is leading. */
-  #join(from: number, heard: Notification): void {
-    const { round, vote } = heard;
+  #join(from: number, received: Notification): void {
+    const { round, vote } = received;
     if (round === this.#round) {
-      this.#ballots.set(from, vote);
-      if (this.#haveElected(vote) && this.#isLeading(heard)) return this.#leave(round, vote);
+      this.#receivedVotes.set(from, vote);
+      if (this.#hasQuorum(vote) && this.#isLeading(received)) return this.#leave(round, vote);
     }
-    this.#settled.set(from, heard);
+    this.#settled.set(from, received);
     const followers = [...this.#settled].filter(
       ([, other]) => other.vote.leader === vote.leader && other.vote.epoch === vote.epoch,
     );
-    const areEnough = this.#quorums.areEnough(followers.map(([sid]) => sid));
-    if (areEnough && this.#isLeading(heard)) this.#leave(round, vote);
+    const isQuorum = this.#quorums.isQuorum(followers.map(([sid]) => sid));
+    if (isQuorum && this.#isLeading(received)) this.#leave(round, vote);
   }
 
   #isLeading({ round, vote: { leader } }: Notification): boolean {
@@ -154,7 +154,7 @@ export class Elector {
   #enter(round: number): void {
     this.#round = round;
     this.#vote = this.#own;
-    this.#ballots.clear();
+    this.#receivedVotes.clear();
   }
 
   #leave(round: number, vote: Vote): void {
@@ -163,23 +163,23 @@ export class Elector {
     this.#round = round;
     this.#vote = vote;
     this.#isFinal = false;
-    this.#ballots.clear();
+    this.#receivedVotes.clear();
     this.#settled.clear();
   }
 
   #propose(): Output<Message> {
-    if (this.#quorums.isVoter(this.#sid)) this.#ballots.set(this.#sid, this.#vote);
+    if (this.#quorums.isVoter(this.#sid)) this.#receivedVotes.set(this.#sid, this.#vote);
     this.#count();
-    return this.#tell(this.#quorums.voters.filter((sid) => sid !== this.#sid));
+    return this.#notify(this.#quorums.voters.filter((sid) => sid !== this.#sid));
   }
 
   #count(): void {
-    this.#isFinal = this.#haveElected(this.#vote);
+    this.#isFinal = this.#hasQuorum(this.#vote);
   }
 
-  #haveElected(vote: Vote): boolean {
-    const voters = [...this.#ballots].filter(([, other]) => !differ(vote, other));
-    return this.#quorums.areEnough(voters.map(([sid]) => sid));
+  #hasQuorum(vote: Vote): boolean {
+    const voters = [...this.#receivedVotes].filter(([, other]) => !differ(vote, other));
+    return this.#quorums.isQuorum(voters.map(([sid]) => sid));
   }
 
   #isBetter(vote: Vote): boolean {
@@ -188,7 +188,7 @@ export class Elector {
     return isGreater && this.#quorums.mayLead(vote.leader);
   }
 
-  #tell(to: readonly number[]): Output<Message> {
+  #notify(to: readonly number[]): Output<Message> {
     if (this.#state === "stopped") return NOTHING;
     return send({ to, state: this.#state, round: this.#round, vote: this.#vote });
   }

@@ -32,7 +32,7 @@ export class Quorums {
     return (this.#shares.get(sid)?.weight ?? 0) > 0;
   }
 
-  areEnough(sids: readonly number[]): boolean {
+  isQuorum(sids: readonly number[]): boolean {
     const missing = new Map([...this.#groups].map(([group, weight]) => [group, weight / 2]));
     for (const sid of new Set(sids)) {
       const { weight, group } = this.#shares.get(sid) ?? { weight: 0, group: NaN };

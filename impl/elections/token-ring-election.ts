@@ -10,7 +10,7 @@
  */
 export type Frame =
   | { readonly kind: "election"; readonly members: readonly number[] }
-  | { readonly kind: "coordinator"; readonly leader: number; readonly told: readonly number[] };
+  | { readonly kind: "coordinator"; readonly leader: number; readonly informed: readonly number[] };
 
 export interface Posting {
   readonly to: number;
@@ -18,17 +18,17 @@ export interface Posting {
 }
 
 export class Member {
-  readonly #place: number;
+  readonly #position: number;
   readonly #isDown: boolean[];
   #leader: number | null;
   #successor: number;
   #latest: Frame | null = null;
 
-  constructor(place: number, places: number) {
-    this.#place = place;
-    this.#isDown = Array.from({ length: places }, () => false);
-    this.#leader = places - 1;
-    this.#successor = (place + 1) % places;
+  constructor(position: number, size: number) {
+    this.#position = position;
+    this.#isDown = Array.from({ length: size }, () => false);
+    this.#leader = size - 1;
+    this.#successor = (position + 1) % size;
   }
 
   get leader(): number | null {
@@ -40,44 +40,44 @@ export class Member {
   }
 
   down(): readonly number[] {
-    return [...this.#isDown.keys()].filter((place) => this.#isDown[place]);
+    return [...this.#isDown.keys()].filter((position) => this.#isDown[position]);
   }
 
   /** Handles the failure detector's report that a ring member has crashed. */
-  reportDown(place: number): Posting | null {
-    if (place === this.#place || this.#isDown[place] !== false) return null;
-    this.#isDown[place] = true;
-    const isStranded = place === this.#successor;
+  reportDown(position: number): Posting | null {
+    if (position === this.#position || this.#isDown[position] !== false) return null;
+    this.#isDown[position] = true;
+    const isStranded = position === this.#successor;
     while (this.#isDown[this.#successor])
       this.#successor = (this.#successor + 1) % this.#isDown.length;
-    if (place === this.#leader) return this.#elect();
+    if (position === this.#leader) return this.#elect();
     return isStranded && this.#latest !== null ? this.#post(this.#latest) : null;
   }
 
   receive(frame: Frame): Posting | null {
     if (frame.kind === "election") return this.#enrol(frame.members);
-    if (frame.told.includes(this.#place)) return null;
-    return this.#follow(frame.leader, frame.told);
+    if (frame.informed.includes(this.#position)) return null;
+    return this.#follow(frame.leader, frame.informed);
   }
 
   #enrol(members: readonly number[]): Posting | null {
-    return members.includes(this.#place)
+    return members.includes(this.#position)
       ? this.#follow(Math.max(...members), [])
-      : this.#post({ kind: "election", members: [...members, this.#place] });
+      : this.#post({ kind: "election", members: [...members, this.#position] });
   }
 
   /**
    * Adopts and announces the leader, or starts a new election if that leader has already crashed.
    */
-  #follow(leader: number, told: readonly number[]): Posting {
+  #follow(leader: number, informed: readonly number[]): Posting {
     if (this.#isDown[leader]) return this.#elect();
     this.#leader = leader;
-    return this.#post({ kind: "coordinator", leader, told: [...told, this.#place] });
+    return this.#post({ kind: "coordinator", leader, informed: [...informed, this.#position] });
   }
 
   #elect(): Posting {
     this.#leader = null;
-    return this.#post({ kind: "election", members: [this.#place] });
+    return this.#post({ kind: "election", members: [this.#position] });
   }
 
   #post(frame: Frame): Posting {

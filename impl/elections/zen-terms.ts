@@ -32,7 +32,7 @@ export interface Saved<T> {
   readonly state: ClusterState<T>;
 }
 
-type Answer<T> = Output<Message<T>, Saved<T>>;
+type Effects<T> = Output<Message<T>, Saved<T>>;
 
 const isAfter = (one: Stamp, other: Stamp): boolean =>
   one.term === other.term ? one.version > other.version : one.term > other.term;
@@ -77,7 +77,7 @@ export class Coordinator<T> {
   }
 
   /** Votes for a candidate, possibly this node, as master. A node votes at most once per term. */
-  join(candidate: number, term: number): Answer<T> {
+  join(candidate: number, term: number): Effects<T> {
     const { state } = this.#saved;
     if (term <= this.#saved.term) return NOTHING;
     const isOwn = candidate === this.#site;
@@ -93,7 +93,7 @@ export class Coordinator<T> {
   }
 
   /** Publishes the next cluster state. Ignored until this master has accepted the previous one. */
-  publish(contents: T): Answer<T> {
+  publish(contents: T): Effects<T> {
     const { term, state } = this.#saved;
     if (this.#published?.version !== state.version) return NOTHING;
     this.#published = { term, version: state.version + 1, contents };
@@ -102,7 +102,7 @@ export class Coordinator<T> {
     return { records: [], messages: [message] };
   }
 
-  receive(from: number, message: Content<T>): Answer<T> {
+  receive(from: number, message: Content<T>): Effects<T> {
     if (!this.#voters.includes(from)) return NOTHING;
     if (message.kind === "publish") return this.#accept(from, message.state);
     if (message.term !== this.#saved.term) return NOTHING;
@@ -121,7 +121,7 @@ export class Coordinator<T> {
     [this.#joins, this.#published] = [null, state];
   }
 
-  #accept(from: number, state: ClusterState<T>): Answer<T> {
+  #accept(from: number, state: ClusterState<T>): Effects<T> {
     const { term } = this.#saved;
     if (state.term !== term || !isAfter(state, this.#saved.state)) return NOTHING;
     const isOwn = from === this.#site;
@@ -133,7 +133,7 @@ export class Coordinator<T> {
     );
   }
 
-  #save(saved: Saved<T>, messages: readonly Message<T>[]): Answer<T> {
+  #save(saved: Saved<T>, messages: readonly Message<T>[]): Effects<T> {
     this.#saved = saved;
     return { records: [saved], messages };
   }

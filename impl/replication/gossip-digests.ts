@@ -30,16 +30,16 @@ export type Message = Addressed & Content;
 
 export interface Options {
   /** The maximum number of changes per site in one gossip message. */
-  readonly room: number;
+  readonly maxChanges: number;
   /** The number of local heartbeats without an update from a site after which it is suspected. */
-  readonly patience: number;
+  readonly suspectAfter: number;
 }
 
 /** The gossip key that each heartbeat writes. */
 export const HEARTBEAT = "heartbeat";
 
 /** The local copy of one site's gossiped state. */
-interface Known {
+interface SiteState {
   version: number;
   silence: number;
   /** The latest change of each key, in version order. */
@@ -49,7 +49,7 @@ interface Known {
 export class Gossip {
   readonly #self: number;
   readonly #options: Options;
-  readonly #sites: readonly Known[];
+  readonly #sites: readonly SiteState[];
 
   constructor(self: number, sites: number, options: Options) {
     this.#self = self;
@@ -72,7 +72,7 @@ export class Gossip {
 
   /** Whether the failure detector suspects a site. It may be wrong; the next update clears it. */
   isSuspected(site: number): boolean {
-    return this.silenceOf(site) >= this.#options.patience;
+    return this.silenceOf(site) >= this.#options.suspectAfter;
   }
 
   write(key: string, value: string): void {
@@ -85,20 +85,20 @@ export class Gossip {
     this.write(HEARTBEAT, "");
   }
 
-  ask(peer: number): Output<Message> {
+  gossipWith(peer: number): Output<Message> {
     return send({ to: [peer], kind: "ask", digest: this.#digest() });
   }
 
   receive(from: number, content: Content): Output<Message> {
     if (!this.#isPeer(from)) return NOTHING;
-    if (content.kind === "ask") return this.#answer(from, content.digest);
+    if (content.kind === "ask") return this.#handleDigest(from, content.digest);
     for (const change of content.changes) this.#learn(change);
     if (content.kind === "news") return NOTHING;
     const changes = this.#changesAfter(content.digest);
     return changes.length === 0 ? NOTHING : send({ to: [from], kind: "news", changes });
   }
 
-  #answer(from: number, theirs: Digest): Output<Message> {
+  #handleDigest(from: number, theirs: Digest): Output<Message> {
     const digest = this.#digest();
     if (digest.every((version, site) => version === theirs[site])) return NOTHING;
     return send({ to: [from], kind: "answer", digest, changes: this.#changesAfter(theirs) });
@@ -114,8 +114,8 @@ export class Gossip {
    */
   #changesAfter(digest: Digest): readonly Change[] {
     return this.#sites.flatMap(({ changes }, site) => {
-      const isNews = ({ version }: Change): boolean => version > (digest[site] ?? 0);
-      return [...changes.values()].filter(isNews).slice(0, this.#options.room);
+      const isNewer = ({ version }: Change): boolean => version > (digest[site] ?? 0);
+      return [...changes.values()].filter(isNewer).slice(0, this.#options.maxChanges);
     });
   }
 

@@ -47,7 +47,7 @@ const isNewer = (one: Copy, other: Copy): boolean =>
 export class Coordinator {
   readonly #self: number;
   readonly #options: Options;
-  readonly #answers = new Set<number>();
+  readonly #responders = new Set<number>();
   #phase: "idle" | "asking" | "storing" = "idle";
   #call = 0;
   /** The value being written; null during a read. */
@@ -74,8 +74,8 @@ export class Coordinator {
   }
 
   /** The replicas that have responded in the current phase. */
-  get answers(): ReadonlySet<number> {
-    return this.#answers;
+  get responders(): ReadonlySet<number> {
+    return this.#responders;
   }
 
   /** The value and version that the last operation read or wrote, once it has completed. */
@@ -93,18 +93,18 @@ export class Coordinator {
 
   /** Resends the current request to the replicas that have not responded. */
   retry(): Output<Message> {
-    const to = this.#options.replicas.filter((site) => !this.#answers.has(site));
-    return this.#phase === "idle" ? NOTHING : send({ to, ...this.#question() });
+    const to = this.#options.replicas.filter((site) => !this.#responders.has(site));
+    return this.#phase === "idle" ? NOTHING : send({ to, ...this.#request() });
   }
 
   receive(from: number, content: Content): Output<Message> {
-    const isAnswer = content.kind === (this.#phase === "asking" ? "holds" : "stored");
-    if (this.#phase === "idle" || !isAnswer || content.call !== this.#call) return NOTHING;
+    const isExpected = content.kind === (this.#phase === "asking" ? "holds" : "stored");
+    if (this.#phase === "idle" || !isExpected || content.call !== this.#call) return NOTHING;
     if (!this.#options.replicas.includes(from)) return NOTHING;
-    this.#answers.add(from);
+    this.#responders.add(from);
     if (content.kind !== "holds") return this.#countStored();
     if (isNewer(content.copy, this.#copy)) this.#copy = content.copy;
-    return this.#answers.size < this.#options.read ? NOTHING : this.#endAsking();
+    return this.#responders.size < this.#options.read ? NOTHING : this.#finishQuery();
   }
 
   #begin(input: string | null): Output<Message> {
@@ -115,7 +115,7 @@ export class Coordinator {
     return this.#enter("asking");
   }
 
-  #endAsking(): Output<Message> {
+  #finishQuery(): Output<Message> {
     const { repair } = this.#options;
     if (this.#input !== null)
       this.#copy = { number: this.#copy.number + 1, by: this.#self, value: this.#input };
@@ -126,16 +126,16 @@ export class Coordinator {
   }
 
   #countStored(): Output<Message> {
-    return this.#answers.size < this.#options.write ? NOTHING : this.#enter("idle");
+    return this.#responders.size < this.#options.write ? NOTHING : this.#enter("idle");
   }
 
   #enter(phase: "idle" | "asking" | "storing"): Output<Message> {
     this.#phase = phase;
-    this.#answers.clear();
+    this.#responders.clear();
     return this.retry();
   }
 
-  #question(): Content {
+  #request(): Content {
     const call = this.#call;
     return this.#phase === "asking"
       ? { kind: "ask", call }

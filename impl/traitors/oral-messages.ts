@@ -127,28 +127,28 @@ export class Lieutenant {
     let rank = 0;
     for (let step = 0; step < path.length; step++) {
       const general = path[step]!;
-      let place = this.#peers.indexOf(general);
-      if (place === -1) return NOWHERE;
+      let index = this.#peers.indexOf(general);
+      if (index === -1) return NOWHERE;
       for (let before = 0; before < step; before++) {
         if (path[before] === general) return NOWHERE;
-        if (path[before]! < general) place--;
+        if (path[before]! < general) index--;
       }
-      rank = rank * (this.#peers.length - step) + place;
+      rank = rank * (this.#peers.length - step) + index;
     }
     return rank;
   }
 
   /** Returns the relay path with a given rank, and the lieutenants that are not on it. */
   #pathAt(depth: number, rank: number): { path: number[]; others: number[] } {
-    const places: number[] = [];
-    let rest = rank;
+    const indexes: number[] = [];
+    let remainder = rank;
     for (let step = depth - 1; step >= 0; step--) {
       const width = this.#peers.length - step;
-      places.push(rest % width);
-      rest = Math.floor(rest / width);
+      indexes.push(remainder % width);
+      remainder = Math.floor(remainder / width);
     }
     const others = [...this.#peers];
-    const path = places.toReversed().flatMap((place) => others.splice(place, 1));
+    const path = indexes.toReversed().flatMap((index) => others.splice(index, 1));
     return { path, others };
   }
 }

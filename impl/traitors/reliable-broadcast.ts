@@ -88,7 +88,7 @@ export class ReliableBroadcast {
   /** Starts the broadcast at the source. A second call is ignored. */
   broadcast(value: Value): Output<Message> {
     if (this.#self !== this.#group.source || this.#echoed !== null) return NOTHING;
-    return send(this.#tell("initial", value), ...this.#echo(value));
+    return send(this.#multicast("initial", value), ...this.#echo(value));
   }
 
   receive(from: number, { kind, value }: Content): Output<Message> {
@@ -99,13 +99,13 @@ export class ReliableBroadcast {
     return isFirst ? send(...this.#echo(value)) : NOTHING;
   }
 
-  #tell(kind: Content["kind"], value: Value): Message {
+  #multicast(kind: Content["kind"], value: Value): Message {
     return { to: this.#others, kind, value };
   }
 
   #echo(value: Value): readonly Message[] {
     this.#echoed = value;
-    return [this.#tell("echo", value), ...this.#countEcho(this.#self, value)];
+    return [this.#multicast("echo", value), ...this.#countEcho(this.#self, value)];
   }
 
   /**
@@ -114,7 +114,7 @@ export class ReliableBroadcast {
    */
   #countEcho(from: number, value: Value): readonly Message[] {
     const { sites, faulty } = this.#group;
-    return 2 * this.#echoes.cast(from, value) > sites + faulty ? this.#getReady(value) : [];
+    return 2 * this.#echoes.cast(from, value) > sites + faulty ? this.#sendReady(value) : [];
   }
 
   /** Amplification: sends `ready` after f + 1 readies, at least one of them from a correct site. */
@@ -122,13 +122,13 @@ export class ReliableBroadcast {
     const { faulty } = this.#group;
     const readies = this.#readies.cast(from, value);
     if (readies > 2 * faulty) this.#deliver(value);
-    return readies > faulty && this.#ready === null ? this.#getReady(value) : [];
+    return readies > faulty && this.#ready === null ? this.#sendReady(value) : [];
   }
 
-  #getReady(value: Value): readonly Message[] {
+  #sendReady(value: Value): readonly Message[] {
     this.#ready = value;
     this.#echoes.close();
-    return [this.#tell("ready", value), ...this.#countReady(this.#self, value)];
+    return [this.#multicast("ready", value), ...this.#countReady(this.#self, value)];
   }
 
   /** Delivers after 2f + 1 readies: f + 1 are from correct sites, so all correct sites follow. */

@@ -18,7 +18,7 @@ export interface Message extends Addressed {
 }
 
 /** A general's static configuration: its number and the keys. */
-export interface Orders {
+export interface GeneralConfig {
   /** A unique name for this protocol run, so that signed orders cannot be replayed in another. */
   readonly campaign: string;
   readonly self: number;
@@ -29,17 +29,17 @@ export interface Orders {
 
 export class Commander {
   readonly order: Order;
-  readonly #known: Orders;
+  readonly #config: GeneralConfig;
 
-  constructor(known: Orders, order: Order) {
-    this.#known = known;
+  constructor(config: GeneralConfig, order: Order) {
+    this.#config = config;
     this.order = order;
   }
 
   /** SM(m), step 1: the commander signs its order and sends it to every lieutenant. */
   endRound(round: number): Output<Message> {
     if (round > 0) return NOTHING;
-    const { campaign, privateKey, keys } = this.#known;
+    const { campaign, privateKey, keys } = this.#config;
     const signatures = new Map([[COMMANDER, signOrder(campaign, this.order, privateKey)]]);
     const to = [...keys.keys()].filter((general) => general !== COMMANDER);
     return send({ to, bytes: encode({ order: this.order, signatures }) });
@@ -47,14 +47,14 @@ export class Commander {
 }
 
 export class Lieutenant {
-  readonly #known: Orders;
+  readonly #config: GeneralConfig;
   readonly #relays: number;
   readonly #orders = new Set<Order>();
   #decision: Order | null = null;
 
   /** @param relays the m of SM(m): the number of relay rounds */
-  constructor(known: Orders, relays: number) {
-    this.#known = known;
+  constructor(config: GeneralConfig, relays: number) {
+    this.#config = config;
     this.#relays = relays;
   }
 
@@ -71,7 +71,7 @@ export class Lieutenant {
    * malformed, late or incorrectly signed.
    */
   receive(round: number, bytes: Uint8Array): Output<Message> {
-    const { campaign, self, privateKey, keys } = this.#known;
+    const { campaign, self, privateKey, keys } = this.#config;
     const read = this.#decision === null ? decode(bytes) : null;
     if (read === null || this.#orders.has(read.order)) return NOTHING;
     const { order, signatures } = read;

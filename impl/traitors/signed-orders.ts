@@ -35,9 +35,9 @@ export const encode = ({ order, signatures }: SignedOrder): Uint8Array => {
   const bytes = new Uint8Array(1 + ENTRY * signatures.size);
   bytes[0] = order;
   const inOrder = [...signatures].toSorted(([one], [other]) => one - other);
-  for (const [place, [general, signature]] of inOrder.entries()) {
-    bytes[1 + place * ENTRY] = general;
-    bytes.set(signature, 2 + place * ENTRY);
+  for (const [index, [general, signature]] of inOrder.entries()) {
+    bytes[1 + index * ENTRY] = general;
+    bytes.set(signature, 2 + index * ENTRY);
   }
   return bytes;
 };

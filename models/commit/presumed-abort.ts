@@ -190,7 +190,7 @@ const reasons = observe({
   }),
 });
 
-const standing = observe({ participant: ({ phase }, { up }) => (up ? phase : "down") });
+const livePhases = observe({ participant: ({ phase }, { up }) => (up ? phase : "down") });
 
 const isFinal = (phase: string): boolean => phase === "committed" || phase === "aborted";
 
@@ -243,12 +243,12 @@ export default model({
         !unanimous || excused || ![...coordinator, ...participant].includes("aborted"),
     ),
     /** AC5: at quiescence, no live participant is still uncertain. */
-    "nobody-blocked": atQuiescence(standing, ({ participant }) => !participant.includes("ready")),
+    "nobody-blocked": atQuiescence(livePhases, ({ participant }) => !participant.includes("ready")),
     /**
      * Cooperative termination: a participant blocks only if all live participants are uncertain.
      */
     "blocked-together": atQuiescence(
-      standing,
+      livePhases,
       ({ participant }) =>
         !participant.includes("ready") ||
         participant.every((phase) => phase === "ready" || phase === "down"),

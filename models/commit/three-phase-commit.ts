@@ -92,7 +92,7 @@ const { model, observe, rules, to } = vocabulary({
 const without = (nodes: ReadonlySet<NodeId>, one: NodeId) =>
   new Set([...nodes].filter((node) => node !== one));
 
-const WORD = {
+const MESSAGE_OF = {
   waiting: "CanCommit",
   prepared: "PreCommit",
   committed: "Commit",
@@ -108,7 +108,7 @@ const enter = (phase: Phase, { nodes }: Site) =>
   become({ phase, untold: new Set(nodes.participant), heard: empty });
 
 /** Records a participant's reply, and enters the next phase once all have replied. */
-const hear = (node: Coordinator, from: NodeId, context: Site): Outcome<Coordinator> => {
+const recordReply = (node: Coordinator, from: NodeId, context: Site): Outcome<Coordinator> => {
   const heard = add(node.heard, from);
   return heard.size < context.nodes.participant.length
     ? become({ ...node, heard })
@@ -121,24 +121,27 @@ const coordinator = rules.coordinator({
   ),
   Tell: cite("3PC", (node, { receiver }) =>
     node.phase !== "initial" && node.untold.has(receiver)
-      ? become({ ...node, untold: without(node.untold, receiver) }, to(receiver, WORD[node.phase]))
+      ? become(
+          { ...node, untold: without(node.untold, receiver) },
+          to(receiver, MESSAGE_OF[node.phase]),
+        )
       : null,
   ),
   Yes: cite("3PC, phase 2", (node, { from }, context) =>
-    node.phase === "waiting" ? hear(node, from, context) : become(node),
+    node.phase === "waiting" ? recordReply(node, from, context) : become(node),
   ),
   No: cite("3PC, phase 2", (node, _, context) =>
     node.phase === "waiting" ? enter("aborted", context) : become(node),
   ),
   Ack: cite("3PC, phase 3", (node, { from }, context) =>
-    node.phase === "prepared" ? hear(node, from, context) : become(node),
+    node.phase === "prepared" ? recordReply(node, from, context) : become(node),
   ),
   // A crashed participant counts as a no vote; its acknowledgement of PreCommit is not needed.
   ParticipantTimeout: cite("3PC, failures", (node, { peer }, context) => {
     if (!context.nodes.participant.includes(peer) || node.heard.has(peer)) return null;
     return match(node.phase)
       .with("waiting", () => enter("aborted", context))
-      .with("prepared", () => hear(node, peer, context))
+      .with("prepared", () => recordReply(node, peer, context))
       .with("initial", "committed", "aborted", () => null)
       .exhaustive();
   }),
@@ -200,12 +203,12 @@ const participant = rules.participant({
     return match(node.phase)
       .with("initial", () => null)
       .with("waiting", "prepared", (phase) => become(next, to(receiver, "Move", { phase })))
-      .with("committed", "aborted", (phase) => become(next, to(receiver, WORD[phase])))
+      .with("committed", "aborted", (phase) => become(next, to(receiver, MESSAGE_OF[phase])))
       .exhaustive();
   }),
   // A site that has decided replies with its decision. A former backup coordinator is ignored.
   Move: cite("termination, phase 1", (node, { from, phase }, context) => {
-    if (isFinal(node.phase)) return become(node, to(from, WORD[node.phase]));
+    if (isFinal(node.phase)) return become(node, to(from, MESSAGE_OF[node.phase]));
     if (after(from, context).includes(node.leader)) return become(node);
     return become({ phase, leader: from, untold: empty, heard: empty }, to(from, "Moved"));
   }),
@@ -237,7 +240,7 @@ const phases = observe({
   history: ({ yes }, { nodes }) => yes.size === nodes.participant.length,
 });
 
-const standing = observe({
+const statuses = observe({
   coordinator: ({ phase }, { up }) => ({ phase, up }),
   participant: ({ phase }, { up }) => ({ phase, up }),
 });
@@ -301,13 +304,13 @@ export default model({
     /** No node commits unless all have voted yes. */
     "validity-commit": always(phases, (all) => all.history || !everyone(all).includes("committed")),
     /** Nonblocking: at quiescence, every live node has decided. */
-    "nobody-blocked": atQuiescence(standing, (seen) =>
+    "nobody-blocked": atQuiescence(statuses, (seen) =>
       everyone(seen).every(({ phase, up }) => isFinal(phase) || !up),
     ),
     commits: sometimes(phases, (seen) => everyone(seen).every((phase) => phase === "committed")),
     aborts: sometimes(phases, (seen) => everyone(seen).every((phase) => phase === "aborted")),
     /** The participants commit after the coordinator crashed undecided. 2PC would block here. */
-    "survivors-commit": sometimes(standing, ({ coordinator, participant }) => {
+    "survivors-commit": sometimes(statuses, ({ coordinator, participant }) => {
       const stopped = coordinator.some(({ phase, up }) => phase === "prepared" && !up);
       return stopped && participant.every(({ phase }) => phase === "committed");
     }),

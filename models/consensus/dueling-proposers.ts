@@ -61,8 +61,8 @@ const proposer = rules.proposer({
 });
 
 const acceptors = rules.acceptors({
-  Ask: cite("2.2, phases 1 and 2", (node, { from, for: asked }) => {
-    if (asked === "promise")
+  Ask: cite("2.2, phases 1 and 2", (node, { from, for: kind }) => {
+    if (kind === "promise")
       return become({ ...node, promised: from }, to(from, "Answer", { is: "promise" }));
     return node.promised === from
       ? become({ ...node, chosen: node.chosen ?? from }, to(from, "Answer", { is: "acceptance" }))

@@ -91,13 +91,15 @@ const { model, observe, rules, to } = vocabulary({
  * The value that a coordinator must propose because it may have been chosen; undefined if any value
  * is safe. In the fast round, acceptors outside the phase 1 quorum may have voted for any value.
  */
-const bound = (promises: Coordinator["promises"], { clients, nodes, fast }: Parameters) => {
+const forcedValue = (promises: Coordinator["promises"], { clients, nodes, fast }: Parameters) => {
   const accepted = [...promises].flatMap((promise) => promise.accepted ?? []);
   const last = latest(accepted);
   if (last?.ballot !== FAST) return last?.value;
-  const most = (value: number): number =>
+  const maxVotes = (value: number): number =>
     nodes - promises.size + accepted.filter((it) => it.value === value).length;
-  return Array.from({ length: clients }, (_, at) => at + 1).find((value) => most(value) >= fast);
+  return Array.from({ length: clients }, (_, at) => at + 1).find(
+    (value) => maxVotes(value) >= fast,
+  );
 };
 
 const client = rules.client({
@@ -131,7 +133,10 @@ const coordinator = rules.coordinator({
     if (promises.size < parameters.classic) return become({ ...node, promises });
     return become(
       { ...node, phase: "proposing", promises: empty },
-      to(nodes.acceptor, "Accept", { ballot, value: bound(promises, parameters) ?? node.value }),
+      to(nodes.acceptor, "Accept", {
+        ballot,
+        value: forcedValue(promises, parameters) ?? node.value,
+      }),
     );
   }),
 });
@@ -206,8 +211,8 @@ export default model({
   /** A classic quorum must intersect any two fast quorums jointly, and any other classic quorum. */
   predicts: ({ nodes, ballots, fast, classic }) => {
     const [isFirst, isOnly] = [ballots === FAST, ballots <= FAST + 1];
-    const meets = 2 * fast + classic > 2 * nodes && (isOnly || 2 * classic > nodes);
-    return isFirst || meets ? "holds" : "violated";
+    const intersects = 2 * fast + classic > 2 * nodes && (isOnly || 2 * classic > nodes);
+    return isFirst || intersects ? "holds" : "violated";
   },
   defaults: {
     ballots: ({ coordinators }) => FAST + coordinators,

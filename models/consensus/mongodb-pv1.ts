@@ -38,8 +38,8 @@ import { holds } from "./shared/expected.ts";
 import { isDistinct } from "./shared/promises.ts";
 
 /** An optime: the term and index that identify a log entry. */
-const Point = S.Struct({ term: int(0, 9), index: int(0, 9) });
-type Point = typeof Point.Type;
+const OpTime = S.Struct({ term: int(0, 9), index: int(0, 9) });
+type OpTime = typeof OpTime.Type;
 
 const Server = S.Struct({
   phase: S.Literal("follower", "leader"),
@@ -47,7 +47,7 @@ const Server = S.Struct({
   /** The log, with each entry represented by its term. */
   log: list(int(1, 9), 9),
   /** The commit point known to this server. It may be ahead of the server's own log. */
-  commit: Point,
+  commit: OpTime,
 });
 type Server = typeof Server.Type;
 type Log = Server["log"];
@@ -58,7 +58,7 @@ const { model, observe, rules } = vocabulary({
     /** Chained replication: whether followers fetch from any server, or only from a leader. */
     chaining: S.Boolean,
   }),
-  history: S.Struct({ committed: S.ReadonlySet(Point) }),
+  history: S.Struct({ committed: S.ReadonlySet(OpTime) }),
   roles: {
     server: { state: Server, timers: { FirstWrite: {} }, requests: { Write: {}, StepDown: {} } },
   },
@@ -82,13 +82,13 @@ const server = rules.server({
   ),
 });
 
-const isBefore = (one: Point, other: Point): boolean =>
+const isBefore = (one: OpTime, other: OpTime): boolean =>
   one.term < other.term || (one.term === other.term && one.index < other.index);
 
-const endOf = (log: Log): Point => ({ term: lastTerm(log), index: log.length });
+const endOf = (log: Log): OpTime => ({ term: lastTerm(log), index: log.length });
 
 /** Whether `log` is longer than `other` and contains the last entry of `other`. */
-const continues = (log: Log, other: Log): boolean =>
+const extendsLog = (log: Log, other: Log): boolean =>
   log.length > other.length && termAt(log, other.length) === lastTerm(other);
 
 /**
@@ -101,7 +101,7 @@ const isSame = (log: Log, other: Log): boolean =>
   log.length === other.length && commonLength(log, other) === log.length;
 
 /** Adopts a commit point from another server; null unless that server's commit point is newer. */
-const learn = (node: Server, other: Server, commit: Point = other.commit) =>
+const learn = (node: Server, other: Server, commit: OpTime = other.commit) =>
   isBefore(node.commit, other.commit) ? together<Server>({ ...node, commit }, [other]) : null;
 
 /** Advances the leader's commit point to the end of the log prefix that all `holders` share. */
@@ -129,14 +129,16 @@ const logs = observe({
 });
 
 /** The servers whose last log entry can be rolled back. */
-const endangered = <One extends { readonly log: Log }>(servers: readonly One[]): readonly One[] =>
+const rollbackCandidates = <One extends { readonly log: Log }>(
+  servers: readonly One[],
+): readonly One[] =>
   servers.filter(({ log }) => servers.some((other) => isOutdated(log, other.log)));
 
 const lengths = observe({ server: ({ log }) => log.length });
 /** Bounds both terms (one per election) and log lengths by the same number. */
-const upTo = (most: number) => ({
-  limits: { Elect: most },
-  within: within(lengths, ({ server }) => Math.max(...server) <= most),
+const upTo = (max: number) => ({
+  limits: { Elect: max },
+  within: within(lengths, ({ server }) => Math.max(...server) <= max),
   outOfReach: ["spreads"] as const,
 });
 
@@ -179,7 +181,7 @@ export default model({
       ...pair,
       when: (node) => !isLeader(node),
       rule: cite("AppendOplog", (node, [other], _, { parameters: { chaining } }) =>
-        (chaining || isLeader(other!)) && continues(other!.log, node.log)
+        (chaining || isLeader(other!)) && extendsLog(other!.log, node.log)
           ? together({ ...node, log: other!.log.slice(0, node.log.length + 1) }, [other!])
           : null,
       ),
@@ -214,7 +216,7 @@ export default model({
       ...pair,
       rule: cite("LearnCommitPointFromSyncSourceNeverBeyondLastApplied", (node, [other]) => {
         const end = endOf(node.log);
-        if (!continues(other!.log, node.log) && !isSame(node.log, other!.log)) return null;
+        if (!extendsLog(other!.log, node.log) && !isSame(node.log, other!.log)) return null;
         return learn(node, other!, other!.commit.term > end.term ? end : other!.commit);
       }),
     },
@@ -235,20 +237,20 @@ export default model({
     ),
     /** No server rolls back a committed entry. */
     "keeps-what-is-committed": always(logs, ({ server, history }) =>
-      endangered(server).every(({ log }) =>
+      rollbackCandidates(server).every(({ log }) =>
         history.every(({ term, index }) => term !== lastTerm(log) || index !== log.length),
       ),
     ),
     /** No server rolls back an entry at or before its own commit point. */
     "keeps-what-it-takes-for-committed": always(logs, ({ server }) =>
-      endangered(server).every(({ log, commit }) => isBefore(commit, endOf(log))),
+      rollbackCandidates(server).every(({ log, commit }) => isBefore(commit, endOf(log))),
     ),
     /** All servers eventually learn the same commit point. */
     spreads: infinitelyOften(logs, ({ server: [first, ...others] }) =>
       others.every(({ commit }) => commit.index === first!.commit.index),
     ),
     commits: sometimes(logs, ({ history }) => history.length > 0),
-    "rolls-back": sometimes(logs, ({ server }) => endangered(server).length > 0),
+    "rolls-back": sometimes(logs, ({ server }) => rollbackCandidates(server).length > 0),
   },
   scenarios: {
     "published-bounds": {
@@ -293,7 +295,7 @@ export default model({
       length: 7,
       joint: {
         FetchCommit: {
-          rule: (node, [other]) => (continues(other!.log, node.log) ? learn(node, other!) : null),
+          rule: (node, [other]) => (extendsLog(other!.log, node.log) ? learn(node, other!) : null),
         },
       },
     },

@@ -67,7 +67,7 @@ const server = rules.server({
 });
 
 /** Whether a server should call an election: it knows no primary, or one of lower priority. */
-const isNeeded = ({ priority, primary }: Server): boolean =>
+const shouldCallElection = ({ priority, primary }: Server): boolean =>
   primary === null || primary.priority < priority;
 
 const elect = (node: Server, voters: readonly Server[], all: Together, context: Context) => {
@@ -106,7 +106,7 @@ export default model({
     Elect: {
       role: "server",
       with: "server",
-      when: (node) => node.priority > 0 && isNeeded(node),
+      when: (node) => node.priority > 0 && shouldCallElection(node),
       rule: cite("Step Up and Voter Perspective", elect),
     },
     /** A heartbeat propagates the current term and its primary. */
@@ -180,7 +180,7 @@ export default model({
       breaks: "never-without-priority",
       in: "one-crashes",
       length: 1,
-      joint: { Elect: { when: (node) => isNeeded(node) } },
+      joint: { Elect: { when: (node) => shouldCallElection(node) } },
     },
   },
 });

@@ -38,7 +38,7 @@ const Proposal = S.Struct({
 });
 type Proposal = typeof Proposal.Type;
 /** The remaining duration of a timer, in clock ticks. */
-const Left = int(0, "ticks");
+const Ticks = int(0, "ticks");
 
 const Server = S.Struct({
   phase: S.Literal("follower", "preparing", "leading"),
@@ -57,13 +57,13 @@ const Server = S.Struct({
   /**
    * Ticks left of the lease that the leader's last proposal will grant, counted from sending it.
    */
-  sent: Left,
+  sent: Ticks,
   /** Ticks left during which the leader may serve reads locally. */
-  lease: Left,
+  lease: Ticks,
   /**
    * Ticks left during which an acceptor honours the leader's lease, and supports no other leader.
    */
-  bound: Left,
+  bound: Ticks,
 });
 type Server = typeof Server.Type;
 
@@ -108,10 +108,14 @@ const isSame = (one: Proposal, other: Proposal): boolean =>
 const isLater = (one: Proposal, other: Proposal): boolean =>
   one.ballot > other.ballot || (one.ballot === other.ballot && one.slot > other.slot);
 
-type Place = Context<"server", { readonly ticks: number }>;
+type ServerContext = Context<"server", { readonly ticks: number }>;
 
 /** Phase 2a: the leader accepts its own proposal, broadcasts it, and starts the lease timer. */
-const propose = (node: Server, next: Omit<Proposal, "ballot">, { peers, parameters }: Place) => {
+const propose = (
+  node: Server,
+  next: Omit<Proposal, "ballot">,
+  { peers, parameters }: ServerContext,
+) => {
   const accepted = { ...next, ballot: node.promised };
   return become<Server>(
     { ...node, phase: "leading", found: nothing, votes: empty, accepted, sent: parameters.ticks },
@@ -120,7 +124,7 @@ const propose = (node: Server, next: Omit<Proposal, "ballot">, { peers, paramete
 };
 
 /** The leader proposes its client's request for the next slot. */
-const proposeCall = (node: Server, call: "write" | "read", context: Place) => {
+const proposeCall = (node: Server, call: "write" | "read", context: ServerContext) => {
   if (node.phase !== "leading" || node.call !== null) return null;
   const { slot, value } = node.accepted;
   const next = { slot: slot + 1, value: call === "write" ? node.promised : value };
@@ -176,12 +180,17 @@ const server = rules.server({
   }),
 });
 
-const oneLess = (left: number): number => Math.max(0, left - 1);
+const decrement = (left: number): number => Math.max(0, left - 1);
 
 /** Applies one clock tick to a server's lease timers. */
-const aged = (node: Server) => {
+const tick = (node: Server) => {
   const { sent, lease, bound } = node;
-  return become({ ...node, sent: oneLess(sent), lease: oneLess(lease), bound: oneLess(bound) });
+  return become({
+    ...node,
+    sent: decrement(sent),
+    lease: decrement(lease),
+    bound: decrement(bound),
+  });
 };
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
@@ -215,7 +224,7 @@ export default model({
       with: "server",
       partners: "all",
       when: ({ sent, lease, bound }) => sent + lease + bound > 0,
-      rule: cite("5.2", (node, others) => ({ node: aged(node), partners: others.map(aged) })),
+      rule: cite("5.2", (node, others) => ({ node: tick(node), partners: others.map(tick) })),
     },
   },
   obsolete: {
@@ -239,8 +248,8 @@ export default model({
         if (tag === "Accepted" && before.call !== after.call)
           return answered(history, self, before.call === "read" ? after.chosen : null);
         if (tag !== "Read" && tag !== "ReadInLog" && tag !== "ReadAlone") return history;
-        const asked = clients.called(history, self, { do: "read" });
-        return tag === "ReadInLog" ? asked : answered(asked, self, after.chosen);
+        const invoked = clients.called(history, self, { do: "read" });
+        return tag === "ReadInLog" ? invoked : answered(invoked, self, after.chosen);
       },
     },
   },
@@ -303,7 +312,7 @@ export default model({
       in: "two-leaders",
       length: 13,
       joint: {
-        Tick: { rule: (node, others) => ({ node: become(node), partners: others.map(aged) }) },
+        Tick: { rule: (node, others) => ({ node: become(node), partners: others.map(tick) }) },
       },
     },
   },

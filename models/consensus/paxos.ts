@@ -148,10 +148,10 @@ const acceptor = rules.acceptor({
   ),
   Accept: cite("2.2, phase 2 (b)", (node, { ballot, value }, { nodes, parameters }) => {
     if (ballot < node.promised || isSame(node.accepted, { ballot, value })) return null;
-    const hearing = nodes.learner.slice(0, parameters.distinguished);
+    const recipients = nodes.learner.slice(0, parameters.distinguished);
     return become(
       { promised: ballot, accepted: { ballot, value } },
-      to(hearing, "Accepted", { ballot, value }),
+      to(recipients, "Accepted", { ballot, value }),
     );
   }),
 });
@@ -190,16 +190,16 @@ const learning = (learners: number, distinguished: number, clients = 0) =>
 type Proposing = typeof proposer;
 type Accepting = typeof acceptor;
 
-const proposesAtOnce: Proposing["Propose"] = (node, event, context) => {
+const skipsPhaseOne: Proposing["Propose"] = (node, event, context) => {
   const outcome = proposer.Propose(node, event, context);
   return outcome && propose(outcome.state, node.value, context.nodes.acceptor);
 };
-const hearsOfNothing: Proposing["Promise"] = (node, event, context) =>
+const ignoresAccepted: Proposing["Promise"] = (node, event, context) =>
   proposer.Promise(node, { ...event, accepted: null }, context);
 const takesEarliest: Proposing["Promise"] = (node, event, context) => {
   const outcome = proposer.Promise(node, event, context);
-  const told = [...node.promises, event].flatMap(({ accepted }) => accepted ?? []);
-  const [earliest] = told.toSorted((one, other) => one.ballot - other.ballot);
+  const reported = [...node.promises, event].flatMap(({ accepted }) => accepted ?? []);
+  const [earliest] = reported.toSorted((one, other) => one.ballot - other.ballot);
   return outcome?.state.phase === "proposing" && earliest !== undefined
     ? propose(node, earliest.value, context.nodes.acceptor)
     : outcome;
@@ -215,11 +215,11 @@ const keepsPromises: Proposing["Propose"] = (node, event, context) => {
 const countsAll: Proposing["Promise"] = (node, event, context) =>
   proposer.Promise(node, { ...event, ballot: node.ballot }, context);
 
-const tellsOfNothing: Accepting["Prepare"] = (node, event, context) => {
+const omitsAccepted: Accepting["Prepare"] = (node, event, context) => {
   const outcome = acceptor.Prepare({ ...node, accepted: null }, event, context);
   return outcome && become({ ...outcome.state, accepted: node.accepted }, ...outcome.sends);
 };
-const notesNothing: Accepting["Prepare"] = (node, event, context) => {
+const skipsRecordingPromise: Accepting["Prepare"] = (node, event, context) => {
   const outcome = acceptor.Prepare(node, event, context);
   return outcome && become(node, ...outcome.sends);
 };
@@ -332,25 +332,25 @@ export default model({
       breaks: "agreement",
       in: "two-ballots",
       length: 6,
-      rules: { proposer: { Propose: proposesAtOnce } },
+      rules: { proposer: { Propose: skipsPhaseOne } },
     },
     "proposes-its-own-value": {
       breaks: "agreement",
       in: "two-ballots",
       length: 14,
-      rules: { proposer: { Promise: hearsOfNothing } },
+      rules: { proposer: { Promise: ignoresAccepted } },
     },
     "promises-in-silence": {
       breaks: "agreement",
       in: "two-ballots",
       length: 14,
-      rules: { acceptor: { Prepare: tellsOfNothing } },
+      rules: { acceptor: { Prepare: omitsAccepted } },
     },
     "does-not-note-its-promise": {
       breaks: "agreement",
       in: "two-ballots",
       length: 14,
-      rules: { acceptor: { Prepare: notesNothing } },
+      rules: { acceptor: { Prepare: skipsRecordingPromise } },
     },
     /**
      * An acceptor compares a proposal with its last accepted ballot instead of its promised one.

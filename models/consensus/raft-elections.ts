@@ -57,7 +57,10 @@ interface Parameters {
   readonly patient: boolean;
   readonly preVote: boolean;
 }
-type Place = Pick<Context<"server", Parameters>, "self" | "everyone" | "parameters" | "quorum">;
+type ServerContext = Pick<
+  Context<"server", Parameters>,
+  "self" | "everyone" | "parameters" | "quorum"
+>;
 
 type All = ReadonlyMap<NodeId, Server>;
 
@@ -65,35 +68,39 @@ const fresh = { hasVoted: false, voters: empty, hasCommitted: false } as const;
 const follower: Server = { ...fresh, phase: "follower", isInNewestTerm: true };
 const behind: Server = { ...follower, isInNewestTerm: false };
 
-const canTalk = (one: NodeId, other: NodeId, { everyone, parameters }: Place): boolean =>
+const areConnected = (
+  one: NodeId,
+  other: NodeId,
+  { everyone, parameters }: ServerContext,
+): boolean =>
   parameters.links === "all" || Math.abs(everyone.indexOf(one) - everyone.indexOf(other)) === 1;
 
 const leads = ({ phase, isInNewestTerm }: Server): boolean => phase === "leader" && isInNewestTerm;
 
 /** Whether a server is the current leader, or is connected to it. */
-const hasLeader = (server: NodeId, all: All, place: Place): boolean =>
-  [...all].some(([id, one]) => leads(one) && (id === server || canTalk(id, server, place)));
+const hasLeader = (server: NodeId, all: All, context: ServerContext): boolean =>
+  [...all].some(([id, one]) => leads(one) && (id === server || areConnected(id, server, context)));
 
 /** Whether a server without a leader may start an election, given `patient` and `preVote`. */
-const mayStand = (all: All, place: Place): boolean => {
-  const { self, everyone, parameters, quorum } = place;
+const mayStartElection = (all: All, context: ServerContext): boolean => {
+  const { self, everyone, parameters, quorum } = context;
   const rivals = [...all.values()].filter((one) => one.phase === "candidate" && one.isInNewestTerm);
   if (parameters.patient && rivals.length > 0) return false;
   const willing = everyone.filter(
-    (id) => (id === self || canTalk(id, self, place)) && !hasLeader(id, all, place),
+    (id) => (id === self || areConnected(id, self, context)) && !hasLeader(id, all, context),
   );
   return !parameters.preVote || quorum(willing, everyone);
 };
 
 const allOf = (
-  { self }: Place,
+  { self }: ServerContext,
   node: Server,
   partners: readonly NodeId[],
   others: readonly Server[],
 ): All => new Map([[self, node], ...partners.map((id, at) => [id, others[at]!] as const)]);
 
 /** Starts an election in a new term, which leaves all other servers in an older term. */
-const stand = (self: NodeId, others: readonly Server[]) => ({
+const startElection = (self: NodeId, others: readonly Server[]) => ({
   node: become<Server>({
     ...follower,
     phase: "candidate",
@@ -126,22 +133,22 @@ export default model({
       role: "server",
       with: "server",
       partners: "all",
-      rule: cite("5.2", (node, others, { partners }, place) => {
-        const all = allOf(place, node, partners, others);
-        return hasLeader(place.self, all, place) || !mayStand(all, place)
+      rule: cite("5.2", (node, others, { partners }, context) => {
+        const all = allOf(context, node, partners, others);
+        return hasLeader(context.self, all, context) || !mayStartElection(all, context)
           ? null
-          : stand(place.self, others);
+          : startElection(context.self, others);
       }),
     },
     Ask: {
       role: "server",
       with: "server",
       partners: 1,
-      rule: cite("5.2", (node, [other], { partners: [id] }, place) => {
+      rule: cite("5.2", (node, [other], { partners: [id] }, context) => {
         if (node.phase !== "candidate" || !node.isInNewestTerm) return null;
-        if (!canTalk(place.self, id!, place) || other!.hasVoted) return null;
+        if (!areConnected(context.self, id!, context) || other!.hasVoted) return null;
         const voters = add(node.voters, id!);
-        const phase = place.quorum(voters, place.everyone) ? "leader" : "candidate";
+        const phase = context.quorum(voters, context.everyone) ? "leader" : "candidate";
         return {
           node: become({ ...node, voters, phase }),
           partners: [become({ ...follower, hasVoted: true })],
@@ -153,8 +160,8 @@ export default model({
       role: "server",
       with: "server",
       partners: 1,
-      rule: cite("5.1", (node, [other], { partners: [id] }, place) =>
-        !node.isInNewestTerm && other!.isInNewestTerm && canTalk(place.self, id!, place)
+      rule: cite("5.1", (node, [other], { partners: [id] }, context) =>
+        !node.isInNewestTerm && other!.isInNewestTerm && areConnected(context.self, id!, context)
           ? { node: become(follower), partners: [become(other!)] }
           : null,
       ),
@@ -162,9 +169,9 @@ export default model({
     Commit: {
       role: "server",
       with: "server",
-      rule: cite("5.3", (node, others, { partners }, place) => {
-        const { self, everyone, quorum } = place;
-        const canReach = partners.every((id) => canTalk(self, id, place));
+      rule: cite("5.3", (node, others, { partners }, context) => {
+        const { self, everyone, quorum } = context;
+        const canReach = partners.every((id) => areConnected(self, id, context));
         const isHeard = canReach && others.every(({ isInNewestTerm }) => isInNewestTerm);
         return leads(node) && isHeard && quorum([self, ...partners], everyone)
           ? {
@@ -229,9 +236,9 @@ export default model({
       length: 6,
       joint: {
         Timeout: {
-          rule: (node, others, { partners }, place) =>
-            mayStand(allOf(place, node, partners, others), place)
-              ? stand(place.self, others)
+          rule: (node, others, { partners }, context) =>
+            mayStartElection(allOf(context, node, partners, others), context)
+              ? startElection(context.self, others)
               : null,
         },
       },

@@ -84,7 +84,7 @@ const append = (node: Server, groups: Groups | null) =>
   become({ ...node, log: [...node.log, { term: node.term, groups }] });
 
 /** Whether the server is a leader whose latest configuration is committed. */
-const isSettled = ({ phase, log, commit }: Server): boolean =>
+const isConfigCommitted = ({ phase, log, commit }: Server): boolean =>
   phase === "leader" && log.slice(commit).every(({ groups }) => groups === null);
 
 /** Whether a leader has committed an entry of its own term. */
@@ -108,13 +108,15 @@ const leaveJoint = (node: Server) => {
 const server = rules.server({
   Command: cite("3.5", (node) => (node.phase === "leader" ? append(node, null) : null)),
   ChangeOne: cite("4.1", (node, { member }) =>
-    isSettled(node) && hasCommitted(node) ? changeOne(node, member) : null,
+    isConfigCommitted(node) && hasCommitted(node) ? changeOne(node, member) : null,
   ),
   EnterJoint: cite("4.3", (node, { members }) => {
     const groups = groupsOf(node);
-    return isSettled(node) && groups.length === 1 ? append(node, [...groups, members]) : null;
+    return isConfigCommitted(node) && groups.length === 1
+      ? append(node, [...groups, members])
+      : null;
   }),
-  LeaveJoint: cite("4.3", (node) => (isSettled(node) ? leaveJoint(node) : null)),
+  LeaveJoint: cite("4.3", (node) => (isConfigCommitted(node) ? leaveJoint(node) : null)),
 });
 
 /** Whether all other servers in a step are in the leader's or candidate's configuration. */
@@ -235,7 +237,8 @@ export default model({
       length: 7,
       rules: {
         server: {
-          ChangeOne: (node, { member }) => (isSettled(node) ? changeOne(node, member) : null),
+          ChangeOne: (node, { member }) =>
+            isConfigCommitted(node) ? changeOne(node, member) : null,
         },
       },
     },
@@ -269,7 +272,8 @@ export default model({
       length: 5,
       rules: {
         server: {
-          EnterJoint: (node, { members }) => (isSettled(node) ? append(node, [members]) : null),
+          EnterJoint: (node, { members }) =>
+            isConfigCommitted(node) ? append(node, [members]) : null,
         },
       },
     },

@@ -67,7 +67,7 @@ const Server = S.Struct({
 });
 type Server = typeof Server.Type;
 
-const Ballot = { term: Term, lastIndex: Index, lastTerm: Term };
+const VoteRequest = { term: Term, lastIndex: Index, lastTerm: Term };
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({ servers: int(2, 5) }),
@@ -85,9 +85,9 @@ const { model, observe, rules, to } = vocabulary({
         /**
          * A pre-vote request carries the term that the election would have, not the current one.
          */
-        PreVote: Ballot,
+        PreVote: VoteRequest,
         PreVoted: { term: Term },
-        RequestVote: { ...Ballot, isHandOver: S.Boolean },
+        RequestVote: { ...VoteRequest, isHandOver: S.Boolean },
         Vote: { term: Term },
         AppendEntries: { term: Term, log: Log },
         Appended: { term: Term, index: Index },
@@ -117,7 +117,7 @@ const idle = {
 } as const;
 
 /** Becomes a follower with no vote cast if `term` is higher than the server's current term. */
-const enter = (node: Server, term: number): Server =>
+const enterTerm = (node: Server, term: number): Server =>
   term > node.term ? { ...node, ...idle, term, votedFor: null } : node;
 
 const initLeader = (node: Server, { self, peers }: Context): Server => ({
@@ -127,11 +127,11 @@ const initLeader = (node: Server, { self, peers }: Context): Server => ({
 });
 
 /** Starts an election in the next term. `isHandOver` marks a leadership transfer. */
-const stand = (node: Server, isHandOver: boolean, context: Context) =>
+const campaign = (node: Server, isHandOver: boolean, context: Context) =>
   startElection<Server>({ ...node, ...idle }, context, initLeader, { isHandOver });
 
 /** Advances the commit index to the last entry of the leader's term that a quorum stores. */
-const advanced = (node: Server, context: Context): Server => {
+const advanceCommit = (node: Server, context: Context): Server => {
   const match = put(node.heard, context.self, node.log.length);
   return { ...node, commit: committable(node, match, context) };
 };
@@ -159,13 +159,13 @@ const server = rules.server({
     if (node.phase !== "pre-candidate" || term !== node.term + 1) return null;
     const votes = add(node.votes, from);
     return context.quorum(votes, context.everyone)
-      ? stand(node, false, context)
+      ? campaign(node, false, context)
       : become({ ...node, votes });
   }),
   /** A server in contact with a leader ignores vote requests, except in a leadership transfer. */
   RequestVote: cite("4.2.3 and 3.6.1", (node, { isHandOver, ...request }) => {
     if (request.term < node.term || (node.leader !== null && !isHandOver)) return null;
-    const voter = enter(node, request.term);
+    const voter = enterTerm(node, request.term);
     return grantVote(voter, request) ?? (voter === node ? null : become(voter));
   }),
   Vote: cite("3.4", (node, vote, context) => countVote(node, vote, context, initLeader)),
@@ -183,16 +183,18 @@ const server = rules.server({
   AppendEntries: cite("3.5", (node, { from, term, log }) => {
     if (term < node.term) return become(node, to(from, "Outdated", { term: node.term }));
     return become(
-      { ...enter(node, term), ...idle, leader: from, log: appendAfter(node.log, 0, log) },
+      { ...enterTerm(node, term), ...idle, leader: from, log: appendAfter(node.log, 0, log) },
       to(from, "Appended", { term, index: log.length }),
     );
   }),
   Appended: cite("3.5 and 3.6.2", (node, { from, term, index }, context) =>
     node.phase === "leader" && term === node.term && index > (node.heard.get(from) ?? -1)
-      ? become(advanced({ ...node, heard: put(node.heard, from, index) }, context))
+      ? become(advanceCommit({ ...node, heard: put(node.heard, from, index) }, context))
       : null,
   ),
-  Outdated: cite("3.3", (node, { term }) => (term > node.term ? become(enter(node, term)) : null)),
+  Outdated: cite("3.3", (node, { term }) =>
+    term > node.term ? become(enterTerm(node, term)) : null,
+  ),
   CheckQuorum: cite("6.2", (node, _, { self, everyone, quorum }) => {
     if (node.phase !== "leader") return null;
     const isHeard = quorum([self, ...node.heard.keys()], everyone);
@@ -204,7 +206,7 @@ const server = rules.server({
       : null,
   ),
   TimeoutNow: cite("3.10", (node, { term }, context) =>
-    term === node.term ? stand(node, true, context) : null,
+    term === node.term ? campaign(node, true, context) : null,
   ),
 });
 
@@ -218,7 +220,7 @@ const leading = observe({
 const followed = observe({
   server: ({ phase, leader }) => ({ leader, isLeader: phase === "leader" }),
 });
-const office = observe({
+const firstLeader = observe({
   server: ({ phase, term }) => phase === "leader" && term === 1,
   history: ({ lost }) => lost.size,
 });
@@ -226,7 +228,7 @@ const office = observe({
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
 
 const three = { parameters: { servers: 3 }, network: "set", symmetric: true } as const;
-const cut = { silence: ["LeaseTimeout"], faults: { partition: 1 } } as const;
+const partitioned = { silence: ["LeaseTimeout"], faults: { partition: 1 } } as const;
 const upTo = (elections: number, commands: number) => ({
   ElectionTimeout: elections,
   Command: commands,
@@ -236,13 +238,15 @@ const upTo = (elections: number, commands: number) => ({
 
 type Rules = typeof server;
 const skipsPreVote: Rules["ElectionTimeout"] = (node, _, context) =>
-  node.leader === null ? stand(node, false, context) : null;
+  node.leader === null ? campaign(node, false, context) : null;
 const countsAsVote: Rules["PreVoted"] = (node, { from, term }, context) =>
   node.phase === "pre-candidate" && term === node.term + 1
     ? server.Vote({ ...node, phase: "candidate", term }, { from, term }, context)
     : null;
 const movesTheTerm: Rules["PreVote"] = (node, event, context) =>
-  event.term > node.term ? become(enter(node, event.term)) : server.PreVote(node, event, context);
+  event.term > node.term
+    ? become(enterTerm(node, event.term))
+    : server.PreVote(node, event, context);
 const ignoresLease: Rules["PreVote"] = (node, event, context) => {
   const outcome = server.PreVote({ ...node, leader: null }, event, context);
   return outcome && become(node, ...outcome.sends);
@@ -305,7 +309,7 @@ export default model({
      * steps down voluntarily.
      */
     "stays-in-office": always(
-      office,
+      firstLeader,
       ({ server, history: lost }) => 2 * lost >= server.length || server.includes(true),
     ),
     /** At quiescence, a leader that is followed by a majority is followed by all servers. */
@@ -313,7 +317,7 @@ export default model({
       server
         .filter(({ isLeader }) => isLeader)
         .map((one) => server.filter(({ leader }) => leader === one.leader).length)
-        .every((hearers) => 2 * hearers <= server.length || hearers === server.length),
+        .every((followers) => 2 * followers <= server.length || followers === server.length),
     ),
     elects: sometimes(elected, ({ history }) => history.length > 0),
     commits: sometimes(leading, ({ history }) => history.length > 0),
@@ -322,15 +326,21 @@ export default model({
     /** A server rejoins the cluster after a partition. */
     returns: {
       ...three,
-      ...cut,
+      ...partitioned,
       limits: { ...upTo(1, 1), CheckQuorum: 1 },
       expect: holds(46_399),
     },
     /** A server may rejoin with a higher term than the leader's. */
-    rejoins: { ...three, ...cut, limits: upTo(1, 0), outOfReach: ["commits"], expect: holds(513) },
+    rejoins: {
+      ...three,
+      ...partitioned,
+      limits: upTo(1, 0),
+      outOfReach: ["commits"],
+      expect: holds(513),
+    },
     rivals: {
       ...three,
-      ...cut,
+      ...partitioned,
       limits: upTo(2, 0),
       outOfReach: ["commits"],
       expect: holds(11_706),
@@ -346,7 +356,7 @@ export default model({
     },
     "five-servers": {
       ...three,
-      ...cut,
+      ...partitioned,
       parameters: { servers: 5 },
       nightly: true,
       limits: upTo(1, 0),

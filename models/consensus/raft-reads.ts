@@ -73,28 +73,28 @@ const isReady = ({ phase, call }: Server): boolean => phase === "leader" && call
  * Whether a leader has committed an entry of its own term. Until then, its commit index may lag
  * behind those of earlier leaders.
  */
-const isInformed = ({ term, log, commit }: Server): boolean => termAt(log, commit) === term;
+const hasCommittedInTerm = ({ term, log, commit }: Server): boolean => termAt(log, commit) === term;
 
 const server = rules.server({
   Command: cite("3.5", (node) =>
     isReady(node) ? become({ ...node, log: [...node.log, node.term], call: "write" }) : null,
   ),
   Read: cite("6.4", (node) =>
-    isReady(node) && isInformed(node) ? become({ ...node, call: node.commit }) : null,
+    isReady(node) && hasCommittedInTerm(node) ? become({ ...node, call: node.commit }) : null,
   ),
   ReadLocally: cite("6.4.1", (node) =>
-    isReady(node) && isInformed(node) && node.hasLease ? become(node) : null,
+    isReady(node) && hasCommittedInTerm(node) && node.hasLease ? become(node) : null,
   ),
   ReadAlone: cite("6.4", (node) => (isReady(node) ? become(node) : null)),
 });
 
 /** Whether an election is allowed: no voter holds a lease, or it is a leadership transfer. */
-const isFree = (node: Server, voters: readonly Server[]): boolean =>
+const mayElect = (node: Server, voters: readonly Server[]): boolean =>
   (node.phase === "follower" && node.isHandingOver) ||
   [node, ...voters].every(({ hasLease }) => !hasLease);
 
 /** A heartbeat round that these followers acknowledge. It completes the pending client request. */
-const beat = (leader: Server, others: readonly Server[]) => {
+const heartbeatRound = (leader: Server, others: readonly Server[]) => {
   const { term, log } = leader;
   const followers = others.map((other) => (other.term < term ? { ...other, ...idle } : other));
   const copied = copy(leader, followers);
@@ -144,7 +144,7 @@ export default model({
       role: "server",
       with: "server",
       rule: cite("3.4 and 6.4.1", (node, voters, together, context) =>
-        areQuorum(together, context) && isFree(node, voters) && isElectable(node, voters)
+        areQuorum(together, context) && mayElect(node, voters) && isElectable(node, voters)
           ? elect(
               { ...node, ...idle },
               voters.map((voter) => ({ ...voter, ...idle })),
@@ -157,7 +157,7 @@ export default model({
       with: "server",
       when: ({ phase }) => phase === "leader",
       rule: cite("3.5 and 6.4", (leader, others, together, context) =>
-        areQuorum(together, context) ? beat(leader, others) : null,
+        areQuorum(together, context) ? heartbeatRound(leader, others) : null,
       ),
     },
     LeasesEnd: {
@@ -188,8 +188,8 @@ export default model({
         if (tag === "Round" && after.phase === "leader" && call !== null)
           return answered(history, self, call === "write" ? null : termAt(after.log, call));
         if (tag !== "Read" && tag !== "ReadLocally" && tag !== "ReadAlone") return history;
-        const asked = clients.called(history, self, { do: "read" });
-        return tag === "Read" ? asked : answered(asked, self, termAt(after.log, after.commit));
+        const invoked = clients.called(history, self, { do: "read" });
+        return tag === "Read" ? invoked : answered(invoked, self, termAt(after.log, after.commit));
       },
     },
   },

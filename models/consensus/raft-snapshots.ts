@@ -89,7 +89,7 @@ const initLeader = (node: Server, { peers }: Context): Server => ({
 });
 
 /** Advances the commit index to the last entry of the leader's term that a quorum has on disk. */
-const advanced = (node: Server, context: Context): Server => {
+const advanceCommit = (node: Server, context: Context): Server => {
   const match = put(node.match, context.self, node.disk.length);
   return { ...node, commit: committable(node, match, context) };
 };
@@ -108,7 +108,7 @@ const server = rules.server({
     node.phase === "leader" ? become({ ...node, log: [...node.log, node.term] }) : null,
   ),
   Sync: cite("10.2.1", (node, _, context) =>
-    node.phase === "leader" ? become(advanced({ ...node, disk: node.log }, context)) : null,
+    node.phase === "leader" ? become(advanceCommit({ ...node, disk: node.log }, context)) : null,
   ),
   Compact: cite("5.1", (node) => {
     const { log, disk, snapshot, commit } = node;
@@ -142,14 +142,14 @@ const server = rules.server({
     if (term !== node.term) return null;
     const index = state.length;
     const follower: Server = { ...node, ...idle };
-    const answer = to(from, "Appended", { term, index });
-    if (index <= node.commit) return become(follower, answer);
+    const reply = to(from, "Appended", { term, index });
+    if (index <= node.commit) return become(follower, reply);
     const log = termAt(node.log, index) === lastTerm(state) ? node.log : state;
-    return become({ ...follower, log, disk: log, snapshot: index, commit: index }, answer);
+    return become({ ...follower, log, disk: log, snapshot: index, commit: index }, reply);
   }),
   Appended: cite("3.5 and 3.6.2", (node, { from, term, index }, context) =>
     node.phase === "leader" && term === node.term && index > (node.match.get(from) ?? 0)
-      ? become(advanced({ ...node, match: put(node.match, from, index) }, context))
+      ? become(advanceCommit({ ...node, match: put(node.match, from, index) }, context))
       : null,
   ),
   Restart: cite("5.1", (node) => become({ ...node, commit: node.snapshot })),
@@ -188,7 +188,7 @@ const countsUnsynced: Rules["Appended"] = (node, event, context) => {
   const outcome = server.Appended({ ...node, disk: node.log }, event, context);
   return outcome && become({ ...outcome.state, disk: node.disk });
 };
-const answersFirst: Rules["AppendEntries"] = (node, event, context) => {
+const acksBeforeSync: Rules["AppendEntries"] = (node, event, context) => {
   const outcome = server.AppendEntries(node, event, context);
   return outcome && become({ ...outcome.state, disk: node.disk }, ...outcome.sends);
 };
@@ -275,7 +275,7 @@ export default model({
       breaks: "leader-completeness",
       in: "power-loss",
       length: 13,
-      rules: { server: { AppendEntries: answersFirst } },
+      rules: { server: { AppendEntries: acksBeforeSync } },
     },
     "drops-what-follows-a-snapshot": {
       breaks: "is-durable",

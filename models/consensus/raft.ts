@@ -97,19 +97,19 @@ const initLeader = (node: Server, { peers }: Context): Server => ({
 });
 
 /** Advances the commit index to the last entry of the leader's term that a quorum stores. */
-const advanced = (node: Server, context: Context): Server => {
+const advanceCommit = (node: Server, context: Context): Server => {
   const match = put(node.match, context.self, node.log.length);
   return { ...node, commit: committable(node, match, context) };
 };
 
-const append = (node: Server, peer: NodeId, entries: readonly number[], isTold: boolean) => {
+const append = (node: Server, peer: NodeId, entries: readonly number[], sendsCommit: boolean) => {
   const prevIndex = (node.next.get(peer) ?? 1) - 1;
   return to(peer, "AppendEntries", {
     term: node.term,
     prevIndex,
     prevTerm: termAt(node.log, prevIndex),
     entries,
-    commit: isTold ? node.commit : 0,
+    commit: sendsCommit ? node.commit : 0,
   });
 };
 
@@ -155,7 +155,7 @@ const server = rules.server({
     if (node.phase !== "leader" || term !== node.term) return null;
     if (index <= (node.match.get(from) ?? 0)) return null;
     const known = { match: put(node.match, from, index), next: put(node.next, from, index + 1) };
-    return become(advanced({ ...node, ...known }, context));
+    return become(advanceCommit({ ...node, ...known }, context));
   }),
 });
 
@@ -179,7 +179,7 @@ const followed = observe({
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
 
 const three = { parameters: { servers: 3 }, network: "set", symmetric: true } as const;
-const untold = { parameters: { servers: 3, told: false } } as const;
+const withoutCommitIndex = { parameters: { servers: 3, told: false } } as const;
 const upTo = (elections: number, commands: number) => ({
   ElectionTimeout: elections,
   Command: commands,
@@ -204,7 +204,7 @@ const truncates: Rules["AppendEntries"] = (node, event, context) => {
 };
 const skipsCheck: Rules["AppendEntries"] = (node, event, context) =>
   server.AppendEntries(node, { ...event, prevTerm: termAt(node.log, event.prevIndex) }, context);
-const commitsAsTold: Rules["AppendEntries"] = (node, event, context) => {
+const commitsUnverifiedEntries: Rules["AppendEntries"] = (node, event, context) => {
   const outcome = server.AppendEntries(node, event, context);
   if (outcome === null) return null;
   const commit = Math.max(node.commit, Math.min(event.commit, outcome.state.log.length));
@@ -282,7 +282,7 @@ export default model({
     /** Three terms, and followers do not learn the commit index. Large enough for most bugs. */
     "untold-commits": {
       ...three,
-      ...untold,
+      ...withoutCommitIndex,
       nightly: true,
       limits: upTo(3, 2),
       expect: holds(323_163),
@@ -303,7 +303,7 @@ export default model({
     },
     "four-terms": {
       ...three,
-      ...untold,
+      ...withoutCommitIndex,
       nightly: true,
       limits: upTo(4, 2),
       expect: holds(2_095_898),
@@ -357,7 +357,7 @@ export default model({
       breaks: "state-machine-safety",
       in: "heartbeats",
       length: 13,
-      rules: { server: { AppendEntries: commitsAsTold } },
+      rules: { server: { AppendEntries: commitsUnverifiedEntries } },
     },
     "skips-the-check-before": {
       nightly: true,

@@ -56,13 +56,13 @@ const server = rules.server({
 });
 
 /** The part of the leader's log that observers receive: earlier epochs, and committed entries. */
-const shown = ({ term, log, commit: last }: Server): Server["log"] =>
+const observerLog = ({ term, log, commit: last }: Server): Server["log"] =>
   log.filter((epoch, at) => epoch < term || at < last);
 
-type Place = Context<"server" | "observer">;
+type ServerContext = Context<"server" | "observer">;
 
 /** Whether the servers in a joint (atomic) step include a quorum of the voting servers. */
-const haveQuorum = ({ partners }: Together, { self, nodes, quorum }: Place): boolean =>
+const haveQuorum = ({ partners }: Together, { self, nodes, quorum }: ServerContext): boolean =>
   quorum([self, ...partners], nodes.server);
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
@@ -92,8 +92,8 @@ export default model({
     Elect: {
       role: "server",
       with: "server",
-      rule: cite("Leader.lead", (node, voters, together, place) =>
-        haveQuorum(together, place) && isElectable(node, voters) ? elect(node, voters) : null,
+      rule: cite("Leader.lead", (node, voters, together, context) =>
+        haveQuorum(together, context) && isElectable(node, voters) ? elect(node, voters) : null,
       ),
     },
     Copy: {
@@ -103,16 +103,16 @@ export default model({
       when: ({ phase }) => phase === "leader",
       rule: cite("LearnerHandler.syncFollower", (leader, others, { partners }, { nodes }) => {
         const isObserver = partners.every((id) => nodes.observer.includes(id));
-        const answer = copy(isObserver ? { ...leader, log: shown(leader) } : leader, others);
-        return answer && { ...answer, node: become(leader) };
+        const outcome = copy(isObserver ? { ...leader, log: observerLog(leader) } : leader, others);
+        return outcome && { ...outcome, node: become(leader) };
       }),
     },
     Commit: {
       role: "server",
       with: "*",
       when: ({ phase }) => phase === "leader",
-      rule: cite("SyncedLearnerTracker.hasAllQuorums", (leader, holders, together, place) =>
-        haveQuorum(together, place) ? commit(leader, holders) : null,
+      rule: cite("SyncedLearnerTracker.hasAllQuorums", (leader, holders, together, context) =>
+        haveQuorum(together, context) ? commit(leader, holders) : null,
       ),
     },
   },

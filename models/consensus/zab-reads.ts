@@ -40,7 +40,7 @@ const Server = S.Struct({
 });
 type Server = typeof Server.Type;
 
-const Answer = S.Struct({
+const ReadResult = S.Struct({
   isSynced: S.Boolean,
   /** The number of transactions committed at the time of the read, of which it saw `read`. */
   committed: int(0, 9),
@@ -49,7 +49,7 @@ const Answer = S.Struct({
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({ servers: int(2, 5) }),
-  history: S.Struct({ committed: int(0, 9), answers: S.ReadonlySet(Answer) }),
+  history: S.Struct({ committed: int(0, 9), answers: S.ReadonlySet(ReadResult) }),
   roles: { server: { state: Server, requests: { Read: {} } } },
 });
 
@@ -130,9 +130,9 @@ export default model({
         const leads = after.leader === self;
         const committed = leads ? Math.max(history.committed, after.delivered) : history.committed;
         const isSynced = tag === "Sync" && !leads;
-        const isAnswer = tag === "Read" || isSynced;
-        const answer = { isSynced, committed, read: after.delivered };
-        return { committed, answers: isAnswer ? add(history.answers, answer) : history.answers };
+        const isRead = tag === "Read" || isSynced;
+        const result = { isSynced, committed, read: after.delivered };
+        return { committed, answers: isRead ? add(history.answers, result) : history.answers };
       },
     },
   },

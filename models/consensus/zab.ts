@@ -64,42 +64,42 @@ const leadersHave = (transactions: Log, seen: readonly Seen[]): boolean =>
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
 
 type Rules = typeof server;
-type Answer = Outcome<Server> | null;
-const changed = (answer: Answer, change: Partial<Server>): Answer =>
-  answer && { ...answer, state: { ...answer.state, ...change } };
+type Result = Outcome<Server> | null;
+const changed = (outcome: Result, change: Partial<Server>): Result =>
+  outcome && { ...outcome, state: { ...outcome.state, ...change } };
 
 /** Bug: a follower reports its last delivered zxid, although its log has later transactions. */
-const hidesItsLog: Rules["LeaderInfo"] = (node, event, place) =>
-  changed(server.LeaderInfo({ ...node, log: node.log.slice(0, node.delivered) }, event, place), {
+const hidesItsLog: Rules["LeaderInfo"] = (node, event, context) =>
+  changed(server.LeaderInfo({ ...node, log: node.log.slice(0, node.delivered) }, event, context), {
     log: node.log,
   });
-const neverTruncates: Rules["Sync"] = (node, event, place) =>
-  server.Sync(node, { ...event, by: "DIFF" }, place);
-const missesOne: Rules["Sync"] = (node, event, place) =>
-  server.Sync(node, { ...event, entries: event.entries.slice(1) }, place);
-const countsOldAgreements: Rules["AckEpoch"] = (node, event, place) =>
-  server.AckEpoch(node, { ...event, currentEpoch: event.currentEpoch ?? 0 }, place);
-const leadsBehindOthers: Rules["AckEpoch"] = (node, event, place) =>
-  server.AckEpoch(node, { ...event, currentEpoch: event.currentEpoch && 0 }, place);
-const entersBeforeItWrites: Rules["Sync"] = (node, event, place) =>
-  changed(server.Sync(node, event, place), { currentEpoch: event.epoch });
-const acknowledgesBeforeItWrites: Rules["NewLeader"] = (node, event, place) =>
-  changed(server.NewLeader(node, event, place), { onDisk: node.onDisk });
-const proposesToTheReady: Rules["Write"] = (node, event, place) => {
+const neverTruncates: Rules["Sync"] = (node, event, context) =>
+  server.Sync(node, { ...event, by: "DIFF" }, context);
+const missesOne: Rules["Sync"] = (node, event, context) =>
+  server.Sync(node, { ...event, entries: event.entries.slice(1) }, context);
+const countsOldAgreements: Rules["AckEpoch"] = (node, event, context) =>
+  server.AckEpoch(node, { ...event, currentEpoch: event.currentEpoch ?? 0 }, context);
+const leadsBehindOthers: Rules["AckEpoch"] = (node, event, context) =>
+  server.AckEpoch(node, { ...event, currentEpoch: event.currentEpoch && 0 }, context);
+const entersBeforeItWrites: Rules["Sync"] = (node, event, context) =>
+  changed(server.Sync(node, event, context), { currentEpoch: event.epoch });
+const acknowledgesBeforeItWrites: Rules["NewLeader"] = (node, event, context) =>
+  changed(server.NewLeader(node, event, context), { onDisk: node.onDisk });
+const proposesToTheReady: Rules["Write"] = (node, event, context) => {
   const ready = [...node.followers].filter(([, { isReady }]) => isReady);
-  const answer = server.Write({ ...node, followers: new Map(ready) }, event, place);
-  return changed(answer, { followers: node.followers });
+  const outcome = server.Write({ ...node, followers: new Map(ready) }, event, context);
+  return changed(outcome, { followers: node.followers });
 };
-const tellsOldCommits: Rules["Ack"] = (node, event, place) => {
-  const answer = server.Ack(node, event, place);
+const sendsStaleCommitPoint: Rules["Ack"] = (node, event, context) => {
+  const outcome = server.Ack(node, event, context);
   const zxid = node.log.findLast((one) => epochOf(one) < node.currentEpoch) ?? 0;
-  const sends = (answer?.sends ?? []).map((send) =>
+  const sends = (outcome?.sends ?? []).map((send) =>
     send.tag === "UpToDate" ? { ...send, payload: { ...send.payload, zxid } } : send,
   );
-  return answer && { ...answer, sends };
+  return outcome && { ...outcome, sends };
 };
-const deliversAtOnce: Rules["Proposal"] = (node, event, place) =>
-  changed(server.Proposal(node, event, place), { delivered: node.log.length + 1 });
+const deliversUncommitted: Rules["Proposal"] = (node, event, context) =>
+  changed(server.Proposal(node, event, context), { delivered: node.log.length + 1 });
 
 /** FIFO links, except that `Leading` can be redelivered: a server can find a leader at any time. */
 const network = { "*": "fifo", Leading: "set" } as const;
@@ -314,13 +314,13 @@ export default model({
       breaks: "commits-in-order",
       in: "published-bounds",
       length: 26,
-      rules: { server: { Ack: tellsOldCommits } },
+      rules: { server: { Ack: sendsStaleCommitPoint } },
     },
     "delivers-at-once": {
       breaks: "integrity",
       in: "three-servers",
       length: 11,
-      rules: { server: { Proposal: deliversAtOnce } },
+      rules: { server: { Proposal: deliversUncommitted } },
     },
   },
 });

@@ -63,50 +63,50 @@ const { model, observe, rules } = vocabulary({
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
-type Place = Pick<Context, "self" | "everyone">;
+type NodeContext = Pick<Context, "self" | "everyone">;
 
 const idle = { calls: "nobody", next: [], halted: [] } as const;
 
 /** Advances to the next election phase once every node of the current phase has been called. */
-const goOn = (node: Node, place: Place): Node => {
+const advance = (node: Node, context: NodeContext): Node => {
   if (node.next.length > 0) return node;
-  const { self, everyone } = place;
+  const { self, everyone } = context;
   return match(node.calls)
     .returnType<Node>()
     .with("nobody", () => node)
     .with("greater", () => {
       const next = everyone.slice(0, everyone.indexOf(self)).toReversed();
-      return goOn({ leader: null, halter: self, calls: "lower", next, halted: [] }, place);
+      return advance({ leader: null, halter: self, calls: "lower", next, halted: [] }, context);
     })
     .with("lower", () =>
-      goOn({ ...node, leader: self, calls: "halted", next: node.halted, halted: [] }, place),
+      advance({ ...node, leader: self, calls: "halted", next: node.halted, halted: [] }, context),
     )
     .with("halted", () => ({ ...node, ...idle }))
     .exhaustive();
 };
 
-const elect = (node: Node, place: Place): Node => {
-  const next = place.everyone.slice(place.everyone.indexOf(place.self) + 1);
-  return goOn({ ...node, calls: "greater", next, halted: [] }, place);
+const elect = (node: Node, context: NodeContext): Node => {
+  const next = context.everyone.slice(context.everyone.indexOf(context.self) + 1);
+  return advance({ ...node, calls: "greater", next, halted: [] }, context);
 };
 
-const called = (node: Node, callee: NodeId, place: Place): Node =>
-  goOn({ ...node, next: node.next.filter((id) => id !== callee) }, place);
+const called = (node: Node, callee: NodeId, context: NodeContext): Node =>
+  advance({ ...node, next: node.next.filter((id) => id !== callee) }, context);
 
 const node = rules.node({
-  Silence: cite("Election and Timeout, ONTIMEOUT", (node, { peer }, place) => {
+  Silence: cite("Election and Timeout, ONTIMEOUT", (node, { peer }, context) => {
     const isCallee = node.next[0] === peer;
     return match(node.calls)
-      .with("nobody", () => (node.leader === peer ? become(elect(node, place)) : null))
-      .with("greater", "lower", () => (isCallee ? become(called(node, peer, place)) : null))
-      .with("halted", () => (isCallee ? become(elect(node, place)) : null))
+      .with("nobody", () => (node.leader === peer ? become(elect(node, context)) : null))
+      .with("greater", "lower", () => (isCallee ? become(called(node, peer, context)) : null))
+      .with("halted", () => (isCallee ? become(elect(node, context)) : null))
       .exhaustive();
   }),
-  Timeout: cite("Timeout", (node, _, place) =>
-    node.leader === null && node.calls === "nobody" ? become(elect(node, place)) : null,
+  Timeout: cite("Timeout", (node, _, context) =>
+    node.leader === null && node.calls === "nobody" ? become(elect(node, context)) : null,
   ),
-  Restart: cite("Recovery", (node, _, place) =>
-    become(elect({ ...node, leader: null, halter: null }, place)),
+  Restart: cite("Recovery", (node, _, context) =>
+    become(elect({ ...node, leader: null, halter: null }, context)),
   ),
 });
 
@@ -114,18 +114,18 @@ type Call = (
   node: Node,
   others: readonly Node[],
   together: Together,
-  place: Place,
+  context: NodeContext,
 ) => JointOutcome<Node, Node> | null;
 
 const halt =
   (isNext: (id: NodeId, next: readonly NodeId[]) => boolean): Call =>
-  (node, _, { partners }, place) => {
+  (node, _, { partners }, context) => {
     const id = partners[0]!;
     if (!isNext(id, node.next)) return null;
     const halted = [...node.halted, id];
     return {
-      node: become(called({ ...node, halted }, id, place)),
-      partners: [become<Node>({ leader: null, halter: place.self, ...idle })],
+      node: become(called({ ...node, halted }, id, context)),
+      partners: [become<Node>({ leader: null, halter: context.self, ...idle })],
     };
   };
 
@@ -134,13 +134,13 @@ const isFirst = (id: NodeId, next: readonly NodeId[]): boolean => next[0] === id
 /**
  * Announces the new leader. A node that another candidate has halted since then ignores the call.
  */
-const announce: Call = (node, others, { partners }, place) => {
+const announce: Call = (node, others, { partners }, context) => {
   const [id, other] = [partners[0]!, others[0]!];
   if (node.next[0] !== id) return null;
-  const follows = other.leader === null && other.halter === place.self;
+  const follows = other.leader === null && other.halter === context.self;
   return {
-    node: become(called(node, id, place)),
-    partners: [become(follows ? { ...other, leader: place.self } : other)],
+    node: become(called(node, id, context)),
+    partners: [become(follows ? { ...other, leader: context.self } : other)],
   };
 };
 
@@ -189,9 +189,9 @@ export default model({
     AreYouNormal: {
       ...call,
       when: ({ leader, calls }, { self }) => leader === self && calls === "nobody",
-      rule: cite("Check", (node, [other], _, place) =>
+      rule: cite("Check", (node, [other], _, context) =>
         other!.leader === null
-          ? { node: become(elect(node, place)), partners: [become(other!)] }
+          ? { node: become(elect(node, context)), partners: [become(other!)] }
           : null,
       ),
     },
@@ -254,8 +254,8 @@ export default model({
       length: 4,
       joint: {
         Halt: {
-          rule: (node, others, together, place) => {
-            const outcome = halt(isFirst)(node, others, together, place);
+          rule: (node, others, together, context) => {
+            const outcome = halt(isFirst)(node, others, together, context);
             return outcome === null ? null : { ...outcome, partners: [become(others[0]!)] };
           },
         },

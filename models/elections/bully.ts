@@ -66,19 +66,20 @@ const { model, observe, rules, to } = vocabulary({
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
-type Place = Pick<Context, "self" | "peers" | "everyone">;
+type NodeContext = Pick<Context, "self" | "peers" | "everyone">;
 
-const greaterThan = ({ self, everyone }: Place): readonly NodeId[] =>
+const greaterThan = ({ self, everyone }: NodeContext): readonly NodeId[] =>
   everyone.slice(everyone.indexOf(self) + 1);
 
 const follow = (leader: NodeId): Node => ({ phase: "normal", leader, awaited: empty });
 
-const lead = ({ self, peers }: Place): Outcome<Node> => become(follow(self), to(peers, "Victory"));
+const lead = ({ self, peers }: NodeContext): Outcome<Node> =>
+  become(follow(self), to(peers, "Victory"));
 
-const elect = (place: Place): Outcome<Node> => {
-  const greater = greaterThan(place);
+const elect = (context: NodeContext): Outcome<Node> => {
+  const greater = greaterThan(context);
   return greater.length === 0
-    ? lead(place)
+    ? lead(context)
     : become<Node>(
         { phase: "asking", leader: null, awaited: new Set(greater) },
         to(greater, "Election"),
@@ -86,11 +87,11 @@ const elect = (place: Place): Outcome<Node> => {
 };
 
 const node = rules.node({
-  LeaderTimeout: cite("6.5.1, the coordinator is missed", ({ leader }, { peer }, place) =>
-    leader === peer ? elect(place) : null,
+  LeaderTimeout: cite("6.5.1, the coordinator is missed", ({ leader }, { peer }, context) =>
+    leader === peer ? elect(context) : null,
   ),
-  Election: cite("6.5.1, an election message arrives", (node, { from }, place) => {
-    const { state, sends } = node.phase === "normal" ? elect(place) : become(node);
+  Election: cite("6.5.1, an election message arrives", (node, { from }, context) => {
+    const { state, sends } = node.phase === "normal" ? elect(context) : become(node);
     return become(state, to(from, "Alive"), ...sends);
   }),
   Alive: cite("6.5.1, step 3", (node, { from }) =>
@@ -98,26 +99,28 @@ const node = rules.node({
       node.phase === "asking" ? { ...node, phase: "waiting", awaited: new Set([from]) } : node,
     ),
   ),
-  AliveTimeout: cite("6.5.1, step 2", (node, { peer }, place) => {
+  AliveTimeout: cite("6.5.1, step 2", (node, { peer }, context) => {
     if (node.phase !== "asking" || !node.awaited.has(peer)) return null;
     const awaited = new Set([...node.awaited].filter((id) => id !== peer));
-    return awaited.size === 0 ? lead(place) : become({ ...node, awaited });
+    return awaited.size === 0 ? lead(context) : become({ ...node, awaited });
   }),
-  VictoryTimeout: cite("6.5.1, the election begins again", ({ phase, awaited }, { peer }, place) =>
-    phase === "waiting" && awaited.has(peer) ? elect(place) : null,
+  VictoryTimeout: cite(
+    "6.5.1, the election begins again",
+    ({ phase, awaited }, { peer }, context) =>
+      phase === "waiting" && awaited.has(peer) ? elect(context) : null,
   ),
-  Victory: cite("6.5.1, the winner is announced", (_, { from }, place) =>
-    greaterThan(place).includes(from) ? become(follow(from)) : elect(place),
+  Victory: cite("6.5.1, the winner is announced", (_, { from }, context) =>
+    greaterThan(context).includes(from) ? become(follow(from)) : elect(context),
   ),
-  Restart: cite("6.5.1, a node comes back up", (_, __, place) => elect(place)),
+  Restart: cite("6.5.1, a node comes back up", (_, __, context) => elect(context)),
 });
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
 const leaders = observe({ node: ({ leader }, { self, up }) => ({ self, up, leader }) });
-type Seen = Pick<Node, "leader"> & { readonly self: NodeId; readonly up: boolean };
+type NodeView = Pick<Node, "leader"> & { readonly self: NodeId; readonly up: boolean };
 
-const followTheGreatest = ({ node }: { readonly node: readonly Seen[] }): boolean => {
+const followTheGreatest = ({ node }: { readonly node: readonly NodeView[] }): boolean => {
   const greatest = node.findLast(({ up }) => up);
   return node.every(({ up, leader }) => !up || leader === greatest?.self);
 };

@@ -67,9 +67,9 @@ const start = (rankOf: typeof idOf): Rules["Start"] =>
     return become({ ...node, phase: "candidate" }, to(nextOf(context), "Id", { id }));
   });
 
-type Passes = (id: number, own: number) => boolean;
+type ShouldForward = (id: number, own: number) => boolean;
 
-const meet = (rankOf: typeof idOf, passes: Passes): Rules["Id"] =>
+const onId = (rankOf: typeof idOf, shouldForward: ShouldForward): Rules["Id"] =>
   cite("algorithm 7.3, the loop", (node, { id }, context) => {
     const own = rankOf(context.self, context.everyone);
     const forward = () => become({ ...node, phase: "lost" }, to(nextOf(context), "Id", { id }));
@@ -77,16 +77,18 @@ const meet = (rankOf: typeof idOf, passes: Passes): Rules["Id"] =>
       .with("asleep", () => null)
       .with("lost", forward)
       .with("candidate", "leader", () =>
-        passes(id, own) ? forward() : become(id === own ? { ...node, phase: "leader" } : node),
+        shouldForward(id, own)
+          ? forward()
+          : become(id === own ? { ...node, phase: "leader" } : node),
       )
       .exhaustive();
   });
 
-const isLess: Passes = (id, own) => id < own;
+const isLess: ShouldForward = (id, own) => id < own;
 
-const node = rules.node({ Start: start(idOf), Id: meet(idOf, isLess) });
+const node = rules.node({ Start: start(idOf), Id: onId(idOf, isLess) });
 
-const passesOwnId = meet(idOf, (id, own) => id <= own);
+const forwardsOwnId = onId(idOf, (id, own) => id <= own);
 
 /** Assigns duplicate ids: nodes 1 and 2 share one id, nodes 3 and 4 the next, and so on. */
 const sharedId = (self: NodeId, ring: Ring): number => Math.ceil(idOf(self, ring) / 2);
@@ -177,26 +179,26 @@ export default model({
       breaks: "one-leader",
       in: "three-nodes",
       length: 6,
-      rules: { node: { Start: start(sharedId), Id: meet(sharedId, isLess) } },
+      rules: { node: { Start: start(sharedId), Id: onId(sharedId, isLess) } },
     },
     "greatest-goes-on": {
       breaks: "least-initiator-leads",
       in: "three-nodes",
       length: 6,
-      rules: { node: { Id: meet(idOf, (id, own) => id > own) } },
+      rules: { node: { Id: onId(idOf, (id, own) => id > own) } },
     },
     "passes-its-own-id-on": {
       breaks: "least-initiator-stands",
       in: "three-nodes",
       length: 6,
-      rules: { node: { Id: passesOwnId } },
+      rules: { node: { Id: forwardsOwnId } },
     },
     /** A node forwards its own id, which then circulates forever, so no leader is elected. */
     "never-comes-to-rest": {
       breaks: "ends-with-a-leader",
       in: "three-nodes",
       length: 9,
-      rules: { node: { Id: passesOwnId } },
+      rules: { node: { Id: forwardsOwnId } },
     },
     /** A node forwards an id before it has started, and still becomes a candidate afterwards. */
     "starts-after-it-passed-an-id-on": {
@@ -208,7 +210,7 @@ export default model({
           Id: (node, event, context) =>
             node.phase === "asleep"
               ? become(node, to(nextOf(context), "Id", { id: event.id }))
-              : meet(idOf, isLess)(node, event, context),
+              : onId(idOf, isLess)(node, event, context),
         },
       },
     },

@@ -61,39 +61,39 @@ const server = rules.server({
 });
 
 /** The view of a server that rules and properties share. */
-interface Seen extends Pick<Server, "leads" | "token"> {
+interface ServerView extends Pick<Server, "leads" | "token"> {
   readonly links: Iterable<number>;
 }
-type Servers = readonly Seen[];
+type Servers = readonly ServerView[];
 
-const hears = (one: Seen, other: Seen): boolean => {
+const reaches = (one: ServerView, other: ServerView): boolean => {
   const links = new Set(other.links);
   return [...one.links].some((link) => links.has(link));
 };
 
 /** Whether a server reaches enough voters to lead, counting itself. */
-const hasVotes = (node: Seen, others: Servers, parameters: Parameters): boolean => {
+const hasVotes = (node: ServerView, others: Servers, parameters: Parameters): boolean => {
   const { arbiters, quorum } = parameters;
-  const heard = others.filter((other) => hears(node, other)).length;
-  const votes = 1 + heard + ([...node.links].length > 0 ? arbiters : 0);
+  const reachable = others.filter((other) => reaches(node, other)).length;
+  const votes = 1 + reachable + ([...node.links].length > 0 ? arbiters : 0);
   return !quorum || 2 * votes > parameters.servers + arbiters;
 };
 
-const hearsALeader = (node: Seen, others: Servers): boolean =>
-  others.some((other) => other.leads && hears(node, other));
+const reachesLeader = (node: ServerView, others: Servers): boolean =>
+  others.some((other) => other.leads && reaches(node, other));
 
 /** Whether a server reaches a leader, directly or through a neighbour that it queries. */
-const heardOfALeader = (node: Seen, others: Servers): boolean =>
-  hearsALeader(node, others) ||
-  others.some((other) => hears(node, other) && hearsALeader(other, others));
+const learnsOfLeader = (node: ServerView, others: Servers): boolean =>
+  reachesLeader(node, others) ||
+  others.some((other) => reaches(node, other) && reachesLeader(other, others));
 
 const newestOf = (servers: Servers): number => Math.max(...servers.map(({ token }) => token));
 
 type Candidacy = [node: Server, others: readonly Server[], parameters: Parameters];
 
 /** Promotes a server to leader if it knows of no leader and has enough votes. */
-const takeOver = (knowsOne: typeof heardOfALeader, ...[node, others, parameters]: Candidacy) => {
-  if (node.leads || knowsOne(node, others) || !hasVotes(node, others, parameters)) return null;
+const takeOver = (knowsLeader: typeof learnsOfLeader, ...[node, others, parameters]: Candidacy) => {
+  if (node.leads || knowsLeader(node, others) || !hasVotes(node, others, parameters)) return null;
   return {
     node: become<Server>({ ...node, leads: true, token: 1 + newestOf([node, ...others]) }),
     partners: others.map((other) => become(other)),
@@ -107,7 +107,7 @@ const all = observe({
 });
 
 /** The leaders whose writes succeed, given the quorum and fencing settings. */
-const writersIn = (servers: readonly (Seen & { readonly parameters: Parameters })[]) =>
+const writersIn = (servers: readonly (ServerView & { readonly parameters: Parameters })[]) =>
   servers.filter((node) => {
     const others = servers.filter((other) => other !== node);
     const isNewest = !node.parameters.fencing || node.token === newestOf(servers);
@@ -135,7 +135,7 @@ export default model({
       with: "server",
       partners: "all",
       rule: cite("Pacemaker, quorum", (node, others, _, { parameters }) =>
-        takeOver(heardOfALeader, node, others, parameters),
+        takeOver(learnsOfLeader, node, others, parameters),
       ),
     },
   },
@@ -213,7 +213,7 @@ export default model({
       joint: {
         TakeOver: {
           rule: (node, others, _, { parameters }) =>
-            takeOver(hearsALeader, node, others, parameters),
+            takeOver(reachesLeader, node, others, parameters),
         },
       },
     },

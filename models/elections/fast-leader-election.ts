@@ -105,10 +105,10 @@ type Member = Context<"server" | "observer", Parameters>;
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
-type Heard = { readonly from: NodeId; readonly clock: number; readonly vote: Vote };
+type ReceivedVote = { readonly from: NodeId; readonly clock: number; readonly vote: Vote };
 
 /** The decisions that a server makes about received votes. Seeded bugs override them. */
-interface Habits {
+interface Policy {
   readonly isBetter: typeof isBetter;
   /** Selects the votes that carry over from one election round to the next. */
   readonly keep: (received: Votes) => Votes;
@@ -119,7 +119,7 @@ interface Habits {
 const none: Votes = new Map();
 const idle = { received: none, settled: none, isDeciding: false } as const;
 
-const sound: Habits = {
+const correct: Policy = {
   isBetter,
   keep: () => none,
   leads: (leader, settled) => settled.get(leader) === leader,
@@ -153,33 +153,38 @@ const leave = (clock: number, vote: Vote, { self, nodes }: Member): Outcome<Node
   return become({ ...idle, phase, clock, vote });
 };
 
-type Hear = (node: Node, heard: Heard, member: Member, habits: Habits) => Outcome<Node>;
+type VoteHandler = (
+  node: Node,
+  incoming: ReceivedVote,
+  member: Member,
+  policy: Policy,
+) => Outcome<Node>;
 
 /** Handles the vote of another LOOKING server, possibly of a later round; adopts it if better. */
-const compare: Hear = (node, { from, clock, vote }, member, habits) => {
+const compare: VoteHandler = (node, { from, clock, vote }, member, policy) => {
   const isLater = clock > node.clock;
   const own = isLater ? ownVote(member) : node.vote;
-  const isTakenUp = habits.isBetter(vote, own, member);
-  const received = put(isLater ? habits.keep(node.received) : node.received, from, vote.leader);
-  const next = { ...node, clock, vote: isTakenUp ? vote : own, received };
-  return isLater || isTakenUp ? propose(next, member) : become(count(next, member));
+  const isAdopted = policy.isBetter(vote, own, member);
+  const received = put(isLater ? policy.keep(node.received) : node.received, from, vote.leader);
+  const next = { ...node, clock, vote: isAdopted ? vote : own, received };
+  return isLater || isAdopted ? propose(next, member) : become(count(next, member));
 };
 
 /** Joins an established leader if a quorum follows it and it confirms leading (`checkLeader`). */
-const join: Hear = (node, { from, clock, vote }, member, habits) => {
+const join: VoteHandler = (node, { from, clock, vote }, member, policy) => {
   const { leader } = vote;
   const isOfThisRound = clock === node.clock;
   const received = isOfThisRound ? put(node.received, from, leader) : node.received;
   const settled = put(node.settled, from, leader);
   const leads = (votes: Votes) =>
-    leader === member.self ? isOfThisRound : habits.leads(leader, votes);
+    leader === member.self ? isOfThisRound : policy.leads(leader, votes);
   const isElected = isOfThisRound && haveQuorum(received, leader, member) && leads(node.settled);
   return isElected || (haveQuorum(settled, leader, member) && leads(settled))
     ? leave(clock, vote, member)
     : become({ ...node, received, settled });
 };
 
-const serverWith = (habits: Habits): ReturnType<typeof rules.server> =>
+const serverWith = (policy: Policy): ReturnType<typeof rules.server> =>
   rules.server({
     Start: cite("lookForLeader", (node, _, member) => {
       const isMissing = member.nodes.server.indexOf(member.self) >= member.parameters.running;
@@ -203,26 +208,26 @@ const serverWith = (habits: Habits): ReturnType<typeof rules.server> =>
     Notification: cite("WorkerReceiver.run", (node, { phase, ...event }, member) => {
       const isBehind = node.phase !== "looking" || event.clock < node.clock;
       const isVoter = member.nodes.server.includes(event.from);
-      const isAnswered = !isVoter || (phase === "looking" && isBehind);
-      const answers = isAnswered ? notify(node, [event.from]) : [];
+      const needsReply = !isVoter || (phase === "looking" && isBehind);
+      const replies = needsReply ? notify(node, [event.from]) : [];
       return match(node.phase)
         .with("asleep", () => null)
         .with("looking", () => {
-          if (!isVoter || event.vote === null) return become(node, ...answers);
-          const heard = { ...event, vote: event.vote };
+          if (!isVoter || event.vote === null) return become(node, ...replies);
+          const incoming = { ...event, vote: event.vote };
           // During the final wait, votes that are not better than the current one are dropped.
-          if (node.isDeciding && !habits.isBetter(heard.vote, node.vote, member))
-            return become(node, ...answers);
+          if (node.isDeciding && !policy.isBetter(incoming.vote, node.vote, member))
+            return become(node, ...replies);
           const open = { ...node, isDeciding: false };
-          if (phase !== "looking") return join(open, heard, member, habits);
-          return isBehind ? become(open, ...answers) : compare(open, heard, member, habits);
+          if (phase !== "looking") return join(open, incoming, member, policy);
+          return isBehind ? become(open, ...replies) : compare(open, incoming, member, policy);
         })
-        .with("following", "leading", "observing", () => become(node, ...answers))
+        .with("following", "leading", "observing", () => become(node, ...replies))
         .exhaustive();
     }),
   });
 
-const server = serverWith(sound);
+const server = serverWith(correct);
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
@@ -245,22 +250,24 @@ const loss = { limits: { LeaderLost: 1 } } as const;
 /** One server crashes. Up to two followers each detect the loss of their leader once. */
 const crash = { perfect: ["LeaderLost"], faults: { crash: 1 }, limits: { LeaderLost: 2 } } as const;
 
-type Hears = (typeof server)["Notification"];
-const ignoresRounds: Hears = (node, event, member) =>
+type NotificationRule = (typeof server)["Notification"];
+const ignoresRounds: NotificationRule = (node, event, member) =>
   server.Notification(node, { ...event, clock: Math.max(event.clock, node.clock) }, member);
-const ignoresWeights: Hears = (node, event, { parameters, ...member }) =>
+const ignoresWeights: NotificationRule = (node, event, { parameters, ...member }) =>
   server.Notification(node, event, { ...member, parameters: { ...parameters, weights: [] } });
-const skipsTheFinalWait: Hears = (node, event, member) => {
+const skipsTheFinalWait: NotificationRule = (node, event, member) => {
   const outcome = server.Notification(node, event, member);
   if (!outcome?.state.isDeciding) return outcome;
   const { clock, vote } = outcome.state;
   return become(leave(clock, vote!, member).state, ...outcome.sends);
 };
-const byId: Habits["isBetter"] = ({ leader }, than, { nodes }) =>
+const byId: Policy["isBetter"] = ({ leader }, than, { nodes }) =>
   than === null || nodes.server.indexOf(leader) > nodes.server.indexOf(than.leader);
-const byTransaction: Habits["isBetter"] = (vote, than, member) =>
+const byTransaction: Policy["isBetter"] = (vote, than, member) =>
   isBetter({ ...vote, epoch: 0 }, than && { ...than, epoch: 0 }, member);
-const hearing = (habit: Partial<Habits>) => ({ server: serverWith({ ...sound, ...habit }) });
+const withPolicy = (overrides: Partial<Policy>) => ({
+  server: serverWith({ ...correct, ...overrides }),
+});
 const asleep = () => [become({ ...idle, phase: "asleep", clock: 0, vote: null })] as const;
 
 export default model({
@@ -363,13 +370,13 @@ export default model({
       breaks: "is-up-to-date",
       in: "logs-differ",
       length: 5,
-      rules: hearing({ isBetter: byId }),
+      rules: withPolicy({ isBetter: byId }),
     },
     "ignores-epochs": {
       breaks: "is-up-to-date",
       in: "logs-differ",
       length: 5,
-      rules: hearing({ isBetter: byTransaction }),
+      rules: withPolicy({ isBetter: byTransaction }),
     },
     "half-is-enough": {
       breaks: "one-leader-has-a-quorum",
@@ -387,14 +394,14 @@ export default model({
       breaks: "wins-its-round",
       in: "three-of-four",
       length: 11,
-      rules: hearing({ keep: (received) => received }),
+      rules: withPolicy({ keep: (received) => received }),
     },
     /** Followers that have not yet detected the leader's crash make other servers rejoin it. */
     "does-not-ask-the-leader": {
       breaks: "leaves-the-dead",
       in: "one-outweighs-all",
       length: 17,
-      rules: hearing({ leads: () => true }),
+      rules: withPolicy({ leads: () => true }),
     },
     "ignores-weights": {
       breaks: "has-weight",

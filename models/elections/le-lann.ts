@@ -73,7 +73,7 @@ const start = (order: Order): Rules["Start"] =>
     return become({ phase, mailbox: [] }, ...send(order(own, node.mailbox), ring));
   });
 
-const hear: Rules["Id"] = cite("listing 1, lines 2 to 7", (node, { id }, ring) => {
+const onId: Rules["Id"] = cite("listing 1, lines 2 to 7", (node, { id }, ring) => {
   const own = idOf(ring);
   return match(node.phase)
     .with("asleep", () => become({ ...node, mailbox: [...node.mailbox, id] }))
@@ -91,7 +91,7 @@ const hear: Rules["Id"] = cite("listing 1, lines 2 to 7", (node, { id }, ring) =
 
 const wake = start((own, mailbox) => [own, ...mailbox]);
 
-const node = rules.node({ Start: wake, Id: hear });
+const node = rules.node({ Start: wake, Id: onId });
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
@@ -154,7 +154,7 @@ export default model({
           Id: (node, event, ring) =>
             node.phase !== "asleep" && event.id < idOf(ring)
               ? become(node)
-              : hear(node, event, ring),
+              : onId(node, event, ring),
         },
       },
     },

@@ -74,12 +74,12 @@ const { model, observe, rules, to } = vocabulary({
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
-type Place = Setting<"server"> & { readonly self: NodeId };
+type NodeContext = Setting<"server"> & { readonly self: NodeId };
 
 /**
  * Tallies the votes. A candidate whose own vote has expired loses, as others may have expired too.
  */
-const decide = (node: Server, { self, everyone, quorum }: Place) => {
+const decide = (node: Server, { self, everyone, quorum }: NodeContext) => {
   const yeas = everyone.filter((id) => id === self || node.votes.get(id) === "yea");
   const isVetoed = [...node.votes.values()].includes("veto");
   const isElected = node.lease === self && quorum(yeas, everyone) && !isVetoed;
@@ -106,14 +106,14 @@ const server = rules.server({
     const phase = node.phase === "primary" ? "secondary" : node.phase;
     return become({ ...node, phase, lease: from }, reply("yea"));
   }),
-  Reply: cite("_electSelf", (node, { from, candidacy, vote }, place) => {
+  Reply: cite("_electSelf", (node, { from, candidacy, vote }, context) => {
     if (node.phase !== "candidate" || candidacy !== node.candidacy) return null;
     const next = { ...node, votes: put(node.votes, from, vote) };
-    return next.votes.size === place.peers.length ? decide(next, place) : become(next);
+    return next.votes.size === context.peers.length ? decide(next, context) : become(next);
   }),
   /** The candidate stops waiting for the missing replies and tallies the votes. */
-  Timeout: cite("_electSelf and electionFailed", (node, _, place) =>
-    node.phase === "candidate" ? decide(node, place) : null,
+  Timeout: cite("_electSelf and electionFailed", (node, _, context) =>
+    node.phase === "candidate" ? decide(node, context) : null,
   ),
   /** The primary steps down because it no longer reaches a majority. */
   StepDown: cite("shouldRelinquish", (node) =>
@@ -286,9 +286,9 @@ export default model({
       length: 10,
       rules: {
         server: {
-          Elect: (node, event, place) => {
+          Elect: (node, event, context) => {
             const lease = node.phase === "secondary" ? null : node.lease;
-            return server.Elect({ ...node, lease }, event, place);
+            return server.Elect({ ...node, lease }, event, context);
           },
         },
       },
@@ -302,7 +302,8 @@ export default model({
       length: 11,
       rules: {
         server: {
-          Reply: (node, event, place) => server.Reply({ ...node, lease: place.self }, event, place),
+          Reply: (node, event, context) =>
+            server.Reply({ ...node, lease: context.self }, event, context),
         },
       },
     },
@@ -312,9 +313,9 @@ export default model({
       length: 11,
       rules: {
         server: {
-          Reply: (node, event, place) => {
+          Reply: (node, event, context) => {
             const vote = event.vote === "yea" ? "yea" : "no";
-            return server.Reply(node, { ...event, vote }, place);
+            return server.Reply(node, { ...event, vote }, context);
           },
         },
       },

@@ -70,18 +70,19 @@ type Route = (silent: ReadonlySet<NodeId>, ring: Ring) => NodeId;
 type Choice = (members: Members, ring: Ring) => NodeId;
 
 /** The other nodes in ring order, starting with this node's successor. */
-const onwards = ({ self, everyone }: Ring): readonly NodeId[] => {
-  const place = everyone.indexOf(self);
-  return [...everyone.slice(place + 1), ...everyone.slice(0, place)];
+const successors = ({ self, everyone }: Ring): readonly NodeId[] => {
+  const position = everyone.indexOf(self);
+  return [...everyone.slice(position + 1), ...everyone.slice(0, position)];
 };
 
 /** The next node on the ring that is not known to have crashed; the node itself if none is left. */
-const nextHeard: Route = (silent, ring) => onwards(ring).find((id) => !silent.has(id)) ?? ring.self;
+const nextAlive: Route = (silent, ring) =>
+  successors(ring).find((id) => !silent.has(id)) ?? ring.self;
 
 const greatest: Choice = (members, { everyone }) =>
   everyone.findLast((id) => members.includes(id))!;
 
-const handOn = (node: Node, last: Lap, receiver: NodeId): Outcome<Node> => {
+const forward = (node: Node, last: Lap, receiver: NodeId): Outcome<Node> => {
   const { leader, path } = last;
   const message =
     leader === null
@@ -91,42 +92,43 @@ const handOn = (node: Node, last: Lap, receiver: NodeId): Outcome<Node> => {
 };
 
 const nodeWith = (next: Route, choice: Choice): ReturnType<typeof rules.node> => {
-  const hold = (node: Node, ring: Ring): Outcome<Node> => {
+  const startElection = (node: Node, ring: Ring): Outcome<Node> => {
     const lap = { leader: null, path: [ring.self] };
-    return handOn({ ...node, leader: null }, lap, next(node.silent, ring));
+    return forward({ ...node, leader: null }, lap, next(node.silent, ring));
   };
   /**
    * Adopts and forwards an announced leader, or starts a new election if it is known to be down.
    */
-  const tell = (node: Node, leader: NodeId, path: Members, ring: Ring): Outcome<Node> =>
+  const announce = (node: Node, leader: NodeId, path: Members, ring: Ring): Outcome<Node> =>
     node.silent.has(leader)
-      ? hold(node, ring)
-      : handOn({ ...node, leader }, { leader, path }, next(node.silent, ring));
+      ? startElection(node, ring)
+      : forward({ ...node, leader }, { leader, path }, next(node.silent, ring));
   return rules.node({
     Silence: cite("6.5.1, the coordinator or a successor is down", (node, { peer }, ring) => {
       if (peer === ring.self || node.silent.has(peer)) return null;
       const aware = { ...node, silent: add(node.silent, peer) };
-      if (node.leader === peer) return hold(aware, ring);
+      if (node.leader === peer) return startElection(aware, ring);
       return node.last !== null && next(node.silent, ring) === peer
-        ? handOn(aware, node.last, next(aware.silent, ring))
+        ? forward(aware, node.last, next(aware.silent, ring))
         : become(aware);
     }),
     Election: cite("6.5.1, the list of members", (node, { members }, ring) => {
-      if (members.includes(ring.self)) return tell(node, choice(members, ring), [ring.self], ring);
+      if (members.includes(ring.self))
+        return announce(node, choice(members, ring), [ring.self], ring);
       const lap = { leader: null, path: [...members, ring.self] };
-      return handOn(node, lap, next(node.silent, ring));
+      return forward(node, lap, next(node.silent, ring));
     }),
     Coordinator: cite("6.5.1, the second lap", (node, { leader, told }, ring) =>
-      told.includes(ring.self) ? become(node) : tell(node, leader, [...told, ring.self], ring),
+      told.includes(ring.self) ? become(node) : announce(node, leader, [...told, ring.self], ring),
     ),
   });
 };
 
-const sound = nodeWith(nextHeard, greatest);
+const correct = nodeWith(nextAlive, greatest);
 
 /** Faulty routing: skips one crashed successor, but not two in a row. */
 const nextButOne: Route = (silent, ring) => {
-  const [first, second] = onwards(ring);
+  const [first, second] = successors(ring);
   return (silent.has(first!) ? second : first) ?? ring.self;
 };
 
@@ -151,7 +153,7 @@ export default model({
   initial: {
     node: ({ everyone }) => [become({ leader: everyone.at(-1)!, silent: empty, last: null })],
   },
-  rules: { node: sound },
+  rules: { node: correct },
   properties: {
     /**
      * No live node follows a node below the highest live one. Stronger properties hold only at
@@ -205,7 +207,7 @@ export default model({
       breaks: "nobody-follows-less-than-the-greatest",
       in: "one-crashes",
       length: 6,
-      rules: { node: nodeWith(nextHeard, ([first]) => first!) },
+      rules: { node: nodeWith(nextAlive, ([first]) => first!) },
     },
     "skips-one-neighbour-only": {
       breaks: "all-follow-the-greatest",
@@ -221,7 +223,7 @@ export default model({
         node: {
           Silence: (node, { peer }, ring) =>
             node.leader === peer || peer === ring.self || node.silent.has(peer)
-              ? sound.Silence(node, { peer }, ring)
+              ? correct.Silence(node, { peer }, ring)
               : become({ ...node, silent: add(node.silent, peer) }),
         },
       },
@@ -238,7 +240,7 @@ export default model({
           Election: (node, event, ring) =>
             event.members.slice(1).includes(ring.self)
               ? become(node)
-              : sound.Election(node, event, ring),
+              : correct.Election(node, event, ring),
         },
       },
     },
@@ -251,10 +253,10 @@ export default model({
           Coordinator: (node, { leader, told }, ring) =>
             told.includes(ring.self)
               ? become(node)
-              : handOn(
+              : forward(
                   { ...node, leader },
                   { leader, path: [...told, ring.self] },
-                  nextHeard(node.silent, ring),
+                  nextAlive(node.silent, ring),
                 ),
         },
       },

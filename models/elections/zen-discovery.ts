@@ -72,12 +72,17 @@ const node = rules.node({
 type Site = Node & { readonly id: NodeId };
 /** All nodes of the cluster, in ascending id order. */
 type Cluster = readonly Site[];
-type Given = readonly [node: Node, others: readonly Node[], together: Together, member: Member];
-type Step = (...given: Given) => JointOutcome<Node, Node> | null;
+type StepArguments = readonly [
+  node: Node,
+  others: readonly Node[],
+  together: Together,
+  member: Member,
+];
+type Step = (...args: StepArguments) => JointOutcome<Node, Node> | null;
 
 /** Runs `by` on the whole cluster as one atomic step, and updates the nodes that it returns. */
 const change = (
-  [node, others, { partners }, { self, everyone, parameters }]: Given,
+  [node, others, { partners }, { self, everyone, parameters }]: StepArguments,
   by: (self: Site, cluster: Cluster, minimum: number) => Cluster | null,
 ): ReturnType<Step> => {
   const known = new Map([[self, node], ...partners.map((id, at) => [id, others[at]!] as const)]);
@@ -96,16 +101,16 @@ const masterOf = ({ master, cutOff }: Site, cluster: Cluster): Site | undefined 
   cluster.find((one) => one.id === master && one.master === master && !cutOff.has(one.id));
 
 /** The election decisions in which older Elasticsearch versions differ. */
-interface Habits {
+interface Policy {
   /** Scores a master candidate. The highest score wins; ties go to the smallest id. */
   readonly rate: (candidate: Node) => number;
   /** Whether a node becomes master only after enough nodes have joined it. */
   readonly waitsForJoins: boolean;
 }
-const sound: Habits = { rate: ({ state }) => state.length, waitsForJoins: true };
+const correct: Policy = { rate: ({ state }) => state.length, waitsForJoins: true };
 
 /** The master that a node chooses to join after a ping round, possibly itself. */
-const findMaster = ({ cutOff }: Site, cluster: Cluster, minimum: number, { rate }: Habits) => {
+const findMaster = ({ cutOff }: Site, cluster: Cluster, minimum: number, { rate }: Policy) => {
   const seen = cluster.filter(({ id }) => !cutOff.has(id));
   const active = new Set(seen.map((one) => masterOf(one, cluster)));
   const most = Math.max(...seen.map(rate));
@@ -116,19 +121,19 @@ const findMaster = ({ cutOff }: Site, cluster: Cluster, minimum: number, { rate 
 const follow = (followers: Cluster, { id, state }: Site): Cluster =>
   followers.map((one) => ({ ...one, master: id, state }));
 
-const elect = (habits: Habits): Step =>
-  cite("innerJoinCluster, findMaster", (...given) =>
-    change(given, (self, cluster, minimum) => {
-      const chooses = (one: Site) => findMaster(one, cluster, minimum, habits)?.id === self.id;
+const elect = (policy: Policy): Step =>
+  cite("innerJoinCluster, findMaster", (...args) =>
+    change(args, (self, cluster, minimum) => {
+      const chooses = (one: Site) => findMaster(one, cluster, minimum, policy)?.id === self.id;
       const joins = cluster.filter((one) => !one.cutOff.has(self.id) && chooses(one));
-      const isElected = joins.length >= minimum || !habits.waitsForJoins;
+      const isElected = joins.length >= minimum || !policy.waitsForJoins;
       return self.master !== self.id && chooses(self) && isElected ? follow(joins, self) : null;
     }),
   );
 
-const join: Step = cite("joinElectedMaster", (...given) =>
-  change(given, (self, cluster, minimum) => {
-    const master = findMaster(self, cluster, minimum, sound);
+const join: Step = cite("joinElectedMaster", (...args) =>
+  change(args, (self, cluster, minimum) => {
+    const master = findMaster(self, cluster, minimum, correct);
     if (master === undefined || masterOf(self, cluster) !== undefined) return null;
     const isActive = master.master === master.id && !self.cutOff.has(master.id);
     return isActive ? follow([self], master) : null;
@@ -145,8 +150,8 @@ const complete: Publication = { hasTwoPhases: true, arrives: true };
 
 /** Publishes a cluster state. The master steps down if too few nodes receive it. */
 const publish = ({ hasTwoPhases, arrives }: Publication): Step =>
-  cite("publish", (...given) =>
-    change(given, (self, cluster, minimum) => {
+  cite("publish", (...args) =>
+    change(args, (self, cluster, minimum) => {
       if (self.master !== self.id) return null;
       const received = cluster.filter((one) => masterOf(one, cluster)?.id === self.id);
       if (hasTwoPhases && received.length < minimum) return [{ ...self, master: null }];
@@ -155,7 +160,7 @@ const publish = ({ hasTwoPhases, arrives }: Publication): Step =>
     }),
   );
 
-const cut: Step = (node, others, { partners }, { self }) =>
+const cutLinks: Step = (node, others, { partners }, { self }) =>
   partners.some((id) => node.cutOff.has(id))
     ? null
     : {
@@ -196,8 +201,8 @@ const splitBrain = (nodes: number, minimum: number, length: number) =>
   }) as const;
 
 /** Elects a master from the known nodes without pinging them, as Elasticsearch did before 1.4. */
-const electInSilence: Step = (...given) =>
-  change(given, (self, cluster, minimum) => {
+const electWithoutPings: Step = (...args) =>
+  change(args, (self, cluster, minimum) => {
     const known = cluster.filter(({ id }) => !self.cutOff.has(id));
     const isFree = self.master !== null && masterOf(self, cluster) === undefined;
     const isElected = known.length >= minimum && known[0]?.id === self.id;
@@ -213,8 +218,8 @@ export default model({
   initial: { node: () => [become({ cutOff: empty, master: null, state: [] })] },
   rules: { node },
   joint: {
-    Cut: { role: "node", with: "node", rule: cut },
-    Elect: { ...ofAll, rule: elect(sound) },
+    Cut: { role: "node", with: "node", rule: cutLinks },
+    Elect: { ...ofAll, rule: elect(correct) },
     Join: { ...ofAll, rule: join },
     Publish: { ...ofAll, rule: publish(complete) },
     PublishCutShort: { ...ofAll, rule: publish({ ...complete, arrives: false }) },
@@ -277,7 +282,10 @@ export default model({
       in: "three-nodes",
       length: 3,
       joint: {
-        Elect: { ...ofAll, rule: (...given) => electInSilence(...given) ?? elect(sound)(...given) },
+        Elect: {
+          ...ofAll,
+          rule: (...args) => electWithoutPings(...args) ?? elect(correct)(...args),
+        },
       },
     },
     /**
@@ -287,7 +295,7 @@ export default model({
       breaks: "one-master",
       in: "three-nodes",
       length: 3,
-      joint: { Elect: { ...ofAll, rule: elect({ ...sound, waitsForJoins: false }) } },
+      joint: { Elect: { ...ofAll, rule: elect({ ...correct, waitsForJoins: false }) } },
     },
     /** Before 5.0, an isolated master committed and acknowledged changes until it detected that. */
     "commits-in-one-phase": {
@@ -301,7 +309,7 @@ export default model({
       breaks: "one-history",
       in: "three-nodes",
       length: 6,
-      joint: { Elect: { ...ofAll, rule: elect({ ...sound, rate: () => 0 }) } },
+      joint: { Elect: { ...ofAll, rule: elect({ ...correct, rate: () => 0 }) } },
     },
   },
 });

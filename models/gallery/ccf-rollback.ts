@@ -75,7 +75,7 @@ const replaceEnd = (log: readonly number[], { after, entries }: Append): readonl
 /**
  * Replies with a NACK if the logs differ before the new entries; otherwise adopts the log `next`.
  */
-const answer = (
+const reply = (
   log: readonly number[],
   { from, after, term, entries }: Append & { from: NodeId },
   next: readonly number[],
@@ -86,7 +86,7 @@ const answer = (
 
 const follower = rules.follower({
   Append: cite("step 4", ({ log }, message) =>
-    answer(log, message, hasAll(log, message) ? log : replaceEnd(log, message)),
+    reply(log, message, hasAll(log, message) ? log : replaceEnd(log, message)),
   ),
 });
 
@@ -132,7 +132,7 @@ export default model({
       length: 4,
       rules: {
         follower: {
-          Append: ({ log }, message) => answer(log, message, replaceEnd(log, message)),
+          Append: ({ log }, message) => reply(log, message, replaceEnd(log, message)),
         },
       },
     },

@@ -12,11 +12,11 @@ import type { Property } from "./protocol-rules.ts";
 import { NodeId, type Observed } from "./protocol-values.ts";
 
 /** A pending call: its invocation or, once it has been linearized, its future response. */
-type Open<Call, Answer> = { readonly call: Call } | { readonly answer: Answer };
+type Pending<Call, Answer> = { readonly call: Call } | { readonly answer: Answer };
 
 export interface Configuration<State, Call, Answer> {
   readonly state: State;
-  readonly open: ReadonlyMap<NodeId, Open<Call, Answer>>;
+  readonly open: ReadonlyMap<NodeId, Pending<Call, Answer>>;
   /** A multiset of calls that clients have abandoned. Each may still take effect, or never. */
   readonly late: ReadonlySet<{ readonly call: Call; readonly times: number }>;
 }
@@ -89,17 +89,17 @@ const successors = <State, Call, Answer>(
     const { state, answer } = effect;
     return [{ ...one, state, open: put(one.open, client, { answer }) }];
   });
-  const belated = [...one.late].flatMap(({ call }) => {
+  const abandoned = [...one.late].flatMap(({ call }) => {
     const effect = apply(one.state, call);
     return effect === null
       ? []
       : [{ ...one, state: effect.state, late: count(one.late, call, -1) }];
   });
-  return [...answered, ...belated];
+  return [...answered, ...abandoned];
 };
 
 /** The closure of a set of configurations under linearizing pending and abandoned calls. */
-const closed = <State, Call, Answer>(
+const closure = <State, Call, Answer>(
   object: SharedObject<State, Call, Answer>,
   configurations: readonly Configuration<State, Call, Answer>[],
 ): ReadonlySet<Configuration<State, Call, Answer>> => {
@@ -131,10 +131,10 @@ export const linearizable = <State, Call, Answer extends Observed, A, B, C>(
   },
 ): Linearizable<State, Call, Answer> => {
   const { state, call, answer } = schemas;
-  const Open = S.Union(S.Struct({ call }), S.Struct({ answer }));
+  const Pending = S.Union(S.Struct({ call }), S.Struct({ answer }));
   const Configuration = S.Struct({
     state,
-    open: S.ReadonlyMap({ key: NodeId, value: Open }),
+    open: S.ReadonlyMap({ key: NodeId, value: Pending }),
     late: S.ReadonlySet(S.Struct({ call, times: S.Int })),
   });
   const Unexplained = S.Struct({ client: NodeId, answer, expected: S.ReadonlySet(answer) });
@@ -161,7 +161,7 @@ export const linearizable = <State, Call, Answer extends Observed, A, B, C>(
           late: isLate ? count(late, before.call, 1) : late,
         };
       });
-      return { ...history, possible: closed(object, possible) };
+      return { ...history, possible: closure(object, possible) };
     },
     answered: (history, client, answer) => {
       const done = [...history.possible].flatMap((one) => {

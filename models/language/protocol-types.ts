@@ -97,7 +97,7 @@ export type Prediction = "holds" | "violated" | "n/a";
 // ── Type inference: model authors need not read further ─────────────────────────────────────────
 
 type Nothing = Readonly<Record<string, never>>;
-type Remembering = { readonly history: S.Schema.AnyNoContext };
+type WithHistory = { readonly history: S.Schema.AnyNoContext };
 type Synchronous = { readonly synchronous: true };
 type Round = { readonly round: number };
 /** Expands a type alias, so that compile errors show its fields instead of its name. */
@@ -107,7 +107,7 @@ type RoleOf<V extends Vocabulary> = Extract<keyof V["roles"], string>;
 type StateOf<V extends Vocabulary, R extends keyof V["roles"]> = S.Schema.Type<
   V["roles"][R]["state"]
 >;
-type HistoryOf<V> = V extends Remembering ? S.Schema.Type<V["history"]> : undefined;
+type HistoryOf<V> = V extends WithHistory ? S.Schema.Type<V["history"]> : undefined;
 type ParametersOf<V extends Vocabulary> = S.Schema.Type<V["parameters"]>;
 type SettingOf<V> = V extends Vocabulary ? Setting<RoleOf<V>, ParametersOf<V>> : never;
 type ContextOf<V> = V extends Vocabulary ? Context<RoleOf<V>, ParametersOf<V>> : never;
@@ -133,10 +133,10 @@ type ReceiverOf<V extends Vocabulary, T> = {
  * The events of declared messages. Mapped over the tags themselves, so that an editor jumps from a
  * rule to its tag.
  */
-type Heard<T, More> = {
+type Received<T, More> = {
   readonly [K in keyof T]: Plain<{ readonly from: NodeId } & More & Payload<T[K]>>;
 };
-type EventsOf<V extends Vocabulary, R> = Heard<
+type EventsOf<V extends Vocabulary, R> = Received<
   Declared<R, "receives">,
   V extends Synchronous ? Round : Empty
 > &
@@ -170,7 +170,7 @@ type ObservationOf<V extends Vocabulary> = Plain<
       state: StateOf<V, R>,
       context: ContextOf<V> & Standing,
     ) => Observed;
-  } & (V extends Remembering
+  } & (V extends WithHistory
     ? { readonly history?: (history: HistoryOf<V>, setting: SettingOf<V>) => Observed }
     : Empty)
 >;
@@ -258,7 +258,7 @@ export interface Definition<
     Record<string, BugOf<V, NoInfer<P>, NoInfer<N>, NoInfer<O>, TagsOf<NoInfer<J>>>>
   >;
 }
-type MessagesOf<V extends Vocabulary, R extends RoleOf<V>> = Heard<
+type MessagesOf<V extends Vocabulary, R extends RoleOf<V>> = Received<
   Declared<V["roles"][R], "receives">,
   Empty
 >;
@@ -338,7 +338,7 @@ type RecorderOf<
   T extends keyof StepsOf<V, R>,
   J extends string = never,
 > = Recorder<HistoryOf<V>, StateOf<V, R>, StepsOf<V, R>[T], Extract<T, string> | J, ContextOf<V>>;
-type Recording<V extends Vocabulary, J extends string> = V extends Remembering
+type Recording<V extends Vocabulary, J extends string> = V extends WithHistory
   ? {
       readonly history: {
         readonly initial: HistoryOf<V>;

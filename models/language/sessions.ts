@@ -46,7 +46,7 @@ export const session = <I>(
   version: S.Schema<number, I>,
 ): Session => {
   const { of, after } = GUARANTEES[guarantee];
-  const did =
+  const recorder =
     (act: "read" | "write") =>
     <H extends Versions>(history: H, client: NodeId, version: number): H => {
       const expected = history.latest.get(client) ?? version;
@@ -66,8 +66,8 @@ export const session = <I>(
       }),
     }),
     initial: { latest: new Map(), outdated: null },
-    read: did("read"),
-    wrote: did("write"),
+    read: recorder("read"),
+    wrote: recorder("write"),
     property: {
       kind: "always",
       observation: { history: ({ outdated }: Versions) => outdated },

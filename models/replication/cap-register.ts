@@ -80,13 +80,13 @@ const values = observe({ node: ({ copy }) => copy.by });
 const consistency = { parameters: { keeps: "consistency" } } as const;
 const availability = { parameters: { keeps: "availability" } } as const;
 
-const whole = {
+const connected = {
   silence: ["Timeout"],
   limits: { Read: 2, Write: 2 },
   unfair: ["Read", "Write"],
 } as const;
-const cut = { ...whole, faults: { partition: 1 } } as const;
-const cutForEver = { ...cut, unfair: [...whole.unfair, "heal"] } as const;
+const partitioned = { ...connected, faults: { partition: 1 } } as const;
+const partitionedForever = { ...partitioned, unfair: [...connected.unfair, "heal"] } as const;
 
 export default model({
   name: "cap-register",
@@ -140,20 +140,24 @@ export default model({
      */
     "cut-keeps-availability": {
       ...availability,
-      ...cutForEver,
+      ...partitionedForever,
       expect: { verdict: "violated", property: "consistent", length: 5 },
     },
     /** The CP register in a partition: it stays consistent, but blocks a client until the heal. */
     "cut-keeps-consistency": {
       ...consistency,
-      ...cutForEver,
+      ...partitionedForever,
       expect: { verdict: "violated", property: "available", length: 2 },
     },
-    "no-cut": { ...consistency, ...whole, expect: { verdict: "holds-within-bounds", states: 127 } },
+    "no-cut": {
+      ...consistency,
+      ...connected,
+      expect: { verdict: "holds-within-bounds", states: 127 },
+    },
     /** Without a partition, the AP register behaves exactly like the CP register. */
     "no-cut-either": {
       ...availability,
-      ...whole,
+      ...connected,
       expect: { verdict: "holds-within-bounds", states: 127 },
     },
     /**
@@ -162,7 +166,7 @@ export default model({
      */
     "cut-heals": {
       ...availability,
-      ...cut,
+      ...partitioned,
       limits: { Read: 0, Write: 3 },
       expect: { verdict: "holds-within-bounds", states: 296 },
     },

@@ -72,18 +72,18 @@ const hasItem = ({ copy }: Node): boolean => copy?.kind === "item";
 const hasCertificate = ({ copy }: Node): boolean => copy?.kind === "certificate";
 const timeOf = ({ copy }: Node): number => copy?.time ?? 0;
 
-const awake = (dormant: Copy): Copy => ({ ...dormant, kind: "certificate" });
+const reactivated = (dormant: Copy): Copy => ({ ...dormant, kind: "certificate" });
 
 /**
  * Anti-entropy: both nodes take the newer copy. A dormant certificate spreads only if the other
  * node has an older item or active certificate, which reactivates it.
  */
-const compare = (node: Node, other: Node, wake = awake): JointOutcome<Node, Node> => {
+const compare = (node: Node, other: Node, reactivate = reactivated): JointOutcome<Node, Node> => {
   const [newer, older] = timeOf(node) > timeOf(other) ? [node, other] : [other, node];
   if (newer.copy?.kind !== "dormant") return { node: become(newer), partners: [become(newer)] };
   if (older.copy === null || older.copy.kind === "dormant")
     return { node: become(node), partners: [become(other)] };
-  const woken = become<Node>({ copy: wake(newer.copy) });
+  const woken = become<Node>({ copy: reactivate(newer.copy) });
   return { node: woken, partners: [woken] };
 };
 
@@ -209,7 +209,8 @@ export default model({
         Compare: {
           role: "node",
           with: "node",
-          rule: (node, [other]) => compare(node, other!, (copy) => ({ ...awake(copy), time: 9 })),
+          rule: (node, [other]) =>
+            compare(node, other!, (copy) => ({ ...reactivated(copy), time: 9 })),
         },
       },
     },

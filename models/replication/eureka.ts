@@ -91,15 +91,15 @@ type Limits = { readonly lease: number; readonly percent: number };
  * One tick of a server: registers or renews the instances that sent a heartbeat, then evicts
  * expired leases, unless so few were renewed that self-preservation applies.
  */
-const tick = ({ leases }: Server, heard: readonly NodeId[], limits: Limits): Server => {
+const tick = ({ leases }: Server, heartbeats: readonly NodeId[], limits: Limits): Server => {
   const { lease, percent } = limits;
-  const renewed = heard.filter((id) => leases.has(id));
+  const renewed = heartbeats.filter((id) => leases.has(id));
   const next = new Map([
     ...[...leases].map(([id, left]) => [id, Math.max(0, left - 1)] as const),
-    ...heard.map((id) => [id, leases.has(id) ? afterRenewal(lease) : lease] as const),
+    ...heartbeats.map((id) => [id, leases.has(id) ? afterRenewal(lease) : lease] as const),
   ]);
-  const isAlarmed = percent > 0 && 100 * renewed.length <= percent * next.size;
-  return { leases: isAlarmed ? next : new Map([...next].filter(([, left]) => left > 0)) };
+  const isSelfPreserving = percent > 0 && 100 * renewed.length <= percent * next.size;
+  return { leases: isSelfPreserving ? next : new Map([...next].filter(([, left]) => left > 0)) };
 };
 
 /** Ages an instance by one tick, capped at two leases if it has stopped and at 1 otherwise. */
@@ -111,18 +111,24 @@ const older = (node: Instance, { lease }: Limits): Instance => {
 type Node = Server | Instance | Network;
 /** All servers and instances, with their ids. */
 type Others = readonly { readonly id: NodeId; readonly state: Node }[];
-type Hears = (server: NodeId, others: Others, isCut: boolean) => readonly NodeId[];
+type HeartbeatsAt = (server: NodeId, others: Others, isCut: boolean) => readonly NodeId[];
 
 /** The instances whose renewals reach this server, directly or replicated from a reachable peer. */
-const hears: Hears = (server, others, isCut) =>
+const heartbeatsAt: HeartbeatsAt = (server, others, isCut) =>
   others.flatMap(({ id, state }) =>
     "home" in state && state.phase === "running" && (state.home === server || !isCut) ? [id] : [],
   );
 
-const pass = (network: Network, others: Others, limits: Limits, heardBy: Hears = hears) => ({
+const tickAll = (
+  network: Network,
+  others: Others,
+  limits: Limits,
+  receivedAt: HeartbeatsAt = heartbeatsAt,
+) => ({
   node: become(network),
   partners: others.map(({ id, state }) => {
-    if ("leases" in state) return become(tick(state, heardBy(id, others, network.isCut), limits));
+    if ("leases" in state)
+      return become(tick(state, receivedAt(id, others, network.isCut), limits));
     return become("home" in state ? older(state, limits) : state);
   }),
 });
@@ -168,7 +174,7 @@ export default model({
       with: "*",
       partners: "all",
       rule: cite("renew and evict", (network, states, together, { parameters }) =>
-        pass(network, named(states, together), parameters),
+        tickAll(network, named(states, together), parameters),
       ),
     },
   },
@@ -255,8 +261,8 @@ export default model({
           role: "network",
           with: "*",
           rule: (network, states, together, { parameters }) =>
-            pass(network, named(states, together), parameters, (server, others, isCut) =>
-              isCut ? [] : hears(server, others, isCut),
+            tickAll(network, named(states, together), parameters, (server, others, isCut) =>
+              isCut ? [] : heartbeatsAt(server, others, isCut),
             ),
         },
       },
@@ -273,11 +279,11 @@ export default model({
           role: "network",
           with: "*",
           rule: (network, states, together, { parameters }) =>
-            pass(network, named(states, together), parameters, (server, others, isCut) => {
-              const told = others.flatMap(({ id, state }) =>
+            tickAll(network, named(states, together), parameters, (server, others, isCut) => {
+              const forwarded = others.flatMap(({ id, state }) =>
                 "leases" in state && id !== server && !isCut ? [...state.leases.keys()] : [],
               );
-              return [...new Set([...hears(server, others, isCut), ...told])];
+              return [...new Set([...heartbeatsAt(server, others, isCut), ...forwarded])];
             }),
         },
       },

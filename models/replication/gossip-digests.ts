@@ -101,7 +101,7 @@ type Order = (one: Change, other: Change) => number;
 const oldestFirst: Order = (one, other) => one.version - other.version;
 
 /** The deltas that a peer with this digest lacks, at most `room` per originating node. */
-const lacking = (known: Changes, digest: Digest, room: number, order = oldestFirst): Changes =>
+const deltasFor = (known: Changes, digest: Digest, room: number, order = oldestFirst): Changes =>
   new Set(
     [...digest].flatMap(([id, version]) =>
       [...known]
@@ -121,18 +121,23 @@ const learn = ({ known, silence }: Node, changes: Changes): Node => {
   };
 };
 
-type Asked = { readonly from: NodeId; readonly digest: Digest };
-type Place = {
+type DigestRequest = { readonly from: NodeId; readonly digest: Digest };
+type NodeContext = {
   readonly nodes: { readonly node: readonly NodeId[] };
   readonly parameters: { readonly room: number };
 };
 
 /** Replies to a digest with the missing deltas and the local digest, unless the digests match. */
-const answer = (node: Node, { from, digest: theirs }: Asked, place: Place, order?: Order) => {
-  const digest = digestOf(node.known, place.nodes.node);
-  const changes = lacking(node.known, theirs, place.parameters.room, order);
-  const isLevel = [...digest].every(([id, version]) => version === theirs.get(id));
-  return become(node, ...(isLevel ? [] : [to(from, "Answer", { changes, digest })]));
+const reply = (
+  node: Node,
+  { from, digest: theirs }: DigestRequest,
+  context: NodeContext,
+  order?: Order,
+) => {
+  const digest = digestOf(node.known, context.nodes.node);
+  const changes = deltasFor(node.known, theirs, context.parameters.room, order);
+  const isInSync = [...digest].every(([id, version]) => version === theirs.get(id));
+  return become(node, ...(isInSync ? [] : [to(from, "Answer", { changes, digest })]));
 };
 
 const node = rules.node({
@@ -148,10 +153,10 @@ const node = rules.node({
   Gossip: cite("2008, 3.2", (node, { peer }, { nodes }) =>
     become(node, to(peer, "Ask", { digest: digestOf(node.known, nodes.node) })),
   ),
-  Ask: cite("2008, 3.2", (node, asked, place) => answer(node, asked, place)),
+  Ask: cite("2008, 3.2", (node, request, context) => reply(node, request, context)),
   Answer: cite("2008, 3.2", (node, { from, changes, digest }, { parameters: { room } }) => {
     const next = learn(node, changes);
-    const news = lacking(next.known, digest, room);
+    const news = deltasFor(next.known, digest, room);
     return become(next, ...(news.size > 0 ? [to(from, "News", { changes: news })] : []));
   }),
   News: cite("2008, 3.2", (node, { changes }) => become(learn(node, changes))),
@@ -168,17 +173,17 @@ const suspects = observe({
   }),
 });
 
-type Seen = { readonly self: NodeId; readonly up: boolean; readonly known: Changes };
+type NodeView = { readonly self: NodeId; readonly up: boolean; readonly known: Changes };
 
 /** Whether `other` has all of this node's updates up to the highest version that it has seen. */
-const tellsAll = ({ self, known }: Seen, other: Seen): boolean => {
+const hasNoGaps = ({ self, known }: NodeView, other: NodeView): boolean => {
   const last = versionOf(other.known, self);
   return [...known].every(
     (change) => change.by !== self || change.version > last || has(other.known, change),
   );
 };
 
-const knowsAll = (node: Seen, other: Seen): boolean =>
+const knowsAll = (node: NodeView, other: NodeView): boolean =>
   [...other.known].every((change) => has(node.known, change));
 
 export default model({
@@ -190,7 +195,7 @@ export default model({
   properties: {
     /** Digests have no gaps: a node has every update of a peer up to the highest version seen. */
     "no-gaps": always(known, ({ node }) =>
-      node.every((one) => node.every((other) => tellsAll(one, other))),
+      node.every((one) => node.every((other) => hasNoGaps(one, other))),
     ),
     /** Once updates stop, all live nodes converge to the same state. */
     converges: infinitelyOften(known, ({ node }) => {
@@ -247,8 +252,8 @@ export default model({
       length: 5,
       rules: {
         node: {
-          Ask: (node, asked, place) =>
-            answer(node, asked, place, (one, other) => other.version - one.version),
+          Ask: (node, request, context) =>
+            reply(node, request, context, (one, other) => other.version - one.version),
         },
       },
     },

@@ -64,23 +64,27 @@ const isNewer: IsNewer = (one, other) => {
 const newer = (one: Copy, other: Copy, isLater: IsNewer = isNewer): Copy =>
   isLater(other.version, one.version) ? other : one;
 
-type Place = {
+type NodeContext = {
   readonly self: NodeId;
   readonly peers: readonly NodeId[];
   readonly parameters: { readonly mails: boolean };
 };
 
 /** A local write or deletion: creates the next version, and sends it by direct mail if enabled. */
-const change = ({ version }: Copy, isDeleted: boolean, { self, peers, parameters }: Place) => {
+const change = (
+  { version }: Copy,
+  isDeleted: boolean,
+  { self, peers, parameters }: NodeContext,
+) => {
   const next: Version = { number: 1 + (version?.number ?? 0), by: self, isDeleted };
   const mails = parameters.mails ? [to(peers, "Mail", { version: next })] : [];
   return become<Copy>({ version: next }, ...mails);
 };
 
 const node = rules.node({
-  Write: cite("1", (node, _, place) => change(node, false, place)),
-  Delete: cite("2", (node, _, place) =>
-    node.version === null || node.version.isDeleted ? null : change(node, true, place),
+  Write: cite("1", (node, _, context) => change(node, false, context)),
+  Delete: cite("2", (node, _, context) =>
+    node.version === null || node.version.isDeleted ? null : change(node, true, context),
   ),
   Mail: cite("1.2, direct mail", (node, { version }) => become(newer(node, { version }))),
 });
@@ -94,7 +98,7 @@ const same = (one: Version | null, other: Version | null): boolean =>
   one === null || other === null
     ? one === other
     : one.number === other.number && one.by === other.by;
-const areAlike = ({ node }: { readonly node: readonly (Copy | null)[] }): boolean => {
+const haveConverged = ({ node }: { readonly node: readonly (Copy | null)[] }): boolean => {
   const copies = node.filter((copy) => copy !== null);
   return copies.every(({ version }) => same(version, copies[0]!.version));
 };
@@ -134,7 +138,7 @@ export default model({
       before.node.every((old, at) => !isNewer(old, after.node[at] ?? null)),
     ),
     /** Eventual consistency: once writes stop, all live replicas converge. */
-    converges: infinitelyOften(running, areAlike),
+    converges: infinitelyOften(running, haveConverged),
     "deletes-everywhere": sometimes(versions, ({ node }) => node.every((one) => one?.isDeleted)),
     /** Two nodes write concurrently, so one of the two writes will be lost. */
     "writes-collide": sometimes(versions, ({ node: [one, other] }) =>

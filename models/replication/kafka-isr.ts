@@ -53,7 +53,7 @@ const partition = observe({
     leads: leader === self,
   }),
 });
-const promised = observe({
+const acknowledgedLogs = observe({
   controller: ({ leader }) => leader,
   replica: ({ log }, { self }) => ({ id: self, log }),
   history: ({ acknowledged }) => acknowledged,
@@ -80,9 +80,9 @@ const comparesOffsets: Rules["Fetch"] = (node, event, context) => {
   const lastEpoch = termAt(node.log, endOf(node.log, event.lastEpoch));
   return replica.Fetch(node, { ...event, lastEpoch }, context);
 };
-const answersAnyEpoch: Rules["Fetch"] = (node, event, context) =>
+const servesAnyEpoch: Rules["Fetch"] = (node, event, context) =>
   replica.Fetch(node, { ...event, epoch: node.epoch }, context);
-const takesAnyAnswer: Rules["Fetched"] = (node, event, context) =>
+const acceptsAnyResponse: Rules["Fetched"] = (node, event, context) =>
   replica.Fetched(node, { ...event, epoch: node.epoch }, context);
 const joinsAtWatermark: Rules["Fetch"] = (node, event, context) => {
   const outcome = replica.Fetch(node, event, context);
@@ -133,7 +133,7 @@ export default model({
   },
   properties: {
     /** The leader chosen by the controller has every acknowledged record. */
-    "leader-completeness": always(promised, ({ controller: [leader], replica, history }) =>
+    "leader-completeness": always(acknowledgedLogs, ({ controller: [leader], replica, history }) =>
       replica.every(
         ({ id, log }) => id !== leader || commonLength(history, log) === history.length,
       ),
@@ -161,7 +161,7 @@ export default model({
     "watermark-within-log": always(partition, ({ replica }) =>
       replica.every(({ log, highWatermark }) => highWatermark <= log.length),
     ),
-    acknowledges: sometimes(promised, ({ history }) => history.length > 0),
+    acknowledges: sometimes(acknowledgedLogs, ({ history }) => history.length > 0),
     /** Two replicas both believe that they are the leader. */
     "two-leaders": sometimes(
       partition,
@@ -244,7 +244,7 @@ export default model({
       nightly: true,
       length: 16,
       obsolete: { replica: { LeaderAndIsr: isOld } },
-      rules: { replica: { Fetch: answersAnyEpoch } },
+      rules: { replica: { Fetch: servesAnyEpoch } },
     },
     /** Neither fetches nor responses are fenced by epoch, which loses records with two replicas. */
     "ignores-epochs": {
@@ -252,7 +252,7 @@ export default model({
       in: "elections",
       length: 13,
       obsolete: { replica: { LeaderAndIsr: isOld } },
-      rules: { replica: { Fetch: answersAnyEpoch, Fetched: takesAnyAnswer } },
+      rules: { replica: { Fetch: servesAnyEpoch, Fetched: acceptsAnyResponse } },
     },
     /** A follower rejoins the in-sync set on reaching a new leader's stale high watermark. */
     "joins-at-the-high-watermark": {

@@ -140,9 +140,9 @@ const countsTwice: Coordinating["Stored"] = (node, event, context) => {
     ? become({ ...node, phase: "idle", answers: empty })
     : outcome;
 };
-const takesLateAnswers: Coordinating["Holds"] = (node, event, context) =>
+const acceptsStaleReplies: Coordinating["Holds"] = (node, event, context) =>
   coordinator.Holds(node, { ...event, call: node.call }, context);
-const writesAtOnce: Coordinating["Write"] = (node, event, context) => {
+const writesWithoutQuery: Coordinating["Write"] = (node, event, context) => {
   const outcome = coordinator.Write(node, event, context);
   const version = nextOf(node.version, context.self);
   return (
@@ -252,7 +252,7 @@ export default model({
       breaks: "linearizable",
       in: "repairs-first",
       length: 13,
-      rules: { coordinator: { Holds: takesLateAnswers } },
+      rules: { coordinator: { Holds: acceptsStaleReplies } },
       obsolete: { coordinator: undefined },
     },
     /** A writer skips the query phase, so its version may be older than the latest one. */
@@ -260,7 +260,7 @@ export default model({
       breaks: "linearizable",
       in: "two-writers",
       length: 17,
-      rules: { coordinator: { Write: writesAtOnce } },
+      rules: { coordinator: { Write: writesWithoutQuery } },
     },
     /** A replica does not compare versions, so a delayed Store overwrites a newer value. */
     "takes-any-version": {

@@ -60,7 +60,7 @@ const isSusceptible = ({ phase }: Node): boolean => phase === "susceptible";
 const isInfective = ({ phase }: Node): boolean => phase === "infective";
 
 /** A node's state after a counted contact. Side 1 of the k-sided coin ends its interest. */
-const tired = ({ counted }: Node, side: number, { k, stops }: Rumour): Node => {
+const afterContact = ({ counted }: Node, side: number, { k, stops }: Rumour): Node => {
   const isOver = stops === "coin" ? side === 1 : counted + 1 === k;
   if (isOver) return removed;
   return { ...infective, counted: stops === "coin" ? 0 : counted + 1 };
@@ -87,7 +87,7 @@ export default model({
         const isNews = isSusceptible(other!);
         const counts = parameters.notices === "blind" || !isNews;
         return {
-          node: become(counts ? tired(node, side, parameters) : node),
+          node: become(counts ? afterContact(node, side, parameters) : node),
           partners: [become(isNews ? infective : other!)],
         };
       }),

@@ -80,14 +80,14 @@ type Rules = ReturnType<typeof rules.replica>;
 const rank = (lock: Lock): number => lock?.view ?? -1;
 
 /** The voting rule: whether a replica accepts a proposal justified by this quorum certificate. */
-type Trusts = (node: Replica, justify: Lock) => boolean;
+type VotingRule = (node: Replica, justify: Lock) => boolean;
 
-const propose = (trusts: Trusts): Rules["Propose"] =>
+const propose = (isSafe: VotingRule): Rules["Propose"] =>
   cite("4, propose", (node, { from, view, value, justify }, { self, nodes }) => {
     if (view !== node.view || node.phase !== "new" || from !== leaderOf(view, nodes.replica))
       return null;
     if (rank(justify) >= view || (justify?.value ?? value) !== value) return null;
-    if (!trusts(node, justify)) return null;
+    if (!isSafe(node, justify)) return null;
     return become(
       { ...node, phase: "voted" },
       to(from, "Vote", { vote: { view, value, by: self } }),

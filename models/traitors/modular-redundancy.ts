@@ -90,7 +90,9 @@ const module = rules.module({
 type Rules = ReturnType<typeof rules.voter>;
 
 /** A voter's receive rule: accepts one result from each sender that `mayVote` allows. */
-const hear = (mayVote: (from: NodeId, modules: readonly NodeId[]) => boolean): Rules["Result"] =>
+const onResult = (
+  mayVote: (from: NodeId, modules: readonly NodeId[]) => boolean,
+): Rules["Result"] =>
   cite("6, majority voting", (node, { from, round, value }, { nodes }) =>
     round === 2 && mayVote(from, nodes.module) && !node.results.has(from)
       ? become({ ...node, results: put(node.results, from, value) })
@@ -115,7 +117,7 @@ const decide = (vote: Vote): Rules["Round"] =>
 
 const voter = rules.voter({
   // Accept results from modules only, or a Byzantine sensor could cast a vote too.
-  Result: hear((from, modules) => modules.includes(from)),
+  Result: onResult((from, modules) => modules.includes(from)),
   Round: decide(majority),
 });
 
@@ -219,7 +221,7 @@ export default model({
       breaks: "agree",
       in: "sensor-lies",
       length: 10,
-      rules: { voter: { Result: hear(() => true) } },
+      rules: { voter: { Result: onResult(() => true) } },
     },
   },
 });

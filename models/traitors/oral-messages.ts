@@ -63,7 +63,7 @@ const commander = rules.commander({
 });
 
 /** The order received along a relay path, if any. */
-const told = (heard: Reports, path: Path): Order | undefined => {
+const receivedOrder = (heard: Reports, path: Path): Order | undefined => {
   for (const report of heard) if (isSame(report.path, path)) return report.order;
   return undefined;
 };
@@ -80,11 +80,11 @@ const pathsOf = (lieutenants: Path, relays: number): readonly Path[] =>
         return pathsOf(rest, relays - 1).map((path) => [first, ...path]);
       });
 
-type Vote = (own: Order, said: readonly Order[]) => Order;
+type Vote = (own: Order, relayed: readonly Order[]) => Order;
 
 /** The majority of the orders; a tie yields the default order, retreat. */
-const majority: Vote = (own, said) => {
-  const votes = [own, ...said];
+const majority: Vote = (own, relayed) => {
+  const votes = [own, ...relayed];
   return 2 * votes.filter((order) => order === "attack").length > votes.length
     ? "attack"
     : "retreat";
@@ -93,27 +93,27 @@ const majority: Vote = (own, said) => {
 /** The recursive majority of OM(m): over the order received along `path` and its relayed values. */
 const obtain = (heard: Reports, path: Path, peers: Path, relays: number, vote: Vote): Order => {
   const others = relays === 0 ? [] : peers.filter((id) => !path.includes(id));
-  const said = others.map((id) => obtain(heard, [...path, id], peers, relays - 1, vote));
-  return vote(told(heard, path) ?? "retreat", said);
+  const relayed = others.map((id) => obtain(heard, [...path, id], peers, relays - 1, vote));
+  return vote(receivedOrder(heard, path) ?? "retreat", relayed);
 };
 
 type Rules = ReturnType<typeof rules.lieutenant>;
 type Fits = (path: Path, from: NodeId, commander: NodeId | undefined) => boolean;
 
 /** Accepts the first report for each relay path, if its round and sender match that path. */
-const hear = (fits: Fits): Rules["Report"] =>
+const onReport = (fits: Fits): Rules["Report"] =>
   cite("3, OM(m), step 2", (node, { from, round, path, order }, { self, nodes }) => {
     const onTime = round === path.length + 1;
     const possible = (): boolean => !path.some((id) => id === self || nodes.commander.includes(id));
     if (!onTime || !fits(path, from, nodes.commander[0]) || !possible()) return null;
-    if (node.decision !== null || told(node.heard, path) !== undefined) return null;
+    if (node.decision !== null || receivedOrder(node.heard, path) !== undefined) return null;
     return become({ ...node, heard: add(node.heard, { path, order }) });
   });
 
 /**
  * A lieutenant's round: defaults missing reports to retreat, then relays them or finally decides.
  */
-const passOn = (relaysOf: (m: number) => number, vote: Vote): Rules["Round"] =>
+const relayOrDecide = (relaysOf: (m: number) => number, vote: Vote): Rules["Round"] =>
   cite("3, OM(m), steps 2 and 3", (node, { round }, { self, peers, parameters }) => {
     const relays = relaysOf(parameters.m);
     if (round > relays + 1) return null;
@@ -122,25 +122,25 @@ const passOn = (relaysOf: (m: number) => number, vote: Vote): Rules["Round"] =>
     if (round > relays) return become({ heard, decision: obtain(heard, [], peers, relays, vote) });
     const sends = paths.map((path) => {
       const rest = peers.filter((id) => !path.includes(id));
-      const order = told(heard, path) ?? "retreat";
+      const order = receivedOrder(heard, path) ?? "retreat";
       return to(rest, "Report", { path: [...path, self], order });
     });
     return become({ ...node, heard }, ...sends);
   });
 
 const withDefault = (heard: Reports, path: Path): Reports =>
-  told(heard, path) === undefined ? add(heard, { path, order: "retreat" }) : heard;
+  receivedOrder(heard, path) === undefined ? add(heard, { path, order: "retreat" }) : heard;
 
-const speaksLast: Fits = (path, from, commander) => from === (path.at(-1) ?? commander);
+const isFromLastRelay: Fits = (path, from, commander) => from === (path.at(-1) ?? commander);
 
 const lieutenant = rules.lieutenant({
-  Report: hear(speaksLast),
-  Round: passOn((m) => m, majority),
+  Report: onReport(isFromLastRelay),
+  Round: relayOrDecide((m) => m, majority),
 });
 
-const ownOnTie: Vote = (own, said) => {
-  const attacks = [own, ...said].filter((order) => order === "attack").length;
-  return 2 * attacks === said.length + 1 ? own : majority(own, said);
+const ownOnTie: Vote = (own, relayed) => {
+  const attacks = [own, ...relayed].filter((order) => order === "attack").length;
+  return 2 * attacks === relayed.length + 1 ? own : majority(own, relayed);
 };
 const oneTooFew = (m: number): number => Math.max(0, m - 1);
 
@@ -152,7 +152,7 @@ const orders = observe({
 });
 
 const wording = (path: Path, order: Order): string =>
-  path.reduce((said, id) => `${id} says: ${said}`, `commander: ${order}`);
+  path.reduce((relayed, id) => `${id} says: ${relayed}`, `commander: ${order}`);
 
 export default model({
   name: "oral-messages",
@@ -200,7 +200,7 @@ export default model({
         lieutenant: ({ heard }, { nodes, peers, parameters: { m } }) => {
           const others = m === 0 ? [] : peers;
           return Object.fromEntries([
-            ...nodes.commander.map((id) => [id, told(heard, []) ?? "retreat"] as const),
+            ...nodes.commander.map((id) => [id, receivedOrder(heard, []) ?? "retreat"] as const),
             ...others.map((id) => [id, obtain(heard, [id], peers, m - 1, majority)] as const),
           ]);
         },
@@ -236,21 +236,21 @@ export default model({
       breaks: "ic1",
       in: "five-generals-one-traitor",
       length: 16,
-      rules: { lieutenant: { Round: passOn((m) => m, ownOnTie) } },
+      rules: { lieutenant: { Round: relayOrDecide((m) => m, ownOnTie) } },
       recursion: { vote: ownOnTie },
     },
     "one-round-too-few": {
       breaks: "ic1",
       in: "four-generals-one-traitor",
       length: 3,
-      rules: { lieutenant: { Round: passOn(oneTooFew, majority) } },
+      rules: { lieutenant: { Round: relayOrDecide(oneTooFew, majority) } },
       recursion: { relays: ({ m }) => oneTooFew(m) },
     },
     "believes-any-relayer": {
       breaks: "ic2",
       in: "four-generals-one-traitor",
       length: 7,
-      rules: { lieutenant: { Report: hear(() => true) } },
+      rules: { lieutenant: { Report: onReport(() => true) } },
     },
   },
 });

@@ -63,18 +63,18 @@ const mayVote = ({ by }: Vote, { nodes }: Place): boolean => nodes.replica.inclu
 const settleIfSigned = (
   node: Replica,
   stable: NonNullable<Replica["stable"]>,
-  place: Place,
+  context: Place,
   restore: Restore,
 ): Outcome<Replica> => {
-  const isAlike = ({ slot, state }: typeof stable): boolean =>
+  const matches = ({ slot, state }: typeof stable): boolean =>
     slot === stable.slot && state.join() === stable.state.join();
-  const isEnough = [...node.checkpoints].filter(isAlike).length >= place.parameters.quorum;
-  return isEnough ? settle(node, stable, place, restore) : become(node);
+  const isEnough = [...node.checkpoints].filter(matches).length >= context.parameters.quorum;
+  return isEnough ? settle(node, stable, context, restore) : become(node);
 };
 
 /** Executes committed requests in slot order, up to the first gap, and takes checkpoints. */
-const execute = (node: Replica, place: Place, ...sends: Send[]): Outcome<Replica> => {
-  const { self, peers, nodes, parameters } = place;
+const execute = (node: Replica, context: Place, ...sends: Send[]): Outcome<Replica> => {
+  const { self, peers, nodes, parameters } = context;
   const slot = node.executed.length + 1;
   const request = node.accepted.get(slot);
   const isCommitted = request !== undefined && node.committed.has(slot);
@@ -83,29 +83,29 @@ const execute = (node: Replica, place: Place, ...sends: Send[]): Outcome<Replica
   const state = [...node.executed, request];
   const done = { ...node, executed: state, commits: without(node.commits, slot) };
   // The null request has no client, so it gets no reply.
-  const told = request === "null" ? [] : [to(nodes.client, "Reply", { slot, request })];
-  if (slot % parameters.interval > 0) return execute(done, place, ...sends, ...told);
+  const replies = request === "null" ? [] : [to(nodes.client, "Reply", { slot, request })];
+  if (slot % parameters.interval > 0) return execute(done, context, ...sends, ...replies);
   const vote = { slot, state, by: self };
   const noted = { ...done, checkpoints: add(node.checkpoints, vote) };
-  const next = settleIfSigned(noted, { slot, state }, place, restored);
-  const shown = to(peers, "Checkpoint", { vote });
-  return execute(next.state, place, ...sends, ...told, shown, ...next.sends);
+  const next = settleIfSigned(noted, { slot, state }, context, restored);
+  const announcement = to(peers, "Checkpoint", { vote });
+  return execute(next.state, context, ...sends, ...replies, announcement, ...next.sends);
 };
 
 /**
  * Whether a vote is obsolete: of an old view, below the stable checkpoint, or for another request.
  */
-const isUseless = (node: Replica, { view, slot, request }: Order): boolean =>
+const isObsolete = (node: Replica, { view, slot, request }: Order): boolean =>
   view < node.view ||
   isStable(node, slot) ||
   (view === node.view && (node.accepted.get(slot) ?? request) !== request);
 
 /** Broadcasts a commit once enough replicas have prepared the request accepted for this slot. */
-const commitIfPrepared = (node: Replica, slot: number, place: Place, ...sends: Send[]) => {
+const commitIfPrepared = (node: Replica, slot: number, context: Place, ...sends: Send[]) => {
   const { view, accepted, prepares } = node;
   const request = accepted.get(slot);
   const isPrepared =
-    request !== undefined && countOf(prepares, { slot, request }) >= place.parameters.prepare;
+    request !== undefined && countOf(prepares, { slot, request }) >= context.parameters.prepare;
   if (!isPrepared) return become(node, ...sends);
   const order = { view, slot, request };
   const prepared: Replica = {
@@ -113,9 +113,9 @@ const commitIfPrepared = (node: Replica, slot: number, place: Place, ...sends: S
     committed: add(node.committed, slot),
     prepared: put(node.prepared, slot, order),
     prepares: without(prepares, slot),
-    commits: add(node.commits, { ...order, by: place.self }),
+    commits: add(node.commits, { ...order, by: context.self }),
   };
-  return execute(prepared, place, ...sends, to(place.peers, "Commit", order));
+  return execute(prepared, context, ...sends, to(context.peers, "Commit", order));
 };
 
 const prePrepare = (isAllowed: typeof isInWindow): Rules["PrePrepare"] =>
@@ -130,7 +130,7 @@ const prePrepare = (isAllowed: typeof isInWindow): Rules["PrePrepare"] =>
 
 const Prepared: Rules["Prepare"] = cite("4.2", (node, { vote }, context) => {
   const { view, slot } = vote;
-  if (view !== node.view || node.phase !== "normal" || isUseless(node, vote)) return null;
+  if (view !== node.view || node.phase !== "normal" || isObsolete(node, vote)) return null;
   if (!mayVote(vote, context)) return null;
   if (node.committed.has(slot) || hasVoted(node.prepares, vote)) return null;
   return commitIfPrepared({ ...node, prepares: add(node.prepares, vote) }, slot, context);
@@ -139,7 +139,7 @@ const Prepared: Rules["Prepare"] = cite("4.2", (node, { vote }, context) => {
 const Committed: Rules["Commit"] = cite("4.2", (node, { from, ...order }, context) => {
   const { view, slot } = order;
   const vote = { ...order, by: from };
-  if (view !== node.view || node.phase !== "normal" || isUseless(node, order)) return null;
+  if (view !== node.view || node.phase !== "normal" || isObsolete(node, order)) return null;
   if (slot <= node.executed.length || !mayVote(vote, context)) return null;
   if (hasVoted(node.commits, vote)) return null;
   return execute({ ...node, commits: add(node.commits, vote) }, context);
@@ -211,7 +211,7 @@ const progress = observe({
       : null,
 });
 
-const areAlike = (one: readonly string[], other: readonly string[]): boolean =>
+const agreeOnPrefix = (one: readonly string[], other: readonly string[]): boolean =>
   one.every((request, at) => request === (other[at] ?? request));
 const haveAll = ({
   replica,
@@ -262,8 +262,8 @@ export default model({
       PrePrepare: (node, { view, slot }) =>
         view < node.view || isStable(node, slot) || (view === node.view && node.accepted.has(slot)),
       Prepare: (node, { vote }) =>
-        isUseless(node, vote) || (vote.view === node.view && node.committed.has(vote.slot)),
-      Commit: (node, order) => isUseless(node, order) || order.slot <= node.executed.length,
+        isObsolete(node, vote) || (vote.view === node.view && node.committed.has(vote.slot)),
+      Commit: (node, order) => isObsolete(node, order) || order.slot <= node.executed.length,
       Checkpoint: (node, { vote }) => isStable(node, vote.slot),
       Stable: (node, { stable }) => isStable(node, stable.slot),
       ViewChange: (node, { vote }) => vote.view < node.view,
@@ -279,7 +279,7 @@ export default model({
   properties: {
     /** No two loyal replicas execute different requests in the same slot. */
     agreement: always(executed, ({ replica }) =>
-      replica.every((one) => replica.every((other) => areAlike(one, other))),
+      replica.every((one) => replica.every((other) => agreeOnPrefix(one, other))),
     ),
     /** Every result that a client accepts was executed by a loyal replica. */
     answers: always(answers, ({ replica, client }) =>

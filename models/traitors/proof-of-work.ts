@@ -242,7 +242,7 @@ export default model({
       in: "two-honest-miners-and-four-blocks",
       length: 8,
       rules: {
-        miner: { Block: (...given) => miner.Block(...given) ?? become(given[0]) },
+        miner: { Block: (...args) => miner.Block(...args) ?? become(args[0]) },
       },
     },
   },

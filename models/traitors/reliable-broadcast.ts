@@ -61,13 +61,13 @@ const { model, observe, rules, to } = vocabulary({
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
-interface Place {
+interface NodeContext {
   readonly self: NodeId;
   readonly everyone: readonly NodeId[];
   readonly parameters: typeof Parameters.Type;
 }
 
-const others = ({ self, everyone }: Place): readonly NodeId[] =>
+const others = ({ self, everyone }: NodeContext): readonly NodeId[] =>
   everyone.filter((node) => node !== self);
 
 const countOf = (votes: Votes, value: Value): number =>
@@ -75,11 +75,11 @@ const countOf = (votes: Votes, value: Value): number =>
 const hasVoted = (votes: Votes, node: NodeId): boolean => [...votes].some(({ by }) => by === node);
 
 /** Bracha's steps 2 and 3: sends Ready for a value, and delivers it, as the thresholds are met. */
-const count = (node: Node, value: Value, place: Place, ...sends: readonly Send[]) => {
-  const { echo, join, deliver } = place.parameters;
+const count = (node: Node, value: Value, context: NodeContext, ...sends: readonly Send[]) => {
+  const { echo, join, deliver } = context.parameters;
   const isReady = countOf(node.echoes, value) >= echo || countOf(node.readies, value) >= join;
   const joins = node.ready === null && isReady;
-  const readies = joins ? add(node.readies, { by: place.self, value }) : node.readies;
+  const readies = joins ? add(node.readies, { by: context.self, value }) : node.readies;
   const next: Node = { ...node, ready: joins ? value : node.ready, readies };
   const delivers = next.delivered === null && countOf(readies, value) >= deliver;
   return become(
@@ -90,14 +90,14 @@ const count = (node: Node, value: Value, place: Place, ...sends: readonly Send[]
       readies: delivers ? empty : readies,
     },
     ...sends,
-    ...(joins ? [to(others(place), "Ready", { value })] : []),
+    ...(joins ? [to(others(context), "Ready", { value })] : []),
   );
 };
 
-const echo = (node: Node, value: Value, place: Place, ...sends: readonly Send[]) => {
-  const echoes = add(node.echoes, { by: place.self, value });
-  const told = to(others(place), "Echo", { value });
-  return count({ ...node, echoed: value, echoes }, value, place, ...sends, told);
+const echo = (node: Node, value: Value, context: NodeContext, ...sends: readonly Send[]) => {
+  const echoes = add(node.echoes, { by: context.self, value });
+  const message = to(others(context), "Echo", { value });
+  return count({ ...node, echoed: value, echoes }, value, context, ...sends, message);
 };
 
 const relay = rules.relay({
@@ -132,16 +132,18 @@ const delivered = observe({
   source: ({ delivered }) => delivered,
   relay: ({ delivered }) => delivered,
 });
-interface Seen {
+interface Deliveries {
   readonly source: readonly (Value | null)[];
   readonly relay: readonly (Value | null)[];
 }
 
 /** The distinct values delivered by loyal nodes, including null if some node has not delivered. */
-const valuesIn = ({ source, relay }: Seen) => new Set([...source, ...relay]);
+const valuesIn = ({ source, relay }: Deliveries) => new Set([...source, ...relay]);
 /** Whether the source is loyal and some relay's delivered value is not among `allowed`. */
-const strays = ({ source, relay }: Seen, ...allowed: readonly (Value | null)[]): boolean =>
-  source.length > 0 && relay.some((value) => !allowed.includes(value));
+const deliversOtherThan = (
+  { source, relay }: Deliveries,
+  ...allowed: readonly (Value | null)[]
+): boolean => source.length > 0 && relay.some((value) => !allowed.includes(value));
 
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
 
@@ -150,7 +152,7 @@ type Threshold = "join" | "deliver" | "echo";
 
 /** The Echo and Ready rules with the named thresholds modified by `votesOf`. */
 const requiring = (votesOf: (usual: number) => number, ...names: readonly Threshold[]) => {
-  const changed = <C extends Place>(context: C): C => {
+  const changed = <C extends NodeContext>(context: C): C => {
     const others = names.map((name) => [name, votesOf(context.parameters[name])]);
     return { ...context, parameters: { ...context.parameters, ...Object.fromEntries(others) } };
   };
@@ -186,9 +188,9 @@ export default model({
     /** No two loyal nodes deliver different values. */
     consistency: always(delivered, (seen) => !(valuesIn(seen).has("a") && valuesIn(seen).has("b"))),
     /** If the source is loyal, no loyal node delivers a value that the source did not send. */
-    integrity: always(delivered, (seen) => !strays(seen, "a", null)),
+    integrity: always(delivered, (seen) => !deliversOtherThan(seen, "a", null)),
     /** At quiescence, every loyal node has delivered the value of a loyal source. */
-    validity: atQuiescence(delivered, (seen) => !strays(seen, "a")),
+    validity: atQuiescence(delivered, (seen) => !deliversOtherThan(seen, "a")),
     /** At quiescence, either all loyal nodes have delivered or none has. */
     totality: atQuiescence(delivered, (seen) => valuesIn(seen).size === 1),
     /** If one loyal node delivers, all loyal nodes eventually deliver. */

@@ -64,7 +64,7 @@ type Context = Parameters<Rules["Order"]>[2];
 type Accepts = (message: Message, context: Context, known: number) => boolean;
 
 /** Records an order not seen before, and relays it with this lieutenant's signature added. */
-const hear = (accepts: Accepts): Rules["Order"] =>
+const onOrder = (accepts: Accepts): Rules["Order"] =>
   cite("4, SM(m), step 2", (node, message, context) => {
     const { self, peers, parameters } = context;
     const { order, by } = message.signed;
@@ -90,7 +90,7 @@ const choice = (orders: ReadonlySet<Order>): Order => {
 };
 
 const lieutenant = rules.lieutenant({
-  Order: hear((...given) => isFromCommander(...given) && isOnTime(...given)),
+  Order: onOrder((...args) => isFromCommander(...args) && isOnTime(...args)),
   Round: cite("4, SM(m), step 3", (node, { round }, { parameters: { m } }) => {
     if (round > m + 1) return null;
     return become(round > m ? { ...node, decision: choice(node.orders) } : node);
@@ -169,9 +169,9 @@ export default model({
       length: 4,
       rules: {
         lieutenant: {
-          Order: hear((...given) => {
-            const [, , known] = given;
-            return known === 0 && isFromCommander(...given) && isOnTime(...given);
+          Order: onOrder((...args) => {
+            const [, , known] = args;
+            return known === 0 && isFromCommander(...args) && isOnTime(...args);
           }),
         },
       },
@@ -180,13 +180,13 @@ export default model({
       breaks: "ic1",
       in: "three-generals-one-traitor",
       length: 5,
-      rules: { lieutenant: { Order: hear(isFromCommander) } },
+      rules: { lieutenant: { Order: onOrder(isFromCommander) } },
     },
     "believes-whoever-signs": {
       breaks: "ic2",
       in: "three-generals-one-traitor",
       length: 3,
-      rules: { lieutenant: { Order: hear(isOnTime) } },
+      rules: { lieutenant: { Order: onOrder(isOnTime) } },
     },
   },
 });

@@ -49,7 +49,7 @@ type Given = Pick<Parameters, "exchange"> & Partial<Parameters>;
 /**
  * The maximum number of traitors for which the exchange gives all loyal generals the same count.
  */
-const borne = ({ exchange, nodes = GENERALS }: Given): number =>
+const maxTraitors = ({ exchange, nodes = GENERALS }: Given): number =>
   ({ "show-of-hands": 0, oral: Math.ceil(nodes / 3) - 1, signed: nodes })[exchange];
 
 const General = S.Struct({
@@ -80,13 +80,13 @@ const enough = ({ nodes }: Parameters): number => Math.floor(nodes / 2) + 1;
 type Rules = ReturnType<typeof rules.general>;
 
 /** A general broadcasts its opinion in round 0, and decides in round 1. */
-const decide = (isForIt: (node: General, parameters: Parameters) => boolean): Rules["Round"] =>
+const decide = (shouldMarch: (node: General, parameters: Parameters) => boolean): Rules["Round"] =>
   cite("1", (node, { round }, { peers, parameters }) => {
     // A general that sends no message counts as a vote against the attack.
-    const says = node.opinion === "attack" ? [to(peers, "Attack")] : [];
-    if (round === 0) return become(node, ...says);
+    const sends = node.opinion === "attack" ? [to(peers, "Attack")] : [];
+    if (round === 0) return become(node, ...sends);
     if (round > 1) return null;
-    return become({ ...node, decision: isForIt(node, parameters) ? "march" : "stay" });
+    return become({ ...node, decision: shouldMarch(node, parameters) ? "march" : "stay" });
   });
 
 const general = rules.general({
@@ -108,7 +108,7 @@ const decisions = observe({
     alike: parameters.alike,
   }),
 });
-interface Seen {
+interface Decisions {
   readonly general: readonly {
     readonly decision: "march" | "stay" | null;
     readonly counted: number | null;
@@ -117,15 +117,15 @@ interface Seen {
   }[];
 }
 
-const haveSameCount = ({ general }: Seen): boolean =>
+const haveSameCount = ({ general }: Decisions): boolean =>
   new Set(general.flatMap(({ counted }) => counted ?? [])).size <= 1;
 /** State constraint: stop exploring once two loyal generals have different counts. */
 const untilTheyDiffer = within(decisions, haveSameCount);
 
 /** Whether the assumed agreement protocol excludes this state, because the counts differ. */
-const isRuledOut = (seen: Seen): boolean => seen.general[0]!.alike && !haveSameCount(seen);
+const isRuledOut = (seen: Decisions): boolean => seen.general[0]!.alike && !haveSameCount(seen);
 
-const countOf = ({ general }: Seen, decision: "march" | "stay" | null): number =>
+const countOf = ({ general }: Decisions, decision: "march" | "stay" | null): number =>
   general.filter((one) => one.decision === decision).length;
 
 export default model({
@@ -134,7 +134,7 @@ export default model({
   defaults: {
     nodes: () => GENERALS,
     undecided: () => 1,
-    alike: (given) => given.traitors <= borne(given),
+    alike: (given) => given.traitors <= maxTraitors(given),
   },
   population: ({ nodes }) => ({ general: nodes }),
   traitors: "traitors",
@@ -142,7 +142,7 @@ export default model({
     const { nodes, traitors } = parameters;
     if (traitors > 0 && nodes <= traitors + 1) return "n/a";
     const canWin = nodes - traitors >= enough(parameters);
-    return canWin && traitors <= borne(parameters) ? "holds" : "violated";
+    return canWin && traitors <= maxTraitors(parameters) ? "holds" : "violated";
   },
   initial: {
     general: ({ self, nodes, parameters }) => {

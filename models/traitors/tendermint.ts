@@ -72,26 +72,26 @@ const { model, observe, rules, to } = vocabulary({
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
 type Rules = ReturnType<typeof rules.replica>;
-interface Ballot {
+interface RoundValue {
   readonly round: number;
   readonly value: string;
 }
 const roundOf = (polka: Polka): number => polka?.round ?? -1;
-const countOf = (votes: ReadonlySet<Ballot>, { round, value }: Ballot): number =>
+const countOf = (votes: ReadonlySet<RoundValue>, { round, value }: RoundValue): number =>
   [...votes].filter((one) => one.round === round && one.value === value).length;
 
 /** The locking rule: whether a validator prevotes for a value proposed with this polka. */
-type Trusts = (node: Validator, value: string, valid: Polka) => boolean;
-const trusts: Trusts = ({ locked }, value, valid) =>
+type LockingRule = (node: Validator, value: string, valid: Polka) => boolean;
+const mayPrevote: LockingRule = ({ locked }, value, valid) =>
   locked === null || locked.value === value || roundOf(valid) >= locked.round;
 
-const proposal = (trusts: Trusts): Rules["Proposal"] =>
+const proposal = (mayPrevote: LockingRule): Rules["Proposal"] =>
   cite("lines 22 and 28", (node, { from, proposal, valid }, { self, peers, nodes }) => {
     const { round, value } = proposal;
     if (round !== node.round || node.step !== "propose" || from !== leaderOf(round, nodes.replica))
       return null;
     if (valid !== null && (valid.round >= round || valid.value !== value)) return null;
-    if (!trusts(node, value, valid)) return become({ ...node, step: "prevote" });
+    if (!mayPrevote(node, value, valid)) return become({ ...node, step: "prevote" });
     const vote = { round, value, by: self };
     return become(
       { ...node, step: "prevote", prevotes: add(node.prevotes, vote) },
@@ -121,7 +121,7 @@ const replica = rules.replica({
       to(peers, "Prevote", { vote }),
     );
   }),
-  Proposal: proposal(trusts),
+  Proposal: proposal(mayPrevote),
   Prevote: cite("line 36", (node, { vote }, { self, peers, parameters }) => {
     const { round, value, by } = vote;
     if (round !== node.round || roundOf(node.valid) === round) return null;
@@ -242,7 +242,9 @@ export default model({
       nightly: true,
       rules: {
         replica: {
-          Proposal: proposal((node, value, valid) => valid !== null || trusts(node, value, valid)),
+          Proposal: proposal(
+            (node, value, valid) => valid !== null || mayPrevote(node, value, valid),
+          ),
         },
       },
     },

@@ -8,12 +8,12 @@ import { useHash } from "../parts/hash.ts";
 import { Head } from "../parts/head.tsx";
 import { CellPage } from "./cell-page.tsx";
 import { Grid } from "./grid.tsx";
-import { idOf, opens } from "./ids.ts";
+import { idOf, hasDetails } from "./ids.ts";
 import "./bounds.css";
 
 export const BoundsPage = ({ page }: { readonly page: Page }) => {
   const { title, bounds, rows } = page;
-  const opening = useMemo(() => rows.flatMap(({ cells }) => cells).filter(opens), [rows]);
+  const opening = useMemo(() => rows.flatMap(({ cells }) => cells).filter(hasDetails), [rows]);
   const shown = useShown(opening);
   useReturningFocus(shown);
   useEffect(() => {

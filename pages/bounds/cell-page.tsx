@@ -4,7 +4,7 @@
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { CellView, Excerpts } from "../../checks/reports/page/document.ts";
-import { ScenesAnswer } from "../scenes/scenes-page.tsx";
+import { ScenesBody } from "../scenes/scenes-page.tsx";
 import { Player } from "../trace/player.tsx";
 import { Story } from "../trace/story.tsx";
 import { GRID, idOf } from "./ids.ts";
@@ -52,7 +52,7 @@ export const CellPage = ({ cell, opening, excerpts }: Props) => {
           <Player view={cell.counterexample} excerpts={excerpts} />
         </>
       )}
-      {cell.cases === null ? null : <ScenesAnswer page={cell.cases} />}
+      {cell.cases === null ? null : <ScenesBody page={cell.cases} />}
     </>
   );
 };

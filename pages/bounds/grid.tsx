@@ -3,7 +3,7 @@
  * label, so that none depends on colour alone.
  */
 import type { BoundsPage, CellView } from "../../checks/reports/page/document.ts";
-import { idOf, opens } from "./ids.ts";
+import { idOf, hasDetails } from "./ids.ts";
 import { Table } from "./table.tsx";
 
 /** A grid with more columns than this takes the full page width. */
@@ -48,23 +48,23 @@ export const Grid = ({ page }: { readonly page: BoundsPage }) => {
             <li key={line}>{line}</li>
           ))}
         </ul>
-        <Opening cells={rows.flatMap(({ cells }) => cells)} />
+        <DetailHint cells={rows.flatMap(({ cells }) => cells)} />
       </section>
-      {figures.length === 0 ? null : <Figures figures={figures} />}
+      {figures.length === 0 ? null : <Metrics figures={figures} />}
     </div>
   );
 };
 
 /** Tables of the metrics that the model computes from its parameters, without a search. */
-const Figures = ({ figures }: Pick<BoundsPage, "figures">) => (
+const Metrics = ({ figures }: Pick<BoundsPage, "figures">) => (
   <div class="figures">
-    {figures.map((figure) => (
-      <section key={figure.title} class="grid-frame" tabIndex={0} aria-label={figure.title}>
-        <h2>{figure.title}</h2>
+    {figures.map((metric) => (
+      <section key={metric.title} class="grid-frame" tabIndex={0} aria-label={metric.title}>
+        <h2>{metric.title}</h2>
         <Table
           name="figure"
-          caption={figure.title}
-          layout={figure}
+          caption={metric.title}
+          layout={metric}
           cellOf={(value, column) => <td key={column}>{value}</td>}
         />
       </section>
@@ -73,7 +73,7 @@ const Figures = ({ figures }: Pick<BoundsPage, "figures">) => (
 );
 
 /** Hint on which grid cells can be opened, and what they show. */
-const Opening = ({ cells }: { readonly cells: readonly CellView[] }) => (
+const DetailHint = ({ cells }: { readonly cells: readonly CellView[] }) => (
   <>
     {cells.some(({ counterexample }) => counterexample !== null) ? (
       <p>Each failing cell opens its counterexample.</p>
@@ -93,7 +93,7 @@ const Cell = ({ cell }: { readonly cell: CellView }) => {
   const title = details.join("; ");
   return (
     <td>
-      {!opens(cell) ? (
+      {!hasDetails(cell) ? (
         <div class={name} title={title}>
           <Verdict cell={cell} />
         </div>

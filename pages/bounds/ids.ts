@@ -8,5 +8,5 @@ export const idOf = ({ place }: Pick<CellView, "place">): string => place.replac
 export const GRID = "grid";
 
 /** Whether a grid cell has a detail view: a counterexample or a case analysis. */
-export const opens = ({ counterexample, cases }: CellView): boolean =>
+export const hasDetails = ({ counterexample, cases }: CellView): boolean =>
   counterexample !== null || cases !== null;

@@ -15,7 +15,7 @@ export const TimeAxis = ({ axis: { clients, calls, moments }, name }: Props) => 
           {client}
         </b>
       ))}
-      {calls.map(({ client, text, from, to, isAnswered }) => (
+      {calls.map(({ client, text, from, to, hasResponse: isAnswered }) => (
         <span
           key={from}
           class={isAnswered ? "call" : "call open"}
@@ -39,7 +39,7 @@ export const Calls = ({ axis: { calls }, name }: Props) => (
       </tr>
     </thead>
     <tbody>
-      {calls.map(({ client, text, line, from, isAnswered }) => (
+      {calls.map(({ client, text, line, from, hasResponse: isAnswered }) => (
         <tr key={from}>
           <td>{line}</td>
           <td>{client}</td>

@@ -22,7 +22,7 @@ export const Chain = ({ chain, doubt, highlight }: Props) => {
   const rows = first === undefined ? 0 : first.readings.length;
   return (
     <div
-      class={highlight.isOpen ? "chain" : "chain pointed"}
+      class={highlight.isEmpty ? "chain" : "chain pointed"}
       style={{ "--scenes": chain.length, "--readers": rows }}
     >
       {chain.map((scene, at) => (

@@ -3,7 +3,7 @@ import type { ArgumentStep } from "../../checks/reports/page/document.ts";
 
 export interface Highlight {
   /** Whether no proof sentence is selected, so that nothing is highlighted. */
-  readonly isOpen: boolean;
+  readonly isEmpty: boolean;
   /** Whether the current proof sentence mentions this node in this scene. */
   readonly mentions: (scene: number, node: string) => boolean;
   /** Whether the current proof sentence derives this node's decision in this scene. */
@@ -25,7 +25,7 @@ export interface Decision {
 export const highlightAfter = (argument: readonly ArgumentStep[], step: number): Highlight => {
   const now = argument[step - 1];
   return {
-    isOpen: now === undefined,
+    isEmpty: now === undefined,
     mentions: (scene, node) =>
       now !== undefined && now.scenes.includes(scene) && now.nodes.includes(node),
     concludes: (scene, node) => now?.decides.scene === scene && now.decides.node === node,

@@ -12,13 +12,13 @@ export const ScenesPage = ({ page }: { readonly page: Page }) => (
   <>
     <Head title={page.title} bounds={page.bounds} />
     <main>
-      <ScenesAnswer page={page} />
+      <ScenesBody page={page} />
     </main>
   </>
 );
 
 /** The body of the `scenes` page without its header; also embedded in grid cells. */
-export const ScenesAnswer = ({ page }: { readonly page: Page }) => {
+export const ScenesBody = ({ page }: { readonly page: Page }) => {
   const { tone, headline, meaning, looked, chain, cases, command } = page;
   return (
     <div class="scenes">

@@ -4,7 +4,7 @@
  */
 import { memo } from "preact/compat";
 import { useState } from "preact/hooks";
-import { asksForWitness, isLiveness } from "../../checks/model/kinds.ts";
+import { isWitnessKind, isLiveness } from "../../checks/model/kinds.ts";
 import type { TraceView } from "../../checks/reports/page/document.ts";
 
 interface Props {
@@ -16,11 +16,11 @@ interface Props {
 export const PropertyStrip = ({ view, step, go }: Props) => {
   const [isWhole, showAll] = useState(false);
   const truths = view.trace.why?.truths ?? [];
-  const telling = truths.filter((truth) => tells(truth, view));
-  const quiet = truths.length - telling.length;
+  const relevant = truths.filter((truth) => isRelevant(truth, view));
+  const quiet = truths.length - relevant.length;
   return (
     <div class="strip">
-      {(isWhole ? truths : telling).map((truth) => (
+      {(isWhole ? truths : relevant).map((truth) => (
         <Property key={truth.property} truth={truth} view={view} step={step} go={go} />
       ))}
       {quiet === 0 ? null : (
@@ -39,7 +39,7 @@ export const PropertyStrip = ({ view, step, go }: Props) => {
 
 type Truth = NonNullable<TraceView["trace"]["why"]>["truths"][number];
 
-const tells = ({ property, holds }: Truth, { trace: { why } }: TraceView): boolean =>
+const isRelevant = ({ property, holds }: Truth, { trace: { why } }: TraceView): boolean =>
   property === why?.property || holds.some((is) => is !== holds[0]);
 
 const Property = ({ truth, view, step, go }: Props & { readonly truth: Truth }) => {
@@ -56,22 +56,22 @@ const Property = ({ truth, view, step, go }: Props & { readonly truth: Truth }) 
     <div class="property">
       <span class={property === view.trace.why?.property ? "name main" : "name"}>{property}</span>
       <div class="cells" onClick={choose}>
-        <Cells holds={holds} kind={kind} label={`${property}: ${view.courses[property] ?? ""}`} />
+        <Cells holds={holds} kind={kind} label={`${property}: ${view.timelines[property] ?? ""}`} />
         <i class="at" style={at} />
       </div>
-      <span class={`now ${wordOf(isNow, kind)}`}>{sayingOf(isNow, wasMet, kind)}</span>
+      <span class={`now ${wordOf(isNow, kind)}`}>{statusLabelOf(isNow, wasMet, kind)}</span>
     </div>
   );
 };
 
 const wordOf = (holds: boolean, kind: string): string => {
-  if (holds) return asksForWitness(kind) ? "met" : "holds";
-  return asksForWitness(kind) || isLiveness(kind) ? "open" : "fails";
+  if (holds) return isWitnessKind(kind) ? "met" : "holds";
+  return isWitnessKind(kind) || isLiveness(kind) ? "open" : "fails";
 };
 
 /** Returns the label for a property's current value. A witness that was met may be false again. */
-const sayingOf = (holds: boolean, wasMet: boolean, kind: string): string => {
-  if (!asksForWitness(kind)) return holds ? "holds" : isLiveness(kind) ? "pending" : "fails";
+const statusLabelOf = (holds: boolean, wasMet: boolean, kind: string): string => {
+  if (!isWitnessKind(kind)) return holds ? "holds" : isLiveness(kind) ? "pending" : "fails";
   return holds ? "met" : wasMet ? "was met" : "not yet";
 };
 

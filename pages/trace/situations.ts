@@ -1,7 +1,7 @@
 /** Computes the global state after every step: node states, crashed nodes, messages in flight. */
 import type { Flight } from "../../checks/semantics/explanation/flight.ts";
 import type { TraceView } from "../../checks/reports/page/document.ts";
-import { changedBy, downBy } from "../../checks/semantics/explanation/endings.ts";
+import { changedBy, downBy } from "../../checks/semantics/explanation/step-effects.ts";
 import type { Json } from "../../checks/results/trace.ts";
 
 export interface Situation {

@@ -25,7 +25,7 @@ const TILT = 55;
 /**
  * Returns the maximum width of a node name that does not overlap its neighbour; larger if tilted.
  */
-const roomOf = ({ tilted, gap }: Diagram): number =>
+const maxNameWidth = ({ tilted, gap }: Diagram): number =>
   tilted === null ? gap - 4 : (tilted - 8) / Math.sin((TILT * Math.PI) / 180);
 
 /** Scrolls minimally to show a row and the node that acts in it. */
@@ -58,7 +58,7 @@ export const Stage = ({ view, diagram, step, go }: Props) => {
         class={tilted === null ? "lanes" : "lanes tilted"}
         style={{
           width: `${width}px`,
-          "--room": `${roomOf(diagram)}px`,
+          "--room": `${maxNameWidth(diagram)}px`,
           "--tilt": `-${TILT}deg`,
           ...(tilted !== null && { height: `${tilted}px` }),
         }}

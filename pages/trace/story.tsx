@@ -3,15 +3,15 @@ import type { TraceView } from "../../checks/reports/page/document.ts";
 import { print } from "../../checks/model/schema/print.ts";
 
 export const Story = ({ view }: { readonly view: TraceView }) => {
-  const { claim, end, isBad, why, trace, faults, lies, heard, commands } = view;
+  const { propertyDoc, end, isBad, why, trace, faults, lies, heard, commands } = view;
   return (
     <section class="story" aria-label="what happens, and why">
       <p class="why">
         <strong class={isBad ? "badge bad" : "badge good"}>{end}</strong> {why}
       </p>
-      {claim === null ? null : (
+      {propertyDoc === null ? null : (
         <p class="claim">
-          <b>{trace.why?.property}</b> {claim}
+          <b>{trace.why?.property}</b> {propertyDoc}
         </p>
       )}
       <Seen view={view} />

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { OutOfMemory } from "../../checks/base/errors.ts";
 import { hashTwo } from "../../checks/base/memory/hash.ts";
 import { layoutFor } from "../../checks/engine/store/layout.ts";
-import { withRoom } from "../../checks/base/memory/capacity.ts";
+import { withCapacity } from "../../checks/base/memory/capacity.ts";
 import { Store } from "../../checks/engine/store/store.ts";
 import { tablesOf } from "../../checks/engine/states/tables.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
@@ -11,32 +11,32 @@ import { counter } from "../support/toys.ts";
 
 describe("array growth", () => {
   /** The capacities that are requested when allocations larger than `most` fail. */
-  const askedFor = (before: number, needed: number, most: number): readonly number[] => {
-    const asked: number[] = [];
-    withRoom(before, needed, (room) => {
-      asked.push(room);
-      if (room > most) throw new RangeError("Invalid typed array length");
+  const requestedFor = (before: number, needed: number, most: number): readonly number[] => {
+    const requested: number[] = [];
+    withCapacity(before, needed, (capacity) => {
+      requested.push(capacity);
+      if (capacity > most) throw new RangeError("Invalid typed array length");
     });
-    return asked;
+    return requested;
   };
 
   it("reserves ample capacity, and falls back to doubling if that fails", () => {
-    expect(askedFor(2 ** 10, 2 ** 10 + 1, Infinity)).toEqual([2 ** 13]);
-    expect(askedFor(2 ** 20, 2 ** 20 + 1, Infinity)).toEqual([2 ** 26]);
-    expect(askedFor(2 ** 20, 2 ** 20 + 1, 2 ** 25)).toEqual([2 ** 26, 2 ** 21]);
-    expect(askedFor(2 ** 10, 2 ** 10 + 1, 2 ** 12)).toEqual([2 ** 13, 2 ** 11]);
-    expect(askedFor(2 ** 20, 2 ** 23, 2 ** 25)).toEqual([2 ** 26, 2 ** 23]);
+    expect(requestedFor(2 ** 10, 2 ** 10 + 1, Infinity)).toEqual([2 ** 13]);
+    expect(requestedFor(2 ** 20, 2 ** 20 + 1, Infinity)).toEqual([2 ** 26]);
+    expect(requestedFor(2 ** 20, 2 ** 20 + 1, 2 ** 25)).toEqual([2 ** 26, 2 ** 21]);
+    expect(requestedFor(2 ** 10, 2 ** 10 + 1, 2 ** 12)).toEqual([2 ** 13, 2 ** 11]);
+    expect(requestedFor(2 ** 20, 2 ** 23, 2 ** 25)).toEqual([2 ** 26, 2 ** 23]);
   });
 
   it("throws OutOfMemory if even doubling fails", () => {
-    expect(() => askedFor(2 ** 20, 2 ** 20 + 1, 2 ** 20)).toThrow(OutOfMemory);
+    expect(() => requestedFor(2 ** 20, 2 ** 20 + 1, 2 ** 20)).toThrow(OutOfMemory);
   });
 
   it("propagates other errors", () => {
     const fail = (): never => {
       throw new TypeError("not an allocation failure");
     };
-    expect(() => withRoom(1, 2, fail)).toThrow(TypeError);
+    expect(() => withCapacity(1, 2, fail)).toThrow(TypeError);
   });
 });
 

@@ -15,7 +15,7 @@ const memoOf = (call: (state: object, message: object) => boolean) => {
       return call(state, message);
     },
   );
-  const results = states.map((_, state) => messages.map((__, one) => memo.answer(state, one)));
+  const results = states.map((_, state) => messages.map((__, one) => memo.result(state, one)));
   return { results, calls };
 };
 

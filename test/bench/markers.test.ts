@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { apart, phasesByLine } from "../../bench/markers.ts";
+import { padToDisjointLines, phasesByLine } from "../../bench/markers.ts";
 
 const text = (...lines: string[]): { path: string; text: string } => ({
   path: "engine.js",
@@ -14,7 +14,10 @@ describe("the profiling phase of a source line", () => {
   });
 
   it("is reset at each file", () => {
-    const [first, second] = apart([text("// phase: hashing", "a();"), text("b();", "c();")]);
+    const [first, second] = padToDisjointLines([
+      text("// phase: hashing", "a();"),
+      text("b();", "c();"),
+    ]);
     const phases = phasesByLine([first!, second!]);
     expect([2, 3, 4].map((line) => phases.get(line))).toEqual(["hashing", undefined, undefined]);
   });
@@ -26,7 +29,7 @@ describe("the profiling phase of a source line", () => {
 
 describe("padded source files", () => {
   it("share no line numbers", () => {
-    const lines = apart([text("a", "b"), text("c"), text("d", "e")]).flatMap((moved) =>
+    const lines = padToDisjointLines([text("a", "b"), text("c"), text("d", "e")]).flatMap((moved) =>
       moved.text.split("\n").flatMap((line, index) => (line === "" ? [] : [`${index + 1}${line}`])),
     );
     expect(lines).toEqual(["1a", "2b", "3c", "4d", "5e"]);

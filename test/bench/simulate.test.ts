@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { catchesOf, catchOf, catchTexts } from "../../bench/simulate.ts";
+import { detectionsOf, detectionOf, detectionTexts } from "../../bench/simulate.ts";
 import { simulate } from "../../checks/index.ts";
 import { catalogue } from "../../models/index.ts";
 
@@ -9,15 +9,18 @@ describe("the table of bugs found by random simulation", () => {
   it("reports the same first failing schedule as simulate", async () => {
     const bug = "decides-by-majority";
     const { random } = await simulate(model, { bug });
-    const { first, found, length } = catchOf(model, bug, 100);
+    const { first, found, length } = detectionOf(model, bug, 100);
     expect([first, length]).toEqual([random.done, 7]);
     expect(found).toBeGreaterThan(1);
-    expect(catchOf(model, bug, random.done)).toMatchObject({ first: random.done, found: 1 });
+    expect(detectionOf(model, bug, random.done)).toMatchObject({ first: random.done, found: 1 });
   });
 
   it("has a row for each bug, and the number of bugs found", () => {
     const some = { name: "a b", length: 3, first: 7, found: 20 };
-    const [title, , ...rows] = catchTexts([some, { ...some, name: "a c", first: null, found: 0 }]);
+    const [title, , ...rows] = detectionTexts([
+      some,
+      { ...some, name: "a c", first: null, found: 0 },
+    ]);
     expect(title).toBe("1 of 2 bugs are found by 1000 schedules of seed 1:");
     expect(rows.map((row) => row.trim().split(/\s+/))).toEqual([
       ["a", "b", "3", "7", "20"],
@@ -26,7 +29,7 @@ describe("the table of bugs found by random simulation", () => {
   });
 
   it.each(["hub", ""])("is skipped unless it is selected: --only %j", (only) => {
-    const asked = { json: false, quick: false, smoke: false, "spin-all": false, only };
-    expect(catchTexts(catchesOf(asked))).toEqual([]);
+    const options = { json: false, quick: false, smoke: false, "spin-all": false, only };
+    expect(detectionTexts(detectionsOf(options))).toEqual([]);
   });
 });

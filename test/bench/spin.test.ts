@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { measurementOf, withSpin, type Text } from "../../bench/spin.ts";
+import { measurementOf, withSpin, type PromelaModel } from "../../bench/spin.ts";
 import { sized } from "../support/night.ts";
 
-const TEXTS = fileURLToPath(new URL("../../bench/spin", import.meta.url));
+const PROMELA_FOLDER = fileURLToPath(new URL("../../bench/spin", import.meta.url));
 const OUTPUT = `
 State-vector 20 byte, depth reached 28, errors: 0
  10340352 states, stored
@@ -43,7 +43,7 @@ describe("the output of SPIN", () => {
   });
 });
 
-const twoPhase = (size: number): Text => ({ name: "two-phase", size });
+const twoPhase = (size: number): PromelaModel => ({ name: "two-phase", size });
 const runs = (command: string, flag: string): boolean => spawnSync(command, [flag]).status === 0;
 const isInstalled = runs("spin", "-V") && runs("gcc", "--version");
 
@@ -61,9 +61,9 @@ describe("the temporary folder of SPIN", () => {
   });
 
   it.skipIf(!isInstalled)("is removed when a measurement fails", async () => {
-    const seen = withSpin(TEXTS, false, async (spin) => {
+    const seen = withSpin(PROMELA_FOLDER, false, async (spin) => {
       expect(readdirSync(folder)).toHaveLength(1);
-      await spin!.measure({ ...spin!.variants[0]!, compiled: ["-no-such-flag"] }, twoPhase(3));
+      await spin!.measure({ ...spin!.variants[0]!, compilerFlags: ["-no-such-flag"] }, twoPhase(3));
     });
     await expect(seen).rejects.toThrow(/gcc failed/);
     expect(readdirSync(folder)).toEqual([]);
@@ -71,7 +71,7 @@ describe("the temporary folder of SPIN", () => {
 
   it.skipIf(!isInstalled)("holds a verifier that matches the engine's counts", async () => {
     const sizes = sized([4], [3, 4, 5]);
-    const found = await withSpin(TEXTS, false, async (spin) => {
+    const found = await withSpin(PROMELA_FOLDER, false, async (spin) => {
       const measured = [];
       for (const rms of sizes)
         measured.push(await spin!.measure(spin!.variants[0]!, twoPhase(rms)));
@@ -89,7 +89,7 @@ describe("the temporary folder of SPIN", () => {
 
   it("is not created if SPIN is not installed", async () => {
     process.env["PATH"] = folder;
-    expect(await withSpin(TEXTS, false, async (spin) => spin)).toBeNull();
+    expect(await withSpin(PROMELA_FOLDER, false, async (spin) => spin)).toBeNull();
     expect(readdirSync(folder)).toEqual([]);
   });
 });

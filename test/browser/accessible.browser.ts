@@ -2,36 +2,38 @@
 import type { Page } from "playwright-core";
 import { beforeAll, describe, expect, it } from "vitest";
 import { violationsIn } from "./axe.ts";
-import { DESK, PHONE, usePages } from "./browser.ts";
+import { DESKTOP, PHONE, usePages } from "./browser.ts";
 import { written } from "./written.ts";
 
 const open = usePages();
 
 /** User interactions to perform in order; the page is audited again after each. */
-type Ways = readonly ((page: Page) => Promise<void>)[];
+type Interactions = readonly ((page: Page) => Promise<void>)[];
 
-const TRACE: Ways = [
+const TRACE: Interactions = [
   async (page) => {
     await page.getByText("Details", { exact: true }).click();
     await page.keyboard.press("ArrowLeft");
   },
   (page) => page.keyboard.press("Home"),
 ];
-const GRID: Ways = [(page) => page.getByRole("link", { name: "nodes 3, traitors 1" }).click()];
-const SCENES: Ways = [
+const GRID: Interactions = [
+  (page) => page.getByRole("link", { name: "nodes 3, traitors 1" }).click(),
+];
+const SCENES: Interactions = [
   async (page) => {
     await page.keyboard.press("ArrowRight");
     await page.keyboard.press("ArrowRight");
   },
   (page) => page.getByRole("button", { name: "to the end" }).click(),
 ];
-const GALLERY: Ways = [
+const GALLERY: Interactions = [
   (page) => page.getByRole("link", { name: "tidb-retry" }).click(),
   ...TRACE,
   (page) => page.getByRole("link", { name: "all bugs" }).click(),
 ];
 
-const PAGES: readonly (readonly [what: string, command: string, ways: Ways])[] = [
+const PAGES: readonly (readonly [what: string, command: string, ways: Interactions])[] = [
   ["a trace", "check two-phase-commit --bug decides-on-first-vote", TRACE],
   ["a trace with crashes", "check three-phase-commit --bug commits-on-votes", TRACE],
   ["lies", "check oral-messages --scenario three-generals-one-traitor", TRACE],
@@ -43,21 +45,21 @@ const PAGES: readonly (readonly [what: string, command: string, ways: Ways])[] =
   ["famous bugs", "gallery tidb-retry", GALLERY],
 ];
 
-describe.each(PAGES)("the page of %s", (_, command, ways) => {
+describe.each(PAGES)("the page of %s", (_, command, interactions) => {
   let html = "";
   beforeAll(async () => {
     html = await written(...command.split(" "));
   });
 
   it.each([
-    ["light", DESK],
-    ["dark", DESK],
+    ["light", DESKTOP],
+    ["dark", DESKTOP],
     ["light", PHONE],
     ["dark", PHONE],
   ] as const)("has no serious accessibility violations: %s, %o", async (colorScheme, viewport) => {
     const page = await open(html, { colorScheme, viewport });
     expect(await violationsIn(page)).toEqual([]);
-    for (const go of ways) {
+    for (const go of interactions) {
       await go(page);
       expect(await violationsIn(page)).toEqual([]);
     }

@@ -17,9 +17,9 @@ const FLAGS = [
   "--disable-sync",
 ];
 /** Default timeout for page operations, in milliseconds. */
-const PATIENCE = 10_000;
+const TIMEOUT = 10_000;
 
-export const DESK = { width: 1280, height: 720 } as const;
+export const DESKTOP = { width: 1280, height: 720 } as const;
 export const PHONE = { width: 360, height: 740 } as const;
 /** Size of A4 paper in CSS pixels. */
 export const A4 = { width: 794, height: 1123 } as const;
@@ -50,10 +50,10 @@ export const useBrowser = (): ((url: string, conditions?: Conditions) => Promise
   });
   afterEach(() => Promise.all(contexts.splice(0).map((context) => context.close())));
   afterAll(() => browser?.close());
-  return async (url, { viewport = DESK, hash = "", ...conditions } = {}) => {
+  return async (url, { viewport = DESKTOP, hash = "", ...conditions } = {}) => {
     const context = await browser.newContext({ viewport, ...conditions });
     contexts.push(context);
-    context.setDefaultTimeout(PATIENCE);
+    context.setDefaultTimeout(TIMEOUT);
     const complaints = complaintsIn(context, url);
     await context.addInitScript(() =>
       addEventListener("securitypolicyviolation", ({ violatedDirective, blockedURI }) =>

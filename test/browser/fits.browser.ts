@@ -3,7 +3,7 @@ import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
 import { pageOfGrid } from "../../checks/reports/page/bounds-page.ts";
-import { broken, cell, failureOf, gridOf, nothing } from "../pages/grids.ts";
+import { violated, cell, failureOf, gridOf, nothing } from "../pages/grids.ts";
 import { A4, PHONE, usePages } from "./browser.ts";
 import { expectToFit, widthOf } from "./fitting.ts";
 import { written } from "./written.ts";
@@ -13,9 +13,9 @@ const open = usePages();
 /** Builds the page of a five-row grid that contains every kind of verdict. */
 const gridWith = async (columns: number): Promise<string> => {
   const parts = [
-    { ...broken, expected: "violated" },
+    { ...violated, expected: "violated" },
     {},
-    { ...broken },
+    { ...violated },
     { verdict: "budget-exceeded", ...nothing },
     { verdict: "vacuous", ...nothing },
     { verdict: "n/a", expected: "n/a", ...nothing },

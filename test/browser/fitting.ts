@@ -1,7 +1,7 @@
 /** Asserts that a page does not overflow horizontally on desktop, phone or paper. */
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import { A4, DESK, PHONE } from "./browser.ts";
+import { A4, DESKTOP, PHONE } from "./browser.ts";
 
 export const widthOf = (page: Page): Promise<number> =>
   page.evaluate(() => document.documentElement.scrollWidth);
@@ -9,7 +9,7 @@ export const widthOf = (page: Page): Promise<number> =>
 /** Asserts that the page fits each viewport. Leaves the page in print mode. */
 export const expectToFit = async (page: Page): Promise<void> => {
   for (const [viewport, media] of [
-    [DESK, "screen"],
+    [DESKTOP, "screen"],
     [PHONE, "screen"],
     [A4, "print"],
   ] as const) {

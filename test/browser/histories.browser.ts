@@ -5,12 +5,12 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, describe, expect, it } from "vitest";
 import { print } from "../../checks/model/schema/print.ts";
-import { harmless } from "../../checks/reports/text/terminal.ts";
+import { sanitize } from "../../checks/reports/text/terminal.ts";
 import { write } from "../cli/strategos.ts";
 import { violationsIn } from "./axe.ts";
-import { DESK, PHONE, usePages } from "./browser.ts";
+import { DESKTOP, PHONE, usePages } from "./browser.ts";
 import { expectToFit } from "./fitting.ts";
-import { expectNothingTaken, LONG } from "./malice.ts";
+import { expectNoInjection, LONG } from "./injection.ts";
 import { focus, stopsIn } from "./tab-stops.ts";
 import { written } from "./written.ts";
 
@@ -116,7 +116,7 @@ describe.each([
   });
 
   it.each([
-    ["light", DESK],
+    ["light", DESKTOP],
     ["dark", PHONE],
   ] as const)("has no serious accessibility violations: %s, %o", async (colorScheme, viewport) => {
     expect(await violationsIn(await open(html, { colorScheme, viewport }))).toEqual([]);
@@ -139,15 +139,15 @@ it("the time axis is reachable by Tab, and scrolls while client names stay fixed
 
 it("hostile names of files, clients and values are plain text", async () => {
   const page = await open(hostile);
-  await expectNothingTaken(page);
+  await expectNoInjection(page);
   expect(await page.locator("main code").allTextContents()).toEqual(
     LONG.map((_, at) => join(folder, `<b>${at}<svg onload=alert(1)>.jsonl`)),
   );
-  expect(await page.locator(".axis b").allTextContents()).toEqual(LONG.map(harmless));
+  expect(await page.locator(".axis b").allTextContents()).toEqual(LONG.map(sanitize));
   expect(await rowsOf(page)).toEqual(
     LONG.flatMap((name) => [
-      ["1", harmless(name), `write ${print(name)}`],
-      ["3", harmless(name), "read: null"],
+      ["1", sanitize(name), `write ${print(name)}`],
+      ["3", sanitize(name), "read: null"],
     ]),
   );
 });

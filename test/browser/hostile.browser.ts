@@ -5,14 +5,14 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
-import { shownPath } from "../../checks/base/host/places.ts";
-import { harmless } from "../../checks/reports/text/terminal.ts";
+import { shownPath } from "../../checks/base/host/paths.ts";
+import { sanitize } from "../../checks/reports/text/terminal.ts";
 import type { Counterexample } from "../../checks/results/trace.ts";
 import { write } from "../cli/strategos.ts";
-import { madeUp } from "../pages/made-up.ts";
+import { syntheticPage } from "../pages/synthetic.ts";
 import { received, step, trace, why } from "../reports/steps.ts";
-import { DESK, PHONE, usePages } from "./browser.ts";
-import { expectNothingTaken, LONG, SHORT } from "./malice.ts";
+import { DESKTOP, PHONE, usePages } from "./browser.ts";
+import { expectNoInjection, LONG, SHORT } from "./injection.ts";
 import { shownBy } from "./shown.ts";
 
 const open = usePages();
@@ -28,7 +28,7 @@ const sourceOf = (names: Names): readonly string[] => [
 ];
 
 /** Builds a trace that uses each name as node, message tag, field, rule and property. */
-const malice = (names: Names): Counterexample => {
+const hostileTrace = (names: Names): Counterexample => {
   const file = write(folder, "<b>model<svg onload=alert(1)>.ts", ...sourceOf(names));
   const place = `${shownPath(file)}:1`;
   const steps = names.map((name, at) => {
@@ -60,7 +60,7 @@ const pageOf = async (names: Names): Promise<string> => {
   const [first = ""] = names;
   const all = names.join(" ");
   const said = { model: first, scenario: all, property: first, parameters: { [first]: names } };
-  return htmlOf(await madeUp(malice(names), said, names));
+  return htmlOf(await syntheticPage(hostileTrace(names), said, names));
 };
 
 const walked = async (page: Page, names: Names): Promise<void> => {
@@ -83,12 +83,12 @@ describe.each([
   it("are plain text, never markup", async () => {
     const page = await open(await pageOf(all));
     await walked(page, all);
-    await expectNothingTaken(page);
+    await expectNoInjection(page);
   });
 
   it("are shown with their invisible characters escaped", async () => {
     const page = await open(await pageOf(all));
-    const names = all.map(harmless);
+    const names = all.map(sanitize);
     expect(await page.locator(".lanes .node").allTextContents()).toEqual(names);
     expect(await page.title()).toBe(
       `${names[0]}, scenario ${names.join(" ")}, bug decides-on-first-vote · Strategos`,
@@ -100,11 +100,11 @@ describe.each([
     expect(shown.said).toMatch(`step 2: ${names[1]} receives ${names[0]}`);
     expect(shown.words).toEqual(names.map((name) => `${name}: holds`));
     expect(await page.locator(".source pre").first().textContent()).toBe(
-      `${sourceOf(all).map(harmless).join("\n")}\n`,
+      `${sourceOf(all).map(sanitize).join("\n")}\n`,
     );
   });
 
-  it.each([DESK, PHONE])("do not make the page wider than $width", async (viewport) => {
+  it.each([DESKTOP, PHONE])("do not make the page wider than $width", async (viewport) => {
     const page = await open(await pageOf(all), { viewport });
     await walked(page, all);
     const { scrollWidth, clientWidth } = await page.evaluate(() => {
@@ -120,7 +120,7 @@ describe.each([
 
 it("a long node name does not overlap others, and is available in full as a tooltip", async () => {
   const names = ["a", LONG.at(-1)!, "c"];
-  const page = await open(htmlOf(await madeUp(trace(names, [step("crash", "a")]))));
+  const page = await open(htmlOf(await syntheticPage(trace(names, [step("crash", "a")]))));
   const heads = page.locator(".lanes .node");
   const boxes = await Promise.all([0, 1, 2].map((at) => heads.nth(at).boundingBox()));
   const edges = boxes.flatMap((box) => [box!.x, box!.x + box!.width]);

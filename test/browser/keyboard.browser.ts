@@ -1,7 +1,7 @@
 /** Keyboard accessibility: every control is reachable and usable, with a visible focus. */
 import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
-import { madeUp, rounds } from "../pages/made-up.ts";
+import { syntheticPage, ringTrace } from "../pages/synthetic.ts";
 import { usePages } from "./browser.ts";
 import { stepOf } from "./shown.ts";
 import { focus, stopsIn } from "./tab-stops.ts";
@@ -33,7 +33,7 @@ describe("keyboard navigation with Tab", () => {
   it("has the same number of tab stops for short and long traces", async () => {
     const counts: number[] = [];
     for (const steps of [20, 200]) {
-      const page = await open(htmlOf(await madeUp(rounds(4, steps))));
+      const page = await open(htmlOf(await syntheticPage(ringTrace(4, steps))));
       counts.push((await stopsIn(page)).length);
     }
     expect(counts[1]).toBe(counts[0]);
@@ -109,7 +109,7 @@ describe("without a mouse", () => {
   });
 
   it("a diagram wider than its frame scrolls sideways only", async () => {
-    const page = await open(htmlOf(await madeUp(rounds(20, 40))));
+    const page = await open(htmlOf(await syntheticPage(ringTrace(20, 40))));
     await focus(page, "space-time diagram");
     const left = () => page.evaluate(() => document.querySelector(".stage")!.scrollLeft);
     const before = await left();

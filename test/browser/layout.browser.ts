@@ -2,15 +2,15 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
-import { madeUp, rounds } from "../pages/made-up.ts";
-import { A4, DESK, PHONE, usePages } from "./browser.ts";
+import { syntheticPage, ringTrace } from "../pages/synthetic.ts";
+import { A4, DESKTOP, PHONE, usePages } from "./browser.ts";
 import { written } from "./written.ts";
 
 const open = usePages();
 const html = await written("check", "two-phase-commit", "--bug", "decides-on-first-vote");
 const lies = await written("check", "oral-messages", "--scenario", "three-generals-one-traitor");
-const crowd = htmlOf(await madeUp(rounds(20, 40)));
-const long = htmlOf(await madeUp(rounds(4, 200)));
+const crowd = htmlOf(await syntheticPage(ringTrace(20, 40)));
+const long = htmlOf(await syntheticPage(ringTrace(4, 200)));
 
 const PAGES = [
   ["a trace", html],
@@ -23,7 +23,7 @@ const widthOf = (page: Page): Promise<number> =>
   page.evaluate(() => document.documentElement.scrollWidth);
 
 describe.each(PAGES)("the page of %s", (_, html) => {
-  it.each([DESK, PHONE])("is no wider than a screen of %o", async (viewport) => {
+  it.each([DESKTOP, PHONE])("is no wider than a screen of %o", async (viewport) => {
     const page = await open(html, { viewport });
     expect(await widthOf(page)).toBe(viewport.width);
     await page.getByText("Details", { exact: true }).click();
@@ -37,7 +37,7 @@ describe.each(PAGES)("the page of %s", (_, html) => {
     for (const part of [".stage", ".count", ".panel.step > p", ".cursor", "[aria-current]"]) {
       const { x, y, width, height } = (await page.locator(part).first().boundingBox())!;
       expect([part, x >= 0, y >= 0]).toEqual([part, true, true]);
-      expect([part, x + width <= DESK.width, y + height <= DESK.height]).toEqual([
+      expect([part, x + width <= DESKTOP.width, y + height <= DESKTOP.height]).toEqual([
         part,
         true,
         true,

@@ -2,14 +2,14 @@
 import { describe, expect, it } from "vitest";
 import type { Page } from "playwright-core";
 import { htmlOf } from "../../checks/reports/page/html.ts";
-import { madeUp, rounds } from "../pages/made-up.ts";
+import { syntheticPage, ringTrace } from "../pages/synthetic.ts";
 import { usePages } from "./browser.ts";
 import { shownBy, stepOf } from "./shown.ts";
 
 const open = usePages();
 
 const opened = async (nodes: number, steps: number): Promise<Page> =>
-  open(htmlOf(await madeUp(rounds(nodes, steps))));
+  open(htmlOf(await syntheticPage(ringTrace(nodes, steps))));
 
 /** Returns the number of DOM mutations that each key press causes. */
 const changesBy = (page: Page, keys: readonly string[]): Promise<readonly number[]> =>

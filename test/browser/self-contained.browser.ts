@@ -51,7 +51,7 @@ describe("a page", () => {
       "no chain: some decision rule works",
     ],
     ["famous bugs", "gallery tidb-retry", "2019, TiDB 2.1"],
-  ])("of %s renders offline without errors or warnings", async (_, command, answer) => {
+  ])("of %s renders offline without errors or warnings", async (_, command, expectedText) => {
     const html = await written(...command.split(" "));
     const { page, complaints } = await open(save(html), { offline: true });
     for (const link of await page.locator("a.cell").all()) {
@@ -61,7 +61,7 @@ describe("a page", () => {
     }
     for (let step = 0; step <= 5; step++) await page.keyboard.press("ArrowRight");
     await page.getByLabel("colours").selectOption("dark");
-    expect(await page.getByText(answer).isVisible()).toBe(true);
+    expect(await page.getByText(expectedText).isVisible()).toBe(true);
     expect(complaints).toEqual([]);
   });
 
@@ -72,11 +72,11 @@ describe("a page", () => {
   });
 
   it("is the same when served over HTTP", async () => {
-    const { url, asked } = await serve(html);
+    const { url, requested } = await serve(html);
     const { page, complaints } = await open(url);
     expect(await stepOf(page)).toBe(5);
     // The browser requests the favicon by itself.
-    expect(asked.filter((path) => path !== "/favicon.ico")).toEqual(["/trace.html"]);
+    expect(requested.filter((path) => path !== "/favicon.ico")).toEqual(["/trace.html"]);
     expect(complaints).toEqual([]);
   });
 
@@ -101,15 +101,15 @@ describe("a page", () => {
 });
 
 /** Serves a page on a free local port. Returns its URL and the list of requested paths. */
-const serve = async (html: string): Promise<{ url: string; asked: readonly string[] }> => {
-  const asked: string[] = [];
+const serve = async (html: string): Promise<{ url: string; requested: readonly string[] }> => {
+  const requested: string[] = [];
   const server = createServer(({ url = "" }, response) => {
-    asked.push(url);
+    requested.push(url);
     response.setHeader("content-type", "text/html; charset=utf-8");
     response.end(html);
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
-  return { url: `http://127.0.0.1:${port}/trace.html`, asked };
+  return { url: `http://127.0.0.1:${port}/trace.html`, requested };
 };

@@ -23,20 +23,20 @@ const nextIn = async (page: Page): Promise<Stop | null> => {
 };
 
 /** Maximum number of Tab presses; more indicates a focus trap. */
-const MOST = 100;
+const MAX_TABS = 100;
 
 /** Returns the tab stops from the current focus to the end of the page. */
 export const stopsIn = async (page: Page): Promise<readonly Stop[]> => {
   const stops: Stop[] = [];
   for (let stop = await nextIn(page); stop !== null; stop = await nextIn(page)) {
     stops.push(stop);
-    if (stops.length > MOST) throw new Error("Tab never leaves the page");
+    if (stops.length > MAX_TABS) throw new Error("Tab never leaves the page");
   }
   return stops;
 };
 
 export const focus = async (page: Page, name: string): Promise<void> => {
-  for (let count = 0; count < MOST; count++)
+  for (let count = 0; count < MAX_TABS; count++)
     if ((await nextIn(page))?.name.startsWith(name)) return;
   throw new Error(`Tab never leads to ${name}`);
 };

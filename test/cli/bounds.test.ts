@@ -125,8 +125,8 @@ describe("the exit status of bounds", () => {
     [1, cell("vacuous", null)],
     [3, cell("budget-exceeded", "holds-within-bounds")],
     [3, cell("budget-exceeded", null)],
-  ])("is %i for a cell %j", (status, judged) => {
-    expect(statusOfCell(judged)).toBe(status);
+  ])("is %i for a cell %j", (status, checkedCell) => {
+    expect(statusOfCell(checkedCell)).toBe(status);
   });
 });
 

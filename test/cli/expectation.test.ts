@@ -6,7 +6,7 @@ import {
 } from "../../checks/analyses/suite/expectation.ts";
 import { statusOf, worstOf } from "../../checks/cli/exit-status.ts";
 import type { CheckOptions, CheckReport } from "../../checks/index.ts";
-import { silentRules, markVacuous } from "../../checks/analyses/suite/silence.ts";
+import { findDeadRules, markVacuous } from "../../checks/analyses/suite/dead-rules.ts";
 import type { CheckResult } from "../../checks/results/check-all-report.ts";
 import { strategosHere } from "./strategos.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
@@ -39,7 +39,11 @@ describe("the report of a model's default scenario", () => {
 });
 
 const expected = (options: CheckOptions, scenario: string) => {
-  const { verdict, property, figures } = expectationOf(twoPhaseCommit, { options }, scenario);
+  const {
+    verdict,
+    property,
+    counts: figures,
+  } = expectationOf(twoPhaseCommit, { options }, scenario);
   return { verdict, property, figures: Object.keys(figures) };
 };
 
@@ -87,31 +91,31 @@ describe("a result", () => {
     generated: 9,
     depth: 3,
   };
-  const answer = (part: Partial<CheckReport>): CheckReport =>
+  const reportWith = (part: Partial<CheckReport>): CheckReport =>
     ({ stopped: null, counterexample: null, ...report, ...part }) as CheckReport;
 
   it("is compared by verdict, then property, then counts", () => {
     const holds: Expectation = {
       verdict: "holds-within-bounds",
-      figures: { states: 6, depth: 3 },
+      counts: { states: 6, depth: 3 },
       of: "",
     };
-    expect(differencesOf(holds, answer({}))).toEqual(["states: expected 6, actual 5"]);
-    expect(differencesOf(holds, answer({ stopped: "states" }))).toEqual([]);
-    expect(differencesOf(holds, answer({ verdict: "vacuous" }))).toEqual([
+    expect(differencesOf(holds, reportWith({}))).toEqual(["states: expected 6, actual 5"]);
+    expect(differencesOf(holds, reportWith({ stopped: "states" }))).toEqual([]);
+    expect(differencesOf(holds, reportWith({ verdict: "vacuous" }))).toEqual([
       "verdict: expected holds-within-bounds, actual vacuous",
     ]);
-    const violated: Expectation = { verdict: "violated", property: "a", figures: {}, of: "" };
-    expect(differencesOf(violated, answer({ verdict: "violated", property: "b" }))).toEqual([
+    const violated: Expectation = { verdict: "violated", property: "a", counts: {}, of: "" };
+    expect(differencesOf(violated, reportWith({ verdict: "violated", property: "b" }))).toEqual([
       "property: expected a, actual b",
     ]);
   });
 
   it("of a compositional check is compared by trace length, since it has no state count", () => {
     const figures = { states: 6, length: 3 };
-    const violated: Expectation = { verdict: "violated", figures, of: "" };
+    const violated: Expectation = { verdict: "violated", counts: figures, of: "" };
     const found = { verdict: "violated", counterexample: { length: 2 } } as Partial<CheckReport>;
-    expect(differencesOf(violated, answer({ ...found, method: "composition" }))).toEqual([
+    expect(differencesOf(violated, reportWith({ ...found, method: "composition" }))).toEqual([
       "length: expected 3, actual 2",
     ]);
   });
@@ -124,7 +128,7 @@ describe("a result", () => {
     [3, "budget-exceeded", [], "interrupt"],
     [0, "budget-exceeded", [], "states"],
   ] as const)("exits with %i: %s, differences %j", (status, verdict, differences, stopped) => {
-    expect(statusOf(answer({ verdict, stopped }), differences)).toBe(status);
+    expect(statusOf(reportWith({ verdict, stopped }), differences)).toBe(status);
   });
 
   it("of several checks has the most severe exit status: 2, 1, 3, 0", () => {
@@ -154,7 +158,7 @@ describe("a rule that fires in no scenario", () => {
       result(null, "violated"),
       result("late", "violated", "a.Go"),
     ];
-    const silent = silentRules(results);
+    const silent = findDeadRules(results);
     expect(silent).toEqual([{ rule: "a.Stop", source: null }]);
     expect(markVacuous(results, silent).map(({ verdict, ok }) => [verdict, ok])).toEqual([
       ["vacuous", false],
@@ -165,10 +169,10 @@ describe("a rule that fires in no scenario", () => {
 
   it("is not reported if another scenario or a bug fires it, or a search was incomplete", () => {
     const go = result(null, "holds-within-bounds", "a.Go");
-    expect(silentRules([go, result(null, "violated", "a.Stop")])).toEqual([]);
-    expect(silentRules([go, result("late", "violated", "a.Stop")])).toEqual([]);
-    expect(silentRules([go, result(null, "budget-exceeded")])).toEqual([]);
-    expect(silentRules([go, result("late", "budget-exceeded")])).toEqual([]);
+    expect(findDeadRules([go, result(null, "violated", "a.Stop")])).toEqual([]);
+    expect(findDeadRules([go, result("late", "violated", "a.Stop")])).toEqual([]);
+    expect(findDeadRules([go, result(null, "budget-exceeded")])).toEqual([]);
+    expect(findDeadRules([go, result("late", "budget-exceeded")])).toEqual([]);
     expect(markVacuous([go], [])).toEqual([go]);
   });
 });

@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { changesOf } from "../../checks/reports/gallery/changes.ts";
-import { soundModelOf } from "../../checks/reports/gallery/found-bug.ts";
+import { fixedModelOf } from "../../checks/reports/gallery/found-bug.ts";
 import { gallery } from "../../models/gallery.ts";
 import { catalogue } from "../../models/index.ts";
-import { explored } from "../support/explored.ts";
+import { cachedCheck } from "../support/cached-check.ts";
 import { root, strategosHere as strategos } from "./strategos.ts";
 
 const modelOf = (name: string) => catalogue.find((model) => model.name === name)!;
@@ -31,20 +31,20 @@ describe("the gallery", () => {
     const model = modelOf(name);
     if ("bug" in shown) {
       const { breaks, length } = model.bugs[shown.bug]!;
-      const report = await explored(model, { bug: shown.bug });
+      const report = await cachedCheck(model, { bug: shown.bug });
       expect(report).toMatchObject({ property: breaks, counterexample: { length } });
     } else {
-      const { counterexample, property } = await explored(model, { scenario: shown.fails });
+      const { counterexample, property } = await cachedCheck(model, { scenario: shown.fails });
       const length = counterexample?.length;
       expect(model.scenarios[shown.fails]!.expect).toMatchObject({ property, length });
-      const { verdict } = await explored(modelOf(shown.of ?? name), { scenario: shown.holds });
+      const { verdict } = await cachedCheck(modelOf(shown.of ?? name), { scenario: shown.holds });
       expect(verdict).toBe("holds-within-bounds");
     }
   });
 
   it.for(gallery)("shows the faulty and the fixed source: $name", (famous) => {
     const { model: name, shown } = famous;
-    const changes = changesOf(modelOf(name), shown, modelOf(soundModelOf(famous)));
+    const changes = changesOf(modelOf(name), shown, modelOf(fixedModelOf(famous)));
     expect(changes.length).toBeGreaterThan(0);
     for (const { faulty, mended } of changes) {
       expect(faulty.text).not.toBe(mended.text);

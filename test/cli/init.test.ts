@@ -193,8 +193,8 @@ describe("init", () => {
       made.write(name, "mine\n");
       const before = files(made.folder);
       const { status, out, err } = await strategosHere(["init"], { cwd: made.folder });
-      const told = `strategos: ${name} exists, and is not overwritten; nothing was written\n`;
-      expect({ status, out, err }).toEqual({ status: 2, out: "", err: told });
+      const message = `strategos: ${name} exists, and is not overwritten; nothing was written\n`;
+      expect({ status, out, err }).toEqual({ status: 2, out: "", err: message });
       expect(files(made.folder)).toEqual(before);
       expect(textOf(made.folder, name)).toBe("mine\n");
       expect(textOf(made.folder, "package.json")).toBe('{ "type": "module" }\n');
@@ -226,11 +226,11 @@ describe("init", () => {
     ["{ not json", /^strategos: package\.json is not JSON: [^\n]+\n$/],
     ["[]", /^strategos: package\.json: expected an object\n$/],
     ['{ "scripts": 3 }', /^strategos: package\.json: scripts: expected an object\n$/],
-  ])("writes nothing for a package.json like %s", async (manifest, says) => {
+  ])("writes nothing for a package.json like %s", async (manifest, message) => {
     const made = project(manifest);
     const { status, out, err } = await strategosHere(["init"], { cwd: made.folder });
     expect({ status, out }).toEqual({ status: 2, out: "" });
-    expect(err).toMatch(says);
+    expect(err).toMatch(message);
     expect(files(made.folder)).toEqual(["package.json"]);
   });
 

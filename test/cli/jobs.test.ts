@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { strategos, temporaryFolder, write } from "./strategos.ts";
-import { timeless } from "./told.ts";
+import { timeless } from "./reporter-fixtures.ts";
 
 /**
  * A model with three checks. The first blocks until the file `told` exists, which forces a worker

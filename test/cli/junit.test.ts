@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { XMLParser, XMLValidator } from "fast-xml-parser";
 import { describe, expect, it } from "vitest";
 import { counter } from "./counter.ts";
-import { change, fileOf, merge, saved } from "./merged.ts";
+import { change, fileOf, merge, saved } from "./merge-fixtures.ts";
 import { strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
-import { many, picture, run, SHOWN, three, timeless, told } from "./told.ts";
+import { many, picture, run, SHOWN, three, timeless, reportLines } from "./reporter-fixtures.ts";
 
 interface Case {
   readonly "@name": string;
@@ -46,7 +46,7 @@ const KNOWN_TO_XUNIT = [
 
 describe("the reporter junit", () => {
   it("prints a suite for the model, with failures, their source lines and diagrams", async () => {
-    const text = (await told("counter", "junit")).join("\n");
+    const text = (await reportLines("counter", "junit")).join("\n");
     expect(text).toBe(`<?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="strategos check" tests="4" failures="2" errors="0" time="0.000">
   <testsuite name="counter" tests="4" failures="2" errors="0" time="0.000" skipped="0">
@@ -86,8 +86,8 @@ describe("the reporter junit", () => {
   });
 
   it("writes only attributes that Jenkins' xUnit plugin allows, as junit-strict", async () => {
-    const strict = await told("counter", "junit-strict");
-    const lines = await told("counter", "junit");
+    const strict = await reportLines("counter", "junit-strict");
+    const lines = await reportLines("counter", "junit");
     expect(strict).toEqual(lines.map((line) => line.replace(/ file="[^"]*" line="\d+"/, "")));
     expect(strict).not.toEqual(lines);
     const attributes = strict.flatMap((line) => {
@@ -123,7 +123,7 @@ describe("the reporter junit", () => {
   });
 
   it("escapes any name in XML", async () => {
-    const { testsuites } = parsedJunit((await told("hostile", "junit")).join("\n"));
+    const { testsuites } = parsedJunit((await reportLines("hostile", "junit")).join("\n"));
     const [suite] = testsuites.testsuite;
     const name = SHOWN.replace("\ufffe", "\\u{fffe}");
     expect(suite?.["@name"]).toBe(name);

@@ -238,12 +238,12 @@ describe("linearize --out", () => {
   it("writes a test that passes and type-checks", async () => {
     const project = new Project();
     project.write("stale.jsonl", readFileSync(join(folder, "stale.jsonl"), "utf8"));
-    const [told, tested, compiled] = await project.run([
+    const [written, tested, compiled] = await project.run([
       "strategos linearize stale.jsonl --out kept",
       "vitest run kept",
       "tsc --noEmit --strict --skipLibCheck --module nodenext --types '' kept/linearize.test.ts",
     ]);
-    expect(told?.text).toContain("wrote kept/linearize.test.ts");
+    expect(written?.text).toContain("wrote kept/linearize.test.ts");
     expect(tested).toMatchObject({ status: 0, text: expect.stringContaining("1 passed") });
     expect(compiled).toEqual({ status: 0, text: "" });
   });

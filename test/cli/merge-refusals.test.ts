@@ -1,8 +1,8 @@
 /** Tests that `merge` rejects incomplete, inconsistent and malformed reports. */
 import { describe, expect, it } from "vitest";
-import { change, fileOf, merge, saved, shardsOf } from "./merged.ts";
+import { change, fileOf, merge, saved, shardsOf } from "./merge-fixtures.ts";
 import { write } from "./strategos.ts";
-import { folder } from "./told.ts";
+import { folder } from "./reporter-fixtures.ts";
 
 describe("merge rejects, with a one-line error that names the file,", () => {
   const refused = async (...args: readonly string[]): Promise<string> => {

@@ -4,9 +4,17 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { interleaved, isInShard, sizeOfShard } from "../../checks/analyses/suite/shards.ts";
 import { catalogue } from "../../models/index.ts";
-import { change, fileOf, merge, saved, shardsOf, timelessJson, type Document } from "./merged.ts";
+import {
+  change,
+  fileOf,
+  merge,
+  saved,
+  shardsOf,
+  timelessJson,
+  type Document,
+} from "./merge-fixtures.ts";
 import { strategosHere as strategos } from "./strategos.ts";
-import { folder, run, timeless } from "./told.ts";
+import { folder, run, timeless } from "./reporter-fixtures.ts";
 import { sized } from "../support/night.ts";
 
 describe("shards of one run", () => {

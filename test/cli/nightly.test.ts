@@ -7,9 +7,9 @@ import { ListDocument } from "../../checks/reports/documents/list-document.ts";
 import { checkAll } from "../../checks/index.ts";
 import { counter as counting, graph } from "../support/toys.ts";
 import { counter } from "./counter.ts";
-import { fileOf, merge, saved, shardsOf } from "./merged.ts";
+import { fileOf, merge, saved, shardsOf } from "./merge-fixtures.ts";
 import { strategosHere as strategos, write } from "./strategos.ts";
-import { folder, run, timeless } from "./told.ts";
+import { folder, run, timeless } from "./reporter-fixtures.ts";
 
 const leaps = 'leaps: { breaks: "low", in: "few", length: 2, rules: { one: { Add: leap } }';
 
@@ -30,7 +30,7 @@ const LEFT = [
   "left  night three  nightly: npx strategos check night.ts --scenario three",
   "left  night --bug leaps  nightly: npx strategos check night.ts --bug leaps",
 ];
-const BY_DAY = [
+const DEFAULT_RUN = [
   "ok    night few  holds-within-bounds, 3 states, 0.00 s, 9 MiB",
   ...LEFT,
   "",
@@ -44,7 +44,7 @@ const linesOf = (text: string): readonly string[] => timeless(text).split("\n");
 describe("check --all", () => {
   it("skips nightly checks, and prints the commands that run them", async () => {
     const { status, out } = await run("night");
-    expect([status, linesOf(out)]).toEqual([0, BY_DAY]);
+    expect([status, linesOf(out)]).toEqual([0, DEFAULT_RUN]);
   });
 
   it("runs nightly checks with --nightly", async () => {
@@ -67,16 +67,16 @@ describe("check --all", () => {
     const read = JSON.parse((await run("night", "--json")).out);
     const { nightly: left } = S.decodeUnknownSync(AllDocument)(read);
     const about = { model: "night", module: "night.ts" };
-    const asks = "npx strategos check night.ts";
+    const prefix = "npx strategos check night.ts";
     expect(left).toEqual([
-      { ...about, scenario: "three", bug: null, command: `${asks} --scenario three` },
-      { ...about, scenario: "few", bug: "leaps", command: `${asks} --bug leaps` },
+      { ...about, scenario: "three", bug: null, command: `${prefix} --scenario three` },
+      { ...about, scenario: "few", bug: "leaps", command: `${prefix} --bug leaps` },
     ]);
   });
 
   it.each([
-    ["dot", ["·", "", ...BY_DAY.slice(1, 3), ...BY_DAY.slice(4)]],
-    ["github", BY_DAY],
+    ["dot", ["·", "", ...DEFAULT_RUN.slice(1, 3), ...DEFAULT_RUN.slice(4)]],
+    ["github", DEFAULT_RUN],
   ])("lists skipped nightly checks with the reporter %s", async (reporter, lines) => {
     expect(linesOf((await run("night", "--reporter", reporter)).out)).toEqual(lines);
   });
@@ -96,9 +96,9 @@ describe("check --all", () => {
   });
 
   it("marks nightly checks as skipped in JUnit XML", async () => {
-    const skipped = (name: string, asks: string) => [
+    const skipped = (name: string, prefix: string) => [
       `    <testcase classname="night" name="${name}" time="0.000">`,
-      `      <skipped message="nightly: npx strategos check night.ts ${asks}"/>`,
+      `      <skipped message="nightly: npx strategos check night.ts ${prefix}"/>`,
       "    </testcase>",
     ];
     expect(linesOf((await run("night", "--reporter", "junit")).out)).toEqual([

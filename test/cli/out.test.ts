@@ -60,9 +60,9 @@ describe("--out", () => {
     expect(readdirSync(out).filter((name) => name.endsWith("test.ts"))).toEqual(tests);
     expect(readdirSync(out)).toHaveLength(12);
     const known = join(out, "trace-2.json");
-    const { out: told } = await found("--bug", second);
-    expect(told).toContain(`  npx strategos replay ${known}\n`);
-    expect(told).toContain(`\n${known} has the same trace, so nothing was written\n`);
+    const { out: printed } = await found("--bug", second);
+    expect(printed).toContain(`  npx strategos replay ${known}\n`);
+    expect(printed).toContain(`\n${known} has the same trace, so nothing was written\n`);
   });
 
   it("writes nothing if one of its files appeared during the search", () => {

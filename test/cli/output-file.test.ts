@@ -3,17 +3,17 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { strategosHere as strategos, write } from "./strategos.ts";
-import { folder, run, timeless, told } from "./told.ts";
+import { folder, run, timeless, reportLines } from "./reporter-fixtures.ts";
 
 describe("--output-file", () => {
   const fileOf = (name: string): string => readFileSync(join(folder, name), "utf8");
 
   it("receives a document, while lines still go to standard output", async () => {
     const { status, out } = await run("counter", "--reporter", "junit", "--output-file", "a/j.xml");
-    const lines = await told("counter", "text");
+    const lines = await reportLines("counter", "text");
     expect(status).toBe(1);
     expect(timeless(out).split("\n")).toEqual([...lines.slice(0, -1), "wrote a/j.xml", ""]);
-    expect(timeless(fileOf("a/j.xml")).split("\n")).toEqual(await told("counter", "junit"));
+    expect(timeless(fileOf("a/j.xml")).split("\n")).toEqual(await reportLines("counter", "junit"));
     expect(readdirSync(join(folder, "a"))).toEqual(["j.xml"]);
   });
 
@@ -22,7 +22,7 @@ describe("--output-file", () => {
     async (reporter) => {
       const file = `${reporter}.json`;
       const { out } = await run("counter", "--reporter", reporter, "--output-file", file);
-      const lines = await told("counter", reporter);
+      const lines = await reportLines("counter", reporter);
       expect(timeless(out).split("\n")).toEqual([...lines.slice(0, -1), `wrote ${file}`, ""]);
       expect(JSON.parse(fileOf(file)).results).toHaveLength(4);
     },
@@ -30,12 +30,12 @@ describe("--output-file", () => {
 
   it.each([["--json"], ["--reporter=json"]])(
     "receives the same JSON that %s prints, with no other output",
-    async (asked) => {
-      const file = `beside${asked}.json`;
-      const { status, out } = await run("counter", asked, "--output-file", file);
+    async (flag) => {
+      const file = `beside${flag}.json`;
+      const { status, out } = await run("counter", flag, "--output-file", file);
       expect([status, out]).toEqual([1, fileOf(file)]);
       expect(JSON.parse(out).results).toHaveLength(4);
-      const merged = await strategos(["merge", file, asked, "--output-file", `merged-${file}`], {
+      const merged = await strategos(["merge", file, flag, "--output-file", `merged-${file}`], {
         cwd: folder,
       });
       expect([merged.status, JSON.parse(merged.out)]).toEqual([1, JSON.parse(out)]);

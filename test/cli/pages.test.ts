@@ -26,7 +26,7 @@ describe.each([
   ["bounds", small, { model: "oral-messages" }],
   ["scenes", scenes, { model: "oral-messages" }],
   ["gallery", ["gallery", "tidb-retry"], { bugs: [{ name: "tidb-retry" }] }],
-])("%s --out", (name, args, answer) => {
+])("%s --out", (name, args, expected) => {
   const files = [`${name}.json`, `${name}.html`];
 
   it("writes the JSON file and the page, and lists them after the report", async () => {
@@ -39,7 +39,7 @@ describe.each([
     expect(jsonIn(json)).toMatchObject({
       $schema: `strategos/schemas/${name}.schema.json`,
       version: 1,
-      ...answer,
+      ...expected,
     });
     expect(pageIn(html)).toMatchObject({ kind: name });
   });
@@ -195,7 +195,7 @@ describe("--out of a command with invalid arguments", () => {
 });
 
 describe("a grid cell that holds", () => {
-  const told = async (...args: readonly string[]): Promise<readonly string[]> => {
+  const casesShown = async (...args: readonly string[]): Promise<readonly string[]> => {
     const out = temporaryFolder();
     const { err } = await strategosHere(["bounds", ...args, "--out", out]);
     expect(err).toBe("");
@@ -208,7 +208,7 @@ describe("a grid cell that holds", () => {
   it("lists its traitors' strategies, if it has traitors and is small", async () => {
     const command = (nodes: number): string =>
       `nodes ${nodes}, traitors 1: npx strategos scenes ${generals} --nodes ${nodes} --traitors 1`;
-    expect(await told(generals, "--nodes", "3..7", "--traitors", "0..1")).toEqual([
+    expect(await casesShown(generals, "--nodes", "3..7", "--traitors", "0..1")).toEqual([
       command(4),
       command(5),
       command(6),
@@ -217,8 +217,8 @@ describe("a grid cell that holds", () => {
 
   it("lists no strategies if a bug is enabled, or the model has no scenes.vote", async () => {
     const four = ["--nodes", "4", "--traitors", "1"];
-    expect(await told(generals, ...four, "--bug", "keeps-own-order-on-a-tie")).toEqual([]);
-    expect(await told("modular-redundancy", "--nodes", "5", "--traitors", "1")).toEqual([]);
+    expect(await casesShown(generals, ...four, "--bug", "keeps-own-order-on-a-tie")).toEqual([]);
+    expect(await casesShown("modular-redundancy", "--nodes", "5", "--traitors", "1")).toEqual([]);
   });
 
   it("is an error if scenes.vote.counts does not return votes by sender", async () => {

@@ -26,8 +26,8 @@ describe("replay --path", () => {
 
   it("writes the files of a violation, which replay can read", async () => {
     const out = join(temporaryFolder(), "way");
-    const said = await strategos([...generals, "4.0.0.0.0.0.0.0.1", "--out", out]);
-    expect(said).toMatchObject({ status: 0, err: "" });
+    const result = await strategos([...generals, "4.0.0.0.0.0.0.0.1", "--out", out]);
+    expect(result).toMatchObject({ status: 0, err: "" });
     expect(readdirSync(out)).toHaveLength(6);
     const again = await strategos(["replay", join(out, "trace.json")]);
     expect(again.out).toContain("after 2 messages: still violates ic2");

@@ -50,8 +50,8 @@ describe("replay", () => {
 
   it("writes the same files as check, which can be replayed again", async () => {
     const out = join(temporaryFolder(), "again");
-    const said = await strategos(["replay", join(folder, "trace.json"), "--out", out]);
-    expect(said).toMatchObject({ status: 0, err: "" });
+    const result = await strategos(["replay", join(folder, "trace.json"), "--out", out]);
+    expect(result).toMatchObject({ status: 0, err: "" });
     expect(readdirSync(out).toSorted()).toEqual(readdirSync(folder).filter(isOfTrace).toSorted());
     const { counterexample } = JSON.parse(readFileSync(join(out, "trace.json"), "utf8"));
     expect(counterexample).toEqual(trace().counterexample);

@@ -2,9 +2,18 @@
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { counter, king } from "./counter.ts";
-import { change, fileOf, merge, saved, timelessJson } from "./merged.ts";
+import { change, fileOf, merge, saved, timelessJson } from "./merge-fixtures.ts";
 import { write } from "./strategos.ts";
-import { folder, many, picture, run, SHOWN, three, timeless, told } from "./told.ts";
+import {
+  folder,
+  many,
+  picture,
+  run,
+  SHOWN,
+  three,
+  timeless,
+  reportLines,
+} from "./reporter-fixtures.ts";
 
 const indented = (lines: readonly string[]): readonly string[] =>
   lines.map((line) => (line === "" ? "" : `      ${line}`));
@@ -22,14 +31,14 @@ describe("the reporter text", () => {
       "4 checks, 2 not as expected",
       "",
     ];
-    expect(await told("counter", "text")).toEqual(lines);
+    expect(await reportLines("counter", "text")).toEqual(lines);
     expect(timeless((await run("counter")).out).split("\n")).toEqual(lines);
   });
 });
 
 describe("the reporter dot", () => {
   it("prints a character for each check, then failures with diagrams", async () => {
-    expect(await told("counter", "dot")).toEqual([
+    expect(await reportLines("counter", "dot")).toEqual([
       "·xx·",
       "",
       "FAIL  counter three",
@@ -47,7 +56,7 @@ describe("the reporter dot", () => {
     const { status, out } = await run("stray", "--reporter", "dot");
     expect({ status, first: out.split("\n")[0] }).toEqual({ status: 2, first: "!!!!" });
     expect(out).toContain("verdict: expected violated, actual invalid-model");
-    const silent = await told("silent", "dot");
+    const silent = await reportLines("silent", "dot");
     expect(silent[0]).toBe("·xx·");
     expect(silent).toContain("      vacuous: no scenario fires one.Clear");
     expect(silent.at(-2)).toBe("4 checks, 3 not as expected");
@@ -65,23 +74,25 @@ describe("the reporter github", () => {
 
   it("prints the text report, and an annotation at the rule that fired last", async () => {
     delete process.env["GITHUB_WORKSPACE"];
-    const lines = await told("counter", "github");
+    const lines = await reportLines("counter", "github");
     const commands = [
       `::error title=counter three::${three.join("%0A")}`,
       `::error file=counter.ts,line=8,title=counter many::${many.join("%0A")}`,
     ];
     expect(commandsOf(lines)).toEqual(commands);
-    expect(lines.filter((line) => !commands.includes(line))).toEqual(await told("counter", "text"));
+    expect(lines.filter((line) => !commands.includes(line))).toEqual(
+      await reportLines("counter", "text"),
+    );
     expect(lines.indexOf(commands[1] ?? "")).toBe(lines.indexOf(`      ${many[2]}`) + 1);
   });
 
   it("names files relative to the workspace or, outside it, to the current folder", async () => {
     process.env["GITHUB_WORKSPACE"] = join(folder, "..");
     const here = folder.split("/").at(-1);
-    const [, inside] = commandsOf(await told("counter", "github"));
+    const [, inside] = commandsOf(await reportLines("counter", "github"));
     expect(inside).toContain(`::error file=${here}/counter.ts,line=8,title=counter many::`);
     process.env["GITHUB_WORKSPACE"] = join(folder, "elsewhere");
-    const [, outside] = commandsOf(await told("counter", "github"));
+    const [, outside] = commandsOf(await reportLines("counter", "github"));
     expect(outside).toContain("::error file=counter.ts,line=8,");
   });
 
@@ -95,14 +106,14 @@ describe("the reporter github", () => {
     expect(first).toMatch(
       /^::error file=throws\.ts,line=9,title=counter few::verdict: expected holds/,
     );
-    expect(commandsOf(await told("silent", "github")).at(-1)).toBe(
+    expect(commandsOf(await reportLines("silent", "github")).at(-1)).toBe(
       "::error file=silent.ts,line=9,title=silent::vacuous: no scenario fires one.Clear",
     );
   });
 
   it("escapes names that look like workflow commands", async () => {
     delete process.env["GITHUB_WORKSPACE"];
-    const lines = await told("hostile", "github");
+    const lines = await reportLines("hostile", "github");
     const name = SHOWN.replace("##[", "#\\u{23}[");
     const title = name.replaceAll("%", "%25").replaceAll(":", "%3A").replaceAll(",", "%2C");
     expect(commandsOf(lines)).toEqual([
@@ -118,7 +129,7 @@ describe("the reporter github", () => {
   it("never lets a wrapped line start with a workflow command", async () => {
     const long = `${"x".repeat(80)} ::stop-commands::y`;
     write(folder, "long.ts", ...counter({ many: long }));
-    const lines = await told("long", "github");
+    const lines = await reportLines("long", "github");
     expect(commandsOf(lines).every((line) => line.startsWith("::error "))).toBe(true);
     expect(lines).toContain("      \\u{3a}:stop-commands::y'");
   });
@@ -161,7 +172,7 @@ describe("a summary that is too long for GitHub", () => {
 
 describe("the reporter markdown", () => {
   it("prints a headline, failures with a collapsed counterexample, and a table", async () => {
-    expect(await told("counter", "markdown")).toEqual([
+    expect(await reportLines("counter", "markdown")).toEqual([
       "## 4 checks, 2 not as expected",
       "",
       "### Not as expected: `counter three`",
@@ -202,7 +213,7 @@ describe("the reporter markdown", () => {
   });
 
   it("draws the grid of a model with traitors from the checks that were run", async () => {
-    const lines = await told("king", "markdown");
+    const lines = await reportLines("king", "markdown");
     expect(lines.slice(lines.indexOf("| nodes | traitors 0 | traitors 1 |"))).toEqual([
       "| nodes | traitors 0 | traitors 1 |",
       "| ---: | --- | --- |",
@@ -217,7 +228,7 @@ describe("the reporter markdown", () => {
   });
 
   it("prints names as code spans, in tables and outside", async () => {
-    const lines = await told("hostile", "markdown");
+    const lines = await reportLines("hostile", "markdown");
     expect(lines).toContain(`### Not as expected: \`\` ${SHOWN} three \`\``);
     expect(lines).toContain(`### \`\` ${SHOWN} \`\``);
     expect(lines).toContain(

@@ -46,11 +46,11 @@ describe("simulate", () => {
   it("writes the same files as check; replay reads them and the output of --json", async () => {
     const folder = temporaryFolder();
     const out = join(folder, "found");
-    const said = await strategos(["simulate", ...hasty, "--out", out]);
-    expect(said.status).toBe(0);
+    const result = await strategos(["simulate", ...hasty, "--out", out]);
+    expect(result.status).toBe(0);
     const names = ["html", "itf.json", "json", "mmd", "shiviz.log", "test.ts"];
     expect(readdirSync(out).toSorted()).toEqual(names.map((name) => `trace.${name}`));
-    expect(said.out).toContain(`\nwrote ${join(out, "trace.json")}\n`);
+    expect(result.out).toContain(`\nwrote ${join(out, "trace.json")}\n`);
     const { out: json } = await strategos(["simulate", ...hasty, "--json"]);
     for (const file of [join(out, "trace.json"), write(folder, "said.json", json)]) {
       const again = await strategos(["replay", file]);
@@ -61,8 +61,8 @@ describe("simulate", () => {
 
   it("leaves no folder behind if nothing is found", async () => {
     const out = join(temporaryFolder(), "nothing");
-    const said = await strategos(["simulate", "two-phase-commit", "--runs", "5", "--out", out]);
-    expect(said.out).toMatch(/\nno counterexample, so --out had nothing to write\n$/);
+    const result = await strategos(["simulate", "two-phase-commit", "--runs", "5", "--out", out]);
+    expect(result.out).toMatch(/\nno counterexample, so --out had nothing to write\n$/);
     expect(existsSync(out)).toBe(false);
   });
 

@@ -27,8 +27,8 @@ export const strategos = (
   args: readonly string[],
   { cwd = root, isInterrupted = false, closeOutput, freeMemory, env }: Conditions = {},
 ): Promise<Ended> => {
-  const told = isInterrupted ? LISTENING : [];
-  const command = [...machineOf(freeMemory), ...told, main, ...args];
+  const listening = isInterrupted ? LISTENING : [];
+  const command = [...machineOf(freeMemory), ...listening, main, ...args];
   const child = start(process.execPath, command, {
     cwd,
     env: { ...process.env, ...env },

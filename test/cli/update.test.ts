@@ -3,7 +3,7 @@ import { chmodSync, readdirSync, readFileSync, statSync, symlinkSync } from "nod
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { placeOf, writtenAs } from "../../checks/cli/pins/pins.ts";
-import { type ChangedFigure } from "../../checks/results/check-all-report.ts";
+import { type ChangedCount } from "../../checks/results/check-all-report.ts";
 import { tokensOf } from "../../checks/cli/pins/tokens.ts";
 import { sourceOf } from "../../checks/cli/pins/update.ts";
 import { UsageError } from "../../checks/index.ts";
@@ -132,9 +132,9 @@ describe("--update", () => {
     ]);
     expect(readFileSync(file, "utf8")).toBe(right.replace(...computed));
     const other = copy("computed-too.ts", computed);
-    const told = await run(other, "--update");
-    expect(told.status).toBe(1);
-    expect(told.out.replaceAll(/\s+/g, " ")).toContain(
+    const result = await run(other, "--update");
+    expect(result.status).toBe(1);
+    expect(result.out.replaceAll(/\s+/g, " ")).toContain(
       `${other}: length 8 -> 7 of the bug decides-by-majority: no unambiguous number literal ` +
         "found; change it by hand",
     );
@@ -177,7 +177,7 @@ describe("the source of a catalogue model", () => {
 });
 
 describe("the source position of a pinned count", () => {
-  const pin: ChangedFigure = {
+  const pin: ChangedCount = {
     of: "scenarios",
     name: "a-b",
     figure: "states",
@@ -185,7 +185,7 @@ describe("the source position of a pinned count", () => {
     to: 1_092,
   };
   const model = (scenarios: string): string => `export default model({ ${scenarios}, bugs: {} });`;
-  const found = (source: string, of: ChangedFigure = pin): string | null => {
+  const found = (source: string, of: ChangedCount = pin): string | null => {
     const place = placeOf(source, of);
     return place === null ? null : source.slice(place.start, place.end);
   };
@@ -238,12 +238,12 @@ describe("the source position of a pinned count", () => {
   });
 
   it("of a bug is ambiguous if the model has it as a shorthand property", () => {
-    const bug: ChangedFigure = { of: "bugs", name: "late", figure: "length", from: 5, to: 6 };
+    const bug: ChangedCount = { of: "bugs", name: "late", figure: "length", from: 5, to: 6 };
     expect(found("({ bugs: { late } }); ({ bugs: { late: { length: 5 } } })", bug)).toBeNull();
   });
 
   it("of a bug is its field length", () => {
-    const bug: ChangedFigure = { of: "bugs", name: "late", figure: "length", from: 5, to: 6 };
+    const bug: ChangedCount = { of: "bugs", name: "late", figure: "length", from: 5, to: 6 };
     expect(found('({ bugs: { late: { breaks: "x", in: "y", length: 5 } } })', bug)).toBe("5");
   });
 

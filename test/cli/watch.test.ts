@@ -43,7 +43,7 @@ class Watch {
   }
 
   /** Waits until the watcher is idle again, and returns its output since the last call. */
-  answer(): Promise<string> {
+  nextOutput(): Promise<string> {
     return this.until(/^watching .*; press Ctrl-C to stop\n/m);
   }
 
@@ -75,20 +75,20 @@ describe("check --watch", () => {
   it("checks again after each save, even after errors, until Ctrl-C", async () => {
     save("counter.ts", ...model);
     const watch = new Watch("counter.ts");
-    expect(await watch.answer()).toContain("Cannot find module './parts/limit.js'");
+    expect(await watch.nextOutput()).toContain("Cannot find module './parts/limit.js'");
     mkdirSync(join(folder, "parts"));
     save("parts/limit.ts", "export const limit = 3;");
-    const held = await watch.answer();
+    const held = await watch.nextOutput();
     expect(held).toMatch(/^\nparts\/limit\.ts changed:\ncounter, scenario one\n/);
     expect(held).toMatch(/holds within these bounds[^]*watching counter\.ts, parts\/limit\.ts;/);
     save("parts/limit.ts", "export const limit = ;");
-    expect(await watch.answer()).toContain("strategos: parts/limit.ts:1:");
+    expect(await watch.nextOutput()).toContain("strategos: parts/limit.ts:1:");
     save("parts/limit.ts", "export const limit = 5;");
-    expect(await watch.answer()).toContain("violated: few");
+    expect(await watch.nextOutput()).toContain("violated: few");
     rmSync(join(folder, "counter.ts"));
-    expect(await watch.answer()).toContain("strategos: counter.ts: no such file");
+    expect(await watch.nextOutput()).toContain("strategos: counter.ts: no such file");
     save("counter.ts", ...model);
-    expect(await watch.answer()).toContain("violated: few");
+    expect(await watch.nextOutput()).toContain("violated: few");
     expect(await watch.end()).toBe(1);
   });
 
@@ -102,7 +102,7 @@ describe("check --watch", () => {
     const watch = new Watch("--all", "endless.ts");
     await watch.until(/asked/);
     save("high.ts", "export const limit = 1;");
-    expect(await watch.answer()).toMatch(/high\.ts changed:[^]*4,096 states/);
+    expect(await watch.nextOutput()).toMatch(/high\.ts changed:[^]*4,096 states/);
     save("high.ts", "export const limit = 8;");
     await watch.until(/high\.ts changed:[^]*asked/);
     // A Ctrl-C just after start-up ends the check without a result, with status 130.

@@ -107,14 +107,14 @@ describe("check --from", () => {
 
   it("takes scenario, bug and parameters from the trace, and rejects another model", async () => {
     const file = join(folder, "blocked", "trace.json");
-    const told = async (...args: readonly string[]) => (await strategos(["check", ...args])).err;
-    expect(await told(...blocked, "--from", file)).toBe(
+    const errorOf = async (...args: readonly string[]) => (await strategos(["check", ...args])).err;
+    expect(await errorOf(...blocked, "--from", file)).toBe(
       "strategos: --from cannot be combined with --scenario: the trace sets it\n",
     );
-    expect(await told("oral-messages", "--from", file)).toBe(
+    expect(await errorOf("oral-messages", "--from", file)).toBe(
       `strategos: ${file}: a trace of two-phase-commit, not of oral-messages\n`,
     );
-    expect(await told("two-phase-commit", "--from", join(folder, "nothing"))).toMatch(
+    expect(await errorOf("two-phase-commit", "--from", join(folder, "nothing"))).toMatch(
       /nothing: no such file\n$/,
     );
   });

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { beforeAll, describe, expect, it } from "vitest";
 import { root, temporaryFolder } from "../cli/strategos.ts";
-import { blocksOf, changed, pageAt } from "./page.ts";
+import { blocksOf, applyDiff, pageAt } from "./page.ts";
 import { runNode } from "../support/processes.ts";
 
 const SOURCES = ["models", "checks", "impl", "scripts", "test"];
@@ -46,7 +46,7 @@ describe("a protocol added by following CONTRIBUTING.md", () => {
       cpSync(join(root, name), join(copy, name), { recursive: true });
     symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");
     for (const { language, name, text } of blocksOf(pageAt("CONTRIBUTING.md")))
-      write(name, language === "diff" ? changed(read(name), text) : text);
+      write(name, language === "diff" ? applyDiff(read(name), text) : text);
     // Generating the pages of the other protocols would take half a minute.
     const alone = read("models/index.ts")
       .replaceAll(/^import (?!type|ping).*\n/gm, "")

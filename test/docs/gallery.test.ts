@@ -5,7 +5,7 @@ import { locateRules } from "../../checks/base/host/locate.ts";
 import { catalogue } from "../../models/index.ts";
 import type { Property } from "../../models/language/protocol.ts";
 import { GALLERY, galleryPage } from "../../scripts/gallery-page.ts";
-import { explored } from "../support/explored.ts";
+import { cachedCheck } from "../support/cached-check.ts";
 import { documentIn, pageIn } from "../pages/page-in.ts";
 
 // Only the function's source location is needed; it is never called.
@@ -16,8 +16,8 @@ describe("docs/gallery.html", () => {
   it("shows the checker's counterexamples, and describes each property", async () => {
     // Reports cached by another process refer to source files that this one has not located yet.
     locateRules(catalogue.flatMap(({ properties }) => Object.values(properties).map(holdsOf)));
-    const page = await galleryPage(explored);
-    const silent = page.bugs.filter(({ counterexample }) => counterexample.claim === null);
+    const page = await galleryPage(cachedCheck);
+    const silent = page.bugs.filter(({ counterexample }) => counterexample.propertyDoc === null);
     expect(silent, "every gallery property needs a comment that describes it").toEqual([]);
     expect(pageIn(GALLERY), "it is out of date: run `npm run docs`").toEqual(
       documentIn(htmlOf(page)),

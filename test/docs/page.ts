@@ -19,7 +19,7 @@ export interface Block {
   readonly language: string;
   /** The name of the file that the code block creates or patches. */
   readonly name: string;
-  readonly isTakenBack: boolean;
+  readonly isTemporary: boolean;
   readonly text: string;
   /** The offset of the block's text in the page. */
   readonly start: number;
@@ -29,37 +29,37 @@ export const blocksOf = (page: string): readonly Block[] =>
   [...page.matchAll(FENCE)].map((found) => {
     const [all, language = "", name = "", back, text = ""] = found;
     const start = found.index + all.indexOf("\n") + 1;
-    return { language, name, isTakenBack: back !== undefined, text, start };
+    return { language, name, isTemporary: back !== undefined, text, start };
   });
 
 /** Runs a page's commands, and returns the page with their actual output substituted. */
-export const played = async (page: string, project: Project): Promise<string> => {
+export const executePage = async (page: string, project: Project): Promise<string> => {
   let kept: (readonly [name: string, text: string])[] = [];
-  let [answer, end] = ["", 0];
-  for (const { language, name, isTakenBack, text, start } of blocksOf(page)) {
+  let [result, end] = ["", 0];
+  for (const { language, name, isTemporary, text, start } of blocksOf(page)) {
     if (language === "diff") {
       const before = project.read(name);
-      if (isTakenBack) kept.push([name, before]);
-      project.write(name, changed(before, text));
+      if (isTemporary) kept.push([name, before]);
+      project.write(name, applyDiff(before, text));
     } else if (name !== "") project.write(name, text);
     if (language !== "console") continue;
-    answer += page.slice(end, start) + (await printed(text, project));
+    result += page.slice(end, start) + (await printed(text, project));
     end = start + text.length;
     for (const file of kept.toReversed()) project.write(...file);
     kept = [];
   }
-  return answer + page.slice(end);
+  return result + page.slice(end);
 };
 
 /** Applies a `diff` block to a file's text. */
-export const changed = (file: string, block: string): string =>
+export const applyDiff = (file: string, block: string): string =>
   block
     .split(/^@@.*\n/m)
     .filter((change) => change !== "")
-    .reduce(changedOnce, file);
+    .reduce(applyHunk, file);
 
 /** Applies one diff hunk: replaces its `-` lines with its `+` lines. */
-const changedOnce = (file: string, change: string): string => {
+const applyHunk = (file: string, change: string): string => {
   const lines = change.trimEnd().split("\n");
   const side = (sign: string): string =>
     lines
@@ -77,9 +77,9 @@ const printed = async (block: string, project: Project): Promise<string> => {
     const [, command = "", output = ""] = /^\$ (.*)\n([^]*)$/.exec(part) ?? [];
     return { command, output };
   });
-  const answers = await project.run(shown.map(({ command }) => command));
+  const outputs = await project.run(shown.map(({ command }) => command));
   return shown
-    .map(({ command, output }, at) => `$ ${command}\n${abridged(answers[at]?.text ?? "", output)}`)
+    .map(({ command, output }, at) => `$ ${command}\n${abridged(outputs[at]?.text ?? "", output)}`)
     .join("");
 };
 
@@ -88,28 +88,29 @@ const printed = async (block: string, project: Project): Promise<string> => {
  */
 const abridged = (now: string, shown: string): string => {
   const left = linesOf(now);
-  const answer: string[] = [];
+  const result: string[] = [];
   const parts = shown.split(/^\.\.\.\n/m).map(linesOf);
   for (const [at, part] of parts.entries()) {
     const isLast = at === parts.length - 1;
-    const place = at === 0 ? 0 : isLast ? left.length - part.length : placeOf(part, left);
+    const place = at === 0 ? 0 : isLast ? left.length - part.length : indexOfLines(part, left);
     if (place < 0 || !startsWith(left.slice(place), part)) break;
     left.splice(0, place + part.length);
-    answer.push(...(at === 0 ? [] : ["..."]), ...part);
+    result.push(...(at === 0 ? [] : ["..."]), ...part);
   }
-  return [...answer, ...left].map((line) => `${line}\n`).join("");
+  return [...result, ...left].map((line) => `${line}\n`).join("");
 };
 
 const linesOf = (text: string): string[] => text.split("\n").slice(0, -1);
 
-const placeOf = (part: readonly string[], lines: readonly string[]): number =>
+const indexOfLines = (part: readonly string[], lines: readonly string[]): number =>
   lines.findIndex((_, at) => startsWith(lines.slice(at), part));
 
 const startsWith = (lines: readonly string[], part: readonly string[]): boolean =>
-  part.length <= lines.length && part.every((line, at) => timeless(line) === timeless(lines[at]!));
+  part.length <= lines.length &&
+  part.every((line, at) => maskTimings(line) === maskTimings(lines[at]!));
 
 /** Masks times, rates and memory sizes, which depend on the machine. */
-const timeless = (line: string): string =>
+const maskTimings = (line: string): string =>
   line
     .replace(/\d+(?:\.\d+)? s\b(?: \([\d,.]+ states\/s\))?/, "some time")
     .replace(/[\d,]+ MiB/, "some memory");

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { root } from "../cli/strategos.ts";
-import { blocksOf, pageAt, played } from "./page.ts";
+import { blocksOf, pageAt, executePage } from "./page.ts";
 import { Project } from "./project.ts";
 
 const pages = [
@@ -20,7 +20,7 @@ const pages = [
 describe("a page with commands", () => {
   it.concurrent.for(pages)("shows their actual output: $path", async (one, { expect }) => {
     const { path, page, project } = one;
-    await expect(await played(page, project)).toMatchFileSnapshot(join(root, path));
+    await expect(await executePage(page, project)).toMatchFileSnapshot(join(root, path));
   });
 
   it.for(pages)("has no code block that is never run: $path", ({ page }) => {
@@ -42,7 +42,7 @@ describe("command output on a page", () => {
     [shown("one", "...", "three in 0.01 s (1,200 states/s)")],
     [shown("...")],
   ])("may omit lines and differ in timings: %j", async (page) => {
-    expect(await played(page, project)).toBe(page);
+    expect(await executePage(page, project)).toBe(page);
   });
 
   it.each([
@@ -53,7 +53,7 @@ describe("command output on a page", () => {
     [shown("one", "two", "three in 0.12 s", "four")],
     [shown()],
   ])("must otherwise match the actual output: %j", async (page) => {
-    expect(await played(page, project)).not.toBe(page);
+    expect(await executePage(page, project)).not.toBe(page);
   });
 
   it("reflects the file changes made earlier on the page", async () => {
@@ -69,8 +69,8 @@ describe("command output on a page", () => {
       block("diff a.txt", "@@ where it begins @@", "-one", "+five", "+six", "@@", "-six"),
       block("console", "$ cat a.txt", "five"),
     ].join("");
-    expect(await played(page, project)).toBe(page);
-    await expect(played(block("diff a.txt", "@@", "-seven"), project)).rejects.toThrow(
+    expect(await executePage(page, project)).toBe(page);
+    await expect(executePage(block("diff a.txt", "@@", "-seven"), project)).rejects.toThrow(
       "expected once",
     );
   });

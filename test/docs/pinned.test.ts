@@ -33,19 +33,19 @@ describe("a counterexample exported as a regression test", () => {
       "trace.shiviz.log",
       "trace.test.ts",
     ]);
-    const broken = await runIn(project, "vitest run pinned");
-    expect(broken.status).toBe(1);
-    expect(broken.text).toContain("exclusive is not violated by these 7 actions");
-    expect(broken.text).toContain("AssertionError: exclusive is violated\n");
-    expect(broken.text).toContain("counterexample: 7 actions");
-    expect(broken.text).toContain("on expiry of LeaseEnd");
-    expect(broken.text).toContain("violates exclusive");
-    const mended = lock.replace(
+    const failed = await runIn(project, "vitest run pinned");
+    expect(failed.status).toBe(1);
+    expect(failed.text).toContain("exclusive is not violated by these 7 actions");
+    expect(failed.text).toContain("AssertionError: exclusive is violated\n");
+    expect(failed.text).toContain("counterexample: 7 actions");
+    expect(failed.text).toContain("on expiry of LeaseEnd");
+    expect(failed.text).toContain("violates exclusive");
+    const fixed = lock.replace(
       "LeaseEnd: (node) => (node.holder ?",
       "LeaseEnd: (node) => (false ?",
     );
-    expect(mended).not.toBe(lock);
-    project.write("lock.ts", mended);
+    expect(fixed).not.toBe(lock);
+    project.write("lock.ts", fixed);
     const passed = await runIn(project, "vitest run pinned");
     expect(passed).toMatchObject({ status: 0, text: expect.stringContaining("1 passed") });
   });
@@ -54,9 +54,9 @@ describe("a counterexample exported as a regression test", () => {
     const project = projectWith({});
     const bug = "two-phase-commit --bug decides-on-first-vote";
     expect((await runIn(project, `strategos check ${bug} --out deep/er`)).status).toBe(0);
-    const broken = await runIn(project, "vitest run deep");
-    expect(broken.status).toBe(1);
-    expect(broken.text).toContain("AssertionError: atomicity is violated\n");
+    const failed = await runIn(project, "vitest run deep");
+    expect(failed.status).toBe(1);
+    expect(failed.text).toContain("AssertionError: atomicity is violated\n");
     const file = "deep/er/trace.test.ts";
     const text = readFileSync(join(project.folder, file), "utf8");
     expect(text).toContain('import model from "strategos/models/two-phase-commit";\n');

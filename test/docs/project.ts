@@ -39,7 +39,7 @@ export class Project {
 
   /** Runs commands in one shell, so that `$?` behaves as for a reader who types them. */
   async run(commands: readonly string[]): Promise<readonly Printed[]> {
-    const script = commands.map((command) => `${command}\n${TELL_STATUS}`);
+    const script = commands.map((command) => `${command}\n${PRINT_STATUS}`);
     const text = await this.#shell([NPX, ...script].join("\n"));
     return [...text.matchAll(/([^]*?)\0(\d+)\0\n/g)].map(([, printed = "", status]) => ({
       text: printed,
@@ -69,4 +69,4 @@ export class Project {
 
 /** Stubs `npx`, so that it runs the local programs and never contacts a registry. */
 const NPX = 'npx() { "$@"; }';
-const TELL_STATUS = "status=$?; printf '\\0%s\\0\\n' $status; (exit $status)";
+const PRINT_STATUS = "status=$?; printf '\\0%s\\0\\n' $status; (exit $status)";

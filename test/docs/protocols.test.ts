@@ -3,15 +3,15 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { catalogue } from "../../models/index.ts";
-import { askedProtocols, PAGES, pagesOf, tracesOf } from "../../scripts/protocol-pages.ts";
+import { checkProtocols, PAGES, pagesOf, tracesOf } from "../../scripts/protocol-pages.ts";
 import { root } from "../cli/strategos.ts";
-import { explored } from "../support/explored.ts";
+import { cachedCheck } from "../support/cached-check.ts";
 import { sized } from "../support/night.ts";
 
 const names = ["README.md", ...catalogue.map(({ name }) => `${name}.md`)];
 
 /** Extracts the counterexample blocks of a page, in order. */
-const storiesOf = (page: string): readonly string[] =>
+const counterexamplesOf = (page: string): readonly string[] =>
   [...page.matchAll(/^```text\n(counterexample: [^]*?)^```$/gm)].map(([, text = ""]) => text);
 
 const hasGrids = sized(false, true);
@@ -28,7 +28,7 @@ describe("the generated protocol pages", () => {
   let pages: ReadonlyMap<string, string> = new Map();
   let traces: ReadonlyMap<string, string> = new Map();
   beforeAll(async () => {
-    const protocols = await askedProtocols(explored, undefined, hasGrids);
+    const protocols = await checkProtocols(cachedCheck, undefined, hasGrids);
     pages = pagesOf(protocols);
     traces = tracesOf(protocols);
   });
@@ -53,9 +53,11 @@ describe("the generated protocol pages", () => {
       ]),
     );
     expect(new Map([...traces].filter(([file]) => file.startsWith(`${name}/`)))).toEqual(goldens);
-    const shown = storiesOf(pages.get(`${name}.md`) ?? "");
-    const told = [...goldens.values()].filter((text) => text.startsWith("counterexample: "));
-    expect(shown.toSorted()).toEqual(told.toSorted());
+    const shown = counterexamplesOf(pages.get(`${name}.md`) ?? "");
+    const counterexamples = [...goldens.values()].filter((text) =>
+      text.startsWith("counterexample: "),
+    );
+    expect(shown.toSorted()).toEqual(counterexamples.toSorted());
   });
 
   it("contain no timings or machine-specific paths", () => {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { root, strategos as strategosIn } from "../cli/strategos.ts";
-import { blocksOf, pageAt, played } from "./page.ts";
+import { blocksOf, pageAt, executePage } from "./page.ts";
 import { Project } from "./project.ts";
 
 const [readme = "", tutorial = "", cli = "", library = ""] = [
@@ -83,7 +83,7 @@ describe("the README, with the pages that it links to,", () => {
   });
 
   it("has a tutorial whose commands print what it shows", async () => {
-    const text = await played(tutorial, new Project());
+    const text = await executePage(tutorial, new Project());
     await expect(text).toMatchFileSnapshot(join(root, "docs/TUTORIAL.md"));
   });
 

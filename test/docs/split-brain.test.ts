@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { SPLIT_BRAIN, splitBrainPage } from "../../scripts/split-brain-page.ts";
-import { explored } from "../support/explored.ts";
+import { cachedCheck } from "../support/cached-check.ts";
 
 it("docs/SPLIT-BRAIN.md matches the checker's results", async () => {
-  const page = await splitBrainPage(explored);
+  const page = await splitBrainPage(cachedCheck);
   expect(readFileSync(SPLIT_BRAIN, "utf8"), "it is out of date: run `npm run docs`").toBe(page);
 });

@@ -1,8 +1,8 @@
 /** Derives the verdict, property statuses and vacuity reasons from a finished reference search. */
 import type { Property, Scenario } from "../../models/language/protocol.ts";
-import type { Pool } from "./reading/budgets.ts";
+import type { Pool } from "./semantics/budgets.ts";
 
-export type Judged = Readonly<Record<string, Property>>;
+export type Properties = Readonly<Record<string, Property>>;
 /** The BFS level on which each property was first violated or met. */
 export type Levels = ReadonlyMap<string, number>;
 
@@ -11,34 +11,34 @@ export type Levels = ReadonlyMap<string, number>;
  * a `sometimes` property that is listed in `outOfReach` is also a violation.
  */
 export const firstViolation = (
-  judged: Judged,
+  checked: Properties,
   { outOfReach = [] }: Scenario,
   levels: Levels,
 ): readonly [string, number] | undefined =>
-  Object.entries(judged)
+  Object.entries(checked)
     .filter(([name, { kind }]) => kind !== "sometimes" || outOfReach.includes(name))
     .flatMap(([name]) => (levels.has(name) ? [[name, levels.get(name)!] as const] : []))
     .toSorted(([, a], [, b]) => a - b)[0];
 
-interface Searched {
+interface SearchFacts {
   readonly levels: Levels;
   readonly isComplete: boolean;
   readonly pools: readonly Pool[];
   readonly spent: ReadonlySet<string>;
   /** Whether any reachable state is quiescent. */
-  readonly rests: boolean;
+  readonly hasQuiescentState: boolean;
   /** Whether any action is ever enabled. */
-  readonly moves: boolean;
+  readonly hasTransitions: boolean;
   /** Whether the search finds new states, but all of them violate the state constraint. */
   readonly isCutOff: boolean;
   readonly isInside: boolean;
 }
 
-export const conclude = (judged: Judged, scenario: Scenario, searched: Searched) => {
+export const conclude = (checked: Properties, scenario: Scenario, searched: SearchFacts) => {
   const { levels, isComplete } = searched;
-  const [property, level] = firstViolation(judged, scenario, levels) ?? [null, null];
+  const [property, level] = firstViolation(checked, scenario, levels) ?? [null, null];
   const properties = Object.fromEntries(
-    Object.entries(judged).map(([name, { kind }]) => {
+    Object.entries(checked).map(([name, { kind }]) => {
       const isOut = scenario.outOfReach?.includes(name) ?? false;
       const isWitness = kind === "sometimes" && !isOut;
       const at = levels.get(name);
@@ -51,10 +51,10 @@ export const conclude = (judged: Judged, scenario: Scenario, searched: Searched)
   // An incomplete search cannot establish vacuity: it might have met witnesses or used budgets.
   const reasons = isComplete
     ? [
-        ...missed(properties),
-        ...unasked(judged, searched),
+        ...unmetWitnesses(properties),
+        ...neverChecked(checked, searched),
         ...unused(scenario, searched),
-        ...still(judged, scenario, searched),
+        ...noStepReasons(checked, scenario, searched),
       ]
     : [];
   const unviolated = reasons.length > 0 ? "vacuous" : "holds-within-bounds";
@@ -62,39 +62,42 @@ export const conclude = (judged: Judged, scenario: Scenario, searched: Searched)
   return { verdict, property, length, properties, vacuity: reasons.toSorted() };
 };
 
-const missed = (properties: Readonly<Record<string, string>>): readonly string[] =>
+const unmetWitnesses = (properties: Readonly<Record<string, string>>): readonly string[] =>
   Object.entries(properties).flatMap(([name, status]) =>
     status === "not-met" ? [`${name} is never met`] : [],
   );
 
-const unasked = (judged: Judged, { rests }: Searched): readonly string[] =>
-  Object.entries(judged).flatMap(([name, { kind }]) =>
+const neverChecked = (
+  checked: Properties,
+  { hasQuiescentState: rests }: SearchFacts,
+): readonly string[] =>
+  Object.entries(checked).flatMap(([name, { kind }]) =>
     kind === "atQuiescence" && !rests
       ? [`${name} is never checked: no reachable state is quiescent`]
       : [],
   );
 
 /** Lists the vacuity reasons of a model that cannot take a step within its bounds. */
-const still = (
-  judged: Judged,
+const noStepReasons = (
+  checked: Properties,
   { unused = [] }: Scenario,
-  { moves, isCutOff, isInside, pools }: Searched,
+  { hasTransitions: moves, isCutOff, isInside, pools }: SearchFacts,
 ): readonly string[] => {
   if (moves) return isCutOff ? ["every action leads outside the bounds"] : [];
-  const steps = Object.entries(judged).filter(([, { kind }]) => kind === "alwaysStep");
-  const shut = pools.filter(
+  const steps = Object.entries(checked).filter(([, { kind }]) => kind === "alwaysStep");
+  const zeroLimits = pools.filter(
     ({ pool, name, amount }) =>
       amount === 0 && pool.startsWith("limit") && !unused.some((listed) => listed === name),
   );
   return [
     ...steps.map(([name]) => `${name} is never checked: no action is ever enabled`),
     ...(isInside ? [] : ["all initial states are outside the bounds: none is expanded"]),
-    ...shut.map(({ pool }) => `the ${pool} is 0, and no action is ever enabled`),
+    ...zeroLimits.map(({ pool }) => `the ${pool} is 0, and no action is ever enabled`),
   ];
 };
 
 /** Lists the fault budgets and limits that are never used. A budget of zero is exempt. */
-const unused = ({ unused = [] }: Scenario, { pools, spent }: Searched): readonly string[] => {
+const unused = ({ unused = [] }: Scenario, { pools, spent }: SearchFacts): readonly string[] => {
   const isExpected = (name: string): boolean => unused.some((listed) => listed === name);
   return pools
     .filter(({ pool, name, amount }) => amount > 0 && !spent.has(pool) && !isExpected(name))

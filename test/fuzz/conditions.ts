@@ -13,9 +13,9 @@ export const observationOf = ({ clauses }: Condition): Observation => {
       const views = new Set(
         clauses.filter((clause) => clause.role === role).map(({ view }) => view),
       );
-      const project = (of: object, standing: Partial<Standing>): Shown =>
+      const project = (of: object, status: Partial<Standing>): Shown =>
         Object.fromEntries(
-          [...views].map((view) => [view, show({ ...of, ...pick(standing) }, view)]),
+          [...views].map((view) => [view, show({ ...of, ...pick(status) }, view)]),
         );
       return [role, project];
     }),
@@ -38,7 +38,7 @@ const show = (of: object, view: View): Observed => {
 };
 
 /** A clause compares sets and maps by their size. */
-const asked = (shown: Observed | undefined): unknown =>
+const comparable = (shown: Observed | undefined): unknown =>
   shown instanceof Set || shown instanceof Map ? shown.size : shown;
 
 export const verdictOf =
@@ -52,6 +52,6 @@ const holdsFor = ({ role, view, is, how }: Clause, seen: object): boolean => {
   const shown = new Map<string, Shown | readonly Shown[]>(Object.entries(seen)).get(role) ?? [];
   const nodes: readonly Shown[] =
     role === "history" ? [shown as Shown] : (shown as readonly Shown[]);
-  const fitting = nodes.filter((node) => keyOf(asked(node[view])) === keyOf(is)).length;
+  const fitting = nodes.filter((node) => keyOf(comparable(node[view])) === keyOf(is)).length;
   return { some: fitting > 0, every: fitting === nodes.length, "at most one": fitting <= 1 }[how];
 };

@@ -2,7 +2,7 @@
 import type { Difference } from "./series.ts";
 
 /** The operations that differ between families of random models. */
-export interface Kind<Recipe> {
+export interface ModelFamily<Recipe> {
   /** The command-line options that select this family of models. */
   readonly options: string;
   readonly textOf: (recipe: Recipe) => string;
@@ -14,17 +14,17 @@ export interface Kind<Recipe> {
   readonly compare: (recipe: Recipe) => Promise<readonly string[]>;
 }
 
-const PATIENCE_MS = 20_000;
+const SHRINK_TIMEOUT_MS = 20_000;
 
 export const explain = async <Recipe>(
-  { options, textOf, simpler, compare }: Kind<Recipe>,
+  { options, textOf, simpler, compare }: ModelFamily<Recipe>,
   { run, recipe, differences }: Difference<Recipe>,
   seed: number,
 ): Promise<string> => {
   const names = new Set(differences.map(nameOf));
   const fails = async (candidate: Recipe): Promise<boolean> =>
     (await compare(candidate)).some((difference) => names.has(nameOf(difference)));
-  const smallest = await shrink(recipe, simpler, fails, performance.now() + PATIENCE_MS);
+  const smallest = await shrink(recipe, simpler, fails, performance.now() + SHRINK_TIMEOUT_MS);
   return [
     `seed ${seed}, run ${run}: npm run fuzz -- ${options}--seed ${seed} --run ${run}`,
     textOf(recipe),
@@ -41,7 +41,7 @@ const nameOf = (difference: string): string => difference.split(":")[0]!;
 /** Shrinks greedily until no simpler candidate `fails`, or the deadline passes. */
 const shrink = async <Recipe>(
   recipe: Recipe,
-  simpler: Kind<Recipe>["simpler"],
+  simpler: ModelFamily<Recipe>["simpler"],
   fails: (recipe: Recipe) => Promise<boolean>,
   end: number,
 ): Promise<Recipe> => {

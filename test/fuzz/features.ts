@@ -8,7 +8,7 @@ import {
   type Recipe,
   type SendRecipe,
 } from "./recipe.ts";
-import type { Answer } from "./reference.ts";
+import type { ReferenceResult } from "./reference.ts";
 
 /** Maps each fault budget of a scenario to the kind of action that it enables. */
 const ACTIONS = {
@@ -27,7 +27,7 @@ const STOPS = [ACTIONS.crash, ACTIONS.crashMidStep, ACTIONS.powerLoss] as const;
 
 const happens =
   (fault: keyof Faults) =>
-  (_: Recipe, { kinds }: Answer): boolean =>
+  (_: Recipe, { kinds }: ReferenceResult): boolean =>
     kinds.has(ACTIONS[fault]);
 
 const hasSides = (budget: Faults[keyof Faults]): boolean =>
@@ -35,10 +35,10 @@ const hasSides = (budget: Faults[keyof Faults]): boolean =>
 const isByName = (budget: Faults[keyof Faults]): boolean =>
   typeof budget === "object" && !hasSides(budget);
 
-const isParted = ({ apart, roles }: Recipe): boolean =>
+const isPartitioned = ({ apart, roles }: Recipe): boolean =>
   apart.length > 0 && apart.length < nodesOf(roles).length;
 
-const TABLE: Readonly<Record<string, (recipe: Recipe, answer: Answer) => boolean>> = {
+const TABLE: Readonly<Record<string, (recipe: Recipe, result: ReferenceResult) => boolean>> = {
   bag: ({ network }) => network === "bag" || network === null,
   set: ({ network }) => network === "set",
   fifo: ({ network }) => network === "fifo",
@@ -49,11 +49,11 @@ const TABLE: Readonly<Record<string, (recipe: Recipe, answer: Answer) => boolean
   ...Object.fromEntries(FAULTS.map((fault) => [fault, happens(fault)])),
   "a fault budget per role or message type": ({ faults }) => Object.values(faults).some(isByName),
   "an unlimited fault budget": ({ faults }) =>
-    JSON.stringify(faults, endless).includes("unlimited"),
+    JSON.stringify(faults, replaceInfinity).includes("unlimited"),
   "explicit partition sides": ({ faults }) => Object.values(faults).some(hasSides),
   heal: (_, { kinds }) => kinds.has("heal"),
-  "several faults": (recipe, answer) =>
-    FAULTS.filter((it) => happens(it)(recipe, answer)).length > 1,
+  "several faults": (recipe, result) =>
+    FAULTS.filter((it) => happens(it)(recipe, result)).length > 1,
   "unsynced fields": ({ roles }, { kinds }) =>
     kinds.has("power-loss") && roles.some(({ isUnsynced }) => isUnsynced),
   "a restart handler": ({ roles }, { fired }) =>
@@ -61,9 +61,9 @@ const TABLE: Readonly<Record<string, (recipe: Recipe, answer: Answer) => boolean
   "initially down": ({ down }) => down.length > 0,
   "initially down, then restarted": ({ down }, { kinds }) =>
     down.length > 0 && kinds.has("restart") && !STOPS.some((it) => kinds.has(it)),
-  "initially partitioned": (recipe) => isParted(recipe),
+  "initially partitioned": (recipe) => isPartitioned(recipe),
   "initially partitioned, then healed": (recipe, { kinds }) =>
-    isParted(recipe) && kinds.has("heal"),
+    isPartitioned(recipe) && kinds.has("heal"),
   "any message may be lost": ({ lossy }) => lossy,
   "a queue that loses messages": ({ lossy, network }, { kinds }) =>
     lossy && kinds.has("deliver") && (network === "queue" || network === "fifo"),
@@ -103,7 +103,7 @@ const TABLE: Readonly<Record<string, (recipe: Recipe, answer: Answer) => boolean
   alwaysStep: (recipe) => hasKind(recipe, "alwaysStep"),
   noDeadlock: (recipe) => hasKind(recipe, "noDeadlock"),
   "several properties": ({ properties }) => properties.length > 1,
-  "a subset of properties checked": ({ judged }) => judged !== null,
+  "a subset of properties checked": ({ checked }) => checked !== null,
   history: ({ properties, within }) =>
     [...properties, within].some((it) => it?.clauses.some(({ role }) => role === "history")),
   "joint steps that update the history variable": ({ roles, recorded, joint }, { kinds }) =>
@@ -120,11 +120,12 @@ const TABLE: Readonly<Record<string, (recipe: Recipe, answer: Answer) => boolean
   ...Object.fromEntries(
     (["always", "alwaysStep", "atQuiescence", "noDeadlock"] as const).map((kind) => [
       `violated: ${kind}`,
-      ({ properties }: Recipe, { property }: Answer) =>
+      ({ properties }: Recipe, { property }: ReferenceResult) =>
         properties.some((it) => it.name === property && it.kind === kind),
     ]),
   ),
-  "continues after a violation": ({ goesOn }, { verdict }) => goesOn && verdict === "violated",
+  "continues after a violation": ({ continues: goesOn }, { verdict }) =>
+    goesOn && verdict === "violated",
   "violated after 3 actions or more": (_, { length }) => (length ?? 0) >= 3,
   "vacuous: a witness is missed": (_, { vacuity }) =>
     vacuity.some((it) => it.endsWith("never met")),
@@ -146,14 +147,14 @@ const OF_TRAITORS: typeof TABLE = {
 export const FEATURES: readonly string[] = Object.keys(TABLE);
 export const TRAITOR_FEATURES: readonly string[] = [...Object.keys(OF_TRAITORS), ...FEATURES];
 
-export const featuresOf = (recipe: Recipe, answer: Answer): readonly string[] =>
+export const featuresOf = (recipe: Recipe, result: ReferenceResult): readonly string[] =>
   Object.entries({ ...OF_TRAITORS, ...TABLE })
-    .filter(([, has]) => has(recipe, answer))
+    .filter(([, has]) => has(recipe, result))
     .map(([name]) => name);
 
 const SELF: ReadonlySet<string> = new Set(["self", "everyone"]);
 
-const endless = (_: string, amount: unknown): unknown =>
+const replaceInfinity = (_: string, amount: unknown): unknown =>
   amount === Infinity ? "unlimited" : amount;
 
 const isMany =

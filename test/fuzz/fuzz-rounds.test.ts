@@ -3,10 +3,10 @@
  */
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
-import { answerTo, differencesIn } from "./rounds/compare.ts";
+import { referenceResult, differencesIn } from "./rounds/compare.ts";
 import { FEATURES } from "./rounds/features.ts";
 import type { Recipe } from "./rounds/recipe.ts";
-import type { Answer } from "./rounds/reference.ts";
+import type { ReferenceResult } from "./rounds/reference.ts";
 import { runAll } from "./rounds/runs.ts";
 import { sized } from "../support/night.ts";
 import { textOf } from "./rounds/text.ts";
@@ -16,10 +16,10 @@ const RUNS = { seed: 1, from: 1, compared: sized(80, 2_000), engine: check };
 /** Injects a bug by giving the reference explorer a modified model. */
 const ofRoles =
   (change: (role: Recipe["roles"][number]) => Recipe["roles"][number]) =>
-  (recipe: Recipe): Answer | null =>
-    answerTo({ ...recipe, roles: recipe.roles.map(change) });
+  (recipe: Recipe): ReferenceResult | null =>
+    referenceResult({ ...recipe, roles: recipe.roles.map(change) });
 
-const mistakes: Readonly<Record<string, (recipe: Recipe) => Answer | null>> = {
+const bugs: Readonly<Record<string, (recipe: Recipe) => ReferenceResult | null>> = {
   "ignores `position` annotations": ofRoles((role) => ({ ...role, positions: [] })),
   "reads message types in reverse order": ofRoles((role) => ({
     ...role,
@@ -34,8 +34,8 @@ const mistakes: Readonly<Record<string, (recipe: Recipe) => Answer | null>> = {
     initial: role.initial.slice(0, 1),
   })),
   "has one traitor fewer": (recipe) =>
-    answerTo({ ...recipe, traitors: Math.max(recipe.traitors - 1, 0) }),
-  "omits Byzantine messages that have no effect": (recipe) => answerTo(recipe, "felt"),
+    referenceResult({ ...recipe, traitors: Math.max(recipe.traitors - 1, 0) }),
+  "omits Byzantine messages that have no effect": (recipe) => referenceResult(recipe, "felt"),
 };
 
 describe("random synchronous models", () => {
@@ -46,10 +46,10 @@ describe("random synchronous models", () => {
     expect(FEATURES.filter((name) => !features.has(name))).toEqual([]);
   });
 
-  it.each(Object.entries(mistakes))("expose a buggy reference that %s", async (_, reference) => {
+  it.each(Object.entries(bugs))("expose a buggy reference that %s", async (_, reference) => {
     const { difference } = await runAll({ ...RUNS, reference });
     expect(difference).not.toBeNull();
     const { recipe } = difference!;
-    expect(await differencesIn(recipe, answerTo(recipe)!, check)).toEqual([]);
+    expect(await differencesIn(recipe, referenceResult(recipe)!, check)).toEqual([]);
   });
 });

@@ -1,10 +1,10 @@
 /** Tests the engine against the reference explorer, on a few random models of `npm run fuzz`. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
-import { compare, type Mistake } from "./compare.ts";
+import { compare, type InjectedBug } from "./compare.ts";
 import { runAll } from "./runs.ts";
 import { FEATURES } from "./features.ts";
-import { cellOf } from "./reading/arena.ts";
+import { cellOf } from "./semantics/arena.ts";
 import type { Action, World } from "./semantics.ts";
 import { sized } from "../support/night.ts";
 import { textOf } from "./text.ts";
@@ -12,18 +12,18 @@ import { textOf } from "./text.ts";
 const RUNS = { seed: 1, from: 1, compared: sized(90, 2_000), engine: check };
 
 /** Injects a bug into the successor state of every action. */
-const leadingTo = (mistaken: (before: World, after: World) => World): Mistake =>
+const leadingTo = (corrupt: (before: World, after: World) => World): InjectedBug =>
   function (system) {
     const actions = (world: World) =>
-      system.actions(world).map((action) => ({ ...action, next: mistaken(world, action.next) }));
+      system.actions(world).map((action) => ({ ...action, next: corrupt(world, action.next) }));
     return { ...system, actions };
   };
 
 const onlyWith =
-  (isKept: (action: Action) => boolean): Mistake =>
+  (isKept: (action: Action) => boolean): InjectedBug =>
   (system) => ({ ...system, actions: (world) => system.actions(world).filter(isKept) });
 
-const mistakes: Readonly<Record<string, Mistake>> = {
+const bugs: Readonly<Record<string, InjectedBug>> = {
   "counts identical messages in a bag as separate actions": (system, { network = "bag" }) => ({
     ...system,
     actions: (world) =>
@@ -92,15 +92,15 @@ describe("random models", () => {
 
   it("get the same results from both with Byzantine nodes", async () => {
     const compared = sized(20, 2_000);
-    const { difference, features } = await runAll({ ...RUNS, compared, isTreason: true });
+    const { difference, features } = await runAll({ ...RUNS, compared, hasTraitors: true });
     expect(difference && [...difference.differences, textOf(difference.recipe)]).toBeNull();
     expect(features.get("one traitor")).toBeLessThan(compared);
   });
 
-  it.each(Object.entries(mistakes).filter((_, at) => sized(at % 2 === 1, true)))(
+  it.each(Object.entries(bugs).filter((_, at) => sized(at % 2 === 1, true)))(
     "expose a buggy reference that %s",
-    async (_, mistake) => {
-      const { difference } = await runAll({ ...RUNS, mistake });
+    async (_, bug) => {
+      const { difference } = await runAll({ ...RUNS, bug });
       expect(difference).not.toBeNull();
       const withoutIt = await compare(difference!.recipe, check);
       expect(withoutIt.differences).toEqual([]);

@@ -222,7 +222,7 @@ const jointStepOf = (recipe: Recipe, joint: JointRecipe): NonNullable<Model["joi
   rule: (state, states, { partners }, context) => {
     const outcomeOf = (byPhase: JointRecipe["node"], of: object, self: NodeId, event: object) => {
       const reaction = byPhase[phaseOf(of as Local)] ?? null;
-      return reaction && react(recipe, reaction, of as Local, event, around(context, self));
+      return reaction && react(recipe, reaction, of as Local, event, partnerContext(context, self));
     };
     const node = outcomeOf(joint.node, state, context.self, {});
     const others = states.map((of, at) =>
@@ -234,9 +234,9 @@ const jointStepOf = (recipe: Recipe, joint: JointRecipe): NonNullable<Model["joi
 });
 
 /** Builds a partner's context, since a joint rule receives only the initiator's. */
-const around = (context: Context, self: NodeId): Surroundings => {
-  const alike = Object.values(context.nodes).find((ids) => ids.includes(self)) ?? [];
-  return { ...context, self, peers: alike.filter((peer) => peer !== self) } as Surroundings;
+const partnerContext = (context: Context, self: NodeId): Surroundings => {
+  const sameRole = Object.values(context.nodes).find((ids) => ids.includes(self)) ?? [];
+  return { ...context, self, peers: sameRole.filter((peer) => peer !== self) } as Surroundings;
 };
 
 const TAG = "Count";

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import type { Model, Scenario } from "../../models/language/protocol.ts";
-import { diceOf } from "./dice.ts";
+import { prngOf } from "./prng.ts";
 import { modelOf } from "./interpret.ts";
 import { randomRecipe } from "./models.ts";
 import { SCENARIO } from "./names.ts";
@@ -33,7 +33,7 @@ describe("a lossy scenario", () => {
   it(`gives the same property statuses as explicit drops in ${RUNS} random models`, async () => {
     let [compared, smaller, shorter] = [0, 0, 0];
     for (let run = 1; compared < RUNS; run++) {
-      const recipe: Recipe = { ...randomRecipe(diceOf(12, run)), lossy: false, judged: null };
+      const recipe: Recipe = { ...randomRecipe(prngOf(12, run)), lossy: false, checked: null };
       if (countsMessages(recipe) || recipe.properties.length === 0) continue;
       const model = modelOf(recipe);
       const plain = await statusesOf(model, { faults: { drop: Infinity } });

@@ -14,18 +14,18 @@ import { parseArgs } from "node:util";
 import { check } from "../../checks/index.ts";
 import { compare } from "./compare.ts";
 import { FEATURES, TRAITOR_FEATURES } from "./features.ts";
-import { explain, type Kind } from "./explain.ts";
+import { explain, type ModelFamily } from "./explain.ts";
 import { FEATURES as ROUNDS_FEATURES } from "./rounds/features.ts";
-import { DRAWN, runAllPromises } from "./promises/runs.ts";
+import { GENERATORS, runAllLiveness } from "./liveness/runs.ts";
 import { runAll as runAllRounds } from "./rounds/runs.ts";
-import { simpler as simplerRounds } from "./rounds/simpler.ts";
+import { simpler as simplerRounds } from "./rounds/shrink.ts";
 import type { Recipe as RoundsRecipe } from "./rounds/recipe.ts";
-import { answerTo, differencesIn } from "./rounds/compare.ts";
+import { referenceResult, differencesIn } from "./rounds/compare.ts";
 import { textOf as textOfRounds } from "./rounds/text.ts";
 import type { Recipe } from "./recipe.ts";
 import { runAll } from "./runs.ts";
 import type { Outcome, Span } from "./series.ts";
-import { simpler, simplerTreason } from "./simpler.ts";
+import { simpler, simplerByzantine } from "./shrink.ts";
 import { textOf } from "./text.ts";
 
 interface Request extends Span {
@@ -45,36 +45,40 @@ const main = async (): Promise<number> => {
   return agreed.every(Boolean) ? 0 : 1;
 };
 
-const anyOrder: Kind<Recipe> = {
+const asynchronous: ModelFamily<Recipe> = {
   options: "",
   textOf,
   simpler,
   compare: async (recipe) => (await compare(recipe, check)).differences,
 };
 
-const treason: Kind<Recipe> = { ...anyOrder, options: "--traitors ", simpler: simplerTreason };
+const byzantine: ModelFamily<Recipe> = {
+  ...asynchronous,
+  options: "--traitors ",
+  simpler: simplerByzantine,
+};
 
-const rounds: Kind<RoundsRecipe> = {
+const rounds: ModelFamily<RoundsRecipe> = {
   options: "--rounds ",
   textOf: textOfRounds,
   simpler: simplerRounds,
   compare: async (recipe) => {
-    const answer = answerTo(recipe);
-    return answer === null ? [] : differencesIn(recipe, answer, check);
+    const result = referenceResult(recipe);
+    return result === null ? [] : differencesIn(recipe, result, check);
   },
 };
 
-const runAnyOrder = async (request: Request): Promise<boolean> => {
+const runAsynchronous = async (request: Request): Promise<boolean> => {
   const outcome = await runAll({ ...request, engine: check });
   const { difference } = outcome;
-  const text = difference && (await explain(anyOrder, difference, request.seed));
+  const text = difference && (await explain(asynchronous, difference, request.seed));
   return report("asynchronous models", FEATURES, outcome, text);
 };
 
-const runTreason = async (request: Request): Promise<boolean> => {
-  const outcome = await runAll({ ...request, engine: check, isTreason: true });
+const runByzantine = async (request: Request): Promise<boolean> => {
+  const outcome = await runAll({ ...request, engine: check, hasTraitors: true });
   const { difference } = outcome;
-  const text = difference && (await explain(treason, difference, request.seed));
+  const text = difference && (await explain(byzantine, difference, request.seed));
   return report("asynchronous models, with traitors", TRAITOR_FEATURES, outcome, text);
 };
 
@@ -85,10 +89,10 @@ const runRounds = async (request: Request): Promise<boolean> => {
   return report("synchronous rounds, with traitors", ROUNDS_FEATURES, outcome, text);
 };
 
-const runPromises = async (request: Request): Promise<boolean> => {
+const runLiveness = async (request: Request): Promise<boolean> => {
   const agreed = [];
-  for (const drawn of Object.keys(DRAWN) as (keyof typeof DRAWN)[]) {
-    const outcome = await runAllPromises(drawn, { ...request, engine: check });
+  for (const drawn of Object.keys(GENERATORS) as (keyof typeof GENERATORS)[]) {
+    const outcome = await runAllLiveness(drawn, { ...request, engine: check });
     const { difference, features } = outcome;
     const text =
       difference &&
@@ -104,10 +108,10 @@ const runPromises = async (request: Request): Promise<boolean> => {
 };
 
 const RUNS = {
-  anyOrder: runAnyOrder,
-  traitors: runTreason,
+  anyOrder: runAsynchronous,
+  traitors: runByzantine,
   rounds: runRounds,
-  promises: runPromises,
+  promises: runLiveness,
 };
 
 const report = (

@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { check, type CheckReport } from "../../checks/index.ts";
-import { diceOf } from "./dice.ts";
+import { prngOf } from "./prng.ts";
 import { modelOf } from "./interpret.ts";
-import { randomRecipe, randomTreason } from "./models.ts";
+import { randomRecipe, randomByzantineRecipe } from "./models.ts";
 import { withObsolete } from "./obsolete.ts";
 import type { Recipe } from "./recipe.ts";
 import { sized } from "../support/night.ts";
 
 const KINDS = [
   ["", randomRecipe],
-  [" with traitors", randomTreason],
+  [" with traitors", randomByzantineRecipe],
 ] as const;
 const RUNS = sized(12, 200);
 
@@ -21,7 +21,7 @@ const countsMessages = (recipe: Recipe): boolean =>
 /** A pruned message cannot be dropped or duplicated, so these fault budgets may stay unused. */
 const FAULTS = /drop|duplicate/;
 
-const told = (report: CheckReport) => {
+const summaryOf = (report: CheckReport) => {
   const { verdict, vacuity, problem, property, counterexample, properties } = report;
   const reasons = vacuity.filter((reason) => !FAULTS.test(reason));
   return {
@@ -40,18 +40,18 @@ describe("pruning obsolete messages", () => {
     async (_, draw) => {
       let [compared, smaller] = [0, 0];
       for (let run = 1; compared < RUNS; run++) {
-        const recipe = draw(diceOf(11, run));
+        const recipe = draw(prngOf(11, run));
         if (countsMessages(recipe)) continue;
         const model = modelOf(recipe);
         const lean = withObsolete(model, 500);
         if (lean === null) continue;
-        const options = recipe.goesOn ? { goOn: true } : {};
+        const options = recipe.continues ? { goOn: true } : {};
         const [whole, other] = [await check(model, options), await check(lean, options)];
         // The engine also verifies `obsolete` on steps that a budget, limit or partition disables,
         // which the derived predicate does not cover. Traitors and initial partitions cause many.
         const isRefuted = other.problem?.rule?.startsWith("obsolete.") === true;
         if ((recipe.traitors > 0 || recipe.apart.length > 0) && isRefuted) continue;
-        expect({ run, ...told(other) }).toEqual({ run, ...told(whole) });
+        expect({ run, ...summaryOf(other) }).toEqual({ run, ...summaryOf(whole) });
         expect(other.states).toBeLessThanOrEqual(whole.states);
         if (other.states < whole.states) smaller++;
         compared++;

@@ -5,13 +5,13 @@
  */
 import type { Context, Model } from "../../models/language/protocol.ts";
 import { SCENARIO } from "./names.ts";
-import { arenaOf, type Arena } from "./reading/arena.ts";
-import { isTraitor } from "./reading/traitors.ts";
+import { arenaOf, type Arena } from "./semantics/arena.ts";
+import { isTraitor } from "./semantics/traitors.ts";
 import { keyOfWorld, systemOf, type World } from "./semantics.ts";
 import { keyOf } from "./values.ts";
 
 /** One node's reachable local states, received messages and local transitions. */
-interface Life {
+interface NodeGraph {
   readonly states: Map<string, object>;
   /** The messages that the node can receive, keyed by type and payload. */
   readonly messages: Map<string, { readonly tag: string; readonly event: object }>;
@@ -23,30 +23,34 @@ interface Life {
 export const withObsolete = (model: Model, most: number): Model | null => {
   const scenario = model.scenarios[SCENARIO]!;
   const { nodes } = arenaOf(model, scenario, []);
-  const lives = livesOf(model, nodes, most);
-  if (lives === null) return null;
-  const gone = lives.map((life, at) => {
+  const graphs = nodeGraphsOf(model, nodes, most);
+  if (graphs === null) return null;
+  const gone = graphs.map((graph, at) => {
     const { role, context } = nodes[at]!;
-    return largestClaim(life, (state, tag, event) => {
+    return obsoletePairs(graph, (state, tag, event) => {
       return model.rules[role]![tag]!(state, event, context) === null;
     });
   });
   const indexOf = new Map(nodes.map(({ self }, at) => [self, at]));
-  const claimOf =
+  const predicateOf =
     (tag: string) =>
     (state: object, event: object, { self }: Context) =>
       gone[indexOf.get(self)!]!.has(pairOf(keyOf(state), `${tag} ${keyOf(event)}`));
   const obsolete = Object.entries(model.vocabulary.roles).map(([role, { receives = {} }]) => [
     role,
-    Object.fromEntries(Object.keys(receives).map((tag) => [tag, claimOf(tag)])),
+    Object.fromEntries(Object.keys(receives).map((tag) => [tag, predicateOf(tag)])),
   ]);
   return { ...model, obsolete: Object.fromEntries(obsolete) };
 };
 
 const pairOf = (state: string, message: string): string => `${state}\n${message}`;
 
-const livesOf = (model: Model, nodes: Arena["nodes"], most: number): readonly Life[] | null => {
-  const lives = nodes.map((): Life => ({
+const nodeGraphsOf = (
+  model: Model,
+  nodes: Arena["nodes"],
+  most: number,
+): readonly NodeGraph[] | null => {
+  const graphs = nodes.map((): NodeGraph => ({
     states: new Map(),
     messages: new Map(),
     next: new Map(),
@@ -60,8 +64,8 @@ const livesOf = (model: Model, nodes: Arena["nodes"], most: number): readonly Li
     if (found.add(key).size > most) return null;
     const following = system.actions(world).map(({ next }) => next);
     queue.push(...following);
-    for (const [at, { states, messages, next }] of lives.entries()) {
-      const { self, sayable } = nodes[at]!;
+    for (const [at, { states, messages, next }] of graphs.entries()) {
+      const { self, forgeable: sayable } = nodes[at]!;
       if (isTraitor(world, self)) continue;
       const { state, inbox } = world.cells[at]!;
       const before = keyOf(state);
@@ -76,24 +80,24 @@ const livesOf = (model: Model, nodes: Arena["nodes"], most: number): readonly Li
       for (const { cells } of following) after.add(keyOf(cells[at]!.state));
     }
   }
-  return lives;
+  return graphs;
 };
 
-const largestClaim = (
-  { states, messages, next }: Life,
+const obsoletePairs = (
+  { states, messages, next }: NodeGraph,
   isDeclined: (state: object, tag: string, event: object) => boolean,
 ): ReadonlySet<string> => {
-  const claimed = new Set<string>();
+  const pairs = new Set<string>();
   for (const [before, state] of states)
     for (const [message, { tag, event }] of messages)
-      if (isDeclined(state, tag, event)) claimed.add(pairOf(before, message));
+      if (isDeclined(state, tag, event)) pairs.add(pairOf(before, message));
   let size: number;
   do {
-    size = claimed.size;
+    size = pairs.size;
     for (const before of states.keys())
       for (const message of messages.keys())
-        if ([...next.get(before)!].some((after) => !claimed.has(pairOf(after, message))))
-          claimed.delete(pairOf(before, message));
-  } while (claimed.size < size);
-  return claimed;
+        if ([...next.get(before)!].some((after) => !pairs.has(pairOf(after, message))))
+          pairs.delete(pairOf(before, message));
+  } while (pairs.size < size);
+  return pairs;
 };

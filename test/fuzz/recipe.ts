@@ -138,7 +138,7 @@ export interface Recipe {
   readonly outOfReach: readonly string[];
   readonly unused: readonly string[];
   /** The names of the properties to check; null for all. */
-  readonly judged: readonly string[] | null;
+  readonly checked: readonly string[] | null;
   /** Whether the search continues after a violation. */
-  readonly goesOn: boolean;
+  readonly continues: boolean;
 }

@@ -14,7 +14,7 @@ import {
 } from "../../models/language/protocol.ts";
 import paxos from "../reference/paxos.ts";
 import twoPhase from "../reference/two-phase.ts";
-import { answerIn, answerTo } from "./answers.ts";
+import { referenceResultIn, referenceResult } from "./reference-results.ts";
 import { sized } from "../support/night.ts";
 
 /** Nodes that count up to `most`, by one per request. */
@@ -43,7 +43,7 @@ const counting = (nodes: number, most: number, properties: Model["properties"] =
 
 describe("the reference counts", () => {
   it("a diamond: two orders of two steps", () => {
-    expect(answerTo(counting(2, 1))).toMatchObject({
+    expect(referenceResult(counting(2, 1))).toMatchObject({
       states: 4,
       initial: 1,
       generated: 5,
@@ -54,18 +54,18 @@ describe("the reference counts", () => {
   it("a crash of either of two nodes, before or after its step", () => {
     // States: 4 without a crash, plus 2 x 4 with one of the two nodes crashed. Generated: 1 initial
     // state, 2 crashes in each of the 4, 4 steps among them, and 1 step in half of the 8.
-    expect(answerTo(counting(2, 1), { faults: { crash: 1 } })).toMatchObject({
+    expect(referenceResult(counting(2, 1), { faults: { crash: 1 } })).toMatchObject({
       states: 12,
       generated: 17,
       depth: 4,
     });
-    expect(answerTo(counting(2, 1), { faults: { crash: { counter: 0 } } })).toMatchObject({
+    expect(referenceResult(counting(2, 1), { faults: { crash: { counter: 0 } } })).toMatchObject({
       states: 4,
     });
   });
 
   it("steps against a limit shared by all nodes", () => {
-    expect(answerTo(counting(2, 5), { limits: { Count: 1 } })).toMatchObject({
+    expect(referenceResult(counting(2, 5), { limits: { Count: 1 } })).toMatchObject({
       states: 3,
       generated: 3,
       depth: 2,
@@ -74,7 +74,7 @@ describe("the reference counts", () => {
 
   it("states outside the bounds separately, and does not expand them", () => {
     const bound = within(counts, ({ counter }) => counter[0]! < 2);
-    expect(answerTo(counting(1, 5), { within: bound })).toMatchObject({
+    expect(referenceResult(counting(1, 5), { within: bound })).toMatchObject({
       states: 2,
       generated: 3,
       cut: 1,
@@ -117,7 +117,7 @@ const mail = (network: Scenario["network"], first: "Put" | "Take", then: "Put" |
 
 describe("the reference delivers", () => {
   it("identical messages in a bag as one action, each copy once", () => {
-    expect(answerTo(mail("bag", "Put", "Put"))).toMatchObject({
+    expect(referenceResult(mail("bag", "Put", "Put"))).toMatchObject({
       states: 3,
       generated: 3,
       depth: 3,
@@ -125,7 +125,7 @@ describe("the reference delivers", () => {
   });
 
   it("a message in a set repeatedly, even if that changes nothing", () => {
-    expect(answerTo(mail("set", "Put", "Put"))).toMatchObject({
+    expect(referenceResult(mail("set", "Put", "Put"))).toMatchObject({
       states: 3,
       generated: 4,
       depth: 3,
@@ -133,15 +133,18 @@ describe("the reference delivers", () => {
   });
 
   it("only the head of a FIFO queue, and discards it if its rule returns null", () => {
-    expect(answerTo(mail("fifo", "Take", "Put"))).toMatchObject({ states: 3, generated: 3 });
-    expect(answerTo(mail(undefined, "Take", "Put"))).toMatchObject({ states: 3, generated: 3 });
-    expect(answerTo(mail("fifo", "Put", "Take"))).toMatchObject({ states: 3, generated: 3 });
+    expect(referenceResult(mail("fifo", "Take", "Put"))).toMatchObject({ states: 3, generated: 3 });
+    expect(referenceResult(mail(undefined, "Take", "Put"))).toMatchObject({
+      states: 3,
+      generated: 3,
+    });
+    expect(referenceResult(mail("fifo", "Put", "Take"))).toMatchObject({ states: 3, generated: 3 });
   });
 
   it("nothing to a crashed node, but keeps its inbox", () => {
-    const answer = answerTo(mail("bag", "Put", "Put"), { faults: { crash: { reader: 1 } } });
+    const result = referenceResult(mail("bag", "Put", "Put"), { faults: { crash: { reader: 1 } } });
     // 0, 1 or 2 messages read, and the same again after a crash at each of these points.
-    expect(answer).toMatchObject({ states: 6, generated: 6, depth: 4 });
+    expect(result).toMatchObject({ states: 6, generated: 6, depth: 4 });
   });
 });
 
@@ -150,7 +153,7 @@ describe("the reference checks", () => {
     always(counts, ({ counter }) => counter.every((count) => count <= most));
 
   it("an invariant on discovery, and does not expand the violating BFS level", () => {
-    expect(answerTo(counting(2, 2, { low: atMost(1), lower: atMost(0) }))).toMatchObject({
+    expect(referenceResult(counting(2, 2, { low: atMost(1), lower: atMost(0) }))).toMatchObject({
       verdict: "violated",
       property: "lower",
       length: 1,
@@ -163,7 +166,7 @@ describe("the reference checks", () => {
 
   it("quiescence on expansion, and finishes that BFS level", () => {
     const rests = atQuiescence(counts, ({ counter }) => counter[0]! < 2);
-    expect(answerTo(counting(1, 2, { rests }), { faults: { crash: 1 } })).toMatchObject({
+    expect(referenceResult(counting(1, 2, { rests }), { faults: { crash: 1 } })).toMatchObject({
       verdict: "violated",
       property: "rests",
       length: 2,
@@ -175,25 +178,29 @@ describe("the reference checks", () => {
 
   it("unmet witnesses, and witnesses declared unreachable", () => {
     const reached = sometimes(counts, ({ counter }) => counter[0] === 3);
-    expect(answerTo(counting(1, 2, { reached }))).toMatchObject({ verdict: "vacuous" });
-    expect(answerTo(counting(1, 2, { reached }), { outOfReach: ["reached"] })).toMatchObject({
-      verdict: "holds-within-bounds",
-      properties: { reached: "out-of-reach" },
-    });
-    expect(answerTo(counting(1, 3, { reached }), { outOfReach: ["reached"] })).toMatchObject({
-      verdict: "violated",
-      property: "reached",
-      length: 3,
-    });
+    expect(referenceResult(counting(1, 2, { reached }))).toMatchObject({ verdict: "vacuous" });
+    expect(referenceResult(counting(1, 2, { reached }), { outOfReach: ["reached"] })).toMatchObject(
+      {
+        verdict: "holds-within-bounds",
+        properties: { reached: "out-of-reach" },
+      },
+    );
+    expect(referenceResult(counting(1, 3, { reached }), { outOfReach: ["reached"] })).toMatchObject(
+      {
+        verdict: "violated",
+        property: "reached",
+        length: 3,
+      },
+    );
   });
 
   it("only invariants in states outside the bounds", () => {
     const reached = sometimes(counts, ({ counter }) => counter[0] === 2);
     const bound = within(counts, ({ counter }) => counter[0]! < 2);
-    expect(answerTo(counting(1, 2, { reached }), { within: bound })).toMatchObject({
+    expect(referenceResult(counting(1, 2, { reached }), { within: bound })).toMatchObject({
       verdict: "vacuous",
     });
-    expect(answerTo(counting(1, 2, { low: atMost(1) }), { within: bound })).toMatchObject({
+    expect(referenceResult(counting(1, 2, { low: atMost(1) }), { within: bound })).toMatchObject({
       verdict: "violated",
       length: 2,
       states: 2,
@@ -209,6 +216,6 @@ describe("the reference agrees with other checkers", () => {
     ...sized([], [["Stateright", "clients-2", paxos] as const]),
   ] as const)("%s on %s", (_, name, published) => {
     const scenario = published.scenarios[name]!;
-    expect(answerIn(published, scenario)).toMatchObject({ ...scenario.expect });
+    expect(referenceResultIn(published, scenario)).toMatchObject({ ...scenario.expect });
   });
 });

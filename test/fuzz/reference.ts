@@ -2,12 +2,18 @@
  * The reference explorer: a naive BFS over string keys, simple enough to serve as a test oracle.
  */
 import type { Property, Scenario } from "../../models/language/protocol.ts";
-import { conclude, firstViolation, type Judged } from "./conclude.ts";
-import { isBrokenAtEnd, isBrokenBetween, isQuiescent, isSettledIn, isWithin } from "./judge.ts";
-import { poolsOf, spentBetween } from "./reading/budgets.ts";
+import { conclude, firstViolation, type Properties } from "./conclude.ts";
+import {
+  isViolatedAtEnd,
+  isViolatedByStep,
+  isQuiescent,
+  isViolatedOrMetIn,
+  isWithin,
+} from "./evaluate.ts";
+import { poolsOf, spentBetween } from "./semantics/budgets.ts";
 import { keyOfWorld, type System, type World } from "./semantics.ts";
 
-export interface Answer {
+export interface ReferenceResult {
   readonly verdict: string;
   readonly property: string | null;
   readonly states: number;
@@ -36,20 +42,20 @@ interface Bounds {
 
 export const explore = (
   system: System,
-  judged: Judged,
+  checked: Properties,
   scenario: Scenario,
   { cap, goOn = false }: Bounds,
-): Answer | null => {
+): ReferenceResult | null => {
   const [inside, outside] = [new Set<string>(), new Set<string>()];
   const [fired, spent, kinds] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const levels = new Map<string, number>();
-  const judge = (level: number, isSettled: (property: Property) => boolean): void => {
-    for (const [name, property] of Object.entries(judged))
+  const checkAt = (level: number, isSettled: (property: Property) => boolean): void => {
+    for (const [name, property] of Object.entries(checked))
       if (!levels.has(name) && isSettled(property)) levels.set(name, level);
   };
   const starts = new Set(system.initial.map(keyOfWorld));
   const initial = starts.size;
-  let [generated, depth, frontier, rests] = [initial, 0, [] as World[], false];
+  let [generated, depth, frontier, hasQuiescentState] = [initial, 0, [] as World[], false];
   let arriving = [...system.initial];
   for (let level = 1; arriving.length > 0; level++) {
     for (const world of arriving) {
@@ -58,20 +64,20 @@ export const explore = (
       const isInside = isWithin(system, scenario, world);
       (isInside ? inside : outside).add(key);
       if (isInside) frontier.push(world);
-      judge(level, (property) => isSettledIn(system, property, world, isInside));
+      checkAt(level, (property) => isViolatedOrMetIn(system, property, world, isInside));
     }
     if (frontier.length > 0) depth = level;
-    if (!goOn && firstViolation(judged, scenario, levels)) break;
+    if (!goOn && firstViolation(checked, scenario, levels)) break;
     arriving = [];
     for (const world of frontier) {
       const actions = system.actions(world);
-      rests ||= isQuiescent(system, world, actions);
-      judge(level, (property) => isBrokenAtEnd(system, property, world, actions));
+      hasQuiescentState ||= isQuiescent(system, world, actions);
+      checkAt(level, (property) => isViolatedAtEnd(system, property, world, actions));
       for (const { kind, unsent, rule, next } of actions) {
         kinds.add(unsent === null ? kind : "unsent");
         if (rule) fired.add(rule);
         for (const pool of spentBetween(world.left, next.left)) spent.add(pool);
-        judge(level + 1, (property) => isBrokenBetween(system, property, world, next));
+        checkAt(level + 1, (property) => isViolatedByStep(system, property, world, next));
       }
       arriving.push(...actions.map(({ next }) => next));
       generated += actions.length;
@@ -85,15 +91,15 @@ export const explore = (
   const stays = [...inside].some((key) => !starts.has(key));
   const isCutOff = leaves && !stays;
   return {
-    ...conclude(judged, scenario, {
+    ...conclude(checked, scenario, {
       levels,
       isComplete,
       pools: poolsOf(scenario),
       spent,
-      moves: generated > initial,
+      hasTransitions: generated > initial,
       isCutOff,
       isInside: inside.size > 0,
-      rests,
+      hasQuiescentState,
     }),
     ...counts,
     fired: [...fired].toSorted(),

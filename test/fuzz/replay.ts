@@ -1,12 +1,12 @@
 /** Replays the engine's counterexample in the reference semantics. */
 import type { Counterexample, Json, Step } from "../../checks/results/report.ts";
 import type { Property } from "../../models/language/protocol.ts";
-import { isBrokenAtEnd, isBrokenBetween, isSettledIn } from "./judge.ts";
+import { isViolatedAtEnd, isViolatedByStep, isViolatedOrMetIn } from "./evaluate.ts";
 import type { Action, System, World } from "./semantics.ts";
 import { keyOf } from "./values.ts";
 
 /** Returns the reason why a counterexample is invalid; null if it violates the property. */
-export const faultInTrace = (
+export const traceError = (
   system: System,
   property: Property | null,
   trace: Counterexample | null,
@@ -38,7 +38,7 @@ export const faultInTrace = (
     if (taken.length === 0) return `trace: step ${at + 1} cannot be taken: ${JSON.stringify(step)}`;
     worlds = taken;
   }
-  return worlds.some((walked) => isBroken(system, property, walked))
+  return worlds.some((walked) => isViolated(system, property, walked))
     ? null
     : "trace: its last state does not violate the property";
 };
@@ -65,17 +65,17 @@ const isStep = ({ nodes }: System, action: Action, step: Step): boolean => {
     rule: kind === "discard" ? step.rule : action.rule,
     state: cell?.state ?? null,
   };
-  const told = { ...step, sends: toLoyal(step.sends), unsent: toLoyal(step.unsent) };
+  const reported = { ...step, sends: toLoyal(step.sends), unsent: toLoyal(step.unsent) };
   const theirs = Object.fromEntries(
-    Object.entries(told).filter(([name]) => Object.hasOwn(ours, name)),
+    Object.entries(reported).filter(([name]) => Object.hasOwn(ours, name)),
   );
   return jsonKey(ours) === jsonKey(theirs);
 };
 
-const isBroken = (system: System, property: Property, { before, world }: Walked): boolean =>
-  isSettledIn(system, property, world, true) ||
-  isBrokenAtEnd(system, property, world, system.actions(world)) ||
-  (before !== null && isBrokenBetween(system, property, before, world));
+const isViolated = (system: System, property: Property, { before, world }: Walked): boolean =>
+  isViolatedOrMetIn(system, property, world, true) ||
+  isViolatedAtEnd(system, property, world, system.actions(world)) ||
+  (before !== null && isViolatedByStep(system, property, before, world));
 
 /** Keys a value ignoring element order, since reports serialise sets in an engine-defined order. */
 const jsonKey = (value: unknown): string => keyOf(toBag(value));

@@ -1,27 +1,27 @@
 /** Runs the differential test on many random asynchronous models. */
-import { compare, type Engine, type Mistake } from "./compare.ts";
-import { diceOf } from "./dice.ts";
+import { compare, type Engine, type InjectedBug } from "./compare.ts";
+import { prngOf } from "./prng.ts";
 import { featuresOf } from "./features.ts";
-import { randomRecipe, randomTreason } from "./models.ts";
+import { randomRecipe, randomByzantineRecipe } from "./models.ts";
 import type { Recipe } from "./recipe.ts";
 import { inSeries, type Outcome, type Span } from "./series.ts";
 
 interface Plan extends Span {
   readonly engine: Engine;
-  readonly mistake?: Mistake;
+  readonly bug?: InjectedBug;
   /** Whether to generate models with Byzantine nodes. */
-  readonly isTreason?: boolean;
+  readonly hasTraitors?: boolean;
 }
 
 export const runAll = ({
   engine,
-  mistake,
-  isTreason = false,
+  bug,
+  hasTraitors = false,
   ...span
 }: Plan): Promise<Outcome<Recipe>> =>
   inSeries(span, async (run) => {
-    const recipe = (isTreason ? randomTreason : randomRecipe)(diceOf(span.seed, run));
-    const { answer, differences } = await compare(recipe, engine, mistake);
-    if (answer === null && differences.length === 0) return null;
-    return { recipe, differences, features: answer === null ? [] : featuresOf(recipe, answer) };
+    const recipe = (hasTraitors ? randomByzantineRecipe : randomRecipe)(prngOf(span.seed, run));
+    const { result, differences } = await compare(recipe, engine, bug);
+    if (result === null && differences.length === 0) return null;
+    return { recipe, differences, features: result === null ? [] : featuresOf(recipe, result) };
   });

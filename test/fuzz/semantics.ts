@@ -4,17 +4,17 @@
  * implementations, so this file and those in `semantics/` must not import or copy from `checks/`.
  */
 import type { Model, Observation, Outcome, Scenario } from "../../models/language/protocol.ts";
-import { arenaOf, cellOf, type Arena, type System, type World } from "./reading/arena.ts";
-import { poolsOf } from "./reading/budgets.ts";
-import { faults } from "./reading/faults.ts";
-import { jointSteps } from "./reading/joint.ts";
-import { cutAtFirst, links } from "./reading/links.ts";
-import { post } from "./reading/network.ts";
-import { copiesOf, steps } from "./reading/steps.ts";
-import { ABSENT, isTraitor, setsOf, traitorsIn } from "./reading/traitors.ts";
+import { arenaOf, cellOf, type Arena, type System, type World } from "./semantics/arena.ts";
+import { poolsOf } from "./semantics/budgets.ts";
+import { faults } from "./semantics/faults.ts";
+import { jointSteps } from "./semantics/joint.ts";
+import { initialPartition, links } from "./semantics/links.ts";
+import { post } from "./semantics/network.ts";
+import { copiesOf, steps } from "./semantics/steps.ts";
+import { ABSENT, isTraitor, setsOf, traitorsIn } from "./semantics/traitors.ts";
 import { product } from "./values.ts";
 
-export { keyOfWorld, type Action, type Kind, type System, type World } from "./reading/arena.ts";
+export { keyOfWorld, type Action, type Kind, type System, type World } from "./semantics/arena.ts";
 
 /**
  * Builds a model's transition system.
@@ -60,8 +60,8 @@ interface Start {
 
 export const startsOf = (arena: Arena): readonly Start[] => {
   const { model, scenario, nodes, setting } = arena;
-  const ways = product(nodes.map(({ role, context }) => model.initial[role]!(context)));
-  const allowed = ways.filter((chosen) => mayStart(arena, chosen));
+  const combinations = product(nodes.map(({ role, context }) => model.initial[role]!(context)));
+  const allowed = combinations.filter((chosen) => mayStart(arena, chosen));
   return setsOf(traitorsIn(model, scenario), setting.everyone).flatMap((traitors) =>
     allowed.map((chosen) => ({ chosen, world: startOf(arena, chosen, traitors) })),
   );
@@ -88,7 +88,7 @@ const startOf = (
   return chosen.reduce<World>(
     (world, { sends }, at) =>
       isUp(at) && !isLiar(at) ? post(arena, world, nodes[at]!.self, copiesOf(sends)) : world,
-    { cells, left, cut: cutAtFirst(arena), history, traitors },
+    { cells, left, cut: initialPartition(arena), history, traitors },
   );
 };
 

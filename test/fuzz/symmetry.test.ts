@@ -1,21 +1,28 @@
 import { describe, expect, it } from "vitest";
 import { check, type CheckReport } from "../../checks/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
-import { diceOf } from "./dice.ts";
+import { prngOf } from "./prng.ts";
 import { modelOf } from "./interpret.ts";
-import { randomRecipe, randomTreason } from "./models.ts";
+import { randomRecipe, randomByzantineRecipe } from "./models.ts";
 import { SCENARIO } from "./names.ts";
 import { sized } from "../support/night.ts";
 
 const KINDS = [
   ["", randomRecipe],
-  [" with traitors", randomTreason],
+  [" with traitors", randomByzantineRecipe],
 ] as const;
 const RUNS = sized(12, 200);
 /** Up to this many states, the engine verifies the symmetry of a model exhaustively. */
 const MOST = 500;
 
-const told = ({ verdict, vacuity, problem, property, counterexample, ...rest }: CheckReport) => ({
+const summaryOf = ({
+  verdict,
+  vacuity,
+  problem,
+  property,
+  counterexample,
+  ...rest
+}: CheckReport) => ({
   verdict,
   vacuity,
   problem,
@@ -32,7 +39,7 @@ const symmetric = (model: Model): Model => {
 };
 
 /** Checks a model with symmetry reduction; null if the model has no symmetry. */
-const ofAlike = async (model: Model, options: object): Promise<CheckReport | null> => {
+const checkSymmetric = async (model: Model, options: object): Promise<CheckReport | null> => {
   try {
     const report = await check(symmetric(model), options);
     return report.problem?.message.includes("the scenario is symmetric") ? null : report;
@@ -48,14 +55,14 @@ describe("symmetry reduction", () => {
     async (_, draw) => {
       let [compared, smaller] = [0, 0];
       for (let run = 1; compared < RUNS; run++) {
-        const recipe = draw(diceOf(17, run));
+        const recipe = draw(prngOf(17, run));
         const model = modelOf(recipe);
-        const options = recipe.goesOn ? { goOn: true } : {};
+        const options = recipe.continues ? { goOn: true } : {};
         const plain = await check(model, { ...options, maxStates: MOST });
         if (plain.stopped !== null || plain.verdict === "invalid-model") continue;
-        const report = await ofAlike(model, options);
+        const report = await checkSymmetric(model, options);
         if (report === null) continue;
-        expect({ run, ...told(report) }).toEqual({ run, ...told(plain) });
+        expect({ run, ...summaryOf(report) }).toEqual({ run, ...summaryOf(plain) });
         expect(report.states).toBeLessThanOrEqual(plain.states);
         if (report.states < plain.states) smaller++;
         compared++;

@@ -29,8 +29,8 @@ export const textOf = (recipe: Recipe): string => {
       const reach = outOfReach.includes(property.name) ? " (out of reach)" : "";
       return `${property.name}: ${property.kind}${reach} ${conditionText(property)}`;
     }),
-    ...(recipe.judged === null ? [] : [`checked: ${recipe.judged.join(", ")}`]),
-    ...(recipe.goesOn ? ["continues after a violation"] : []),
+    ...(recipe.checked === null ? [] : [`checked: ${recipe.checked.join(", ")}`]),
+    ...(recipe.continues ? ["continues after a violation"] : []),
     `as data: ${JSON.stringify(recipe)}`,
   ].join("\n");
 };

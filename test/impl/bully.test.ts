@@ -11,28 +11,28 @@ describe("a node in the bully election", () => {
   it("follows the highest node, and sends Election to all higher nodes when that times out", () => {
     const contender = new Contender(1, 4);
     expect(contender.leader).toBe(3);
-    expect(contender.missLeader(3)).toEqual(send(election(2, 3)));
-    expect([contender.leader, contender.asked]).toEqual([null, [2, 3]]);
+    expect(contender.leaderTimeout(3)).toEqual(send(election(2, 3)));
+    expect([contender.leader, contender.pending]).toEqual([null, [2, 3]]);
   });
 
   it("becomes leader and broadcasts Victory once all higher nodes time out", () => {
     const contender = new Contender(1, 4);
-    contender.missLeader(3);
-    expect(contender.missAnswer(2)).toEqual(NOTHING);
-    expect(contender.missAnswer(3)).toEqual(send(victory(0, 2, 3)));
+    contender.leaderTimeout(3);
+    expect(contender.aliveTimeout(2)).toEqual(NOTHING);
+    expect(contender.aliveTimeout(3)).toEqual(send(victory(0, 2, 3)));
     expect(contender.leader).toBe(1);
   });
 
   it("yields to the first node that responds, and restarts the election if that times out", () => {
     const contender = new Contender(0, 3);
-    contender.missLeader(2);
+    contender.leaderTimeout(2);
     expect(contender.receive(1, "Alive")).toEqual(NOTHING);
     expect(contender.receive(2, "Alive")).toEqual(NOTHING);
-    expect([contender.asked, contender.deputy]).toEqual([[], 1]);
-    expect(contender.missAnswer(2)).toEqual(NOTHING);
-    expect(contender.missVictory(2)).toEqual(NOTHING);
-    expect(contender.missVictory(1)).toEqual(send(election(1, 2)));
-    expect([contender.asked, contender.deputy]).toEqual([[1, 2], null]);
+    expect([contender.pending, contender.deputy]).toEqual([[], 1]);
+    expect(contender.aliveTimeout(2)).toEqual(NOTHING);
+    expect(contender.victoryTimeout(2)).toEqual(NOTHING);
+    expect(contender.victoryTimeout(1)).toEqual(send(election(1, 2)));
+    expect([contender.pending, contender.deputy]).toEqual([[1, 2], null]);
   });
 
   it("responds to Election, and starts an election unless one is in progress", () => {
@@ -48,9 +48,9 @@ describe("a node in the bully election", () => {
 
   it("follows a higher winner, and starts an election on a lower node's Victory", () => {
     const contender = new Contender(1, 3);
-    contender.missLeader(2);
+    contender.leaderTimeout(2);
     expect(contender.receive(2, "Victory")).toEqual(NOTHING);
-    expect([contender.leader, contender.asked]).toEqual([2, []]);
+    expect([contender.leader, contender.pending]).toEqual([2, []]);
     expect(contender.receive(0, "Victory")).toEqual(send(election(2)));
     expect(contender.leader).toBeNull();
   });
@@ -65,18 +65,18 @@ describe("a node in the bully election", () => {
     "ignores a timeout on site %d, which it is not waiting for",
     (site) => {
       const contender = new Contender(1, 3);
-      expect(contender.missLeader(site)).toEqual(NOTHING);
-      expect(contender.missAnswer(site)).toEqual(NOTHING);
-      expect(contender.missVictory(site)).toEqual(NOTHING);
+      expect(contender.leaderTimeout(site)).toEqual(NOTHING);
+      expect(contender.aliveTimeout(site)).toEqual(NOTHING);
+      expect(contender.victoryTimeout(site)).toEqual(NOTHING);
       expect(contender.leader).toBe(2);
     },
   );
 
   it("ignores a leader timeout on itself", () => {
     const alone = new Contender(0, 2);
-    alone.missLeader(1);
-    alone.missAnswer(1);
-    expect([alone.leader, alone.missLeader(0)]).toEqual([0, NOTHING]);
+    alone.leaderTimeout(1);
+    alone.aliveTimeout(1);
+    expect([alone.leader, alone.leaderTimeout(0)]).toEqual([0, NOTHING]);
   });
 });
 
@@ -99,15 +99,15 @@ const begin = (sites: number) => {
   };
   const miss = (site: number, peer: number): void => {
     const contender = contenders[site]!;
-    if (contender.leader === peer) post(site, contender.missLeader(peer).messages);
-    else if (contender.deputy === peer) post(site, contender.missVictory(peer).messages);
-    else post(site, contender.missAnswer(peer).messages);
+    if (contender.leader === peer) post(site, contender.leaderTimeout(peer).messages);
+    else if (contender.deputy === peer) post(site, contender.victoryTimeout(peer).messages);
+    else post(site, contender.aliveTimeout(peer).messages);
   };
   const options = (isUp: readonly boolean[]): readonly (() => void)[] =>
-    [...contenders.entries()].flatMap(([site, { leader, deputy, asked }]) => {
+    [...contenders.entries()].flatMap(([site, { leader, deputy, pending }]) => {
       if (!isUp[site]) return [];
       const mine = letters.filter(({ to }) => to === site);
-      const silent = [leader, deputy, ...asked].filter(
+      const silent = [leader, deputy, ...pending].filter(
         (peer) => peer !== null && !isUp[peer] && !mine.some(({ from }) => from === peer),
       ) as readonly number[];
       return [
@@ -120,6 +120,6 @@ const begin = (sites: number) => {
 
 describe("a bully election of any size", () => {
   it("elects the highest surviving node under any crash schedule", () => {
-    expectGreatestToLead(begin, { most: 6, seed: 1982, numRuns: 300 });
+    expectGreatestToLead(begin, { maxSites: 6, seed: 1982, numRuns: 300 });
   });
 });

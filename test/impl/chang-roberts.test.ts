@@ -2,18 +2,18 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Station } from "../../impl/elections/chang-roberts.ts";
 
-const awake = (own: number, stands = true): Station => {
-  const station = new Station(own, stands);
+const awake = (own: number, initiates = true): Station => {
+  const station = new Station(own, initiates);
   station.start();
   return station;
 };
 
 describe("a Chang-Roberts station", () => {
   it("sends its id once, if it is an initiator", () => {
-    const [standing, idle] = [new Station(7, true), new Station(7, false)];
-    expect([standing.start(), standing.start()]).toEqual([7, null]);
+    const [initiator, idle] = [new Station(7, true), new Station(7, false)];
+    expect([initiator.start(), initiator.start()]).toEqual([7, null]);
     expect(idle.start()).toBeNull();
-    expect([standing.isInTheRace, idle.isInTheRace]).toEqual([true, false]);
+    expect([initiator.isCandidate, idle.isCandidate]).toEqual([true, false]);
   });
 
   it("ignores messages before it has started", () => {
@@ -24,8 +24,8 @@ describe("a Chang-Roberts station", () => {
 
   it("drops higher ids, and withdraws on the first lower one", () => {
     const station = awake(7);
-    expect([station.receive(9), station.isInTheRace]).toEqual([null, true]);
-    expect([station.receive(3), station.isInTheRace]).toEqual([3, false]);
+    expect([station.receive(9), station.isCandidate]).toEqual([null, true]);
+    expect([station.receive(3), station.isCandidate]).toEqual([3, false]);
   });
 
   it("forwards every id if it has withdrawn or is not an initiator", () => {
@@ -45,16 +45,16 @@ describe("a Chang-Roberts station", () => {
 
 describe("a ring with arbitrary ids", () => {
   /** Runs an election: starts all stations, then delivers the messages in random order. */
-  const elected = (ids: readonly number[], stands: readonly boolean[], dice: () => number) => {
-    const stations = ids.map((id, at) => new Station(id, stands[at]!));
-    const posted: (readonly [at: number, id: number])[] = [];
+  const elected = (ids: readonly number[], initiates: readonly boolean[], prng: () => number) => {
+    const stations = ids.map((id, at) => new Station(id, initiates[at]!));
+    const inFlight: (readonly [at: number, id: number])[] = [];
     const post = (from: number, id: number | null): void => {
-      if (id !== null) posted.push([(from + 1) % ids.length, id]);
+      if (id !== null) inFlight.push([(from + 1) % ids.length, id]);
     };
     for (const [at, station] of stations.entries()) post(at, station.start());
     let messages = 0;
-    for (; posted.length > 0; messages++) {
-      const [[at, id]] = posted.splice(dice() % posted.length, 1) as [(typeof posted)[0]];
+    for (; inFlight.length > 0; messages++) {
+      const [[at, id]] = inFlight.splice(prng() % inFlight.length, 1) as [(typeof inFlight)[0]];
       post(at, stations[at]!.receive(id));
     }
     return { messages, leaders: ids.filter((_, at) => stations[at]!.isElected) };
@@ -64,10 +64,10 @@ describe("a ring with arbitrary ids", () => {
     const rings = fc.uniqueArray(fc.nat(), { minLength: 1, maxLength: 12 });
     fc.assert(
       fc.property(rings, fc.func(fc.boolean()), fc.infiniteStream(fc.nat()), (ids, who, rolls) => {
-        const stands = ids.map((id) => who(id));
-        const candidates = ids.filter((_, at) => stands[at]);
-        const dice = (): number => rolls.next().value as number;
-        const { messages, leaders } = elected(ids, stands, dice);
+        const initiates = ids.map((id) => who(id));
+        const candidates = ids.filter((_, at) => initiates[at]);
+        const prng = (): number => rolls.next().value as number;
+        const { messages, leaders } = elected(ids, initiates, prng);
         expect(leaders).toEqual(candidates.length === 0 ? [] : [Math.min(...candidates)]);
         expect(messages).toBeLessThanOrEqual((ids.length * (ids.length + 1)) / 2);
       }),
@@ -79,7 +79,7 @@ describe("a ring with arbitrary ids", () => {
     [Array.from({ length: 100 }, (_, at) => at), 5_050],
     [Array.from({ length: 100 }, (_, at) => 100 - at), 199],
   ])("sends the most messages if ids ascend, and the fewest if they descend", (ids, most) => {
-    const stands = ids.map(() => true);
-    expect(elected(ids, stands, () => 0).messages).toBe(most);
+    const initiates = ids.map(() => true);
+    expect(elected(ids, initiates, () => 0).messages).toBe(most);
   });
 });

@@ -1,5 +1,5 @@
 /** A server's simulated clock with bounded drift: drives its timers and dates its leases. */
-import type { Dice } from "../fuzz/dice.ts";
+import type { Prng } from "../fuzz/prng.ts";
 
 /** The possible clock rates, in clock units per tick of real time. A clock's rate is constant. */
 const SPEEDS = [9, 10, 11] as const;
@@ -11,7 +11,7 @@ const LEASE = 200;
 const LEASE_OF_LEADER = (LEASE * SLOWEST) / FASTEST;
 
 export class Clock {
-  readonly #dice: Dice;
+  readonly #prng: Prng;
   readonly #speed: number;
   #now = 0;
   #lease = 0;
@@ -20,19 +20,19 @@ export class Clock {
   #leads = 0;
   #starts = new Map<number, number>();
 
-  constructor(dice: Dice) {
-    this.#dice = dice;
-    this.#speed = dice.pick(SPEEDS);
+  constructor(prng: Prng) {
+    this.#prng = prng;
+    this.#speed = prng.pick(SPEEDS);
     this.restart();
   }
 
   restart(): void {
     this.#lease = this.#now + LEASE;
-    this.#election = this.#lease + FASTEST + this.#dice.below(LEASE);
+    this.#election = this.#lease + FASTEST + this.#prng.below(LEASE);
   }
 
   /** Advances the clock by one tick. Returns the timer that expires, if any. */
-  pass(): "lease" | "election" | null {
+  tick(): "lease" | "election" | null {
     const before = this.#now;
     this.#now += this.#speed;
     const expires = (time: number): boolean => before < time && time <= this.#now;

@@ -6,7 +6,7 @@ import {
   Elector,
   type LogEnd,
   type Message,
-  NOBODY,
+  NO_VOTE,
   type Notification,
 } from "../../impl/elections/fast-leader-election.ts";
 import { Quorums } from "../../impl/elections/quorums.ts";
@@ -31,7 +31,7 @@ describe("a hierarchical quorum", () => {
     ["ignores unknown servers", [1, 1, 1], 3, [1, 3, 9], [1, 8, 9]],
   ])("%s", (_, weights, size, enough, few) => {
     const quorums = voting(weights, size);
-    expect([quorums.areEnough(enough), quorums.areEnough(few)]).toEqual([true, false]);
+    expect([quorums.isQuorum(enough), quorums.isQuorum(few)]).toEqual([true, false]);
   });
 });
 
@@ -69,7 +69,7 @@ describe("a server that is looking for a leader", () => {
     expect(elector.receive(2, looking(1, 2))).toEqual(NOTHING);
     elector.look(log);
     elector.receive(2, looking(1, 9));
-    expect([elector.vote.leader, elector.ballots.size]).toEqual([1, 1]);
+    expect([elector.vote.leader, elector.receivedVotes.size]).toEqual([1, 1]);
   });
 });
 
@@ -102,10 +102,10 @@ it("an observer learns the leader, and its vote is not counted", () => {
   const quorums = voting([1, 1, 1]);
   const [observer, voter] = [new Elector(4, quorums), new Elector(3, quorums)];
   voter.look(log);
-  const question = { state: "looking", round: 1, vote: NOBODY } as const;
-  expect(observer.look(log)).toEqual(send({ to: [1, 2, 3], ...question }));
-  expect(voter.receive(4, question)).toEqual(send({ to: [4], ...looking(1, 3) }));
-  expect([...voter.ballots.keys()]).toEqual([3]);
+  const notification = { state: "looking", round: 1, vote: NO_VOTE } as const;
+  expect(observer.look(log)).toEqual(send({ to: [1, 2, 3], ...notification }));
+  expect(voter.receive(4, notification)).toEqual(send({ to: [4], ...looking(1, 3) }));
+  expect([...voter.receivedVotes.keys()]).toEqual([3]);
   for (const sid of [2, 3]) observer.receive(sid, looking(1, 3));
   observer.elapse();
   expect([observer.state, observer.vote.leader]).toEqual(["observing", 3]);
@@ -141,7 +141,7 @@ describe("an ensemble of any size", () => {
     const followers = servers.flatMap((one, other) =>
       one.state !== "looking" && one.vote.leader === vote.leader ? [other + 1] : [],
     );
-    return servers[vote.leader - 1]?.state !== "leading" || !quorums.areEnough(followers);
+    return servers[vote.leader - 1]?.state !== "leading" || !quorums.isQuorum(followers);
   };
 
   const settle = (ensemble: Ensemble, quorums: Quorums): void => {
@@ -189,7 +189,7 @@ describe("an ensemble of any size", () => {
         const notNewer = logs.flatMap((one, at) =>
           one.epoch < epoch || (one.epoch === epoch && one.zxid <= zxid) ? [at + 1] : [],
         );
-        expect(quorums.areEnough(notNewer)).toBe(true);
+        expect(quorums.isQuorum(notNewer)).toBe(true);
       }),
       { seed: 1805, numRuns: 500 },
     );

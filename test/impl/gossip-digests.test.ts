@@ -7,9 +7,9 @@ import {
   type Message,
   type Options,
 } from "../../impl/replication/gossip-digests.ts";
-import { diceOf } from "../fuzz/dice.ts";
+import { prngOf } from "../fuzz/prng.ts";
 import { sized } from "../support/night.ts";
-import { BadNetwork, type Mishaps } from "./bad-network.ts";
+import { PacketSimulator, type PacketSimulatorOptions } from "./packet-simulator.ts";
 
 const valuesIn = (site: Gossip): readonly string[] =>
   site.changes.map(({ site: by, key, value }) => `${by} ${key}=${value}`);
@@ -22,8 +22,8 @@ const talk = (sites: readonly Gossip[], from: number, { messages }: Output<Messa
   return count;
 };
 
-const pair = (room: number): readonly [Gossip, Gossip] => {
-  const options: Options = { room, patience: 2 };
+const pair = (maxChanges: number): readonly [Gossip, Gossip] => {
+  const options: Options = { maxChanges, suspectAfter: 2 };
   return [new Gossip(0, 2, options), new Gossip(1, 2, options)];
 };
 
@@ -32,16 +32,16 @@ describe("two sites that exchange gossip digests", () => {
     const sites = pair(9);
     sites[0].write("load", "low");
     sites[1].write("load", "high");
-    expect(talk(sites, 0, sites[0].ask(1))).toBe(3);
+    expect(talk(sites, 0, sites[0].gossipWith(1))).toBe(3);
     for (const site of sites) expect(valuesIn(site)).toEqual(["0 load=low", "1 load=high"]);
-    expect(talk(sites, 1, sites[1].ask(0))).toBe(1);
+    expect(talk(sites, 1, sites[1].gossipWith(0))).toBe(1);
   });
 
   it("need more exchanges under a small message limit, and miss no change", () => {
     const sites = pair(2);
     for (const key of ["a", "b", "c", "a", "d"]) sites[0].write(key, "new");
     const known = [0, 1, 2].map(() => {
-      talk(sites, 1, sites[1].ask(0));
+      talk(sites, 1, sites[1].gossipWith(0));
       return sites[1].changes.map(({ key, version }) => `${key}${version}`).join(" ");
     });
     expect(known).toEqual(["b2 c3", "b2 c3 a4 d5", "b2 c3 a4 d5"]);
@@ -57,16 +57,16 @@ describe("a gossip site", () => {
     const old = { ...change, value: "high", version: 1 };
     const others = [0, 2, -1, Number.NaN].map((site) => ({ ...change, site }));
     expect(site.receive(1, { kind: "news", changes: [old, ...others] })).toEqual(NOTHING);
-    for (const stranger of [0, 2, -1])
-      expect(site.receive(stranger, { kind: "ask", digest: [] })).toEqual(NOTHING);
+    for (const unknownSite of [0, 2, -1])
+      expect(site.receive(unknownSite, { kind: "ask", digest: [] })).toEqual(NOTHING);
     expect(site.changes).toEqual([change]);
   });
 
   it("treats entries missing from a digest as version 0", () => {
     const [site] = pair(9);
     site.receive(1, { kind: "news", changes: [change] });
-    const answer = { to: [1], kind: "answer", digest: [0, 2], changes: [change] } as const;
-    expect(site.receive(1, { kind: "ask", digest: [] })).toEqual(send(answer));
+    const response = { to: [1], kind: "answer", digest: [0, 2], changes: [change] } as const;
+    expect(site.receive(1, { kind: "ask", digest: [] })).toEqual(send(response));
   });
 
   it("suspects a silent site after the timeout, until its next update", () => {
@@ -82,29 +82,35 @@ describe("a gossip site", () => {
 describe("gossip among many sites on a faulty network", () => {
   const SITES = 9;
   const STOPPED = 4;
-  const mishaps: Mishaps = { loss: 0.3, delay: 0.2, repetition: 0.2 };
+  const networkOptions: PacketSimulatorOptions = {
+    packetLossProbability: 0.3,
+    packetDelayProbability: 0.2,
+    packetReplayProbability: 0.2,
+  };
 
   it.each(Array.from({ length: sized(12, 200) }, (_, run) => run))(
     "spreads all writes and detects the crashed site, in run %i",
     (run) => {
-      const dice = diceOf(1, run);
-      const network = new BadNetwork<Message>(dice);
+      const prng = prngOf(1, run);
+      const network = new PacketSimulator<Message>(prng);
       const numbers = Array.from({ length: SITES }, (_, site) => site);
-      const sites = numbers.map((site) => new Gossip(site, SITES, { room: 3, patience: 40 }));
+      const sites = numbers.map(
+        (site) => new Gossip(site, SITES, { maxChanges: 3, suspectAfter: 40 }),
+      );
       const running = numbers.filter((site) => site !== STOPPED);
 
       const pass = (now: number, awake: readonly number[], isOver: boolean): void => {
         for (const site of awake) {
-          if (!isOver && dice.chance(0.2)) sites[site]!.write(dice.pick(["a", "b", "c"]), `${now}`);
+          if (!isOver && prng.chance(0.2)) sites[site]!.write(prng.pick(["a", "b", "c"]), `${now}`);
           sites[site]!.beat();
-          const peer = dice.pick(numbers.filter((other) => other !== site));
-          for (const message of sites[site]!.ask(peer).messages)
-            network.post(site, message, now, mishaps);
+          const peer = prng.pick(numbers.filter((other) => other !== site));
+          for (const message of sites[site]!.gossipWith(peer).messages)
+            network.post(site, message, now, networkOptions);
         }
-        for (const { from, to, message, arrives } of network.takeDue(now))
+        for (const { from, to, message, arrives } of network.takeReady(now))
           if (arrives && awake.includes(to))
-            for (const answer of sites[to]!.receive(from, message).messages)
-              network.post(to, answer, now, mishaps);
+            for (const response of sites[to]!.receive(from, message).messages)
+              network.post(to, response, now, networkOptions);
       };
       for (let now = 0; now < 50; now++) pass(now, numbers, false);
       for (let now = 50; now < 200; now++) pass(now, running, true);

@@ -7,7 +7,7 @@ import type { DiskRecord, Effects, Fetched } from "../../impl/replication/kafka-
 const SITES = [0, 1, 2];
 const CONTROLLER = 3;
 /** A step limit: followers fetch forever, but make no more progress after this many steps. */
-const ENOUGH = 60;
+const MAX_STEPS = 60;
 const FIRST = { leader: 0, epoch: 1, isr: SITES, version: 1 };
 
 /** Builds three replicas and their controller. Messages to or from a partitioned site are lost. */
@@ -15,15 +15,17 @@ const partitionOf = (options: Partial<Options> = {}) => {
   const controller = new Controller(SITES, FIRST);
   const replicas = SITES.map((site) => new Replica(site, CONTROLLER, options));
   const disks: DiskRecord[][] = SITES.map(() => []);
-  const cut = new Set<number>();
+  const partitioned = new Set<number>();
   /** Delivers messages in the order in which they were sent. */
   const carryOut = (first: number, effects: Pick<Effects, "messages"> & Partial<Effects>): void => {
     const outputs = [{ from: first, ...effects }];
     for (const { from, records = [], messages } of outputs.values()) {
       disks[from]?.push(...records);
-      if (outputs.length > ENOUGH) return;
+      if (outputs.length > MAX_STEPS) return;
       for (const message of messages)
-        for (const to of message.to.filter((site) => !cut.has(site) && !cut.has(from)))
+        for (const to of message.to.filter(
+          (site) => !partitioned.has(site) && !partitioned.has(from),
+        ))
           outputs.push({
             from: to,
             ...(message.kind === "alter-isr"
@@ -36,19 +38,19 @@ const partitionOf = (options: Partial<Options> = {}) => {
     for (const [site, replica] of replicas.entries()) carryOut(site, replica.refetch());
   };
   carryOut(CONTROLLER, controller.announce());
-  return { controller, replicas, disks, cut, carryOut, refetch };
+  return { controller, replicas, disks, cut: partitioned, carryOut, refetch };
 };
 
 const dataOf = (replica: Replica) => replica.log.entries.map(({ data }) => data);
 
 describe("a Kafka partition", () => {
   it("acknowledges a record once all in-sync replicas have it", () => {
-    const { replicas, cut, carryOut, refetch } = partitionOf();
-    cut.add(2);
+    const { replicas, cut: partitioned, carryOut, refetch } = partitionOf();
+    partitioned.add(2);
     carryOut(0, replicas[0]!.produce("a"));
     refetch();
     expect([dataOf(replicas[1]!), replicas[0]!.log.highWatermark]).toEqual([["a"], 0]);
-    cut.clear();
+    partitioned.clear();
     refetch();
     expect(replicas[0]!.log.highWatermark).toBe(1);
     // A follower learns the new high watermark from its next fetch.
@@ -57,24 +59,24 @@ describe("a Kafka partition", () => {
   });
 
   it("removes a lagging replica from the ISR, and adds it back when it catches up", () => {
-    const { controller, replicas, cut, carryOut, refetch } = partitionOf();
-    cut.add(2);
+    const { controller, replicas, cut: partitioned, carryOut, refetch } = partitionOf();
+    partitioned.add(2);
     carryOut(0, replicas[0]!.lag(2));
     carryOut(0, replicas[0]!.produce("a"));
     refetch();
     expect([controller.partition.isr, replicas[0]!.log.highWatermark]).toEqual([[0, 1], 1]);
-    cut.clear();
+    partitioned.clear();
     refetch();
     expect([controller.partition.isr, dataOf(replicas[2]!)]).toEqual([SITES, ["a"]]);
   });
 
   it("truncates records that only the old leader had", () => {
-    const { controller, replicas, cut, carryOut, refetch } = partitionOf();
-    cut.add(0);
+    const { controller, replicas, cut: partitioned, carryOut, refetch } = partitionOf();
+    partitioned.add(0);
     replicas[0]!.produce("lost");
     carryOut(CONTROLLER, controller.elect(1));
     carryOut(1, replicas[1]!.produce("kept"));
-    cut.clear();
+    partitioned.clear();
     carryOut(CONTROLLER, controller.announce());
     refetch();
     expect(replicas.map(dataOf)).toEqual([["kept"], ["kept"], ["kept"]]);
@@ -87,8 +89,8 @@ describe("a Kafka partition", () => {
   });
 
   it("rejects records while the ISR is below its minimum size", () => {
-    const { replicas, cut, carryOut } = partitionOf({ minInSync: 3 });
-    cut.add(2);
+    const { replicas, cut: partitioned, carryOut } = partitionOf({ minInSync: 3 });
+    partitioned.add(2);
     carryOut(0, replicas[0]!.lag(2));
     expect(replicas[0]!.produce("a").records).toEqual([]);
   });

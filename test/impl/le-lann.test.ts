@@ -30,16 +30,16 @@ describe("a station in Le Lann's election", () => {
 
 describe("a ring with arbitrary ids", () => {
   /** Runs an election over FIFO channels, choosing at random which station starts or receives. */
-  const run = (ids: readonly number[], dice: () => number) => {
+  const run = (ids: readonly number[], prng: () => number) => {
     const stations = ids.map((id) => new Station(id));
     const queues = ids.map((): number[] => []);
     let messages = 0;
     const busy = (): readonly number[] =>
       [...ids.keys()].filter((at) => !stations[at]!.isAwake || queues[at]!.length > 0);
     for (let some = busy(); some.length > 0; some = busy()) {
-      const at = some[dice() % some.length]!;
+      const at = some[prng() % some.length]!;
       const station = stations[at]!;
-      const reads = queues[at]!.length > 0 && (station.isAwake || dice() % 2 === 0);
+      const reads = queues[at]!.length > 0 && (station.isAwake || prng() % 2 === 0);
       if (reads) messages++;
       const sent = reads ? station.receive(queues[at]!.shift()!) : station.start();
       queues[(at + 1) % ids.length]!.push(...sent);

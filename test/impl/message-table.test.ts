@@ -5,8 +5,8 @@ import { NOTHING } from "../../impl/output.ts";
 const letter = (id: string): Letter => ({ id, content: `order ${id}` });
 const [first, second, third] = [letter("a"), letter("b"), letter("c")];
 
-const relayed = (outbox: Outbox, most = 9): readonly Letter[] =>
-  outbox.relay(most).messages.map((message) => message.letter);
+const relayed = (outbox: Outbox, limit = 9): readonly Letter[] =>
+  outbox.relay(limit).messages.map((message) => message.letter);
 
 describe("a transactional outbox", () => {
   it("publishes a transaction's messages only after it commits", () => {

@@ -6,7 +6,7 @@ const led = (): Cluster => {
   const cluster = new Cluster();
   cluster.elect(1);
   cluster.submit(1, 1, 1);
-  cluster.tell(1, (core) => core.heartbeat());
+  cluster.step(1, (core) => core.heartbeat());
   return cluster;
 };
 
@@ -14,7 +14,7 @@ describe("a Multi-Paxos read", () => {
   it("is served after one heartbeat round, without using a slot", () => {
     const cluster = led();
     const { firstUnknown } = cluster.host(1).core.log;
-    const sent = cluster.tell(1, (core) => core.read(7));
+    const sent = cluster.step(1, (core) => core.read(7));
     expect(sent.map(({ kind }) => kind)).toEqual(["heartbeat", "heard", "heard"]);
     expect(cluster.reads.get(1)).toEqual([7]);
     expect(cluster.host(1).core.log.firstUnknown).toBe(firstUnknown);
@@ -34,14 +34,14 @@ describe("a Multi-Paxos read", () => {
 
   it("is served by a follower once it has applied up to the leader's read index", () => {
     const cluster = led();
-    cluster.tell(3, (core) => core.read(7));
-    cluster.cutOff = [3];
+    cluster.step(3, (core) => core.read(7));
+    cluster.isolated = [3];
     cluster.submit(1, 1, 2);
-    const answer = { kind: "read-index", id: 8, index: 2 } as const;
-    cluster.tell(3, (core) => core.receive(1, answer));
+    const response = { kind: "read-index", id: 8, index: 2 } as const;
+    cluster.step(3, (core) => core.receive(1, response));
     expect(cluster.reads.get(3)).toEqual([7]);
-    cluster.cutOff = [];
-    cluster.tell(1, (core) => core.heartbeat());
+    cluster.isolated = [];
+    cluster.step(1, (core) => core.heartbeat());
     expect(cluster.reads.get(3)).toEqual([7, 8]);
   });
 
@@ -59,13 +59,13 @@ describe("a Multi-Paxos read", () => {
 
   it("is not served by a deposed leader", () => {
     const cluster = led();
-    cluster.cutOff = [1];
+    cluster.isolated = [1];
     cluster.elect(2);
     cluster.submit(2, 1, 2);
-    cluster.tell(1, (core) => core.read(7));
+    cluster.step(1, (core) => core.read(7));
     expect(cluster.host(1).core.phase).toBe("leading");
-    cluster.cutOff = [];
-    cluster.tell(1, (core) => core.heartbeat());
+    cluster.isolated = [];
+    cluster.step(1, (core) => core.heartbeat());
     expect([cluster.host(1).core.phase, cluster.reads.get(1)]).toEqual(["follower", []]);
   });
 
@@ -85,17 +85,17 @@ describe("a Multi-Paxos lease", () => {
   it("lets the leader serve reads without messages until it expires", () => {
     const cluster = led();
     const { round } = cluster.host(1).core;
-    cluster.cutOff = [1];
-    expect(cluster.tell(1, (core) => core.read(7, round))).toEqual([]);
-    cluster.tell(1, (core) => core.read(8, round + 1));
+    cluster.isolated = [1];
+    expect(cluster.step(1, (core) => core.read(7, round))).toEqual([]);
+    cluster.step(1, (core) => core.read(8, round + 1));
     expect(cluster.reads.get(1)).toEqual([7]);
   });
 
   it("does not start until a majority has acknowledged a heartbeat", () => {
     const cluster = new Cluster();
     cluster.elect(1);
-    cluster.cutOff = [1];
-    cluster.tell(1, (core) => core.read(7, core.round));
+    cluster.isolated = [1];
+    cluster.step(1, (core) => core.read(7, core.round));
     expect(cluster.reads.get(1)).toEqual([]);
   });
 
@@ -113,14 +113,14 @@ describe("a Multi-Paxos lease", () => {
     "stops a server that %s from promising to another leader",
     (how) => {
       const cluster = led();
-      cluster.cutOff = [1];
+      cluster.isolated = [1];
       if (how === "restarts") cluster.host(2).restart();
       const phaseAfterTimeout = () => {
-        cluster.tell(3, (core) => core.leaderTimeout());
+        cluster.step(3, (core) => core.leaderTimeout());
         return cluster.host(3).core.phase;
       };
       expect(phaseAfterTimeout()).toBe("preparing");
-      cluster.tell(2, (core) => core.leaseTimeout());
+      cluster.step(2, (core) => core.leaseTimeout());
       expect(phaseAfterTimeout()).toBe("leading");
     },
   );
@@ -136,11 +136,11 @@ describe("a Multi-Paxos lease", () => {
 
   it("ends when the leader loses its quorum and steps down", () => {
     const cluster = led();
-    cluster.tell(1, (core) => core.leaderTimeout());
-    cluster.cutOff = [1];
+    cluster.step(1, (core) => core.leaderTimeout());
+    cluster.isolated = [1];
     for (const phase of ["leading", "follower"]) {
-      cluster.tell(1, (core) => core.heartbeat());
-      cluster.tell(1, (core) => core.leaderTimeout());
+      cluster.step(1, (core) => core.heartbeat());
+      cluster.step(1, (core) => core.leaderTimeout());
       expect(cluster.host(1).core.phase).toBe(phase);
     }
   });

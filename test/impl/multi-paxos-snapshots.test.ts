@@ -10,17 +10,17 @@ const oneBehind = (): Cluster => {
   const cluster = new Cluster();
   cluster.elect(1);
   cluster.submit(1, 1, 1);
-  cluster.cutOff = [3];
+  cluster.isolated = [3];
   for (const number of [2, 3, 4]) cluster.submit(1, 1, number);
   for (const site of [1, 2]) cluster.host(site).compact();
-  cluster.cutOff = [];
+  cluster.isolated = [];
   return cluster;
 };
 
 const histories = ({ hosts }: Cluster) => hosts.map(({ applied }) => applied);
 
 /** Asserts that all servers apply the same requests, and skip a duplicate of a compacted one. */
-const expectAlike = (cluster: Cluster, leader: number): void => {
+const expectConverged = (cluster: Cluster, leader: number): void => {
   cluster.submit(leader, 1, 4);
   cluster.submit(leader, 1, 5);
   const all = [1, 2, 3, 4, 5].map((number) => `request ${number} of client 1`);
@@ -30,31 +30,31 @@ const expectAlike = (cluster: Cluster, leader: number): void => {
 describe("a Multi-Paxos server that was partitioned while the others took snapshots", () => {
   it("receives the snapshot from the leader", () => {
     const cluster = oneBehind();
-    const sent = cluster.tell(1, (core) => core.heartbeat());
+    const sent = cluster.step(1, (core) => core.heartbeat());
     expect(sent.filter(({ kind }) => kind === "install")).toHaveLength(1);
-    expectAlike(cluster, 1);
+    expectConverged(cluster, 1);
   });
 
   it("receives the snapshot in a promise when it becomes leader", () => {
     const cluster = oneBehind();
     cluster.elect(3);
-    expectAlike(cluster, 3);
+    expectConverged(cluster, 3);
   });
 
   it("keeps the snapshot across a restart", () => {
     const cluster = oneBehind();
-    cluster.tell(1, (core) => core.heartbeat());
+    cluster.step(1, (core) => core.heartbeat());
     const { applied } = cluster.host(3);
     cluster.host(3).restart();
     expect(cluster.host(3).applied).toEqual(applied);
-    expectAlike(cluster, 1);
+    expectConverged(cluster, 1);
   });
 
   it("is sent no second snapshot while the first is in flight", () => {
     const cluster = oneBehind();
     const { core } = cluster.host(1);
-    const question = { kind: "behind", firstUnknown: 2 } as const;
-    const kinds = () => core.receive(3, question).messages.map(({ kind }) => kind);
+    const request = { kind: "behind", firstUnknown: 2 } as const;
+    const kinds = () => core.receive(3, request).messages.map(({ kind }) => kind);
     expect([kinds(), kinds()]).toEqual([["install"], []]);
     core.snapshotSent(3);
     expect(kinds()).toEqual(["install"]);
@@ -66,7 +66,7 @@ it("an acceptor acknowledges a lagging leader's proposal for a compacted slot", 
   const proposal = { slot: 2, ballot: 2, batch: [{ client: 1, number: 2, command: "" }] };
   const { messages, records } = cluster
     .host(2)
-    .tell((core) => core.receive(3, { kind: "accept", ...proposal }));
+    .step((core) => core.receive(3, { kind: "accept", ...proposal }));
   expect(messages).toEqual([{ to: [3], kind: "accepted", ballot: 2, slot: 2 }]);
   expect(records).toEqual([]);
 });
@@ -77,10 +77,10 @@ describe("a Multi-Paxos server with compacted slots", () => {
     core.leaseTimeout();
     const { snapshot } = core.log;
     expect(snapshot).toMatchObject({ slot: 4, clients: [[1, 4]] });
-    const answerTo = (ballot: number, first: number) =>
+    const responseTo = (ballot: number, first: number) =>
       core.receive(3, { kind: "prepare", ballot, first }).messages;
-    expect(answerTo(2, 4)).toMatchObject([{ kind: "promise", snapshot }]);
-    expect(answerTo(3, 5)).toMatchObject([{ kind: "promise", snapshot: null }]);
+    expect(responseTo(2, 4)).toMatchObject([{ kind: "promise", snapshot }]);
+    expect(responseTo(3, 5)).toMatchObject([{ kind: "promise", snapshot: null }]);
   });
 
   it("ignores a chosen value for a compacted slot", () => {
@@ -101,7 +101,7 @@ describe("a Multi-Paxos server with compacted slots", () => {
 
   it("keeps its pending proposals as leader when a stale snapshot arrives", () => {
     const cluster = oneBehind();
-    cluster.cutOff = [1];
+    cluster.isolated = [1];
     cluster.submit(1, 1, 5);
     const { core } = cluster.host(1);
     const snapshot = { slot: 5, clients: [], state: "[]" };

@@ -73,10 +73,10 @@ describe("a Multi-Paxos leader", () => {
 it("a lagging Multi-Paxos server catches up from the leader after a heartbeat", () => {
   const cluster = new Cluster();
   cluster.elect(1);
-  cluster.cutOff = [3];
+  cluster.isolated = [3];
   cluster.submit(1, 1, 1);
-  cluster.cutOff = [];
-  cluster.tell(1, (core) => core.heartbeat());
+  cluster.isolated = [];
+  cluster.step(1, (core) => core.heartbeat());
   expect(cluster.host(3).applied).toEqual(["request 1 of client 1"]);
 });
 

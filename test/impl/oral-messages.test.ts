@@ -6,7 +6,7 @@ import {
   Lieutenant,
   RETREAT as R,
 } from "../../impl/traitors/oral-messages.ts";
-import { type Campaign, decisionsOf, obtained } from "./campaign.ts";
+import { type Campaign, decisionsOf, referenceOm } from "./oral-messages-reference.ts";
 
 /** Builds the generals' behaviour: those in the table are traitors, all others relay correctly. */
 const liars =
@@ -158,7 +158,7 @@ describe("the OM(m) implementation with any number of lieutenants", () => {
       fc.property(campaigns, ({ lieutenants, relays, order, traitors, lies }) => {
         const says = liars(Object.fromEntries(traitors.map((traitor) => [traitor, lies])));
         const everyone = Array.from({ length: lieutenants }, (_, at) => at + 1);
-        const expected = obtained(says, 0, everyone, { order, relays });
+        const expected = referenceOm(says, 0, everyone, { order, relays });
         const decisions = decisionsOf({ lieutenants, relays, order, says });
         expect(decisions).toEqual(everyone.map((lieutenant) => expected.get(lieutenant)));
       }),

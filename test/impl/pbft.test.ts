@@ -12,49 +12,49 @@ import type {
 import { Replica } from "../../impl/traitors/pbft/replica.ts";
 import { Server } from "../../impl/traitors/pbft/server.ts";
 import {
-  brought,
+  viewChangeStatement,
   digestOfBatch,
-  prepared,
-  reached,
-  requested,
+  prepareStatement,
+  checkpointStatement,
+  requestStatement,
   type Statement,
 } from "../../impl/traitors/pbft/signing.ts";
 import { State } from "../../impl/traitors/pbft/state.ts";
-import { diceOf } from "../fuzz/dice.ts";
+import { prngOf } from "../fuzz/prng.ts";
 import { sized } from "../support/night.ts";
 import { Cluster, keysFor, Log } from "./pbft/cluster.ts";
 
 const group = { replicas: 4, faulty: 1, window: 4, interval: 2, batchLengthMax: 100 };
 
 /** Whether one list is a prefix of the other. */
-const areAlike = (one: readonly string[], other: readonly string[]): boolean =>
+const isPrefixOfOther = (one: readonly string[], other: readonly string[]): boolean =>
   one.every((line, at) => line === (other[at] ?? line));
 
 describe("correct PBFT servers", () => {
   it("execute the same requests and reply to all clients, despite equivocating replicas", () => {
     const ends = new Set<string>();
     for (let run = 0; run < sized(20, 200); run++) {
-      const dice = diceOf(1, run);
+      const prng = prngOf(1, run);
       const [size, traitors] =
         run % 5 === 4
-          ? [{ replicas: 7, faulty: 2 }, [0, 1 + dice.below(6)]]
-          : [{}, [dice.below(4)]];
-      const cluster = new Cluster({ ...group, ...size }, traitors, 3, dice);
+          ? [{ replicas: 7, faulty: 2 }, [0, 1 + prng.below(6)]]
+          : [{}, [prng.below(4)]];
+      const cluster = new Cluster({ ...group, ...size }, traitors, 3, prng);
       for (let round = 0; round < 5; round++) {
-        for (const client of cluster.clients.keys()) cluster.ask(client, `${client} ${round}`);
+        for (const client of cluster.clients.keys()) cluster.invoke(client, `${client} ${round}`);
         for (let time = 0; cluster.clients.some(({ result }) => result === null); time++) {
           expect(time, `run ${run}`).toBeLessThan(20);
           if (time > 0) cluster.timeout();
           // Fire some view-change timers prematurely, while the primary is still making progress.
-          if (dice.chance(0.3)) {
-            cluster.deliver(dice.below(60));
+          if (prng.chance(0.3)) {
+            cluster.deliver(prng.below(60));
             cluster.timeout();
           }
           cluster.deliverAll();
         }
       }
       for (const { lines } of cluster.logs)
-        for (const other of cluster.logs) expect(areAlike(lines, other.lines)).toBe(true);
+        for (const other of cluster.logs) expect(isPrefixOfOther(lines, other.lines)).toBe(true);
       const [longest] = cluster.logs.map(({ lines }) => lines.length).toSorted((a, b) => b - a);
       expect(longest).toBe(15);
       for (const { replica } of cluster.loyal) ends.add(`view ${replica.view}`);
@@ -68,8 +68,8 @@ const keys = everyone.map((site) => keysFor(site));
 const CLIENT = 4;
 
 const requestOf = (operation: string, number = 1, client = CLIENT): Request => {
-  const claims = { client, number, operation };
-  return { ...claims, signature: keysFor(client).sign(requested(claims)) };
+  const unsigned = { client, number, operation };
+  return { ...unsigned, signature: keysFor(client).sign(requestStatement(unsigned)) };
 };
 const BATCH = [requestOf("a")];
 
@@ -77,7 +77,7 @@ const replicaAt = (site: number): Replica => new Replica(site, group, keys[site]
 
 const prepareBy = (by: number, view: number, batch: Batch, name = "test") => {
   const digest = digestOfBatch(batch);
-  const signature = keysFor(by, name).sign(prepared(view, 1, digest));
+  const signature = keysFor(by, name).sign(prepareStatement(view, 1, digest));
   return { kind: "prepare", view, slot: 1, digest, by, signature } as const;
 };
 const certificateBy = (...signers: readonly number[]): Certificate => ({
@@ -87,8 +87,8 @@ const certificateBy = (...signers: readonly number[]): Certificate => ({
   signatures: signers.map((by) => prepareBy(by, 0, BATCH)),
 });
 const changeBy = (by: number, certificate: Certificate, view = 1): ViewChange => {
-  const claims = { view, stable: null, prepared: [certificate] };
-  return { ...claims, by, signature: keys[by]!.sign(brought(claims)) };
+  const unsigned = { view, stable: null, prepared: [certificate] };
+  return { ...unsigned, by, signature: keys[by]!.sign(viewChangeStatement(unsigned)) };
 };
 const kindsOf = ({ messages }: Output<Message>): readonly string[] =>
   messages.map(({ kind }) => kind);
@@ -190,7 +190,7 @@ describe("a PBFT replica", () => {
     const { slot, digest } = state;
     const signatures = [0, 2, 3].map((by) => ({
       by,
-      signature: keys[by]!.sign(reached({ slot, digest })),
+      signature: keys[by]!.sign(checkpointStatement({ slot, digest })),
     }));
     const replica = replicaAt(1);
     replica.receive(0, {
@@ -209,8 +209,8 @@ describe("a PBFT replica", () => {
 
 describe("a PBFT server", () => {
   it("batches the requests that arrive while its window is full", () => {
-    const cluster = new Cluster({ ...group, window: 1, interval: 1 }, [], 6, diceOf(1, 0));
-    for (const client of cluster.clients.keys()) cluster.ask(client, `${client}`);
+    const cluster = new Cluster({ ...group, window: 1, interval: 1 }, [], 6, prngOf(1, 0));
+    for (const client of cluster.clients.keys()) cluster.invoke(client, `${client}`);
     cluster.deliverAll();
     const { slot } = cluster.loyal[0]!.replica.state;
     expect(cluster.logs[0]!.lines.toSorted()).toEqual(["0", "1", "2", "3", "4", "5"]);
@@ -218,9 +218,9 @@ describe("a PBFT server", () => {
   });
 
   it("resends the cached reply to a duplicate request, without executing it again", () => {
-    const cluster = new Cluster(group, [], 1, diceOf(1, 0));
-    const [asked] = cluster.clients[0]!.ask("a").messages;
-    const { request } = asked!;
+    const cluster = new Cluster(group, [], 1, prngOf(1, 0));
+    const [sent] = cluster.clients[0]!.invoke("a").messages;
+    const { request } = sent!;
     for (let time = 0; time < 2; time++) {
       cluster.send(request);
       cluster.deliverAll();
@@ -238,15 +238,15 @@ describe("a PBFT server", () => {
     const sign = (statement: Statement) => ({ by: liar, signature: keys[liar]!.sign(statement) });
     for (let view = 0; view < 5; view++) {
       const change = { view, stable: null, prepared: [] };
-      say({ kind: "view-change", change: { ...change, ...sign(brought(change)) } });
+      say({ kind: "view-change", change: { ...change, ...sign(viewChangeStatement(change)) } });
       for (let slot = -1; slot < 2 * near; slot += 0.5)
         for (const operation of ["a", "b"]) {
           const batch = [requestOf(operation)];
           const order = { view, slot, digest: digestOfBatch(batch) };
           say({ kind: "pre-prepare", view, slot, batch });
-          say({ kind: "prepare", ...order, ...sign(prepared(view, slot, order.digest)) });
+          say({ kind: "prepare", ...order, ...sign(prepareStatement(view, slot, order.digest)) });
           say({ kind: "commit", ...order });
-          say({ kind: "checkpoint", ...order, ...sign(reached(order)) });
+          say({ kind: "checkpoint", ...order, ...sign(checkpointStatement(order)) });
         }
     }
     const { agreements, checkpoints } = server.replica;

@@ -63,8 +63,8 @@ describe("a presumed-abort coordinator", () => {
 
   it("ignores unknown sites, and votes after its decision", () => {
     const node = committed(1);
-    for (const stranger of [-1, 0, 2, Number.NaN])
-      expect(node.receive(stranger, "inquiry")).toEqual(NOTHING);
+    for (const unknownSite of [-1, 0, 2, Number.NaN])
+      expect(node.receive(unknownSite, "inquiry")).toEqual(NOTHING);
     expect([node.receive(1, "no"), node.receive(1, "yes"), node.begin()]).toEqual(
       Array.from({ length: 3 }, () => NOTHING),
     );
@@ -125,7 +125,8 @@ describe("a presumed-abort participant", () => {
 
   it("ignores unknown sites", () => {
     const node = ready();
-    for (const stranger of [-1, 1, 3]) expect(node.receive(stranger, "commit")).toEqual(NOTHING);
+    for (const unknownSite of [-1, 1, 3])
+      expect(node.receive(unknownSite, "commit")).toEqual(NOTHING);
     expect(node.receive(2, "prepare")).toEqual(NOTHING);
   });
 });
@@ -137,11 +138,11 @@ describe("a presumed-abort transaction", () => {
     const participants = [1, 2, 3].map((self) => new Participant(self, 3));
     const log: CoordinatorRecord[] = [];
     const logs: ParticipantRecord[][] = [[], [], []];
-    const posted: (() => void)[] = [];
+    const inFlight: (() => void)[] = [];
 
     const post = (from: number, { messages }: Output<Message, unknown>): void => {
       for (const { to, kind } of messages)
-        for (const site of to) posted.push(() => deliver(site, from, kind));
+        for (const site of to) inFlight.push(() => deliver(site, from, kind));
     };
     const deliver = (to: number, from: number, kind: Kind): void => {
       if (to === 0) return lead(coordinator.receive(from, kind));
@@ -162,8 +163,8 @@ describe("a presumed-abort transaction", () => {
     lead(coordinator.begin());
     for (let time = 0, idle = 0; idle < 3; time++) {
       if (time === after) restart();
-      posted.shift()?.();
-      if (posted.length > 0) continue;
+      inFlight.shift()?.();
+      if (inFlight.length > 0) continue;
       idle++;
       lead(coordinator.voteTimeout());
       for (const [index, node] of participants.entries()) post(index + 1, node.wake());

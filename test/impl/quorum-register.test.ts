@@ -15,9 +15,9 @@ import {
   registerOf,
   Schema as S,
 } from "../../models/language/protocol.ts";
-import { diceOf } from "../fuzz/dice.ts";
+import { prngOf } from "../fuzz/prng.ts";
 import { sized } from "../support/night.ts";
-import { BadNetwork, type Mishaps } from "./bad-network.ts";
+import { PacketSimulator, type PacketSimulatorOptions } from "./packet-simulator.ts";
 
 const OPTIONS: Options = { replicas: [3, 4, 5], read: 2, write: 2, repair: "before" };
 
@@ -51,30 +51,34 @@ describe("a quorum register coordinator", () => {
 });
 
 const COORDINATORS = [0, 1, 2] as const;
-const mishaps: Mishaps = { loss: 0.2, delay: 0.2, repetition: 0.2 };
+const networkOptions: PacketSimulatorOptions = {
+  packetLossProbability: 0.2,
+  packetDelayProbability: 0.2,
+  packetReplayProbability: 0.2,
+};
 const clients = linearizable(register<string | null>(null), registerOf(S.NullOr(S.String)));
 
 /** Runs three clients against restarting replicas, and checks the history for linearizability. */
 const play = (run: number, options: Options) => {
-  const dice = diceOf(1, run);
-  const network = new BadNetwork<Message>(dice);
+  const prng = prngOf(1, run);
+  const network = new PacketSimulator<Message>(prng);
   const coordinators = COORDINATORS.map((site) => new Coordinator(site, options));
   const logs: Copy[][] = options.replicas.map(() => []);
   const replicas = logs.map((log) => Replica.recover(log));
   let history = clients.initial;
-  let answers = 0;
+  let responses = 0;
 
   const post = (from: number, { messages }: Output<Message, Copy>, now: number): void => {
-    for (const message of messages) network.post(from, message, now, mishaps);
+    for (const message of messages) network.post(from, message, now, networkOptions);
   };
   const call = (site: number, now: number): void => {
     const [core, id] = [coordinators[site]!, String(site) as NodeId];
     const value = `${site} at ${now}`;
-    const isRead = dice.chance(0.6);
+    const isRead = prng.chance(0.6);
     history = clients.called(history, id, isRead ? { do: "read" } : { do: "write", value });
     post(site, isRead ? core.read() : core.write(value), now);
   };
-  const hear = (from: number, site: number, message: Message, now: number): void => {
+  const deliver = (from: number, site: number, message: Message, now: number): void => {
     const core = coordinators[site];
     if (core === undefined) {
       const output = replicas[site - COORDINATORS.length]!.receive(from, message);
@@ -84,30 +88,30 @@ const play = (run: number, options: Options) => {
     const { phase } = core;
     post(site, core.receive(from, message), now);
     if (phase === "idle" || core.phase !== "idle") return;
-    answers++;
-    const answer = core.isWriting ? null : core.copy.value;
-    history = clients.answered(history, String(site) as NodeId, answer);
+    responses++;
+    const response = core.isWriting ? null : core.copy.value;
+    history = clients.answered(history, String(site) as NodeId, response);
   };
 
   for (let now = 0; now < 400; now++) {
     for (const site of COORDINATORS)
       if (coordinators[site]!.phase === "idle") call(site, now);
-      else if (dice.chance(0.1)) post(site, coordinators[site]!.retry(), now);
+      else if (prng.chance(0.1)) post(site, coordinators[site]!.retry(), now);
     for (const [index, log] of logs.entries())
-      if (dice.chance(0.05)) replicas[index] = Replica.recover(log);
-    for (const { from, to, message, arrives } of network.takeDue(now))
-      if (arrives) hear(from, to, message, now);
+      if (prng.chance(0.05)) replicas[index] = Replica.recover(log);
+    for (const { from, to, message, arrives } of network.takeReady(now))
+      if (arrives) deliver(from, to, message, now);
   }
-  return { unexplained: history.unexplained, answers };
+  return { unexplained: history.unexplained, answers: responses };
 };
 
 describe("register clients on a faulty network", () => {
   const runs = Array.from({ length: sized(5, 200) }, (_, run) => run);
 
   it.each(runs)("observe a linearizable history, in run %i", (run) => {
-    const { unexplained, answers } = play(run, OPTIONS);
+    const { unexplained, answers: responses } = play(run, OPTIONS);
     expect(unexplained).toBeNull();
-    expect(answers).toBeGreaterThan(25);
+    expect(responses).toBeGreaterThan(25);
   });
 
   it("observe stale reads if read and write quorums need not intersect", () => {

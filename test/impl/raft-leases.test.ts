@@ -1,21 +1,21 @@
 import { describe, expect, it } from "vitest";
-import { Play } from "./raft/script.ts";
+import { ScriptRunner } from "./raft/script.ts";
 
 /**
  * Runs a script in which server 3 is partitioned from leader 1, and tries to be elected and write.
  * Server 1's lease depends on server 2, which acknowledged heartbeat round 2.
  */
 const played = (...meanwhile: readonly string[]): string => {
-  const [request, answer] = ["deliver 3>2", "deliver 2>3"];
+  const [request, response] = ["deliver 3>2", "deliver 2>3"];
   // Servers 2 and 3 time out. Server 3 moves to term 2; server 2 learns of that term later.
-  const rivals = ["2 lease-timeout", "3 election-timeout", request, answer, "lose 3>1"];
-  const late = ["2 election-timeout", answer];
+  const rivals = ["2 lease-timeout", "3 election-timeout", request, response, "lose 3>1"];
+  const late = ["2 election-timeout", response];
   const lease = ["1 heartbeat", "lose 1>3", "deliver 1>2", "deliver 2>1"];
-  const election = ["3 election-timeout", request, answer, request, answer];
-  const write = ["3 propose x", request, answer, request, answer];
+  const election = ["3 election-timeout", request, response, request, response];
+  const write = ["3 propose x", request, response, request, response];
   const before = ["cluster 1 2 3 eager", "1 wins", rivals, late, lease].flat();
   const script = [before, meanwhile, election, write, "1 read 7 2"].flat();
-  return new Play().play(script.join("\n"));
+  return new ScriptRunner().play(script.join("\n"));
 };
 
 const WRITTEN = /3 applies .* x/;

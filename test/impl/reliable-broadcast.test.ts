@@ -61,19 +61,19 @@ const deliveredIn = ({ faulty, isSourceLoyal, lies, order }: Run): readonly (Val
   const loyal = sites - faulty;
   const shared = { sites, source: isSourceLoyal ? 0 : loyal, faulty };
   const cores = Array.from({ length: loyal }, (_, site) => new ReliableBroadcast(site, shared));
-  const posted = lies.map(([from, to, said]) => ({
+  const inFlight = lies.map(([from, to, said]) => ({
     from: loyal + (from % faulty),
     to: to % loyal,
     said,
   }));
   const post = (from: number, messages: readonly Message[]): void => {
     for (const { to, ...said } of messages)
-      for (const site of to) if (site < loyal) posted.push({ from, to: site, said });
+      for (const site of to) if (site < loyal) inFlight.push({ from, to: site, said });
   };
   post(0, cores[0]!.broadcast("a").messages);
-  for (let step = 0; posted.length > 0; step++) {
-    const pick = (order[step % order.length] ?? 0) % posted.length;
-    const [{ from, to, said }] = posted.splice(pick, 1) as [(typeof posted)[0]];
+  for (let step = 0; inFlight.length > 0; step++) {
+    const pick = (order[step % order.length] ?? 0) % inFlight.length;
+    const [{ from, to, said }] = inFlight.splice(pick, 1) as [(typeof inFlight)[0]];
     post(to, cores[to]!.receive(from, said).messages);
   }
   return cores.map((core) => core.delivered);

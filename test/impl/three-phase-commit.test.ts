@@ -66,13 +66,13 @@ describe("a three-phase commit participant", () => {
     for (const step of steps) step(node);
     return node;
   };
-  const asked = (node: Participant) => node.receive(0, "canCommit");
+  const voted = (node: Participant) => node.receive(0, "canCommit");
   const prepared = (node: Participant) => node.receive(0, "preCommit");
   const alone = (node: Participant) => node.stopped(0);
 
   it("follows its coordinator through all phases", () => {
     const node = new Participant(1, 3);
-    expect(asked(node)).toEqual(reply(0, "yes"));
+    expect(voted(node)).toEqual(reply(0, "yes"));
     expect(prepared(node)).toEqual(reply(0, "ack"));
     expect(node.receive(0, "commit")).toEqual(NOTHING);
     expect(node.phase).toBe("committed");
@@ -80,19 +80,19 @@ describe("a three-phase commit participant", () => {
 
   it("may abort unilaterally until it has voted", () => {
     const node = after(1, (it) => it.refuse());
-    expect([asked(node), node.phase]).toEqual([reply(0, "no"), "aborted"]);
-    expect(after(1, asked, (it) => it.refuse()).phase).toBe("waiting");
+    expect([voted(node), node.phase]).toEqual([reply(0, "no"), "aborted"]);
+    expect(after(1, voted, (it) => it.refuse()).phase).toBe("waiting");
   });
 
   it("takes over as the first backup coordinator, and moves the others to its phase", () => {
-    expect(alone(after(1, asked))).toEqual(announce([2, 3], "moveToWaiting"));
-    expect(alone(after(1, asked, prepared))).toEqual(announce([2, 3], "moveToPrepared"));
+    expect(alone(after(1, voted))).toEqual(announce([2, 3], "moveToWaiting"));
+    expect(alone(after(1, voted, prepared))).toEqual(announce([2, 3], "moveToPrepared"));
     expect(alone(after(1))).toEqual(announce([2, 3], "abort"));
   });
 
   it.each([
-    ["commits", [asked, prepared], "commit"],
-    ["aborts", [asked], "abort"],
+    ["commits", [voted, prepared], "commit"],
+    ["aborts", [voted], "abort"],
   ] as const)(
     "%s as backup coordinator once all others have moved or crashed",
     (_, steps, decision) => {
@@ -103,25 +103,25 @@ describe("a three-phase commit participant", () => {
   );
 
   it("as backup coordinator adopts and broadcasts another site's decision", () => {
-    const node = after(1, asked, alone);
+    const node = after(1, voted, alone);
     expect(node.receive(2, "commit")).toEqual(announce([2, 3], "commit"));
   });
 
   it("moves to the backup coordinator's phase, or replies with its decision", () => {
-    expect(after(2, asked).receive(1, "moveToPrepared")).toEqual(reply(1, "moved"));
-    expect(after(2, asked, prepared).receive(1, "moveToWaiting")).toEqual(reply(1, "moved"));
-    const committed = after(2, asked, prepared, (it) => it.receive(0, "commit"));
+    expect(after(2, voted).receive(1, "moveToPrepared")).toEqual(reply(1, "moved"));
+    expect(after(2, voted, prepared).receive(1, "moveToWaiting")).toEqual(reply(1, "moved"));
+    const committed = after(2, voted, prepared, (it) => it.receive(0, "commit"));
     expect(committed.receive(1, "moveToWaiting")).toEqual(reply(1, "commit"));
   });
 
   it("ignores a former coordinator", () => {
-    const node = after(3, asked, (it) => it.receive(2, "moveToWaiting"));
+    const node = after(3, voted, (it) => it.receive(2, "moveToWaiting"));
     expect([prepared(node), node.receive(1, "moveToPrepared")]).toEqual([NOTHING, NOTHING]);
     expect([node.phase, node.leader]).toEqual(["waiting", 2]);
   });
 
   it("monitors each coordinator in turn, and decides alone as the last survivor", () => {
-    const node = after(3, asked, prepared);
+    const node = after(3, voted, prepared);
     expect([node.stopped(1), node.leader]).toEqual([NOTHING, 0]);
     expect([node.stopped(0), node.stopped(1), node.leader]).toEqual([NOTHING, NOTHING, 2]);
     expect([node.stopped(2), node.phase]).toEqual([NOTHING, "committed"]);
@@ -135,20 +135,20 @@ describe("a three-phase commit transaction", () => {
   const phasesOf = (left: number): readonly string[] => {
     const coordinator = new Coordinator(3);
     const participants = [1, 2, 3].map((self) => new Participant(self, 3));
-    const posted: (() => void)[] = [];
+    const inFlight: (() => void)[] = [];
     let budget = left;
 
     const post = (from: number, { messages }: Output<Message>): void => {
       for (const { to, kind } of messages)
         for (const site of to)
-          if (from > 0 || budget-- > 0) posted.push(() => deliver(site, from, kind));
+          if (from > 0 || budget-- > 0) inFlight.push(() => deliver(site, from, kind));
     };
     const deliver = (to: number, from: number, kind: Kind): void => {
       if (to > 0) post(to, participants[to - 1]!.receive(from, kind));
       else if (budget > 0) post(0, coordinator.receive(from, kind));
     };
     const run = (): void => {
-      while (posted.length > 0) posted.shift()!();
+      while (inFlight.length > 0) inFlight.shift()!();
     };
 
     post(0, coordinator.begin());

@@ -3,10 +3,10 @@ import { type Frame, Member, type Posting } from "../../impl/elections/token-rin
 import { expectGreatestToLead } from "./crashing-sites.ts";
 
 const list = (...members: number[]): Frame => ({ kind: "election", members });
-const told = (leader: number, ...places: number[]): Frame => ({
+const announcement = (leader: number, ...places: number[]): Frame => ({
   kind: "coordinator",
   leader,
-  told: places,
+  informed: places,
 });
 
 describe("a member of the ring election", () => {
@@ -23,28 +23,31 @@ describe("a member of the ring election", () => {
     expect([member.leader, member.down()]).toEqual([3, [2]]);
   });
 
-  it.each([0, -1, 4, 1.5])("ignores an invalid crash report for position %d", (place) => {
+  it.each([0, -1, 4, 1.5])("ignores an invalid crash report for position %d", (position) => {
     const member = new Member(0, 4);
-    expect([member.reportDown(place), member.down()]).toEqual([null, []]);
+    expect([member.reportDown(position), member.down()]).toEqual([null, []]);
   });
 
   it("appends itself to an election message, and elects the highest once it returns", () => {
     const member = new Member(1, 4);
     expect(member.receive(list(0))).toEqual({ to: 2, frame: list(0, 1) });
     expect(member.leader).toBe(3);
-    expect(member.receive(list(0, 1, 2))).toEqual({ to: 2, frame: told(2, 1) });
+    expect(member.receive(list(0, 1, 2))).toEqual({ to: 2, frame: announcement(2, 1) });
     expect(member.leader).toBe(2);
   });
 
   it("completes an election that another member started", () => {
     const member = new Member(2, 4);
-    expect(member.receive(list(1, 2, 0))).toEqual({ to: 3, frame: told(2, 2) });
+    expect(member.receive(list(1, 2, 0))).toEqual({ to: 3, frame: announcement(2, 2) });
   });
 
   it("forwards a coordinator message once", () => {
     const member = new Member(2, 4);
-    expect(member.receive(told(2, 0, 1))).toEqual({ to: 3, frame: told(2, 0, 1, 2) });
-    expect(member.receive(told(2, 0, 1, 2, 3))).toBeNull();
+    expect(member.receive(announcement(2, 0, 1))).toEqual({
+      to: 3,
+      frame: announcement(2, 0, 1, 2),
+    });
+    expect(member.receive(announcement(2, 0, 1, 2, 3))).toBeNull();
   });
 
   it("skips all crashed members, wrapping around the ring", () => {
@@ -53,8 +56,8 @@ describe("a member of the ring election", () => {
     member.reportDown(3);
     member.reportDown(1);
     expect(member.reportDown(4)).toEqual({ to: 2, frame: list(2) });
-    expect(member.receive(list(2))).toEqual({ to: 2, frame: told(2, 2) });
-    expect(member.receive(told(2, 2))).toBeNull();
+    expect(member.receive(list(2))).toEqual({ to: 2, frame: announcement(2, 2) });
+    expect(member.receive(announcement(2, 2))).toBeNull();
     expect(member.leader).toBe(2);
   });
 
@@ -71,7 +74,7 @@ describe("a member of the ring election", () => {
     const member = new Member(0, 4);
     member.reportDown(3);
     member.reportDown(2);
-    expect(member.receive(told(2, 1))).toEqual({ to: 1, frame: list(0) });
+    expect(member.receive(announcement(2, 1))).toEqual({ to: 1, frame: list(0) });
     expect(member.leader).toBeNull();
     expect(member.receive(list(0, 1, 2))).toEqual({ to: 1, frame: list(0) });
   });
@@ -79,15 +82,15 @@ describe("a member of the ring election", () => {
 
 describe("a ring of any size", () => {
   const begin = (places: number) => {
-    const members = Array.from({ length: places }, (_, place) => new Member(place, places));
+    const members = Array.from({ length: places }, (_, position) => new Member(position, places));
     const letters: (Posting & { readonly from: number })[] = [];
     const post = (from: number, posting: Posting | null): void => {
       if (posting !== null) letters.push({ ...posting, from });
     };
     const options = (isUp: readonly boolean[]): readonly (() => void)[] =>
-      [...members.entries()].flatMap(([place, member]) => {
-        if (!isUp[place]) return [];
-        const mine = letters.filter(({ to }) => to === place);
+      [...members.entries()].flatMap(([position, member]) => {
+        if (!isUp[position]) return [];
+        const mine = letters.filter(({ to }) => to === position);
         const silent = [...members.keys()].filter(
           (peer) =>
             !isUp[peer] && !member.down().includes(peer) && !mine.some(({ from }) => from === peer),
@@ -95,15 +98,15 @@ describe("a ring of any size", () => {
         return [
           ...mine.map((letter) => () => {
             letters.splice(letters.indexOf(letter), 1);
-            post(place, member.receive(letter.frame));
+            post(position, member.receive(letter.frame));
           }),
-          ...silent.map((peer) => () => post(place, member.reportDown(peer))),
+          ...silent.map((peer) => () => post(position, member.reportDown(peer))),
         ];
       });
     return { sites: members, options };
   };
 
   it("elects the highest surviving member under any crash schedule", () => {
-    expectGreatestToLead(begin, { most: 8, seed: 2007, numRuns: 500 });
+    expectGreatestToLead(begin, { maxSites: 8, seed: 2007, numRuns: 500 });
   });
 });

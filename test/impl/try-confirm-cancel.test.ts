@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
-  type Answer,
+  type Reply,
   Branch,
   type Call,
   Manager,
@@ -8,12 +8,12 @@ import {
   type Row,
 } from "../../impl/commit/try-confirm-cancel.ts";
 import { NOTHING, type Output, send } from "../../impl/output.ts";
-import { diceOf } from "../fuzz/dice.ts";
+import { prngOf } from "../fuzz/prng.ts";
 import { sized } from "../support/night.ts";
-import { BadNetwork, type Mishaps } from "./bad-network.ts";
+import { PacketSimulator, type PacketSimulatorOptions } from "./packet-simulator.ts";
 
 const transaction = "order 7";
-const answer = (kind: Answer["kind"]): Answer => ({ to: [0], kind, transaction });
+const replyOf = (kind: Reply["kind"]): Reply => ({ to: [0], kind, transaction });
 
 describe("a TCC manager", () => {
   /** Starts a purchase that reserves 200 from a voucher and 800 from an account. */
@@ -32,15 +32,15 @@ describe("a TCC manager", () => {
         { to: [2], kind: "try", transaction, amount: 800 },
       ],
     });
-    expect(manager.receive(2, answer("reserved"))).toEqual(NOTHING);
-    expect(manager.receive(1, answer("reserved"))).toEqual({
+    expect(manager.receive(2, replyOf("reserved"))).toEqual(NOTHING);
+    expect(manager.receive(1, replyOf("reserved"))).toEqual({
       records: ["confirming"],
       messages: [{ to: [1, 2], kind: "confirm", transaction }],
     });
   });
 
   it.each([
-    ["a branch refuses", (manager: Manager) => manager.receive(2, answer("refused"))],
+    ["a branch refuses", (manager: Manager) => manager.receive(2, replyOf("refused"))],
     ["a try times out", (manager: Manager) => manager.tryTimeout()],
   ])("cancels on all branches if %s", (_, fail) => {
     const cancel = { to: [1, 2], kind: "cancel", transaction };
@@ -50,9 +50,9 @@ describe("a TCC manager", () => {
   it("retries the branches that have not replied, and finishes when all have", () => {
     const manager = trying();
     manager.tryTimeout();
-    expect(manager.receive(1, answer("done"))).toEqual(NOTHING);
+    expect(manager.receive(1, replyOf("done"))).toEqual(NOTHING);
     expect(manager.retry()).toEqual(send({ to: [2], kind: "cancel", transaction }));
-    expect(manager.receive(2, answer("done"))).toEqual({ records: ["cancelled"], messages: [] });
+    expect(manager.receive(2, replyOf("done"))).toEqual({ records: ["cancelled"], messages: [] });
     expect(manager.retry()).toEqual(NOTHING);
   });
 
@@ -64,9 +64,9 @@ describe("a TCC manager", () => {
 
   it("ignores unknown sites and other transactions", () => {
     const manager = trying();
-    for (const stranger of [-1, 0, 3, Number.NaN])
-      expect(manager.receive(stranger, answer("refused"))).toEqual(NOTHING);
-    const other = { ...answer("refused"), transaction: "order 8" };
+    for (const unknownSite of [-1, 0, 3, Number.NaN])
+      expect(manager.receive(unknownSite, replyOf("refused"))).toEqual(NOTHING);
+    const other = { ...replyOf("refused"), transaction: "order 8" };
     expect([manager.receive(1, other), manager.phase]).toEqual([NOTHING, "trying"]);
   });
 });
@@ -84,7 +84,7 @@ describe("a TCC branch", () => {
     branch.receive(0, tryFor(800));
     expect(amountsOf(branch)).toEqual([200, 800, 0]);
     expect(branch.receive(0, call(kind)).records).toHaveLength(1);
-    expect(branch.receive(0, call(kind))).toEqual(send(answer("done")));
+    expect(branch.receive(0, call(kind))).toEqual(send(replyOf("done")));
     expect(amountsOf(branch)).toEqual(amounts);
   });
 
@@ -93,7 +93,7 @@ describe("a TCC branch", () => {
     const row: Row = { transaction, status: "suspended", amount: 0 };
     expect(branch.receive(0, call("cancel"))).toEqual({
       records: [row],
-      messages: [answer("done")],
+      messages: [replyOf("done")],
     });
     for (let time = 0; time < 3; time++) expect(branch.receive(0, tryFor(800))).toEqual(NOTHING);
     expect(amountsOf(branch)).toEqual([1000, 0, 0]);
@@ -101,7 +101,7 @@ describe("a TCC branch", () => {
 
   it.each([1001, -1, Number.NaN])("refuses to reserve %d of 1000", (amount) => {
     const branch = new Branch(1000);
-    expect(branch.receive(0, tryFor(amount))).toEqual(send(answer("refused")));
+    expect(branch.receive(0, tryFor(amount))).toEqual(send(replyOf("refused")));
     expect(branch.statusOf(transaction)).toBeNull();
   });
 
@@ -116,7 +116,11 @@ describe("a TCC branch", () => {
 });
 
 describe("concurrent payments from shared accounts on a faulty network", () => {
-  const mishaps: Mishaps = { loss: 0.1, delay: 0.2, repetition: 0.3 };
+  const networkOptions: PacketSimulatorOptions = {
+    packetLossProbability: 0.1,
+    packetDelayProbability: 0.2,
+    packetReplayProbability: 0.3,
+  };
   const DEPOSITS = [100, 60, 30];
   const PAYMENTS = 8;
   /** A number of ticks that exceeds the maximum packet delay. */
@@ -125,37 +129,37 @@ describe("concurrent payments from shared accounts on a faulty network", () => {
   it.each(Array.from({ length: sized(5, 500) }, (_, run) => run))(
     "are atomic despite restarts, in run %i",
     (run) => {
-      const dice = diceOf(1, run);
-      const [calls, answers] = [new BadNetwork<Call>(dice), new BadNetwork<Answer>(dice)];
+      const prng = prngOf(1, run);
+      const [calls, replies] = [new PacketSimulator<Call>(prng), new PacketSimulator<Reply>(prng)];
       const accounts = DEPOSITS.map((deposit) => {
         return { deposit, branch: new Branch(deposit), rows: [] as Row[] };
       });
       const payments = Array.from({ length: PAYMENTS }, (_, index) => {
-        const [name, amounts] = [`payment ${index}`, DEPOSITS.map(() => dice.below(30))] as const;
+        const [name, amounts] = [`payment ${index}`, DEPOSITS.map(() => prng.below(30))] as const;
         return { name, amounts, manager: new Manager(name, amounts), log: [] as Phase[] };
       });
 
       const carryOut = (index: number, now: number, output: Output<Call, Phase>): void => {
         payments[index]!.log.push(...output.records);
-        for (const call of output.messages) calls.post(index, call, now, mishaps);
+        for (const call of output.messages) calls.post(index, call, now, networkOptions);
       };
       const deliver = (now: number): void => {
-        for (const { from, to, message, arrives } of calls.takeDue(now)) {
+        for (const { from, to, message, arrives } of calls.takeReady(now)) {
           const { branch, rows } = accounts[to - 1]!;
           const output = arrives ? branch.receive(from, message) : NOTHING;
           rows.push(...output.records);
-          for (const reply of output.messages) answers.post(to, reply, now, mishaps);
+          for (const reply of output.messages) replies.post(to, reply, now, networkOptions);
         }
-        for (const { from, to, message, arrives } of answers.takeDue(now))
+        for (const { from, to, message, arrives } of replies.takeReady(now))
           if (arrives) carryOut(to, now, payments[to]!.manager.receive(from, message));
       };
       const wake = (index: number, now: number): void => {
         const payment = payments[index]!;
         const { name, amounts, log } = payment;
-        if (dice.chance(0.02)) payment.manager = Manager.recover(name, amounts, log);
-        if (dice.chance(0.1)) carryOut(index, now, payment.manager.begin());
-        if (dice.chance(0.01)) carryOut(index, now, payment.manager.tryTimeout());
-        if (dice.chance(0.2)) carryOut(index, now, payment.manager.retry());
+        if (prng.chance(0.02)) payment.manager = Manager.recover(name, amounts, log);
+        if (prng.chance(0.1)) carryOut(index, now, payment.manager.begin());
+        if (prng.chance(0.01)) carryOut(index, now, payment.manager.tryTimeout());
+        if (prng.chance(0.2)) carryOut(index, now, payment.manager.retry());
       };
       const hasEnded = ({ manager: { phase } }: (typeof payments)[number]): boolean =>
         phase === "confirmed" || phase === "cancelled";
@@ -167,7 +171,7 @@ describe("concurrent payments from shared accounts on a faulty network", () => {
         deliver(now);
         for (const index of payments.keys()) wake(index, now);
         for (const account of accounts)
-          if (dice.chance(0.02)) account.branch = new Branch(account.deposit, account.rows);
+          if (prng.chance(0.02)) account.branch = new Branch(account.deposit, account.rows);
         isCovered &&= accounts.every(({ branch }) => branch.available >= 0);
       }
       expect(isCovered).toBe(true);

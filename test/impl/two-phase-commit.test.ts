@@ -74,9 +74,9 @@ describe("a two-phase commit coordinator", () => {
 
   it("ignores votes from unknown sites", () => {
     const node = collecting(1);
-    for (const stranger of [-1, 0, 2, 1.5])
+    for (const unknownSite of [-1, 0, 2, 1.5])
       for (const kind of ["yes", "no", "ack"] as const)
-        expect(node.receive(stranger, kind)).toEqual(NOTHING);
+        expect(node.receive(unknownSite, kind)).toEqual(NOTHING);
     expect([node.phase, node.yes, node.acknowledged]).toEqual(["collecting", [], []]);
   });
 
@@ -197,11 +197,11 @@ describe("a two-phase commit transaction", () => {
     const participants = votes.map(() => new Participant());
     const log: CoordinatorRecord[] = [];
     const logs: ParticipantRecord[][] = votes.map(() => []);
-    const posted: (() => void)[] = [];
+    const inFlight: (() => void)[] = [];
 
     const post = (from: number, { messages }: Output<Message, unknown>): void => {
       for (const { to, kind } of messages)
-        for (const site of to) posted.push(() => deliver(site, from, kind));
+        for (const site of to) inFlight.push(() => deliver(site, from, kind));
     };
     const lead = (output: Output<Message, CoordinatorRecord>): void => {
       log.push(...recordsOf([output]));
@@ -222,10 +222,10 @@ describe("a two-phase commit transaction", () => {
     };
 
     lead(coordinator.begin());
-    for (let time = 0; posted.length > 0; time++) {
+    for (let time = 0; inFlight.length > 0; time++) {
       if (time === crash.after) restart(crash.site);
-      posted.shift()!();
-      if (posted.length === 0) lead(coordinator.voteTimeout());
+      inFlight.shift()!();
+      if (inFlight.length === 0) lead(coordinator.voteTimeout());
     }
     return [coordinator, ...participants].map(({ phase }) => phase);
   };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { forcedOf } from "../../impl/adapters/consensus/zab.ts";
+import { syncedRecords } from "../../impl/adapters/consensus/zab.ts";
 import {
   type Content,
   type DiskRecord,
@@ -54,7 +54,7 @@ describe("ZAB servers", () => {
 
 describe("a ZAB follower", () => {
   const transaction = { zxid: zxidOf(1, 1), data: "a" };
-  const tell = (server: Zab, ...messages: readonly Content[]): readonly DiskRecord[] =>
+  const step = (server: Zab, ...messages: readonly Content[]): readonly DiskRecord[] =>
     messages.flatMap((message) => server.receive(0, message).records);
   const lessons: readonly Content[] = [
     { kind: "leading" },
@@ -64,9 +64,9 @@ describe("a ZAB follower", () => {
   ];
 
   it("never persists an epoch without its history, whenever the power fails", () => {
-    const records = tell(new Zab(1, SITES), ...lessons);
+    const records = step(new Zab(1, SITES), ...lessons);
     const left = [...records.keys(), records.length].map((steps) => {
-      const { ledger } = Zab.recover(1, SITES, forcedOf(records.slice(0, steps)));
+      const { ledger } = Zab.recover(1, SITES, syncedRecords(records.slice(0, steps)));
       return [ledger.currentEpoch, ledger.history.length];
     });
     expect(left.filter(([epoch, length]) => epoch === 2 && length === 0)).toEqual([]);
@@ -75,13 +75,13 @@ describe("a ZAB follower", () => {
 
   it("throws if a committed transaction is missing from its log", () => {
     const server = new Zab(1, SITES);
-    tell(server, ...lessons);
+    step(server, ...lessons);
     const committed = zxidOf(1, 2);
-    expect(() => tell(server, { kind: "up-to-date", epoch: 2, committed })).toThrow(
+    expect(() => step(server, { kind: "up-to-date", epoch: 2, committed })).toThrow(
       /^transaction 0x100000002 is committed, but is not in the log$/,
     );
-    tell(server, { kind: "up-to-date", epoch: 2, committed: transaction.zxid });
-    expect(() => tell(server, { kind: "commit", zxid: zxidOf(2, 1) })).toThrow(
+    step(server, { kind: "up-to-date", epoch: 2, committed: transaction.zxid });
+    expect(() => step(server, { kind: "commit", zxid: zxidOf(2, 1) })).toThrow(
       /^transaction 0x200000001 is committed, but is not the next one in the log$/,
     );
   });

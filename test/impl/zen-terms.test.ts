@@ -26,8 +26,8 @@ describe("an Elasticsearch master", () => {
   it("ignores acknowledgements from non-voters", () => {
     const node = master();
     node.publish("index");
-    for (const stranger of [7, 8])
-      node.receive(stranger, { kind: "accepted", term: 1, version: 1 });
+    for (const unknownSite of [7, 8])
+      node.receive(unknownSite, { kind: "accepted", term: 1, version: 1 });
     expect(node.isCommitted).toBe(false);
   });
 

@@ -1,4 +1,4 @@
-import { testLaws } from "./by-day.ts";
+import { testLaws } from "./test-laws.ts";
 import { OF_COMMANDS } from "./of-commands.ts";
 
 testLaws(OF_COMMANDS);

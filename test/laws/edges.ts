@@ -2,21 +2,22 @@
  * Edge cases that uniform generation hits once in thousands of models. A law steers a share of its
  * models to them, so that the few hundred of `npm test` reach each one.
  */
-import type { Dice } from "../fuzz/dice.ts";
+import type { Prng } from "../fuzz/prng.ts";
 import type { Spec } from "./table-models.ts";
 import { HAZARDS, type VoteSpec } from "./vote-models.ts";
 
 const STEERED_SHARE = 0.3;
 
 /** Sometimes overrides fields of a random spec with those of an edge case. */
-export const steered = <S>(dice: Dice, spec: S, edges: readonly Partial<S>[]): S =>
-  dice.chance(STEERED_SHARE) ? { ...spec, ...dice.pick(edges) } : spec;
+export const steered = <S>(prng: Prng, spec: S, edges: readonly Partial<S>[]): S =>
+  prng.chance(STEERED_SHARE) ? { ...spec, ...prng.pick(edges) } : spec;
 
 type Edges = readonly Partial<Spec>[];
 
-const about = (kind: Spec["claims"][number]["kind"], readsInbox = false): Spec["claims"] => [
-  { kind, of: "every", x: 2, readsInbox },
-];
+const about = (
+  kind: Spec["properties"][number]["kind"],
+  readsInbox = false,
+): Spec["properties"] => [{ kind, of: "every", x: 2, readsInbox }];
 const COUNTER = { "node.A": { "00": [1], "10": [3], "30": [2] } } as const;
 
 export const OF_LOSS: Edges = [
@@ -24,12 +25,12 @@ export const OF_LOSS: Edges = [
   {
     tables: { "node.A": { "10": [0, "self", "Pong"] } },
     starts: [1],
-    claims: about("always", true),
+    properties: about("always", true),
   },
   // Only a loss keeps the run below the cap.
   {
     tables: { "node.A": { "00": [1, "self", "Pong"], "10": [3, "self", "Ping"], "30": [2] } },
-    claims: about("always"),
+    properties: about("always"),
     pings: false,
     scenario: { caps: { inFlight: 1 } },
   },
@@ -40,7 +41,7 @@ export const OF_OBSOLETE: Edges = [
   {
     tables: { "node.A": { "10": [0, "self", "Pong"] } },
     starts: [1],
-    claims: about("always", true),
+    properties: about("always", true),
     obsoleteAt: 0,
   },
 ];
@@ -55,7 +56,7 @@ export const OF_FAIRNESS: Edges = [
       "node.B": { "10": [2] },
     },
     pings: true,
-    claims: about("eventually"),
+    properties: about("eventually"),
   },
 ];
 
@@ -69,20 +70,20 @@ export const OF_TRAITORS: Edges = [
   // A request that only sends is a step, so a fair run may repeat it forever.
   {
     tables: { "hub.Ping": { "00": [0] }, "node.Pick": { "00": [0, "hub", "Ping"], "01": [2] } },
-    claims: OF_LOYAL_NODES,
+    properties: OF_LOYAL_NODES,
     scenario: { network: "latest" },
   },
   // The hub never answers, and a perfect failure detector never suspects it.
   {
     tables: { "node.Pong": { "00": [2] }, "node.Down": { "00": [2] } },
-    claims: OF_LOYAL_NODES,
+    properties: OF_LOYAL_NODES,
     scenario: { perfect: ["Down"] },
   },
 ];
 
 export const OF_BUDGETS: Edges = [
-  { tables: COUNTER, claims: about("alwaysPossible"), scenario: { limits: { A: 2 } } },
-  { tables: COUNTER, claims: about("always"), pings: false, scenario: { symmetric: true } },
+  { tables: COUNTER, properties: about("alwaysPossible"), scenario: { limits: { A: 2 } } },
+  { tables: COUNTER, properties: about("always"), pings: false, scenario: { symmetric: true } },
 ];
 
 /** Two learners that disagree if a rule or property does more than count votes. */

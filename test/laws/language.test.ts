@@ -1,4 +1,4 @@
-import { testLaws } from "./by-day.ts";
+import { testLaws } from "./test-laws.ts";
 import { OF_LANGUAGE } from "./of-language.ts";
 
 testLaws(OF_LANGUAGE);

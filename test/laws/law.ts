@@ -1,17 +1,17 @@
 /** A metamorphic law: a relation between checks of related models, which needs no reference. */
-import { type Dice, diceOf } from "../fuzz/dice.ts";
+import { type Prng, prngOf } from "../fuzz/prng.ts";
 
 export interface Law<Spec = unknown> {
   /** The law's name on the command line, in kebab-case. */
   readonly name: string;
-  readonly claim: string;
-  draw(dice: Dice): Spec;
+  readonly statement: string;
+  draw(prng: Prng): Spec;
   /** Returns the kinds of cases that it compared, or null to skip the model. Throws if broken. */
   test(spec: Spec): Promise<readonly string[] | null>;
   /** Kinds of cases that must occur, or the law would pass vacuously. */
   readonly covers: readonly string[];
   /** The number of models in a test run: enough for every kind in `covers` to occur. */
-  readonly byDay: number;
+  readonly quickModels: number;
 }
 
 export const law = <Spec>(one: Law<Spec>): Law => one;
@@ -23,13 +23,13 @@ const MAX_DRAWS_EACH = 20;
  * Tests a law on so many models, those that are skipped apart, and counts the kinds of cases.
  * @throws Error with the spec of the first model that breaks it.
  */
-export const obey = async (one: Law, seed: number, models: number, first = 1) => {
+export const runLaw = async (one: Law, seed: number, models: number, first = 1) => {
   const cases = new Map<string, number>();
   let compared = 0;
   for (let run = first; compared < models; run++) {
     if (run - first > MAX_DRAWS_EACH * models)
       throw new Error(`${one.name} skips nearly all models`);
-    const spec = one.draw(diceOf(seed, run));
+    const spec = one.draw(prngOf(seed, run));
     const kinds = await one.test(spec).catch((error: unknown) => {
       const again = `npm run laws -- ${one.name} --seed ${seed} --from ${run} --models 1`;
       const what = error instanceof Error ? error.message : String(error);

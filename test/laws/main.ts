@@ -1,7 +1,7 @@
 /** `npm run laws`: tests the metamorphic laws on many generated models. */
 import { Command, InvalidArgumentError } from "commander";
 import { LAWS } from "./all.ts";
-import { obey } from "./law.ts";
+import { runLaw } from "./law.ts";
 
 const whole = (text: string): number => {
   if (!/^\d+$/.test(text)) throw new InvalidArgumentError("expected a whole number");
@@ -25,13 +25,13 @@ for (const law of LAWS) {
   if (program.args.length > 0 && !program.args.includes(law.name)) continue;
   const since = performance.now();
   try {
-    const cases = [...(await obey(law, seed, models, from))].map(
+    const cases = [...(await runLaw(law, seed, models, from))].map(
       ([kind, times]) => `${times} ${kind}`,
     );
     const seconds = ((performance.now() - since) / 1_000).toFixed(0);
     console.log(`ok    ${law.name}, ${seconds} s: ${cases.join(", ")}`);
   } catch (error) {
-    console.log(`FAIL  ${law.name}: ${law.claim}\n${(error as Error).message}`);
+    console.log(`FAIL  ${law.name}: ${law.statement}\n${(error as Error).message}`);
     if (models === 1) console.log((error as Error).cause);
     process.exitCode = 1;
   }

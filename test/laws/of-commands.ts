@@ -9,10 +9,10 @@ import { type Any, modelOf, randomSpec } from "./table-models.ts";
 
 const simulation = law({
   name: "simulate",
-  claim: "simulate violates only what check violates, and names what it does not check",
-  draw: (dice) => {
-    const spec = randomSpec(dice);
-    return { ...spec, scenario: { ...spec.scenario, ...(dice.chance(0.3) && { lossy: true }) } };
+  statement: "simulate violates only what check violates, and names what it does not check",
+  draw: (prng) => {
+    const spec = randomSpec(prng);
+    return { ...spec, scenario: { ...spec.scenario, ...(prng.chance(0.3) && { lossy: true }) } };
   },
   test: async (spec) => {
     const model = modelOf(spec);
@@ -32,15 +32,15 @@ const simulation = law({
     return [drawn.verdict];
   },
   covers: ["violated", "nothing-found"],
-  byDay: 100,
+  quickModels: 100,
 });
 
 const grid = law({
   name: "bounds",
-  claim: "a cell of bounds is violated if and only if check finds a violation",
-  draw: (dice) => {
-    const nodes = 1 + dice.below(2);
-    return { nodes, traitors: dice.below(nodes + 1), clients: dice.below(3) };
+  statement: "a cell of bounds is violated if and only if check finds a violation",
+  draw: (prng) => {
+    const nodes = 1 + prng.below(2);
+    return { nodes, traitors: prng.below(nodes + 1), clients: prng.below(3) };
   },
   test: async ({ nodes, traitors, clients }) => {
     const role = { state: S.Struct({ fooled: S.Boolean }), receives: { Lie: {} } };
@@ -74,7 +74,7 @@ const grid = law({
     return [cells[0]!.verdict];
   },
   covers: ["violated", "n/a"],
-  byDay: 40,
+  quickModels: 40,
 });
 
 export const OF_COMMANDS = [simulation, grid];

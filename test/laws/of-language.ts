@@ -47,17 +47,17 @@ const LOOKUPS: Readonly<Record<string, (node: Any, key: () => unknown) => boolea
 
 const values = law({
   name: "values",
-  claim: "records, tuples and sets are compared as numbers are",
-  draw: (dice) => ({
-    coding: dice.pick(["record", "tuple", "set"] as const),
-    lookup: dice.pick(Object.keys(LOOKUPS)),
-    ids: dice.some([0, 1, 2], 0.6),
-    asked: dice.below(3),
-    asker: dice.pick(["rule", "observation", "predicate"]),
+  statement: "records, tuples and sets are compared as numbers are",
+  draw: (prng) => ({
+    coding: prng.pick(["record", "tuple", "set"] as const),
+    lookup: prng.pick(Object.keys(LOOKUPS)),
+    ids: prng.some([0, 1, 2], 0.6),
+    wanted: prng.below(3),
+    caller: prng.pick(["rule", "observation", "predicate"]),
   }),
-  test: async ({ coding, lookup, ids, asked, asker }) => {
+  test: async ({ coding, lookup, ids, wanted, caller }) => {
     const modelOf = ({ schema, of }: Any): Model => {
-      const finds = (node: Any): boolean => LOOKUPS[lookup]!(node, () => of(asked));
+      const finds = (node: Any): boolean => LOOKUPS[lookup]!(node, () => of(wanted));
       const counts = S.ReadonlyMap({ key: schema, value: int(0, 1) });
       const state = S.Struct({
         seen: S.ReadonlySet(schema),
@@ -87,8 +87,8 @@ const values = law({
         rules: { node: { Put } },
         properties: {
           unseen: always(
-            observe({ node: (look as Any)[asker] }),
-            ({ node: [one] }: Any) => !(asker === "predicate" ? finds(one) : one),
+            observe({ node: (look as Any)[caller] }),
+            ({ node: [one] }: Any) => !(caller === "predicate" ? finds(one) : one),
           ),
         },
       }));
@@ -101,18 +101,18 @@ const values = law({
     return expectSame(coded, plain);
   },
   covers: ["violated", "holds-within-bounds"],
-  byDay: 100,
+  quickModels: 100,
 });
 
 const certificates = law({
   name: "certificates",
-  claim:
+  statement:
     "a certificate that names nobody equals one that does, or the verdict names the assumption",
-  draw: (dice) => ({
-    voters: dice.pick([2, 3]),
-    made: 1 + dice.below(3),
-    shown: 1 + dice.below(4),
-    abstains: dice.chance(0.5),
+  draw: (prng) => ({
+    voters: prng.pick([2, 3]),
+    made: 1 + prng.below(3),
+    shown: 1 + prng.below(4),
+    abstains: prng.chance(0.5),
   }),
   test: async ({ voters, made, shown, abstains }) => {
     const modelOf = (isNamed: boolean): Model => {
@@ -184,17 +184,17 @@ const certificates = law({
     return ["assumed"];
   },
   covers: ["violated", "assumed"],
-  byDay: 20,
+  quickModels: 20,
 });
 
 const clocks = law({
   name: "clocks",
-  claim: "a bystander that is down, cut off or a traitor does not stop time into a plain pass",
-  draw: (dice) => ({
-    lease: 1 + dice.below(3),
-    partners: dice.pick(["all", 2]),
-    afterCrash: dice.chance(0.3),
-    more: dice.pick([{ down: ["other2"] }, { apart: ["other2"] }, { parameters: { traitors: 1 } }]),
+  statement: "a bystander that is down, cut off or a traitor does not stop time into a plain pass",
+  draw: (prng) => ({
+    lease: 1 + prng.below(3),
+    partners: prng.pick(["all", 2]),
+    afterCrash: prng.chance(0.3),
+    more: prng.pick([{ down: ["other2"] }, { apart: ["other2"] }, { parameters: { traitors: 1 } }]),
   }),
   test: async ({ lease, partners, afterCrash, more }) => {
     const roles = {
@@ -232,15 +232,15 @@ const clocks = law({
     return [verdict];
   },
   covers: ["vacuous", "holds-within-bounds"],
-  byDay: 30,
+  quickModels: 30,
 });
 
 const purity = law({
   name: "purity",
-  claim: "a rule with hidden state is refused at whichever input it shows",
-  draw: (dice) => ({
-    at: dice.chance(0.02) ? 4_097 + dice.below(2_000) : dice.below(200),
-    isJoint: dice.chance(0.5),
+  statement: "a rule with hidden state is refused at whichever input it shows",
+  draw: (prng) => ({
+    at: prng.chance(0.02) ? 4_097 + prng.below(2_000) : prng.below(200),
+    isJoint: prng.chance(0.5),
   }),
   test: async ({ at, isJoint }) => {
     let calls = 0;
@@ -264,7 +264,7 @@ const purity = law({
     return [at > 4_096 ? "late" : "early"];
   },
   covers: ["early", "late"],
-  byDay: 100,
+  quickModels: 100,
 });
 
 export const OF_LANGUAGE = [values, certificates, clocks, purity];

@@ -1,6 +1,6 @@
 /** Laws of reductions: each gives the verdict of the plain search, or names its assumption. */
 import { strict as assert } from "node:assert";
-import type { Dice } from "../fuzz/dice.ts";
+import type { Prng } from "../fuzz/prng.ts";
 import * as edges from "./edges.ts";
 import { law } from "./law.ts";
 import { checked, expectSame, MAX_STATES, reference, varied } from "./outcome.ts";
@@ -21,25 +21,25 @@ const FAVOURED = [
  * Generates a model in which a rule, recorder, initial state, `obsolete` predicate or property
  * often breaks symmetry.
  */
-const nearlySymmetric = (dice: Dice): Spec => {
-  const spec = randomSpec(dice);
-  const nodes = dice.pick([2, 3, 3]);
-  const favours = { part: dice.pick(FAVOURED), rank: dice.below(nodes), x: dice.below(4) };
+const nearlySymmetric = (prng: Prng): Spec => {
+  const spec = randomSpec(prng);
+  const nodes = prng.pick([2, 3, 3]);
+  const favours = { part: prng.pick(FAVOURED), rank: prng.below(nodes), x: prng.below(4) };
   return {
     ...spec,
     nodes,
-    claims: spec.claims.map((claim) =>
-      dice.chance(0.2) ? { ...claim, of: dice.below(nodes) } : claim,
+    properties: spec.properties.map((property) =>
+      prng.chance(0.2) ? { ...property, of: prng.below(nodes) } : property,
     ),
-    ...(dice.chance(0.5) && { favours }),
-    ...(dice.chance(0.35) && { obsoleteAt: dice.pick([1, 1, 2, 3]) }),
-    scenario: { ...spec.scenario, ...(dice.chance(0.1) && { lossy: true }) },
+    ...(prng.chance(0.5) && { favours }),
+    ...(prng.chance(0.35) && { obsoleteAt: prng.pick([1, 1, 2, 3]) }),
+    scenario: { ...spec.scenario, ...(prng.chance(0.1) && { lossy: true }) },
   };
 };
 
 const symmetry = law({
   name: "symmetry",
-  claim: "a symmetric search equals the plain one",
+  statement: "a symmetric search equals the plain one",
   draw: nearlySymmetric,
   test: async (spec) => {
     const model = modelOf(spec);
@@ -51,24 +51,27 @@ const symmetry = law({
     return [plain.verdict];
   },
   covers: ["reduced", "fell back", "violated", "holds-within-bounds", "invalid-model"],
-  byDay: 200,
+  quickModels: 200,
 });
 
 /**
  * Generates three counters with at most one asymmetry. Random models rarely show one in their
  * verdict; here the status of a census witness does.
  */
-const oneAsymmetry = (dice: Dice): Spec => {
-  const part = dice.pick(["node.A", "joint.Meet", "history", "initial", "property", "none"]);
-  const [rank, x] = [dice.below(3), dice.below(2)];
-  const counter: Spec["tables"][string] = dice.chance(0.5) ? { "00": [1], "10": [3] } : { "00": [1] };
-  const kind = dice.pick(["always", "sometimes", "leadsTo"] as const);
+const oneAsymmetry = (prng: Prng): Spec => {
+  const part = prng.pick(["node.A", "joint.Meet", "history", "initial", "property", "none"]);
+  const [rank, x] = [prng.below(3), prng.below(2)];
+  const counter: Spec["tables"][string] = prng.chance(0.5)
+    ? { "00": [1], "10": [3] }
+    : { "00": [1] };
+  const kind = prng.pick(["always", "sometimes", "leadsTo"] as const);
   return {
     nodes: 3,
     tables: { [part === "joint.Meet" ? part : "node.A"]: counter },
     starts: [0],
     pings: false,
-    claims: part === "property" ? [{ kind, of: rank, x, readsInbox: false, isAlone: true }] : [],
+    properties:
+      part === "property" ? [{ kind, of: rank, x, readsInbox: false, isAlone: true }] : [],
     scenario: {},
     favours: { part, rank, x },
     hasCensus: true,
@@ -77,22 +80,22 @@ const oneAsymmetry = (dice: Dice): Spec => {
 
 const asymmetry = law({
   name: "asymmetry",
-  claim: "a symmetric search reaches the orbits of the plain one, or falls back",
+  statement: "a symmetric search reaches the orbits of the plain one, or falls back",
   draw: oneAsymmetry,
   test: async (spec) => {
     const model = modelOf(spec);
     return expectSame(await checked(varied(model, { symmetric: true })), await checked(model));
   },
   covers: ["reduced", "fell back"],
-  byDay: 40,
+  quickModels: 40,
 });
 
 const countedVotes = law({
   name: "counted-votes",
-  claim: "counted votes equal votes that are delivered one by one",
-  draw: (dice) => ({
-    ...edges.steered(dice, randomVotes(dice), edges.OF_VOTES),
-    isSymmetric: dice.chance(0.25),
+  statement: "counted votes equal votes that are delivered one by one",
+  draw: (prng) => ({
+    ...edges.steered(prng, randomVotes(prng), edges.OF_VOTES),
+    isSymmetric: prng.chance(0.25),
   }),
   test: async (spec) => {
     const model = voteModelOf(spec);
@@ -103,13 +106,13 @@ const countedVotes = law({
     return expectSame(await checked(varied(model, more), { maxStates: Infinity }), plain);
   },
   covers: ["reduced", "fell back", "violated", "holds-within-bounds"],
-  byDay: 200,
+  quickModels: 200,
 });
 
 const lossy = law({
   name: "lossy",
-  claim: "lossy equals drop: Infinity",
-  draw: (dice) => edges.steered(dice, randomSpec(dice), edges.OF_LOSS),
+  statement: "lossy equals drop: Infinity",
+  draw: (prng) => edges.steered(prng, randomSpec(prng), edges.OF_LOSS),
   test: async (spec) => {
     const model = modelOf(spec);
     const plain = await reference(varied(model, { faults: { drop: Infinity } }));
@@ -118,16 +121,16 @@ const lossy = law({
     return reduced.stopped === null ? expectSame(reduced, plain) : null;
   },
   covers: ["reduced", "fell back", "violated", "holds-within-bounds"],
-  byDay: 200,
+  quickModels: 200,
 });
 
 const obsolete = law({
   name: "obsolete",
-  claim: "an obsolete declaration is refused, changes no status, or is named in the verdict",
-  draw: (dice) => ({
-    obsoleteAt: dice.pick([1, 2, 2, 3]),
-    ...edges.steered(dice, randomSpec(dice), edges.OF_OBSOLETE),
-    more: dice.pick([{}, {}, { lossy: true }, { faults: { drop: 1 } }, { perfect: ["Down"] }]),
+  statement: "an obsolete declaration is refused, changes no status, or is named in the verdict",
+  draw: (prng) => ({
+    obsoleteAt: prng.pick([1, 2, 2, 3]),
+    ...edges.steered(prng, randomSpec(prng), edges.OF_OBSOLETE),
+    more: prng.pick([{}, {}, { lossy: true }, { faults: { drop: 1 } }, { perfect: ["Down"] }]),
   }),
   test: async ({ obsoleteAt, more, ...spec }) => {
     const plain = await reference(varied(modelOf(spec), more));
@@ -139,7 +142,7 @@ const obsolete = law({
     return [...expectSame(reduced, plain), ...(reduced.states < plain.states ? ["smaller"] : [])];
   },
   covers: ["refused", "assumed", "smaller"],
-  byDay: 200,
+  quickModels: 200,
 });
 
 export const OF_REDUCTIONS = [symmetry, asymmetry, countedVotes, lossy, obsolete];

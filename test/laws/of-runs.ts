@@ -1,6 +1,6 @@
 /** Laws of fairness and of bounds: more runs, other names and search budgets hide no violation. */
 import { strict as assert } from "node:assert";
-import type { Dice } from "../fuzz/dice.ts";
+import type { Prng } from "../fuzz/prng.ts";
 import * as edges from "./edges.ts";
 import { law } from "./law.ts";
 import {
@@ -19,22 +19,22 @@ const MONOTONE = ["always", "alwaysStep", "eventually", "infinitelyOften", "lead
  * Draws a scenario change that only adds runs. Restarts are excluded: they are fair, so a budget
  * for them removes runs.
  */
-const moreRunsOf = (dice: Dice, network: string): object =>
-  dice.pick([
+const moreRunsOf = (prng: Prng, network: string): object =>
+  prng.pick([
     { lossy: true },
-    { unfair: dice.some(["Ping", "Pong", "A", "B", "Pick"], 0.4) },
+    { unfair: prng.some(["Ping", "Pong", "A", "B", "Pick"], 0.4) },
     { unfair: ["Pong"] },
-    { faults: { drop: dice.pick([1, Infinity]) } },
-    { faults: { [dice.pick(["partition", "oneWay", "crashMidStep"])]: 1 } },
+    { faults: { drop: prng.pick([1, Infinity]) } },
+    { faults: { [prng.pick(["partition", "oneWay", "crashMidStep"])]: 1 } },
     ["set", "latest"].includes(network) ? { resetsLinks: undefined } : { faults: { duplicate: 1 } },
   ]);
 
 const moreRuns = law({
   name: "more-runs",
-  claim: "loss, more faults and less fairness never turn a violation into holds",
-  draw: (dice) => {
-    const spec = edges.steered(dice, randomSpec(dice, MONOTONE), edges.OF_FAIRNESS);
-    return { spec, more: moreRunsOf(dice, (spec.scenario as { network: string }).network) };
+  statement: "loss, more faults and less fairness never turn a violation into holds",
+  draw: (prng) => {
+    const spec = edges.steered(prng, randomSpec(prng, MONOTONE), edges.OF_FAIRNESS);
+    return { spec, more: moreRunsOf(prng, (spec.scenario as { network: string }).network) };
   },
   test: async ({ spec, more }) => {
     const model = modelOf(spec);
@@ -43,21 +43,21 @@ const moreRuns = law({
     return expectStillViolated(fewer, await checked(varied(model, more)));
   },
   covers: MONOTONE,
-  byDay: 200,
+  quickModels: 200,
 });
 
 const traitors = law({
   name: "traitors",
-  claim: "a traitor, who may do all that a loyal node does, never turns a violation into holds",
-  draw: (dice) => {
-    const spec = randomSpec(dice, MONOTONE);
+  statement: "a traitor, who may do all that a loyal node does, never turns a violation into holds",
+  draw: (prng) => {
+    const spec = randomSpec(prng, MONOTONE);
     // Traitors take part in no joint step, and their messages are in no inbox.
     const { "joint.Meet": _, ...tables } = spec.tables;
-    const claims = spec.claims.map((claim) => ({ ...claim, readsInbox: false }));
-    const detector = dice.pick([{}, { perfect: ["Down"] }, { silence: ["Down"] }]);
+    const properties = spec.properties.map((property) => ({ ...property, readsInbox: false }));
+    const detector = prng.pick([{}, { perfect: ["Down"] }, { silence: ["Down"] }]);
     const scenario = { ...spec.scenario, ...detector };
-    const drawn: Spec = { ...spec, nodes: 2, tables, claims, scenario };
-    return edges.steered(dice, drawn, edges.OF_TRAITORS);
+    const drawn: Spec = { ...spec, nodes: 2, tables, properties, scenario };
+    return edges.steered(prng, drawn, edges.OF_TRAITORS);
   },
   test: async (spec) => {
     const loyal = await reference(modelOf(spec));
@@ -65,14 +65,14 @@ const traitors = law({
     return expectStillViolated(loyal, await checked(modelOf({ ...spec, traitors: 1 })));
   },
   covers: MONOTONE,
-  byDay: 100,
+  quickModels: 100,
 });
 
 const jointSteps = law({
   name: "joint-steps",
-  claim: "a joint step that leaves its partner as it is equals a request",
-  draw: (dice) => {
-    const spec = randomSpec(dice);
+  statement: "a joint step that leaves its partner as it is equals a request",
+  draw: (prng) => {
+    const spec = randomSpec(prng);
     const { network } = spec.scenario as { network: string };
     return { ...spec, scenario: { network } };
   },
@@ -81,22 +81,22 @@ const jointSteps = law({
     return request && expectSame(await checked(modelOf({ ...spec, picksJointly: true })), request);
   },
   covers: ["violated", "holds-within-bounds"],
-  byDay: 150,
+  quickModels: 150,
 });
 
 const budgets = law({
   name: "budgets",
-  claim: "a search budget gives the unlimited verdict, or budget-exceeded",
-  draw: (dice) => {
+  statement: "a search budget gives the unlimited verdict, or budget-exceeded",
+  draw: (prng) => {
     const spec = {
-      ...edges.steered(dice, randomSpec(dice), edges.OF_BUDGETS),
-      nodes: dice.pick([2, 2, 3]),
+      ...edges.steered(prng, randomSpec(prng), edges.OF_BUDGETS),
+      nodes: prng.pick([2, 2, 3]),
     };
-    const more = dice.pick([{}, { symmetric: true }, { symmetric: true }, { lossy: true }]);
-    const budget = dice.chance(0.5)
-      ? { maxDepth: 1 + dice.below(5) }
-      : { maxStates: 1 + dice.below(30) };
-    return { spec, more, budget, goOn: dice.chance(0.5), counterexamples: 1 + dice.below(2) };
+    const more = prng.pick([{}, { symmetric: true }, { symmetric: true }, { lossy: true }]);
+    const budget = prng.chance(0.5)
+      ? { maxDepth: 1 + prng.below(5) }
+      : { maxStates: 1 + prng.below(30) };
+    return { spec, more, budget, goOn: prng.chance(0.5), counterexamples: 1 + prng.below(2) };
   },
   test: async ({ spec, more, budget, ...options }) => {
     const model = varied(modelOf(spec), more);
@@ -115,29 +115,32 @@ const budgets = law({
     return [part.verdict];
   },
   covers: ["budget-exceeded", "violated", "holds-within-bounds"],
-  byDay: 200,
+  quickModels: 200,
 });
 
 const renaming = law({
   name: "renaming",
-  claim: "renaming and reordering nodes changes nothing",
-  draw: (dice) => {
-    const spec = randomSpec(dice);
-    const claims = spec.claims.map((claim) =>
-      dice.chance(0.3) ? { ...claim, of: dice.below(2) } : claim,
+  statement: "renaming and reordering nodes changes nothing",
+  draw: (prng) => {
+    const spec = randomSpec(prng);
+    const properties = spec.properties.map((property) =>
+      prng.chance(0.3) ? { ...property, of: prng.below(2) } : property,
     );
     const favours = {
-      part: dice.pick(["node.A", "node.Pong", "initial"]),
+      part: prng.pick(["node.A", "node.Pong", "initial"]),
       rank: 0,
-      x: dice.below(4),
+      x: prng.below(4),
     };
-    const more = dice.pick([
+    const more = prng.pick([
       {},
       { symmetric: true },
       { lossy: true },
       { faults: { partition: 1 } },
     ]);
-    return { spec: { ...spec, nodes: 2, claims, ...(dice.chance(0.5) && { favours }) }, more };
+    return {
+      spec: { ...spec, nodes: 2, claims: properties, ...(prng.chance(0.5) && { favours }) },
+      more,
+    };
   },
   test: async ({ spec, more }) => {
     const named = await reference(varied(modelOf(spec), more));
@@ -147,7 +150,7 @@ const renaming = law({
     return expectSame(renamed, named);
   },
   covers: ["violated", "holds-within-bounds"],
-  byDay: 100,
+  quickModels: 100,
 });
 
 export const OF_RUNS = [moreRuns, traitors, jointSteps, budgets, renaming];

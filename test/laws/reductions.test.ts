@@ -1,4 +1,4 @@
-import { testLaws } from "./by-day.ts";
+import { testLaws } from "./test-laws.ts";
 import { OF_REDUCTIONS } from "./of-reductions.ts";
 
 testLaws(OF_REDUCTIONS);

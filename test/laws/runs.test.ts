@@ -1,4 +1,4 @@
-import { testLaws } from "./by-day.ts";
+import { testLaws } from "./test-laws.ts";
 import { OF_RUNS } from "./of-runs.ts";
 
 testLaws(OF_RUNS);

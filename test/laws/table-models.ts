@@ -5,7 +5,7 @@
 import { Schema as S } from "@effect/schema";
 import * as language from "../../models/language/protocol.ts";
 import { become, int, type Model, NodeId, type Property } from "../../models/language/protocol.ts";
-import type { Dice } from "../fuzz/dice.ts";
+import type { Prng } from "../fuzz/prng.ts";
 
 type Target = "from" | "hub" | "nodes" | "self";
 /** The next value of `x`, and perhaps a message. */
@@ -18,7 +18,7 @@ export const KINDS = [
   ...(["alwaysPossible", "eventually", "infinitelyOften", "leadsTo"] as const),
 ];
 
-interface Claim {
+interface PropertySpec {
   readonly kind: (typeof KINDS)[number];
   /** Quantifier of the property: every node, some node, or the node with this rank. */
   readonly of: "every" | "some" | number;
@@ -36,7 +36,7 @@ export interface Spec {
   /** The values of `x` with which a node may start. */
   readonly starts: readonly number[];
   readonly pings: boolean;
-  readonly claims: readonly Claim[];
+  readonly properties: readonly PropertySpec[];
   readonly scenario: object;
   /** `Pick` is a request, or a joint step with the hub that leaves the hub as it is. */
   readonly picksJointly?: boolean;
@@ -89,30 +89,37 @@ const PATTERNS: readonly Tables[] = [
 const RULES = ["node.Pong", "node.A", "node.B", "node.Pick", "hub.Ping", "hub.A", "joint.Meet"];
 const XS = [0, 1, 2, 3];
 
-export const randomSpec = (dice: Dice, kinds: readonly Claim["kind"][] = KINDS): Spec => {
-  const tables = structuredClone(dice.pick(PATTERNS));
-  for (let left = dice.pick([0, 1, 2, 4, 8]); left > 0; left--) {
-    const rule = dice.pick(RULES);
+export const randomSpec = (prng: Prng, kinds: readonly PropertySpec["kind"][] = KINDS): Spec => {
+  const tables = structuredClone(prng.pick(PATTERNS));
+  for (let left = prng.pick([0, 1, 2, 4, 8]); left > 0; left--) {
+    const rule = prng.pick(RULES);
     const hasValue = !/\.[AB]$/.test(rule);
-    const [key, x] = [`${dice.pick(XS)}${hasValue ? dice.pick([0, 0, 1]) : 0}`, dice.pick(XS)];
-    const to = dice.pick<Target>(["from", "hub", "nodes", "self"]);
-    const sent = [to, dice.pick(["Ping", "Pong"] as const), dice.pick([0, 0, 1])] as const;
-    tables[rule] = { ...tables[rule], [key]: dice.chance(0.4) ? [x, ...sent] : [x] };
+    const [key, x] = [`${prng.pick(XS)}${hasValue ? prng.pick([0, 0, 1]) : 0}`, prng.pick(XS)];
+    const to = prng.pick<Target>(["from", "hub", "nodes", "self"]);
+    const sent = [to, prng.pick(["Ping", "Pong"] as const), prng.pick([0, 0, 1])] as const;
+    tables[rule] = { ...tables[rule], [key]: prng.chance(0.4) ? [x, ...sent] : [x] };
   }
-  const claims = Array.from({ length: 1 + dice.below(2) }, () => ({
-    kind: dice.pick(kinds),
-    of: dice.pick(["every", "some"] as const),
-    x: dice.pick([2, 2, 2, 1, 3]),
-    readsInbox: dice.chance(0.1),
+  const properties = Array.from({ length: 1 + prng.below(2) }, () => ({
+    kind: prng.pick(kinds),
+    of: prng.pick(["every", "some"] as const),
+    x: prng.pick([2, 2, 2, 1, 3]),
+    readsInbox: prng.chance(0.1),
   }));
   const scenario = {
-    network: dice.pick(["bag", "bag", "set", "latest", "fifo", "queue"]),
-    limits: dice.chance(0.25) ? { [dice.pick(["A", "B", "Pick"])]: 1 + dice.below(2) } : {},
-    ...(dice.chance(0.15) && { caps: { inFlight: 1 + dice.below(2) } }),
-    ...(dice.chance(0.1) && { faults: { crash: 1, restart: dice.below(2) } }),
+    network: prng.pick(["bag", "bag", "set", "latest", "fifo", "queue"]),
+    limits: prng.chance(0.25) ? { [prng.pick(["A", "B", "Pick"])]: 1 + prng.below(2) } : {},
+    ...(prng.chance(0.15) && { caps: { inFlight: 1 + prng.below(2) } }),
+    ...(prng.chance(0.1) && { faults: { crash: 1, restart: prng.below(2) } }),
   };
-  const starts = dice.chance(0.8) ? [0] : [0, dice.pick(XS)];
-  return { nodes: 1 + dice.below(2), tables, starts, pings: dice.chance(0.7), claims, scenario };
+  const starts = prng.chance(0.8) ? [0] : [0, prng.pick(XS)];
+  return {
+    nodes: 1 + prng.below(2),
+    tables,
+    starts,
+    pings: prng.chance(0.7),
+    properties,
+    scenario,
+  };
 };
 
 // The vocabulary differs from spec to spec, so that the compiler cannot know it.
@@ -203,9 +210,9 @@ export const modelOf = (spec: Spec): Model => {
     history: { initial: { marked: false }, record: { [node]: marks } },
     properties: {
       ...Object.fromEntries(
-        spec.claims.map((claim, at) => [
-          `${claim.kind}-${at}`,
-          propertyOf(claim, observe, node, isRenamed),
+        spec.properties.map((property, at) => [
+          `${property.kind}-${at}`,
+          propertyOf(property, observe, node, isRenamed),
         ]),
       ),
       ...(spec.hasCensus === true && censusOf(spec.nodes, observe, node)),
@@ -236,8 +243,13 @@ const censusOf = (nodes: number, observe: Any, role: string): Record<string, Pro
   );
 };
 
-const propertyOf = (claim: Claim, observe: Any, role: string, isReversed: boolean): Property => {
-  const { kind, of, x: goal, readsInbox } = claim;
+const propertyOf = (
+  property: PropertySpec,
+  observe: Any,
+  role: string,
+  isReversed: boolean,
+): Property => {
+  const { kind, of, x: goal, readsInbox } = property;
   const seen = observe({
     [role]: ({ x }: Any, standing: Any) =>
       readsInbox && x === 0 && standing.inboxEmpty ? goal : x,
@@ -246,9 +258,9 @@ const propertyOf = (claim: Claim, observe: Any, role: string, isReversed: boolea
     (x: number) =>
     (all: Any): boolean => {
       const xs: number[] = isReversed ? all[role].toReversed() : all[role];
-      if (xs.length < (claim.needsLoyal ?? 0)) return true;
+      if (xs.length < (property.needsLoyal ?? 0)) return true;
       if (typeof of !== "number") return xs[of]((one) => one === x);
-      return xs[of] === x && (claim.isAlone !== true || xs.indexOf(x) === xs.lastIndexOf(x));
+      return xs[of] === x && (property.isAlone !== true || xs.indexOf(x) === xs.lastIndexOf(x));
     };
   const isGoal = is(goal);
   if (kind === "always") return language.always(seen, (all) => !isGoal(all));

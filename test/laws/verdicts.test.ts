@@ -8,11 +8,11 @@ import { modelOf, type Spec } from "./table-models.ts";
 import { voteModelOf, type VoteSpec } from "./vote-models.ts";
 import { always } from "../../models/language/protocol.ts";
 
-type Claim = Spec["claims"][number];
+type PropertySpec = Spec["properties"][number];
 
-const table = (kind: Claim["kind"], tables: Spec["tables"], more: Partial<Spec> = {}) => {
-  const claims = [{ kind, of: "every", x: 2, readsInbox: false }] as const;
-  return modelOf({ nodes: 1, starts: [0], pings: true, scenario: {}, tables, claims, ...more });
+const table = (kind: PropertySpec["kind"], tables: Spec["tables"], more: Partial<Spec> = {}) => {
+  const properties = [{ kind, of: "every", x: 2, readsInbox: false }] as const;
+  return modelOf({ nodes: 1, starts: [0], pings: true, scenario: {}, tables, properties, ...more });
 };
 const verdictOf = async (...asked: Parameters<typeof checked>) => (await checked(...asked)).verdict;
 
@@ -40,8 +40,8 @@ describe("fairness", () => {
       "node.B": { "10": [2] },
       "joint.Meet": { "00": [1], "10": [0] },
     } as const;
-    const claims = [{ kind: "eventually", of: "some", x: 2, readsInbox: false }] as const;
-    const spec = { nodes: 2, claims, pings: false };
+    const properties = [{ kind: "eventually", of: "some", x: 2, readsInbox: false }] as const;
+    const spec = { nodes: 2, properties, pings: false };
     expect(await verdictOf(table("eventually", tables, spec))).toBe("holds-within-bounds");
     expect(await verdictOf(table("eventually", tables, { ...spec, traitors: 1 }))).toBe("violated");
   });
@@ -84,8 +84,8 @@ describe("a limit", () => {
       "node.A": { "00": [3] },
       "node.B": { "10": [2] },
     } as const;
-    const claims = [{ kind: "infinitelyOften", of: "some", x: 3, readsInbox: false }] as const;
-    const spec = { claims, pings: false, scenario: { limits: { B: 1 } } };
+    const properties = [{ kind: "infinitelyOften", of: "some", x: 3, readsInbox: false }] as const;
+    const spec = { properties, pings: false, scenario: { limits: { B: 1 } } };
     const [reason] = (await checked(table("infinitelyOften", tables, spec))).vacuity;
     expect(reason).toMatch(/past the limit of B, a run can repeat joint.Meet.*list B in unfair/);
   });
@@ -129,15 +129,17 @@ describe("a lossy network", () => {
 describe("a search that continues a trace", () => {
   /** The trace leads from 0 through 1 to 3. */
   const continued = async (
-    kind: Claim["kind"],
+    kind: PropertySpec["kind"],
     x: number,
     tables: Spec["tables"],
     scenario = {},
   ) => {
-    const claims = [{ kind, of: "every", x, readsInbox: false }] as const;
-    const toThree = [{ ...claims[0], kind: "always", x: 3 }] as const;
-    const { counterexample } = await check(table(kind, tables, { claims: toThree, pings: false }));
-    const model = table(kind, tables, { claims, pings: false, scenario });
+    const properties = [{ kind, of: "every", x, readsInbox: false }] as const;
+    const toThree = [{ ...properties[0], kind: "always", x: 3 }] as const;
+    const { counterexample } = await check(
+      table(kind, tables, { properties: toThree, pings: false }),
+    );
+    const model = table(kind, tables, { properties, pings: false, scenario });
     return (await check(model, { from: { counterexample: counterexample! } })).verdict;
   };
   const STOPS = { "node.A": { "00": [1], "10": [3] } } as const;
@@ -173,9 +175,9 @@ describe("symmetry", () => {
   it.each(["always", "alwaysStep", "eventually", "alwaysPossible"] as const)(
     "is not used for a property about one node: %s",
     async (kind) => {
-      const claims = [{ kind, of: 2, x: 1, readsInbox: false }];
+      const properties = [{ kind, of: 2, x: 1, readsInbox: false }];
       const report = await checked(
-        table(kind, COUNTER, { nodes: 3, claims, scenario, pings: false }),
+        table(kind, COUNTER, { nodes: 3, properties, scenario, pings: false }),
       );
       expect(caveatNotes(report)).toEqual([
         expect.stringMatching(`^symmetric is not used: property ${kind}-0 distinguishes node`),

@@ -13,7 +13,7 @@ import {
   NodeId,
   signed,
 } from "../../models/language/protocol.ts";
-import type { Dice } from "../fuzz/dice.ts";
+import type { Prng } from "../fuzz/prng.ts";
 import { KINDS } from "./table-models.ts";
 import type { Any } from "./table-models.ts";
 
@@ -53,13 +53,13 @@ export interface VoteSpec {
   readonly scenario: object;
 }
 
-export const randomVotes = (dice: Dice): VoteSpec => {
-  const holds = dice.pick(["nodes", "records", "signed"] as const);
-  const traitors = dice.chance(holds === "signed" ? 0.7 : 0.3) ? 1 : 0;
-  const hazards = Array.from({ length: dice.pick([0, 1, 1, 2, 3]) }, () => dice.pick(HAZARDS));
-  if (holds === "signed" && dice.chance(0.5)) hazards.push("a voter addresses one learner");
-  const voters = traitors > 0 ? dice.pick([1, 2, 2]) : dice.pick([2, 3]);
-  const faults = dice.pick([
+export const randomVotes = (prng: Prng): VoteSpec => {
+  const holds = prng.pick(["nodes", "records", "signed"] as const);
+  const traitors = prng.chance(holds === "signed" ? 0.7 : 0.3) ? 1 : 0;
+  const hazards = Array.from({ length: prng.pick([0, 1, 1, 2, 3]) }, () => prng.pick(HAZARDS));
+  if (holds === "signed" && prng.chance(0.5)) hazards.push("a voter addresses one learner");
+  const voters = traitors > 0 ? prng.pick([1, 2, 2]) : prng.pick([2, 3]);
+  const faults = prng.pick([
     { crash: { learner: 1 }, restart: 1 },
     { crash: 1 },
     { crashMidStep: 1 },
@@ -67,15 +67,15 @@ export const randomVotes = (dice: Dice): VoteSpec => {
   return {
     holds,
     voters,
-    learners: voters === 1 ? 2 : dice.pick([1, 2]),
-    quorum: dice.pick([1, 2, 2, 2, 3]),
-    values: holds === "nodes" ? 1 : dice.pick([1, 2]),
+    learners: voters === 1 ? 2 : prng.pick([1, 2]),
+    quorum: prng.pick([1, 2, 2, 2, 3]),
+    values: holds === "nodes" ? 1 : prng.pick([1, 2]),
     hazards,
-    kinds: [...new Set([dice.pick(KINDS), dice.pick(KINDS)])],
+    kinds: [...new Set([prng.pick(KINDS), prng.pick(KINDS)])],
     scenario: {
       parameters: { traitors },
-      network: dice.pick(["bag", "bag", "bag", "set", "fifo", "latest"]),
-      ...(dice.chance(0.25) && { faults, ...(dice.chance(0.2) && { resetsLinks: true }) }),
+      network: prng.pick(["bag", "bag", "bag", "set", "fifo", "latest"]),
+      ...(prng.chance(0.25) && { faults, ...(prng.chance(0.2) && { resetsLinks: true }) }),
     },
   };
 };

@@ -148,8 +148,8 @@ describe("the choice of a scenario", () => {
     [{ properties: ["pases"] }, 'unknown property "pases" of vote; did you mean "passes"?'],
     [{ parameters: { voter: 2 } }, 'unknown parameter "voter" of vote; did you mean "voters"?'],
   ])("rejects an unknown name: %o", async (options, message) => {
-    const asked = check(vote, options);
-    await expect(asked).rejects.toThrow(UsageError);
+    const result = check(vote, options);
+    await expect(result).rejects.toThrow(UsageError);
     await expect(check(vote, options)).rejects.toThrow(message);
   });
 });

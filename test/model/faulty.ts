@@ -35,7 +35,7 @@ type Loose = (state: never, event: never, context: never) => unknown;
 type Parts = { readonly rule?: Loose } & { readonly [P in keyof Model]?: unknown };
 
 /** Checks a model whose node handles one message with `rule`, with any other parts overridden. */
-export const asked = ({ rule = () => null, ...parts }: Parts) => {
+export const checkWith = ({ rule = () => null, ...parts }: Parts) => {
   const sound = model({
     name: "sound",
     source: "a textbook",

@@ -3,7 +3,7 @@ import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { always, become, vocabulary } from "../../models/language/protocol.ts";
 import { check } from "../../checks/index.ts";
-import { asked, first, observe } from "./faulty.ts";
+import { checkWith, first, observe } from "./faulty.ts";
 
 describe("an invalid part of a model", () => {
   const throws = () => {
@@ -89,7 +89,7 @@ describe("an invalid part of a model", () => {
       null,
     ],
   ] as const)("is reported by name: %s", async (_, parts, rule, field) => {
-    const report = await asked(parts);
+    const report = await checkWith(parts);
     expect(report).toMatchObject({
       verdict: "invalid-model",
       problem: { rule, event: null, field },
@@ -104,8 +104,8 @@ describe("an ill-typed part of a model", () => {
   const observed = (look: unknown) => ({
     properties: { odd: always({ node: look } as ReturnType<typeof observe>, () => true) },
   });
-  const answerTo = (parts: Parameters<typeof asked>[0]): Promise<string> =>
-    asked(parts).then(
+  const outcomeOf = (parts: Parameters<typeof checkWith>[0]): Promise<string> =>
+    checkWith(parts).then(
       ({ verdict }) => verdict,
       ({ name }: Error) => name,
     );
@@ -115,7 +115,7 @@ describe("an ill-typed part of a model", () => {
     ["an observation of a date, which is not plain data", observed(() => new Date(0))],
     ["an observation of a big integer", observed(() => 1n)],
   ])("is invalid: %s", async (_, parts) => {
-    expect(await answerTo(parts)).toBe("invalid-model");
+    expect(await outcomeOf(parts)).toBe("invalid-model");
   });
 
   it.each([
@@ -147,7 +147,7 @@ describe("an ill-typed part of a model", () => {
       { scenarios: { only: { parameters: { size: 1 }, outOfReach: ["x"] } } },
     ],
   ])("is reported as invalid or as a usage error: %s", async (_, parts) => {
-    expect(["invalid-model", "UsageError"]).toContain(await answerTo(parts));
+    expect(["invalid-model", "UsageError"]).toContain(await outcomeOf(parts));
   });
 
   it("is invalid: two roles whose nodes would have equal ids", async () => {

@@ -1,7 +1,7 @@
 /** An invalid rule is reported by name, with the event and the offending field. */
 import { describe, expect, it } from "vitest";
 import { always, become, type NodeId } from "../../models/language/protocol.ts";
-import { asked, first, observe, to } from "./faulty.ts";
+import { checkWith, first, observe, to } from "./faulty.ts";
 
 type Writable = {
   count: number;
@@ -31,7 +31,7 @@ describe("a rule that mutates", () => {
     ["its context", (_, __, { peers }) => peers.push("stranger"), null],
     ["its state by a new field", (state) => Object.assign(state, { more: 1 }), "state.more"],
   ])("%s is invalid", async (_, change, field) => {
-    const report = await asked({
+    const report = await checkWith({
       rule: (state, event, context) => (change(state, event, context), become(state)),
     });
     expect(report).toMatchObject({
@@ -44,7 +44,7 @@ describe("a rule that mutates", () => {
 
 describe("an impure rule", () => {
   it("that throws is invalid, and its message is reported", async () => {
-    const report = await asked({
+    const report = await checkWith({
       rule: () => {
         throw new Error("not today");
       },
@@ -60,13 +60,13 @@ describe("an impure rule", () => {
 
   it("that throws a value other than an error is invalid", async () => {
     const signal = AbortSignal.abort("a string");
-    const report = await asked({ rule: () => signal.throwIfAborted() });
+    const report = await checkWith({ rule: () => signal.throwIfAborted() });
     expect(report.problem?.message).toBe("it throws: a string");
   });
 
   it("that counts its calls in its state is not deterministic", async () => {
     let calls = 0;
-    const report = await asked({ rule: () => become({ ...first, count: calls++ % 3 }) });
+    const report = await checkWith({ rule: () => become({ ...first, count: calls++ % 3 }) });
     expect(report.problem).toMatchObject({
       message: "it is not deterministic: two runs on equal input differ",
       rule: "node.Note",
@@ -76,18 +76,18 @@ describe("an impure rule", () => {
 
   it("whose sends or enabledness change is not deterministic", async () => {
     let [calls, guards] = [0, 0];
-    const sends = await asked({
+    const sends = await checkWith({
       rule: (_, __, { self }: { self: NodeId }) =>
         become(first, to(self, "Note", { n: calls++ % 3, tags: [] })),
     });
-    const guarded = await asked({ rule: () => (guards++ % 2 === 0 ? null : become(first)) });
+    const guarded = await checkWith({ rule: () => (guards++ % 2 === 0 ? null : become(first)) });
     for (const { problem } of [sends, guarded])
       expect(problem?.message).toBe("it is not deterministic: two runs on equal input differ");
   });
 
   it("that remembers earlier calls is invalid", async () => {
     let runs = 0;
-    const report = await asked({
+    const report = await checkWith({
       rule: () => (runs++ < 2 ? become({ ...first, count: 2 }) : null),
       properties: {
         low: always(observe({ node: ({ count }) => count }), ({ node }) => !node.includes(2)),
@@ -97,7 +97,7 @@ describe("an impure rule", () => {
   });
 
   it("that is asynchronous is invalid", async () => {
-    const report = await asked({ rule: async () => null });
+    const report = await checkWith({ rule: async () => null });
     expect(report.problem).toMatchObject({ message: "it is asynchronous", rule: "node.Note" });
   });
 });
@@ -113,8 +113,8 @@ describe("an invalid outcome", () => {
     [{ state: first, sends: [null] }, "sends: [null]"],
     [{ state: first, sends: "Note" }, "sends: Note"],
     [become(first, { to: "node", tag: "Note", payload: {} } as never), "to: node"],
-  ])("is printed in the message: %o", async (answer, shown) => {
-    const { verdict, problem } = await asked({ rule: () => answer });
+  ])("is printed in the message: %o", async (result, shown) => {
+    const { verdict, problem } = await checkWith({ rule: () => result });
     expect(verdict).toBe("invalid-model");
     expect(problem).toMatchObject({ rule: "node.Note", event: EVENT });
     expect(problem?.message).toMatch(/^expected null or become\(\.\.\.\), actual /);
@@ -133,7 +133,7 @@ describe("an invalid outcome", () => {
     [null, "state"],
     ["idle", "state"],
   ])("names the field of a state outside its schema: %o", async (state, field) => {
-    const { verdict, problem } = await asked({ rule: () => ({ state, sends: [] }) });
+    const { verdict, problem } = await checkWith({ rule: () => ({ state, sends: [] }) });
     expect(verdict).toBe("invalid-model");
     expect(problem).toMatchObject({ rule: "node.Note", event: EVENT });
     expect(problem?.field).toBe(field);
@@ -143,7 +143,7 @@ describe("an invalid outcome", () => {
 
 describe("a send that cannot be delivered", () => {
   const sending = (receivers: readonly string[], tag: string, payload: unknown) =>
-    asked({ rule: () => ({ state: first, sends: [{ to: receivers, tag, payload }] }) });
+    checkWith({ rule: () => ({ state: first, sends: [{ to: receivers, tag, payload }] }) });
   const sound = { n: 1, tags: [] };
 
   it.each([

@@ -31,14 +31,14 @@ const ranks3 = (rankOf: (self: NodeId) => number, seen = (): boolean => true) =>
 
 describe("determinism", () => {
   const CLOCK = "it is not deterministic: its result depends on the clock";
-  const DICE = "it is not deterministic: its result depends on Math.random";
+  const RANDOM = "it is not deterministic: its result depends on Math.random";
 
   it.each<[string, () => number, string]>([
     ["the millisecond", () => Date.now() % 3, CLOCK],
     ["the hour", () => (new Date().getHours() < 12 ? 0 : 1), CLOCK],
     ["the second, as text", () => Number(Date().slice(23, 24)) % 2, CLOCK],
     ["how long the process has run", () => Math.floor(performance.now() / 1000) % 2, CLOCK],
-    ["a rare random event", () => Number(Math.random() < 0.01), DICE],
+    ["a rare random event", () => Number(Math.random() < 0.01), RANDOM],
   ])("is violated by a rule that depends on %s", async (_, rankOf, message) => {
     for (let time = 0; time < 5; time++)
       expect((await ranked(rankOf)).problem).toMatchObject({ message, rule: "node.Go" });
@@ -114,6 +114,6 @@ describe("determinism", () => {
         : null;
     const joint = { Meet: { role: "node", with: "node", partners: "all", rule } } as never;
     const { problem } = await check({ ...ranks3(() => 0), joint });
-    expect(problem).toMatchObject({ message: DICE, rule: "joint.Meet" });
+    expect(problem).toMatchObject({ message: RANDOM, rule: "joint.Meet" });
   });
 });

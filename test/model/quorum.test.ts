@@ -19,14 +19,14 @@ const { model, observe, rules } = vocabulary({
 });
 
 /** A toy model of three nodes and two non-voters; a node becomes leader if `test` returns true. */
-const asking = (asked: (context: Context) => boolean, more: object = {}): Model => ({
+const modelWith = (test: (context: Context) => boolean, more: object = {}): Model => ({
   ...model({
     name: "asking",
     source: "none",
     population: () => ({ node: 3, guest: 2 }),
     initial: { node: () => [become({ leads: false })], guest: () => [become({})] },
     rules: {
-      node: rules.node({ Ask: (_, __, context) => become({ leads: asked(context) }) }),
+      node: rules.node({ Ask: (_, __, context) => become({ leads: test(context) }) }),
       guest: rules.guest({}),
     },
     properties: {
@@ -61,13 +61,13 @@ describe("the quorum predicate", () => {
       ({ self, nodes, quorum }) => quorum([self, ...nodes["guest"]!], nodes["node"]!),
       "holds-within-bounds",
     ],
-  ])("can be called with %s", async (_, asked, verdict) => {
-    expect((await check(asking(asked))).verdict).toBe(verdict);
+  ])("can be called with %s", async (_, test, verdict) => {
+    expect((await check(modelWith(test))).verdict).toBe(verdict);
   });
 
   it("rejects anything but collections of nodes, reporting the rule's name and line", async () => {
     const { verdict, problem } = await check(
-      asking(({ quorum }) => quorum(3 as never, 3 as never)),
+      modelWith(({ quorum }) => quorum(3 as never, 3 as never)),
     );
     expect(verdict).toBe("invalid-model");
     expect(problem).toMatchObject({
@@ -80,10 +80,10 @@ describe("the quorum predicate", () => {
   it.each([
     ["undefined", () => undefined],
     ["a promise", () => Promise.reject(new Error("later"))],
-  ])("of a model must return a boolean, not %s", async (actual, answer) => {
-    const quorum = answer as () => never;
-    const asked = ({ nodes, quorum }: Context) => quorum(nodes["node"]!, nodes["node"]!);
-    const { problem } = await check(asking(asked, { quorum }));
+  ])("of a model must return a boolean, not %s", async (actual, predicate) => {
+    const quorum = predicate as () => never;
+    const test = ({ nodes, quorum }: Context) => quorum(nodes["node"]!, nodes["node"]!);
+    const { problem } = await check(modelWith(test, { quorum }));
     expect(problem?.message).toBe(`quorum: expected true or false, actual ${actual}`);
   });
 });

@@ -28,14 +28,14 @@ const decides = (id: number): Step => ({
   message: { tag: "FinalizeWait" },
 });
 const crashes = (id: number): Step => ({ action: "crash", node: server(id) });
-const misses = (id: number, leader: number): Step => ({
+const losesLeader = (id: number, leader: number): Step => ({
   action: "timer",
   node: server(id),
   message: { tag: "LeaderLost", payload: { leader: server(leader) } },
 });
 
 /** Replays steps on three servers; returns the acting server's phase and vote after each step. */
-const told = ({ epoch, zxids }: Logs, steps: readonly Step[]) => {
+const votesAfter = ({ epoch, zxids }: Logs, steps: readonly Step[]) => {
   const asleep = { phase: "asleep", clock: 0, vote: null, received: [], settled: [] };
   const initial = [1, 2, 3].map((id) => [server(id), { ...asleep, isDeciding: false }]);
   const { outcome, show } = replayTrace(fastLeaderElection, {
@@ -52,7 +52,7 @@ const told = ({ epoch, zxids }: Logs, steps: readonly Step[]) => {
 };
 
 /** Builds the step that delivers a notification from a server in state LOOKING. */
-const hearing =
+const deliveriesIn =
   ({ epoch }: Logs, clock: number) =>
   (id: number, from: number, [leader, zxid]: Vote): Step => ({
     action: "deliver",
@@ -66,15 +66,15 @@ const hearing =
 
 describe("three servers without transactions", () => {
   const logs = { epoch: 0, zxids: [0, 0, 0] };
-  const hears = hearing(logs, 1);
+  const receives = deliveriesIn(logs, 1);
 
   it("elect server 2 as soon as two are running: server 1 adopts the vote (2, 0)", () => {
-    const votes = told(logs, [
+    const votes = votesAfter(logs, [
       starts(1),
       starts(2),
-      hears(2, 1, [1, 0]),
-      hears(1, 2, [2, 0]),
-      hears(2, 1, [2, 0]),
+      receives(2, 1, [1, 0]),
+      receives(1, 2, [2, 0]),
+      receives(2, 1, [2, 0]),
       decides(1),
       decides(2),
     ]);
@@ -93,12 +93,12 @@ describe("three servers without transactions", () => {
 describe("a crashed leader", () => {
   /** The steps in which all servers elect `leader` in round 1, and the leader then crashes. */
   const electing = (logs: Logs, leader: number, others: readonly [number, number]): Step[] => {
-    const hears = hearing(logs, 1);
+    const receives = deliveriesIn(logs, 1);
     const vote: Vote = [leader, logs.zxids[leader - 1]!];
     return [
       ...[leader, ...others].map(starts),
-      ...others.map((id) => hears(id, leader, vote)),
-      ...others.map((id) => hears(leader, id, vote)),
+      ...others.map((id) => receives(id, leader, vote)),
+      ...others.map((id) => receives(leader, id, vote)),
       ...[leader, ...others].map(decides),
       crashes(leader),
     ];
@@ -127,15 +127,15 @@ describe("a crashed leader", () => {
     "is succeeded by the server with the highest zxid: $article",
     ({ logs, leader, next, last }) => {
       const [winner, loser] = [next[0], last[0]];
-      const hears = hearing(logs, 2);
+      const receives = deliveriesIn(logs, 2);
       const before = electing(logs, leader, [winner, loser]);
-      const votes = told(logs, [
+      const votes = votesAfter(logs, [
         ...before,
-        misses(winner, leader),
-        misses(loser, leader),
-        hears(winner, loser, last),
-        hears(loser, winner, next),
-        hears(winner, loser, next),
+        losesLeader(winner, leader),
+        losesLeader(loser, leader),
+        receives(winner, loser, last),
+        receives(loser, winner, next),
+        receives(winner, loser, next),
         decides(winner),
         decides(loser),
       ]);

@@ -1,7 +1,7 @@
 /** Tests OM(m) against the bound of Lamport, Shostak & Pease, and its smallest counterexample. */
 import { describe, expect, it } from "vitest";
 import { check, type CheckReport } from "../../checks/index.ts";
-import { strategiesOf as strategiesOfRun } from "../../checks/semantics/rounds/good-faith.ts";
+import { countStrategies as strategiesOfRun } from "../../checks/semantics/rounds/strategy-count.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import { planOf } from "../../checks/analyses/check/plan.ts";
 import model from "../../models/traitors/oral-messages.ts";
@@ -10,7 +10,7 @@ import { sized } from "../support/night.ts";
 type Size = readonly [nodes: number, traitors: number, m: number];
 const parameters = ([nodes, traitors, m]: Size) => ({ nodes, traitors, m });
 
-const answerOf = ({ verdict, counterexample }: CheckReport) => ({
+const resultOf = ({ verdict, counterexample }: CheckReport) => ({
   verdict,
   lies: counterexample?.lies ?? null,
   length: counterexample?.length ?? null,
@@ -62,7 +62,7 @@ describe("the checking method", () => {
     const options = { parameters: parameters(size) };
     const searched = await check(model, { ...options, method: "search" });
     const composed = await check(model, { ...options, method: "composition" });
-    expect(answerOf(composed)).toEqual(answerOf(searched));
+    expect(resultOf(composed)).toEqual(resultOf(searched));
     expect(composed.method).toBe("composition");
   });
 
@@ -73,7 +73,7 @@ describe("the checking method", () => {
         const options = { bug, parameters: parameters(size) };
         const searched = await check(model, { ...options, method: "search" });
         const composed = await check(model, { ...options, method: "composition" });
-        expect({ size, ...answerOf(composed) }).toEqual({ size, ...answerOf(searched) });
+        expect({ size, ...resultOf(composed) }).toEqual({ size, ...resultOf(searched) });
       }
     },
   );

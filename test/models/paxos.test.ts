@@ -11,7 +11,7 @@ const proposes = (proposer: number): Step => ({
   node: `proposer${proposer}`,
   message: { tag: "Propose" },
 });
-const hears = (
+const delivers = (
   tag: string,
   [from, to]: readonly [from: string, to: string],
   payload: object,
@@ -21,18 +21,18 @@ const hears = (
 const prepares = (
   proposer: number,
   ballot: number,
-  told: Readonly<Record<number, object | null>>,
+  lastAccepted: Readonly<Record<number, object | null>>,
 ) => {
-  const [self, acceptors] = [`proposer${proposer}`, Object.entries(told)];
+  const [self, acceptors] = [`proposer${proposer}`, Object.entries(lastAccepted)];
   return [
-    ...acceptors.map(([at]) => hears("Prepare", [self, `acceptor${at}`], { ballot })),
+    ...acceptors.map(([at]) => delivers("Prepare", [self, `acceptor${at}`], { ballot })),
     ...acceptors
       .slice(0, 2)
-      .map(([at, accepted]) => hears("Promise", [`acceptor${at}`, self], { ballot, accepted })),
+      .map(([at, accepted]) => delivers("Promise", [`acceptor${at}`, self], { ballot, accepted })),
   ];
 };
 const accept = (proposer: number, acceptor: number, ballot: number, value: number): Step =>
-  hears("Accept", [`proposer${proposer}`, `acceptor${acceptor}`], { ballot, value });
+  delivers("Accept", [`proposer${proposer}`, `acceptor${acceptor}`], { ballot, value });
 
 const trace = (ballots: number, steps: readonly Step[]): Trace => ({
   scenario: "three-ballots",

@@ -3,14 +3,14 @@ import { describe, expect, it } from "vitest";
 import { host } from "../../checks/base/host/host.ts";
 import { bounds } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
-import { JudgedSearch } from "../../checks/engine/search/judged-search.ts";
+import { CheckingSearch } from "../../checks/engine/search/checking-search.ts";
 import { limitsOf } from "../../checks/engine/search/limits.ts";
 import pbft from "../../models/traitors/pbft.ts";
 
 /** The number of states in one view, keyed by the traitor's index; -1 means no traitor. */
 const statesBy = async (traitors: number): Promise<Readonly<Record<number, number>>> => {
   const instance = instanceOf(pbft, { scenario: "one-view", parameters: { traitors } });
-  const search = new JudgedSearch(instance, [], limitsOf({}, host), host);
+  const search = new CheckingSearch(instance, [], limitsOf({}, host), host);
   await search.run({});
   const { cells, coalitions } = search.tables;
   const counts: Record<number, number> = {};

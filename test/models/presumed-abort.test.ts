@@ -23,10 +23,10 @@ describe("presumed abort satisfies the atomic commitment conditions AC1 to AC5",
   });
 
   it("except AC5 (termination), even if the coordinator stays down mid-commit", async () => {
-    const judged = ["atomicity", "decision-stands", "validity-commit", "validity-abort"];
+    const safety = ["atomicity", "decision-stands", "validity-commit", "validity-abort"];
     const report = await check(presumedAbort, {
       scenario: "coordinator-stays-down",
-      properties: [...judged, "blocked-together", "commits", "aborts"],
+      properties: [...safety, "blocked-together", "commits", "aborts"],
     });
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states: 896 });
   });

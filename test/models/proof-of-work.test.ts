@@ -31,11 +31,11 @@ describe("a payment with k confirmations", () => {
       const axes = { confirmations: `1..${most}`, blocks: `1..${most + 1}` };
       const { cells } = await bounds(model, { axes, parameters: { tie } });
       const lost = cells.map(({ verdict }) => verdict === "violated");
-      const told = cells.map(
+      const predicted = cells.map(
         ({ parameters }) =>
           Number(parameters["blocks"]) >= Number(parameters["confirmations"]) + more,
       );
-      expect(lost).toEqual(told);
+      expect(lost).toEqual(predicted);
       expect(cells.every(({ verdict, expected }) => verdict === expected)).toBe(true);
     }
   });

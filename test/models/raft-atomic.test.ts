@@ -27,7 +27,7 @@ const serversOf = ({ states }: World): readonly Server[] =>
   }));
 
 /** A run of `raft` that delivers only the messages needed to simulate a step of `raft-atomic`. */
-class Imitation {
+class Simulation {
   world: World;
   readonly #raft: Interpreter;
 
@@ -41,13 +41,13 @@ class Imitation {
   }
 
   elect(node: number, voters: readonly number[], term: number): void {
-    if (this.#server(node).phase === "leader") this.#hearOfNewerTerm(node);
-    let asked: readonly number[] = [];
-    while (this.#server(node).term < term) asked = this.#fire(node, "ElectionTimeout");
-    const votes = asked
+    if (this.#server(node).phase === "leader") this.#deliverNewerTerm(node);
+    let requests: readonly number[] = [];
+    while (this.#server(node).term < term) requests = this.#fire(node, "ElectionTimeout");
+    const votes = requests
       .filter((envelope) => voters.includes(this.#raft.envelopes.receiver(envelope)))
-      .flatMap((envelope) => this.#hear(envelope));
-    for (const vote of votes) if (this.#server(node).phase !== "leader") this.#hear(vote);
+      .flatMap((envelope) => this.#deliver(envelope));
+    for (const vote of votes) if (this.#server(node).phase !== "leader") this.#deliver(vote);
   }
 
   /**
@@ -56,15 +56,15 @@ class Imitation {
   copy(leader: number, follower: number): number {
     const peer = this.#raft.instance.nodes[follower]!.id;
     const [request] = this.#fire(leader, "Replicate", peer);
-    const [answer] = this.#hear(request!);
-    if (this.#isAccepted(answer!)) return answer!;
-    this.#hear(answer!);
+    const [reply] = this.#deliver(request!);
+    if (this.#isAccepted(reply!)) return reply!;
+    this.#deliver(reply!);
     return this.copy(leader, follower);
   }
 
   commit(leader: number, holders: readonly number[]): void {
-    const answers = holders.map((holder) => this.copy(leader, holder));
-    for (const answer of answers) this.#hear(answer);
+    const replies = holders.map((holder) => this.copy(leader, holder));
+    for (const reply of replies) this.#deliver(reply);
   }
 
   #fire(node: number, tag: string, peer?: string): readonly number[] {
@@ -75,15 +75,15 @@ class Imitation {
     return this.#take({ kind: inputs[subject]!.kind, node, subject });
   }
 
-  #hear(envelope: number): readonly number[] {
+  #deliver(envelope: number): readonly number[] {
     const node = this.#raft.envelopes.receiver(envelope);
     return this.#take({ kind: "deliver", node, subject: envelope });
   }
 
-  #hearOfNewerTerm(node: number): void {
+  #deliverNewerTerm(node: number): void {
     const { term } = this.#server(node);
     const termOf = (envelope: number) => (this.#raft.envelopes.event(envelope) as Server).term;
-    this.#hear([...this.world.inboxes[node]!].find((envelope) => termOf(envelope) > term)!);
+    this.#deliver([...this.world.inboxes[node]!].find((envelope) => termOf(envelope) > term)!);
   }
 
   #take(action: Action): readonly number[] {
@@ -96,14 +96,19 @@ class Imitation {
     return serversOf(this.world)[node]!;
   }
 
-  #isAccepted(answer: number): boolean {
+  #isAccepted(reply: number): boolean {
     const { instance, envelopes } = this.#raft;
-    const { receives } = instance.nodes[envelopes.receiver(answer)]!;
-    return receives[envelopes.tag(answer)]!.tag === "Appended";
+    const { receives } = instance.nodes[envelopes.receiver(reply)]!;
+    return receives[envelopes.tag(reply)]!.tag === "Appended";
   }
 }
 
-const imitate = (run: Imitation, { instance }: Interpreter, action: Action, after: World): void => {
+const simulate = (
+  run: Simulation,
+  { instance }: Interpreter,
+  action: Action,
+  after: World,
+): void => {
   if (action.kind !== "joint") return run.command(action.node);
   const { tag, node, partners } = instance.joint[action.subject]!;
   if (tag === "Elect") run.elect(node, partners, serversOf(after)[node]!.term);
@@ -128,7 +133,7 @@ const keyOf = ({ instance: { nodes } }: Interpreter, { states, inboxes, left }: 
  * Simulates every reachable step of `raft-atomic` in `raft`, and returns the number of steps.
  * @throws Impossible if the rules of `raft` do not allow a step.
  */
-const stepsImitated = (servers: number, bug?: string): number => {
+const stepsSimulated = (servers: number, bug?: string): number => {
   const parameters = { servers };
   const atomic = interpreterOf(raftAtomic, { parameters, limits: { Elect: 2, Command: 1 } }, bug);
   const full = interpreterOf(raft, { parameters, network: "set" });
@@ -138,8 +143,8 @@ const stepsImitated = (servers: number, bug?: string): number => {
   for (const [one, other] of pairs)
     for (const action of atomic.moves(one)) {
       const after = atomic.take(one, action).world;
-      const run = new Imitation(full, other);
-      imitate(run, atomic, action, after);
+      const run = new Simulation(full, other);
+      simulate(run, atomic, action, after);
       expect(serversOf(run.world)).toEqual(serversOf(after));
       steps++;
       const key = `${keyOf(atomic, after)} ${keyOf(full, run.world)}`;
@@ -157,11 +162,11 @@ describe("raft", () => {
   it.each(sizes.slice(0, sized(1, 2)))(
     "with %i servers simulates each of the %i steps of raft-atomic",
     (servers, steps) => {
-      expect(stepsImitated(servers)).toBe(steps);
+      expect(stepsSimulated(servers)).toBe(steps);
     },
   );
 
   it("cannot simulate the elections of raft-atomic when its voters ignore logs", () => {
-    expect(() => stepsImitated(3, "ignores-logs-at-votes")).toThrow("to deeply equal");
+    expect(() => stepsSimulated(3, "ignores-logs-at-votes")).toThrow("to deeply equal");
   });
 });

@@ -7,8 +7,8 @@ import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import { Outcomes } from "../../checks/engine/composition/outcomes.ts";
 import model from "../../models/traitors/ten-generals.ts";
-import { boundsAsked } from "../../scripts/protocol-pages.ts";
-import { explored } from "../support/explored.ts";
+import { boundsReportOf } from "../../scripts/protocol-pages.ts";
+import { cachedCheck } from "../support/cached-check.ts";
 import { finished, majority, votingOf } from "../engine/composition/votes.ts";
 import { sized } from "../support/night.ts";
 
@@ -31,11 +31,11 @@ const marchingWithRelays = ([nodes, traitors]: Size): readonly number[] => {
 const violatedIn = async ([nodes, traitors]: Size): Promise<readonly (readonly unknown[])[]> => {
   const undecided = Math.max(1, nodes - 2 * traitors);
   const parameters = { exchange: "oral", nodes, traitors, undecided };
-  const asked = ["no-defeat", "agreement"].map(async (property) => {
+  const results = ["no-defeat", "agreement"].map(async (property) => {
     const { verdict } = await check(model, { parameters, properties: [property] });
     return [property, verdict === "violated"];
   });
-  return Promise.all(asked);
+  return Promise.all(results);
 };
 
 describe("the ten-generals model", () => {
@@ -49,7 +49,7 @@ describe("the ten-generals model", () => {
   });
 
   it("tolerates no traitor in a show of hands, three if oral, and four if signed", async () => {
-    const { axes, cells } = await boundsAsked(model, explored);
+    const { axes, cells } = await boundsReportOf(model, cachedCheck);
     expect(axes).toEqual(["exchange", "traitors"]);
     const lies = (exchange: string) =>
       cells.filter(({ parameters }) => parameters["exchange"] === exchange).map(({ lies }) => lies);

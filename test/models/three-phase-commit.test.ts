@@ -18,15 +18,15 @@ const checkWith = (changes: Partial<Scenario>, options: CheckOptions = {}) => {
 type Table = Readonly<Record<string, Rule<object, object, Context>>>;
 
 /** Wraps a rule so that it broadcasts atomically, instead of sending to one receiver per step. */
-const telling =
-  (rule: Table[string], tell: Table[string]): Table[string] =>
+const broadcasting =
+  (rule: Table[string], send: Table[string]): Table[string] =>
   (state, event, context) => {
     const outcome = rule(state, event, context);
     if (outcome === null) return null;
     let { state: now, sends } = outcome;
     for (const receiver of context.nodes["participant"]!) {
-      const told = tell(now, { receiver }, context);
-      if (told !== null) [now, sends] = [told.state, [...sends, ...told.sends]];
+      const sent = send(now, { receiver }, context);
+      if (sent !== null) [now, sends] = [sent.state, [...sends, ...sent.sends]];
     }
     return { state: now, sends };
   };
@@ -76,13 +76,16 @@ describe("three-phase commit with bare timeouts loses atomicity", () => {
   describe("with atomic broadcasts", () => {
     const { rules = {} } = threePhaseCommit.bugs["bare-timeouts"]!;
     const table = { ...threePhaseCommit.rules["coordinator"]!, ...rules["coordinator"] } as Table;
-    const atOnce = Object.fromEntries(
-      Object.entries(table).map(([tag, rule]) => [tag, telling(rule, table["Tell"]!)]),
+    const atomicRules = Object.fromEntries(
+      Object.entries(table).map(([tag, rule]) => [tag, broadcasting(rule, table["Tell"]!)]),
     );
     const splitBy = (faults: Faults) => {
       const [first] = Object.values(threePhaseCommit.scenarios);
       const scenarios = { changed: { ...first!, faults } };
-      const all = { coordinator: { ...atOnce, Tell: () => null }, ...pick(rules, "participant") };
+      const all = {
+        coordinator: { ...atomicRules, Tell: () => null },
+        ...pick(rules, "participant"),
+      };
       const bug: Bug = { breaks: "atomicity", in: "changed", length: 8, rules: all };
       return check({ ...threePhaseCommit, scenarios, bugs: { bug } }, { bug: "bug" });
     };

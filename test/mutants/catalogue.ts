@@ -1,11 +1,11 @@
 /** All mutants, in the order of the engine's data flow. */
 import type { Mutant } from "./mutant.ts";
-import { ANSWERS } from "./of-answers.ts";
+import { ANALYSES } from "./of-analyses.ts";
 import { COUNTEREXAMPLES } from "./of-counterexamples.ts";
 import { EXPLORATION } from "./of-exploration.ts";
 import { FAULTS } from "./of-faults.ts";
 import { LIMITS } from "./of-limits.ts";
-import { PROMISES } from "./of-promises.ts";
+import { LIVENESS } from "./of-liveness.ts";
 import { REPORTS } from "./of-reports.ts";
 import { ROUNDS } from "./of-rounds.ts";
 import { TABLES } from "./of-tables.ts";
@@ -19,9 +19,9 @@ export const MUTANTS: readonly Mutant[] = [
   ...LIMITS,
   ...ROUNDS,
   ...TRAITORS,
-  ...ANSWERS,
+  ...ANALYSES,
   ...COUNTEREXAMPLES,
-  ...PROMISES,
+  ...LIVENESS,
   ...SOUNDNESS,
   ...REPORTS,
 ];

@@ -14,15 +14,15 @@ import { StaleMutant } from "./mutant.ts";
 import { readArguments, type Request } from "./request.ts";
 import { MutantRunner, type MutantResult } from "./runner.ts";
 import { documentOf, lineOf, summary } from "./text.ts";
-import { Workshop } from "./workshop.ts";
+import { SourceCopy } from "./source-copy.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
 /** Kills child processes and removes the repository copy on exit, including on signals. */
-const cleanUpWith = (workshop: Workshop): void => {
+const cleanUpWith = (copy: SourceCopy): void => {
   process.on("exit", () => {
     killChildren();
-    workshop.remove();
+    copy.remove();
   });
   for (const [signal, status] of [
     ["SIGINT", 130],
@@ -33,11 +33,11 @@ const cleanUpWith = (workshop: Workshop): void => {
 };
 
 const tryAll = async ({ mutants, isJson }: Request): Promise<readonly MutantResult[]> => {
-  const workshop = new Workshop();
-  cleanUpWith(workshop);
-  workshop.fill(root);
-  for (const mutant of mutants) workshop.assertFits(mutant);
-  const runner = new MutantRunner(workshop);
+  const copy = new SourceCopy();
+  cleanUpWith(copy);
+  copy.fill(root);
+  for (const mutant of mutants) copy.assertApplies(mutant);
+  const runner = new MutantRunner(copy);
   const say = (line: string): void => (isJson ? undefined : console.log(line));
   const trials: MutantResult[] = [];
   for (const mutant of mutants) {

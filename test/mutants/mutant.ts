@@ -43,7 +43,7 @@ export class StaleMutant extends Error {
 }
 
 /** Applies a mutant to a file's text. @throws StaleMutant */
-export const mistaken = ({ name, file, find, replace }: Mutant, text: string): string => {
+export const applyMutant = ({ name, file, find, replace }: Mutant, text: string): string => {
   const [before, after, ...more] = text.split(find);
   if (after !== undefined && more.length === 0) return before + replace + after;
   const count = after === undefined ? "not at all" : `${more.length + 1} times`;

@@ -5,9 +5,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { MUTANTS } from "./catalogue.ts";
-import { CLASSES, mistaken, StaleMutant, type Mutant } from "./mutant.ts";
+import { CLASSES, applyMutant, StaleMutant, type Mutant } from "./mutant.ts";
 import { readArguments } from "./request.ts";
-import { outcomeOf, type Told } from "./tests.ts";
+import { outcomeOf, type VitestReport } from "./tests.ts";
 import { lineOf, summary } from "./text.ts";
 import type { MutantResult } from "./runner.ts";
 
@@ -19,7 +19,7 @@ describe("the mutants", () => {
     "change exactly one line of the current engine: %s",
     (_, mutant) => {
       const sound = textOf(mutant).split("\n");
-      const wrong = mistaken(mutant, textOf(mutant)).split("\n");
+      const wrong = applyMutant(mutant, textOf(mutant)).split("\n");
       expect(wrong).toHaveLength(sound.length);
       expect(wrong.filter((line, at) => line !== sound[at])).toHaveLength(1);
     },
@@ -53,20 +53,23 @@ describe("a stale mutant", () => {
     ["ac", "not at all"],
     ["abab", "2 times"],
   ])("is reported by name for the source %s", (text, count) => {
-    expect(() => mistaken(mutant, text)).toThrow(
+    expect(() => applyMutant(mutant, text)).toThrow(
       new StaleMutant(`mutant one: its text occurs ${count} in a.ts, instead of once`),
     );
   });
 
   it("is not reported if its text occurs exactly once", () => {
-    expect(mistaken({ ...mutant, replace: "$&" }, "abd")).toBe("a$&d");
+    expect(applyMutant({ ...mutant, replace: "$&" }, "abd")).toBe("a$&d");
   });
 });
 
 describe("the outcome of a Vitest report", () => {
   const failed = { fullName: "holds", status: "failed", failureMessages: ["expected 1"] };
   const passed = { fullName: "is", status: "passed", failureMessages: [] };
-  const told = (results: Partial<Told["testResults"][number]>, rest: Partial<Told> = {}): Told => ({
+  const report = (
+    results: Partial<VitestReport["testResults"][number]>,
+    rest: Partial<VitestReport> = {},
+  ): VitestReport => ({
     success: false,
     numPassedTests: 0,
     testResults: [
@@ -80,24 +83,24 @@ describe("the outcome of a Vitest report", () => {
     ],
     ...rest,
   });
-  const outcome = (it: Told) => outcomeOf(it, "/copy", "out of memory");
+  const outcome = (it: VitestReport) => outcomeOf(it, "/copy", "out of memory");
 
   it("names the test that failed, and whether it timed out", () => {
     const named = { kind: "failed", test: "holds", file: "test/a.test.ts" };
     const assertionResults = [passed, failed];
-    expect(outcome(told({ assertionResults }))).toEqual({ ...named, late: false });
+    expect(outcome(report({ assertionResults }))).toEqual({ ...named, late: false });
     const late = { ...failed, failureMessages: ["Error: Test timed out in 30000ms."] };
-    expect(outcome(told({ assertionResults: [late] }))).toEqual({ ...named, late: true });
+    expect(outcome(report({ assertionResults: [late] }))).toEqual({ ...named, late: true });
   });
 
   it("does not count a failed import as a failed test", () => {
     const message = "\nSyntaxError: unexpected }\n  at a.ts";
     const why = "SyntaxError: unexpected }";
-    expect(outcome(told({ message }))).toEqual({ kind: "broken", why });
+    expect(outcome(report({ message }))).toEqual({ kind: "broken", why });
   });
 
   it("is invalid if a worker has died, or no test was run", () => {
-    const dead = told({ status: "passed", assertionResults: [passed] }, { numPassedTests: 1 });
+    const dead = report({ status: "passed", assertionResults: [passed] }, { numPassedTests: 1 });
     expect(outcome(dead)).toEqual({ kind: "broken", why: "out of memory" });
     expect(
       outcomeOf({ ...dead, testResults: [], numPassedTests: 0, success: true }, "/copy", ""),
@@ -110,18 +113,18 @@ describe("npm run mutants", () => {
   const [first, second] = MUTANTS;
 
   it("runs all mutants, or those chosen with --only and --from", () => {
-    const asked = (...args: readonly string[]) => {
+    const selected = (...args: readonly string[]) => {
       const request = readArguments(args, MUTANTS);
       return typeof request === "string" ? request : request.mutants;
     };
-    expect(asked()).toEqual(MUTANTS);
-    expect(asked("--only", second!.name, "--only", first!.name)).toEqual([first, second]);
-    expect(asked("--only", `${first!.name}s`)).toBe(
+    expect(selected()).toEqual(MUTANTS);
+    expect(selected("--only", second!.name, "--only", first!.name)).toEqual([first, second]);
+    expect(selected("--only", `${first!.name}s`)).toBe(
       `unknown mutant "${first!.name}s"; did you mean "${first!.name}"? (see --list)`,
     );
-    expect(asked("--from", second!.name)).toEqual(MUTANTS.slice(1));
-    expect(asked("--from", "nobody")).toMatch(/^unknown mutant "nobody"/);
-    expect(asked("--quick")).toMatch(/^Unknown option '--quick'[^\n]*$/);
+    expect(selected("--from", second!.name)).toEqual(MUTANTS.slice(1));
+    expect(selected("--from", "nobody")).toMatch(/^unknown mutant "nobody"/);
+    expect(selected("--quick")).toMatch(/^Unknown option '--quick'[^\n]*$/);
   });
 
   it("prints a line for each mutant, and how many were killed", () => {

@@ -1,7 +1,7 @@
 /** Mutants in counterexample selection, and in random or replayed schedules. */
 import type { Mutant } from "./mutant.ts";
 
-const LEAST: readonly string[] = ["test/engine/shortest/least.test.ts"];
+const MINIMAL: readonly string[] = ["test/engine/shortest/minimal.test.ts"];
 const SEVERAL: readonly string[] = ["test/engine/shortest/several.test.ts"];
 const FOLLOWED: readonly string[] = ["test/analyses/simulate/follow.test.ts"];
 const DRAWN: readonly string[] = ["test/analyses/simulate/arbitrary.test.ts"];
@@ -14,7 +14,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     file: "checks/engine/shortest/partial-paths.ts",
     find: "a.faults - b.faults || a.nodes - b.nodes",
     replace: "a.nodes - b.nodes",
-    tests: LEAST,
+    tests: MINIMAL,
   },
   {
     name: "cost-ignores-distinct-values",
@@ -22,7 +22,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     file: "checks/engine/shortest/partial-paths.ts",
     find: "|| a.values - b.values;",
     replace: ";",
-    tests: LEAST,
+    tests: MINIMAL,
   },
   {
     name: "cost-ignores-node-switches",
@@ -30,7 +30,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     file: "checks/engine/shortest/partial-paths.ts",
     find: "const isSwitch = from.edge !== null && node !== from.node;",
     replace: "const isSwitch = false;",
-    tests: ["test/models/chang-roberts.test.ts", ...LEAST],
+    tests: ["test/models/chang-roberts.test.ts", ...MINIMAL],
   },
   {
     name: "partial-path-ignores-its-last-node",
@@ -38,15 +38,15 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     file: "checks/engine/shortest/partial-paths.ts",
     find: "const { row, actions, node } = partial;",
     replace: "const { row, actions } = partial, node = 0;",
-    tests: ["test/engine/shortest/random.test.ts", ...LEAST],
+    tests: ["test/engine/shortest/random.test.ts", ...MINIMAL],
   },
   {
     name: "node-ids-count-as-values",
     class: "cost ignored",
     file: "checks/engine/shortest/action-multisets.ts",
-    find: "told.filter((value) => !ids.has(value))",
-    replace: "told",
-    tests: [...LEAST, "test/engine/shortest/random.test.ts"],
+    find: "scalars.filter((value) => !ids.has(value))",
+    replace: "scalars",
+    tests: [...MINIMAL, "test/engine/shortest/random.test.ts"],
   },
   {
     name: "all-counterexamples-have-one-shape",
@@ -60,14 +60,14 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     name: "longer-counterexamples-are-not-searched",
     class: "outcome dropped",
     file: "checks/analyses/check/counterexamples.ts",
-    find: "!found.isCut && (await deepened(search, watching))",
+    find: "!found.isInterrupted && (await deepened(search, watching))",
     replace: "false",
     tests: SEVERAL,
   },
   {
     name: "rounds-have-one-counterexample",
     class: "outcome dropped",
-    file: "checks/analyses/check/fewest-lies.ts",
+    file: "checks/analyses/check/minimise-lies.ts",
     find: "if (!shapes.has(shape)) shapes.set(shape, other);",
     replace: "",
     tests: SEVERAL,
@@ -91,9 +91,9 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "quiescence-predicate-runs-in-every-state",
     class: "quiescence counts faults",
-    file: "checks/engine/evaluation/claim-checker.ts",
-    find: "isAtRest() &&",
-    replace: "(this.#predicate.holds(columns), isAtRest()) &&",
+    file: "checks/engine/evaluation/property-checker.ts",
+    find: "isQuiescent() &&",
+    replace: "(this.#predicate.holds(columns), isQuiescent()) &&",
     tests: SIMULATED,
   },
   {
@@ -108,8 +108,8 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     name: "replay-ignores-the-initial-state-index",
     class: "outcome dropped",
     file: "checks/analyses/simulate/follow.ts",
-    find: "const walked = walk(walker, judging, { initial, picks }, (moment) => {",
-    replace: "const walked = walk(walker, judging, { initial: 0, picks }, (moment) => {",
+    find: "const walked = walk(walker, stateChecker, { initial, picks }, (moment) => {",
+    replace: "const walked = walk(walker, stateChecker, { initial: 0, picks }, (moment) => {",
     tests: FOLLOWED,
   },
   {
@@ -124,15 +124,15 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     name: "schedule-does-not-count-lies",
     class: "lie not counted",
     file: "checks/analyses/simulate/walker.ts",
-    find: "wrongs: move.lies + Number(isFault(move.action)),",
-    replace: "wrongs: Number(isFault(move.action)),",
+    find: "faultsAndLies: move.lies + Number(isFault(move.action)),",
+    replace: "faultsAndLies: Number(isFault(move.action)),",
     tests: DRAWN,
   },
   {
     name: "schedule-goes-beyond-the-bounds",
     class: "limit not enforced",
     file: "checks/analyses/simulate/walk.ts",
-    find: "if (isOver || possible.length === 0 || judging.isOutside(columns)) break;",
+    find: "if (isOver || possible.length === 0 || stateChecker.isOutside(columns)) break;",
     replace: "if (isOver || possible.length === 0) break;",
     tests: SIMULATED,
   },
@@ -140,7 +140,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     name: "random-counterexample-is-not-shrunk",
     class: "outcome dropped",
     file: "checks/analyses/simulate/minimise.ts",
-    find: "return violating(least) ?? path;",
+    find: "return violating(shortest) ?? path;",
     replace: "return path;",
     tests: SIMULATED,
   },
@@ -158,7 +158,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     file: "checks/analyses/simulate/draw.ts",
     find: "possible.filter((move) => !isSame(columns, move.columns))",
     replace: "possible",
-    tests: ["test/analyses/simulate/drawn.test.ts"],
+    tests: ["test/analyses/simulate/schedules.test.ts"],
   },
   {
     name: "faults-are-never-delayed",
@@ -166,13 +166,13 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     file: "checks/analyses/simulate/biased-picker.ts",
     find: "return this.#taken >= due;",
     replace: "return due >= 0;",
-    tests: ["test/analyses/simulate/drawn.test.ts", ...SIMULATED],
+    tests: ["test/analyses/simulate/schedules.test.ts", ...SIMULATED],
   },
   {
     name: "quiescent-schedules-are-not-counted",
     class: "outcome dropped",
     file: "checks/analyses/simulate/tally.ts",
-    find: "if (this.#hasRested()) this.#ended++;",
+    find: "if (this.#endsQuiescent()) this.#ended++;",
     replace: "",
     tests: SIMULATED,
   },
@@ -180,7 +180,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     name: "replay-does-not-confirm-the-violation",
     class: "cross-check dropped",
     file: "checks/semantics/traces/replayer.ts",
-    find: "if (!settles(snapshots.at(-1)!, claim, snapshots.at(-2)))",
+    find: "if (!settles(snapshots.at(-1)!, property, snapshots.at(-2)))",
     replace: "if (snapshots.length === 0)",
     tests: ["test/semantics/traces/replayers.test.ts"],
   },

@@ -110,8 +110,8 @@ export const LIMITS: readonly Mutant[] = [
     name: "too-many-states-of-a-node-wrap-around",
     class: "distinct cases merged",
     file: "checks/engine/memos/cells.ts",
-    find: "if (standing > 0x7fff_ffff) throw",
-    replace: "if (standing > 0xffff_ffff) throw",
+    find: "if (packedState > 0x7fff_ffff)\n      throw",
+    replace: "if (packedState > 0xffff_ffff)\n      throw",
     tests: ["test/base/capacity.test.ts"],
   },
   {

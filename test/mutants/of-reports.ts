@@ -44,7 +44,7 @@ export const REPORTS: readonly Mutant[] = [
     name: "drop-is-a-causal-event-of-the-receiver",
     class: "wrong parent link",
     file: "checks/semantics/explanation/causality.ts",
-    find: "node === null || ON_THE_WAY.has(action)",
+    find: "node === null || MESSAGE_FAULTS.has(action)",
     replace: "node === null",
     tests: ["test/semantics/explanation/causality.test.ts"],
   },
@@ -75,7 +75,7 @@ export const REPORTS: readonly Mutant[] = [
   {
     name: "vector-clock-is-not-merged-on-receipt",
     class: "wrong parent link",
-    file: "checks/semantics/explanation/past.ts",
+    file: "checks/semantics/explanation/causal-past.ts",
     find: "for (const earlier of event.follows) raise(clock, clocks[earlier - 1]!);",
     replace: "",
     tests: LOGS,

@@ -191,9 +191,9 @@ export const ROUNDS: readonly Mutant[] = [
   {
     name: "conformance-merges-distinct-menus",
     class: "distinct cases merged",
-    file: "checks/analyses/conform/turn-questions.ts",
-    find: "const known = askedFrom.get(local, menu.key);",
-    replace: "const known = askedFrom.get(local, Math.min(1, menu.key));",
+    file: "checks/analyses/conform/turn-test-cases.ts",
+    find: "const known = coveredFrom.get(local, menu.key);",
+    replace: "const known = coveredFrom.get(local, Math.min(1, menu.key));",
     tests: ["test/semantics/adversary/menus.test.ts"],
   },
   {

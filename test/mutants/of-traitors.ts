@@ -10,7 +10,7 @@ export const TRAITORS: readonly Mutant[] = [
     name: "lies-of-different-senders-are-merged",
     class: "sender skipped",
     file: "checks/engine/memos/lies.ts",
-    find: 'losesLinks(instance) ? `from ${envelopes.sender(envelope)}: ` : ""',
+    find: 'hasPartitions(instance) ? `from ${envelopes.sender(envelope)}: ` : ""',
     replace: '""',
     tests: AND_FAULTS,
   },
@@ -97,7 +97,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "rejection-cache-uses-the-wrong-key",
     class: "distinct cases merged",
-    file: "checks/base/memory/declined.ts",
+    file: "checks/base/memory/rejection-cache.ts",
     find: "const id = this.#side === 0 ? left : right;",
     replace: "const id = right;",
     tests: [
@@ -117,7 +117,7 @@ export const TRAITORS: readonly Mutant[] = [
     name: "one-signature-counts-for-two-contents",
     class: "equality check skipped",
     file: "checks/model/signatures.ts",
-    find: "haveOneEach(signers);",
+    find: "hasDistinctRepresentatives(signers);",
     replace: "signers.length > 0;",
     tests: ["test/semantics/adversary/signatures.test.ts"],
   },
@@ -132,7 +132,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "loyal-nodes-forge-signatures",
     class: "cross-check dropped",
-    file: "checks/model/genuine.ts",
+    file: "checks/model/forgery.ts",
     find: "if (forged === null) return;",
     replace: "if (forged !== self) return;",
     tests: ["test/semantics/adversary/signatures.test.ts"],

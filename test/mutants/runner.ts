@@ -1,7 +1,7 @@
 /** Runs the tests against each mutant, and records which test kills it. */
 import type { Class, Mutant } from "./mutant.ts";
 import { runTests, type Outcome } from "./tests.ts";
-import type { Workshop } from "./workshop.ts";
+import type { SourceCopy } from "./source-copy.ts";
 
 export interface MutantResult {
   readonly name: string;
@@ -40,12 +40,12 @@ interface Baseline {
 }
 
 export class MutantRunner {
-  readonly #workshop: Workshop;
+  readonly #copy: SourceCopy;
   /** Memo of baseline runs (without a mutant), keyed by the list of test files. */
   readonly #baselines = new Map<string, Baseline>();
 
-  constructor(workshop: Workshop) {
-    this.#workshop = workshop;
+  constructor(copy: SourceCopy) {
+    this.#copy = copy;
   }
 
   async try(mutant: Mutant): Promise<MutantResult> {
@@ -83,13 +83,13 @@ export class MutantRunner {
       return { kind: "broken", why: `the tests do not pass without a mutant: ${what}` };
     }
     const limit = Math.ceil(SLOWDOWN.factor * seconds + SLOWDOWN.seconds);
-    return this.#workshop.withMistake(mutant, () => runTests(this.#workshop.folder, files, limit));
+    return this.#copy.withMutant(mutant, () => runTests(this.#copy.folder, files, limit));
   }
 
   async #baselineOf(files: readonly string[]): Promise<Baseline> {
     const [key, since] = [files.join(), performance.now()];
     const baseline = this.#baselines.get(key) ?? {
-      outcome: await runTests(this.#workshop.folder, files),
+      outcome: await runTests(this.#copy.folder, files),
       seconds: secondsSince(since),
     };
     this.#baselines.set(key, baseline);

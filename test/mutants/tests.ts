@@ -15,7 +15,7 @@ export type Outcome =
   | { readonly kind: "broken"; readonly why: string };
 
 /** The fields of Vitest's JSON report that are used here. */
-export interface Told {
+export interface VitestReport {
   readonly success: boolean;
   readonly numPassedTests: number;
   readonly testResults: readonly {
@@ -52,22 +52,26 @@ export const runTests = async (
   if (status === null)
     return { kind: "broken", why: `killed, or timed out after ${2 * seconds} s` };
   if (!existsSync(report)) return { kind: "broken", why: `no report: ${firstLine(err)}` };
-  return outcomeOf(JSON.parse(readFileSync(report, "utf8")) as Told, folder, firstLine(err));
+  return outcomeOf(
+    JSON.parse(readFileSync(report, "utf8")) as VitestReport,
+    folder,
+    firstLine(err),
+  );
 };
 
 /** @param stderrLine the first line of Vitest's stderr, used if the report explains nothing. */
-export const outcomeOf = (told: Told, folder: string, complaint: string): Outcome => {
-  for (const { name, assertionResults } of told.testResults)
+export const outcomeOf = (json: VitestReport, folder: string, stderrLine: string): Outcome => {
+  for (const { name, assertionResults } of json.testResults)
     for (const { fullName: test, status, failureMessages } of assertionResults)
       if (status === "failed") {
         const late = failureMessages?.some((it) => it.includes("Test timed out in")) ?? false;
         return { kind: "failed", test, file: name.replace(`${folder}/`, ""), late };
       }
-  const broken = told.testResults.find(({ status }) => status === "failed");
+  const broken = json.testResults.find(({ status }) => status === "failed");
   if (broken !== undefined) return { kind: "broken", why: firstLine(broken.message) };
-  if (told.success && told.numPassedTests > 0)
-    return { kind: "passed", tests: told.numPassedTests };
-  return { kind: "broken", why: complaint === "" ? "no test ran" : complaint };
+  if (json.success && json.numPassedTests > 0)
+    return { kind: "passed", tests: json.numPassedTests };
+  return { kind: "broken", why: stderrLine === "" ? "no test ran" : stderrLine };
 };
 
 const firstLine = (text: string): string =>

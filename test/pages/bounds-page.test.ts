@@ -5,8 +5,8 @@ import type { BoundsPage, CellView } from "../../checks/reports/page/document.ts
 import { htmlOf } from "../../checks/reports/page/html.ts";
 import { pageOfScenes } from "../../checks/reports/page/scenes-page.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
-import { GRID, idOf, opens } from "../../pages/bounds/ids.ts";
-import { broken, cell, failureOf, gridOf, nothing } from "./grids.ts";
+import { GRID, idOf, hasDetails } from "../../pages/bounds/ids.ts";
+import { violated, cell, failureOf, gridOf, nothing } from "./grids.ts";
 import { documentIn } from "./page-in.ts";
 
 const cellsOf = ({ rows }: BoundsPage): readonly CellView[] => rows.flatMap(({ cells }) => cells);
@@ -14,8 +14,8 @@ const cellsOf = ({ rows }: BoundsPage): readonly CellView[] => rows.flatMap(({ c
 describe("the page of a grid", () => {
   it("has a row for each number of nodes, with the texts of the terminal", () => {
     const empty = cell(3, 2, { verdict: "n/a", expected: "n/a", ...nothing });
-    const composed = cell(4, 2, { ...broken, expected: "violated", method: "composition" });
-    const cells = [cell(3, 1, { ...broken, expected: "violated" }), empty, cell(4, 1), composed];
+    const composed = cell(4, 2, { ...violated, expected: "violated", method: "composition" });
+    const cells = [cell(3, 1, { ...violated, expected: "violated" }), empty, cell(4, 1), composed];
     const page = pageOfGrid(gridOf(cells), []);
     const shown = { difference: null, counterexample: null, cases: null };
     const fails = { verdict: "violated" };
@@ -86,7 +86,7 @@ describe("the page of a grid", () => {
 
   it("marks a cell that contradicts the prediction, but not one with an unknown verdict", () => {
     const stopped = { verdict: "budget-exceeded", ...nothing } as const;
-    const page = pageOfGrid(gridOf([cell(3, 1, broken), cell(4, 1, stopped)]), []);
+    const page = pageOfGrid(gridOf([cell(3, 1, violated), cell(4, 1, stopped)]), []);
     expect(cellsOf(page).map(({ word, difference }) => [word, difference])).toEqual([
       ["violated: 1 lie", "expected holds-within-bounds, actual violated"],
       ["unknown", null],
@@ -99,7 +99,7 @@ describe("the page of a grid", () => {
 
   it("has the counterexample of each failing cell, and each source excerpt only once", async () => {
     const failures = [await failureOf(3, 1), null];
-    const page = pageOfGrid(gridOf([cell(3, 1, broken), cell(4, 1)]), failures);
+    const page = pageOfGrid(gridOf([cell(3, 1, violated), cell(4, 1)]), failures);
     const [failing, holding] = cellsOf(page);
     expect(holding?.counterexample).toBeNull();
     expect(failing?.counterexample).toMatchObject({
@@ -117,11 +117,11 @@ describe("the page of a grid", () => {
 
   it("includes the traitor behaviours of a cell that holds, if they are provided", async () => {
     const report = await scenes(oralMessages, { parameters: { nodes: 4, traitors: 1 } });
-    const told = pageOfScenes(report, {}, "scenes --nodes 4");
-    const page = pageOfGrid(gridOf([cell(4, 1), cell(7, 1)]), [], [told, null]);
+    const scenesPage = pageOfScenes(report, {}, "scenes --nodes 4");
+    const page = pageOfGrid(gridOf([cell(4, 1), cell(7, 1)]), [], [scenesPage, null]);
     const [small, large] = cellsOf(page);
-    expect(small?.cases).toBe(told);
-    expect([opens(small!), opens(large!)]).toEqual([true, false]);
+    expect(small?.cases).toBe(scenesPage);
+    expect([hasDetails(small!), hasDetails(large!)]).toEqual([true, false]);
   });
 
   it("has a table for each metric, over the axes on which it depends", () => {
@@ -145,7 +145,7 @@ describe("the page of a grid", () => {
   });
 
   it("summarises a turn that reads many messages, and lists its lies", async () => {
-    const page = pageOfGrid(gridOf([cell(6, 2, broken)]), [await failureOf(6, 2)]);
+    const page = pageOfGrid(gridOf([cell(6, 2, violated)]), [await failureOf(6, 2)]);
     const { steps, lies } = cellsOf(page)[0]!.counterexample!;
     expect(lies).toHaveLength(6);
     expect(steps.at(-1)?.sentence).toBe("lieutenant3 reads 12 messages, 4 of them lies");
@@ -163,7 +163,7 @@ describe("the URL fragment of a cell", () => {
 describe("names in the page of a grid", () => {
   it("cannot inject markup or hide text", () => {
     const evil = "</script><script>alert(1)</script>\u202e\u0007";
-    const failing = cell(3, 1, { ...broken, property: evil, parameters: { [evil]: evil } });
+    const failing = cell(3, 1, { ...violated, property: evil, parameters: { [evil]: evil } });
     const page = pageOfGrid(gridOf([failing], { model: evil, bug: evil, bounds: [evil] }), []);
     const html = htmlOf(page);
     expect(documentIn(html)).toEqual(page);

@@ -21,7 +21,7 @@ export const cell = (nodes: number, traitors: number, part: Partial<Cell> = {}):
   strategies: 72,
   ...part,
 });
-export const broken = { verdict: "violated", lies: 1, length: 2, property: "ic2" } as const;
+export const violated = { verdict: "violated", lies: 1, length: 2, property: "ic2" } as const;
 export const nothing = { method: null, states: 0, seconds: 0, strategies: null } as const;
 
 export const gridOf = (cells: readonly Cell[], part: Partial<Grid> = {}): Grid => ({

@@ -65,10 +65,10 @@ describe("the page of an indistinguishability chain", () => {
 
   it("links each sentence of the proof to its scenes and nodes", async () => {
     const { argument } = await pageOf(three);
-    const told = argument.map(({ scenes: at, nodes, decides: { scene, node, order } }) =>
+    const summaries = argument.map(({ scenes: at, nodes, decides: { scene, node, order } }) =>
       [at.join(" and "), nodes.join(" and "), `${node} in ${scene} decides ${order}`].join("; "),
     );
-    expect(told).toEqual([
+    expect(summaries).toEqual([
       "1; commander and lieutenant2; lieutenant2 in 1 decides attack",
       "1 and 2; lieutenant2; lieutenant2 in 2 decides attack",
       "2; lieutenant2 and lieutenant1; lieutenant1 in 2 decides attack",
@@ -92,7 +92,7 @@ describe("the page of an indistinguishability chain", () => {
       conclusion,
       ...chain.flatMap(({ titles, lieCount, lies }) => [...titles, lieCount, ...lies]),
       ...argument.map(({ sentence }) => sentence),
-      ...duties.map(({ name, text: asked }) => `${name} ${asked}`),
+      ...duties.map(({ name, text: condition }) => `${name} ${condition}`),
     ];
     expect(chain).toHaveLength(4);
     expect(sentences.filter((sentence) => !text.includes(sentence ?? "nothing"))).toEqual([]);
@@ -178,7 +178,7 @@ describe("the highlight of a proof sentence", () => {
   it("is initially empty, with space reserved for later decisions", async () => {
     const highlight = highlightAfter((await pageOf(three)).argument, 0);
     expect([
-      highlight.isOpen,
+      highlight.isEmpty,
       highlight.mentions(1, "commander"),
       highlight.concludes(1, "lieutenant2"),
     ]).toEqual([true, false, false]);

@@ -4,44 +4,66 @@ import { messageText } from "../../checks/reports/trace/message-text.ts";
 import { situationsOf } from "../../pages/trace/situations.ts";
 import type { Step } from "../../checks/results/trace.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
-import { asks, befalls, gets, suffers, under, way } from "../semantics/explanation/steps.ts";
+import {
+  requests,
+  messageEvent,
+  receives,
+  nodeEvent,
+  circumstancesWith,
+  traceWith,
+} from "../semantics/explanation/steps.ts";
 import { trace } from "../reports/steps.ts";
 import { viewOf } from "./views.ts";
 
 /** Returns the messages in flight after 0, 1, 2, ... steps. */
-const onTheWay = async (network: "bag" | "set", steps: readonly Step[], pending: boolean) => {
+const inFlightAfterEach = async (
+  network: "bag" | "set",
+  steps: readonly Step[],
+  pending: boolean,
+) => {
   const message = { from: "a", to: "b", tag: "Ping", payload: {} };
-  const told = trace(["a", "b", "c"], steps, { pending: pending ? [message] : [] });
-  const flights = flightsOf({ ...way([], []), ...told }, under({ network: () => network }));
+  const handwritten = trace(["a", "b", "c"], steps, { pending: pending ? [message] : [] });
+  const flights = flightsOf(
+    { ...traceWith([], []), ...handwritten },
+    circumstancesWith({ network: () => network }),
+  );
   const view = await viewOf(oralMessages, { scenario: "three-generals-one-traitor" });
-  return situationsOf({ ...view, trace: told, flights }).map(({ inFlight }) =>
+  return situationsOf({ ...view, trace: handwritten, flights }).map(({ inFlight }) =>
     inFlight.map((flight) => `${messageText(flight)} ${flight.since}`),
   );
 };
 
-const read = gets("b", "a", "Ping");
+const read = receives("b", "a", "Ping");
 
 it("an initially down node is shown as down until it restarts", async () => {
   const view = await viewOf(oralMessages, { scenario: "three-generals-one-traitor" });
-  const told = trace(["a", "b"], [asks("a"), suffers("restart", "b")], { down: ["b"] });
-  const shown = situationsOf({ ...view, trace: told, flights: [] });
+  const handwritten = trace(["a", "b"], [requests("a"), nodeEvent("restart", "b")], {
+    down: ["b"],
+  });
+  const shown = situationsOf({ ...view, trace: handwritten, flights: [] });
   expect(shown.map(({ down }) => [...down])).toEqual([["b"], ["b"], []]);
 });
 
 describe("a message in flight", () => {
   it("is shown from its sending until its delivery", async () => {
-    const steps = [asks("c"), asks("a", "b Ping"), asks("c"), read];
-    expect(await onTheWay("bag", steps, false)).toEqual([[], [], ["Ping 2"], ["Ping 2"], []]);
+    const steps = [requests("c"), requests("a", "b Ping"), requests("c"), read];
+    expect(await inFlightAfterEach("bag", steps, false)).toEqual([
+      [],
+      [],
+      ["Ping 2"],
+      ["Ping 2"],
+      [],
+    ]);
   });
 
   it("is shown in a set network until its first delivery", async () => {
-    const steps = [asks("a", "b Ping"), read, read, read];
-    expect(await onTheWay("set", steps, false)).toEqual([[], ["Ping 1"], [], [], []]);
+    const steps = [requests("a", "b Ping"), read, read, read];
+    expect(await inFlightAfterEach("set", steps, false)).toEqual([[], ["Ping 1"], [], [], []]);
   });
 
   it("is shown twice after its duplication", async () => {
-    const steps = [asks("a", "b Ping"), befalls("duplicate", "b", "a", "Ping"), read];
-    expect(await onTheWay("bag", steps, true)).toEqual([
+    const steps = [requests("a", "b Ping"), messageEvent("duplicate", "b", "a", "Ping"), read];
+    expect(await inFlightAfterEach("bag", steps, true)).toEqual([
       [],
       ["Ping 1"],
       ["Ping 1", "Ping 2"],

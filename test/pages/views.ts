@@ -3,7 +3,7 @@ import { instanceOf } from "../../checks/model/instance.ts";
 import type { TracePage, TraceView } from "../../checks/reports/page/document.ts";
 import { pageOfCheck } from "../../checks/reports/page/trace-page.ts";
 import type { Model } from "../../models/language/protocol.ts";
-import { found, type Choice } from "../semantics/explanation/broken.ts";
+import { found, type Choice } from "../semantics/explanation/violations.ts";
 
 export const pageOf = async (model: Model, choice: Choice): Promise<TracePage> => {
   const { report, counterexample } = await found(model, choice);

@@ -31,13 +31,13 @@ const Message = S.Union(
   S.Struct({ type: S.Literal("2b"), ballot: Ballot, by: NodeId, value: Value }),
 );
 type Message = typeof Message.Type;
-const Air = S.Struct({
+const Network = S.Struct({
   messages: S.ReadonlySet(Message),
   decision: S.NullOr(Value),
   /** The value that the coordinator has proposed. */
   proposed: S.NullOr(Value),
 });
-type Air = typeof Air.Type;
+type Network = typeof Network.Type;
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({ ballots: int(1, 4) }),
@@ -47,7 +47,7 @@ const { model, observe, rules } = vocabulary({
     },
     value: { state: S.Struct({}) },
     air: {
-      state: Air,
+      state: Network,
       requests: {
         FastAny: { ballot: Ballot },
         Decide: { ballot: Ballot, value: Value },
@@ -57,7 +57,7 @@ const { model, observe, rules } = vocabulary({
   },
 });
 
-const votesIn = ({ messages }: Air, ballot: number) =>
+const votesIn = ({ messages }: Network, ballot: number) =>
   [...messages].flatMap((it) => (it.type === "2b" && it.ballot === ballot ? [it] : []));
 const countOf = (votes: readonly { readonly value: NodeId }[], value: NodeId): number =>
   votes.filter((vote) => vote.value === value).length;

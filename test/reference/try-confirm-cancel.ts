@@ -55,7 +55,7 @@ const decide = (world: World, decision: "confirm" | "cancel"): World =>
     : world;
 
 /** The handler of each message kind, called after the message is removed from the network. */
-const READERS: Readonly<Record<Message["kind"], (world: World) => World>> = {
+const HANDLERS: Readonly<Record<Message["kind"], (world: World) => World>> = {
   try: (world) => (world.fence === "none" ? send({ ...world, fence: "tried" }, "reserved") : world),
   confirm: (world) =>
     world.fence === "tried" || world.fence === "committed"
@@ -83,7 +83,7 @@ const world = rules.world({
   Deliver: (node, { message: { kind, copy } }) => {
     const left = [...node.messages].filter((it) => it.kind !== kind || it.copy !== copy);
     if (left.length === node.messages.size) return null;
-    return become(READERS[kind]({ ...node, messages: new Set(left) }));
+    return become(HANDLERS[kind]({ ...node, messages: new Set(left) }));
   },
 });
 

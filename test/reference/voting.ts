@@ -75,7 +75,7 @@ const air = rules.air({
   }),
 });
 
-const said = observe({
+const votesCast = observe({
   air: ({ messages }) => [...messages].flatMap((it) => (it.type === "2b" ? [it] : [])),
 });
 type Votes = readonly Extract<Message, { type: "2b" }>[];
@@ -100,8 +100,10 @@ export default model({
       partners: 1,
       fields: { ballot: Ballot },
       rule: cite("Phase1b", (node, [one], { ballot }, { self }) => {
-        const isAsked = [...one!.messages].some((it) => it.type === "1a" && it.ballot === ballot);
-        if (!isAsked || ballot <= node.promised) return null;
+        const hasPrepare = [...one!.messages].some(
+          (it) => it.type === "1a" && it.ballot === ballot,
+        );
+        if (!hasPrepare || ballot <= node.promised) return null;
         const last = { ballot: node.ballot, value: node.value };
         return {
           node: become({ ...node, promised: ballot }),
@@ -131,8 +133,8 @@ export default model({
     },
   },
   properties: {
-    agreement: always(said, ({ air: votes }) => new Set(chosenIn(votes)).size <= 1),
-    chooses: sometimes(said, ({ air: votes }) => chosenIn(votes).length > 0),
+    agreement: always(votesCast, ({ air: votes }) => new Set(chosenIn(votes)).size <= 1),
+    chooses: sometimes(votesCast, ({ air: votes }) => chosenIn(votes).length > 0),
   },
   scenarios: {
     /** MCPaxosTiny.tla: TLC finds 3,921 states at a depth of 17. */

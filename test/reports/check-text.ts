@@ -9,7 +9,7 @@ export const textOf = async (model: Model, options: CheckOptions = {}): Promise<
     bounds: [],
     inRounds: model.vocabulary.synchronous === true,
     hasOtherParameters: false,
-    goesOn: false,
+    continuesTrace: false,
     wanted: { counterexamples: 1, samples: false },
     hasAllCoverage: false,
     differences: [],

@@ -74,8 +74,8 @@ const gaps = (scenario: Partial<Scenario>, more: Partial<Model> = {}): Model => 
 const latest = gaps({ network: { Tell: "latest" } });
 
 /** Lists the messages that leave the network undelivered: `2 replaced Tell {"value":1}`. */
-const vanishedIn = async (asked: Model): Promise<readonly string[]> =>
-  (await check(asked)).counterexample!.steps.flatMap(({ vanished = [] }, at) =>
+const vanishedIn = async (checked: Model): Promise<readonly string[]> =>
+  (await check(checked)).counterexample!.steps.flatMap(({ vanished = [] }, at) =>
     vanished.map(
       ({ reason, tag, payload }) => `${at + 1} ${reason} ${tag} ${JSON.stringify(payload)}`,
     ),

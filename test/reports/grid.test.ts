@@ -20,7 +20,7 @@ const cell = (nodes: number, traitors: number, part: Partial<Cell> = {}): Cell =
   ...part,
 });
 
-const broken = (lies: number, length: number): Partial<Cell> => ({
+const violated = (lies: number, length: number): Partial<Cell> => ({
   verdict: "violated",
   expected: "violated",
   lies,
@@ -41,10 +41,10 @@ const gridOf = (cells: readonly Cell[], part: Partial<Grid> = {}): Grid => ({
 });
 
 const cells = [
-  cell(3, 1, broken(1, 2)),
+  cell(3, 1, violated(1, 2)),
   cell(3, 2, empty),
   cell(4, 1),
-  cell(4, 2, { ...broken(2, 8), method: "composition", states: 1234 }),
+  cell(4, 2, { ...violated(2, 8), method: "composition", states: 1234 }),
 ];
 
 const linesOf = (text: string): readonly string[] => text.trimEnd().split("\n");
@@ -77,9 +77,9 @@ describe("the text of a grid", () => {
 
   it("has one command for cells of a row with the same failure", () => {
     const failing = [1, 2, 3].map((traitors) =>
-      cell(3, traitors, broken(1, traitors === 2 ? 5 : 2)),
+      cell(3, traitors, violated(1, traitors === 2 ? 5 : 2)),
     );
-    expect(linesOf(gridText(gridOf([...failing, cell(4, 1, broken(1, 2))]))).slice(-3)).toEqual([
+    expect(linesOf(gridText(gridOf([...failing, cell(4, 1, violated(1, 2))]))).slice(-3)).toEqual([
       "  nodes 3, traitors 1 and 3  ic2, 1 lie, 2 messages  check --nodes 3 --traitors 1",
       "  nodes 3, traitors 2        ic2, 1 lie, 5 messages  check --nodes 3 --traitors 2",
       "  nodes 4, traitors 1        ic2, 1 lie, 2 messages  check --nodes 4 --traitors 1",
@@ -88,8 +88,8 @@ describe("the text of a grid", () => {
 
   it("lists the cells that contradict the theory", () => {
     const stopped = { verdict: "budget-exceeded" } as const;
-    const text = gridText(gridOf([cell(3, 1), cell(4, 1, broken(0, 3)), cell(5, 1, stopped)]));
-    const surprising = { ...cell(4, 1, broken(0, 3)), expected: "holds-within-bounds" } as const;
+    const text = gridText(gridOf([cell(3, 1), cell(4, 1, violated(0, 3)), cell(5, 1, stopped)]));
+    const surprising = { ...cell(4, 1, violated(0, 3)), expected: "holds-within-bounds" } as const;
     const worse = gridText(gridOf([cell(3, 1), surprising, cell(5, 1, stopped)], { bug: "tie" }));
     expect(text).toContain("as theory predicts: 2 of 3 verdicts; the others are unknown\n");
     expect(text).toContain("unknown: stopped at a limit");
@@ -108,7 +108,7 @@ describe("the text of a grid", () => {
   });
 
   it("makes no comparison if the model predicts nothing", () => {
-    const text = gridText(gridOf([cell(3, 1, { ...broken(1, 2), expected: null })]));
+    const text = gridText(gridOf([cell(3, 1, { ...violated(1, 2), expected: null })]));
     expect(text).toContain("the model predicts nothing, so nothing was compared");
   });
 
@@ -127,7 +127,7 @@ describe("the text of a grid", () => {
 
   it("never claims a proof, and escapes control characters", () => {
     const evil = "\u001b[2J|`";
-    const failing = cell(3, 1, { ...broken(1, 2), property: evil, parameters: { [evil]: evil } });
+    const failing = cell(3, 1, { ...violated(1, 2), property: evil, parameters: { [evil]: evil } });
     const grid = gridOf([failing], {
       model: evil,
       bug: evil,
@@ -146,7 +146,7 @@ describe("the resilience bound of a grid", () => {
   const cellsWhere = (holds: (nodes: number, traitors: number) => boolean): readonly Cell[] =>
     [3, 4, 5, 6, 7].flatMap((nodes) =>
       [0, 1, 2].map((traitors) =>
-        cell(nodes, traitors, holds(nodes, traitors) ? {} : broken(1, 2)),
+        cell(nodes, traitors, holds(nodes, traitors) ? {} : violated(1, 2)),
       ),
     );
   const boundOf = (some: readonly Cell[], part: Partial<Grid> = {}): string | null =>
@@ -166,10 +166,10 @@ describe("the resilience bound of a grid", () => {
     ["all cells hold", cellsWhere(() => true)],
     ["all cells are violated", cellsWhere(() => false)],
     ["only cells without traitors hold", cellsWhere((_, traitors) => traitors === 0)],
-    ["a cell above the bound is violated", [...cells, cell(7, 2, broken(1, 2))]],
+    ["a cell above the bound is violated", [...cells, cell(7, 2, violated(1, 2))]],
     ["a cell below the bound holds", [...cells, cell(6, 2)]],
-    ["a cell without traitors is violated", [cell(3, 0, broken(0, 2)), cell(4, 0)]],
-    ["both n > 2m and n > 3m fit", [cell(4, 1), cell(4, 2, broken(1, 2))]],
+    ["a cell without traitors is violated", [cell(3, 0, violated(0, 2)), cell(4, 0)]],
+    ["both n > 2m and n > 3m fit", [cell(4, 1), cell(4, 2, violated(1, 2))]],
     ["a cell is vacuous", [...cells, cell(5, 1, { verdict: "vacuous" })]],
   ])("is not stated if %s", (_, some) => {
     expect(boundOf(some)).toBeNull();
@@ -208,7 +208,7 @@ describe("the Markdown of a grid", () => {
   });
 
   it("escapes markup in names", () => {
-    const failing = cell(3, 1, { ...broken(1, 2), property: "a|b_c" });
+    const failing = cell(3, 1, { ...violated(1, 2), property: "a|b_c" });
     const text = gridMarkdown(gridOf([failing], { commandOf: () => "check 'a`b'" }));
     expect(text).toContain(
       "- nodes 3, traitors 1: a\\|b\\_c, 1 lie, 2 messages: `` check 'a`b' ``",

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Message } from "../../checks/results/report.ts";
 import { inFlightTexts } from "../../checks/reports/trace/in-flight-text.ts";
 import { storyOf } from "../../checks/reports/trace/story.ts";
-import { untied } from "../../checks/reports/text/terminal.ts";
+import { breakable } from "../../checks/reports/text/terminal.ts";
 import { trace } from "./steps.ts";
 
 const nodes = Array.from({ length: 8 }, (_, at) => `node${at + 1}`);
@@ -16,14 +16,14 @@ const hello = (from: string, to: string, tag = "Hello"): Message => ({
 const fromAllTo = (to: string): readonly Message[] =>
   nodes.filter((node) => node !== to).map((node) => hello(node, to));
 
-const told = (...messages: readonly Message[]): readonly string[] =>
-  inFlightTexts(messages, nodes.length).map(untied);
+const render = (...messages: readonly Message[]): readonly string[] =>
+  inFlightTexts(messages, nodes.length).map(breakable);
 
 describe("messages in flight", () => {
   it("are one line if all nodes have sent the same to all others", () => {
     const sent = nodes.flatMap(fromAllTo);
     expect(sent).toHaveLength(56);
-    expect(told(...sent)).toEqual(["to node1 ... node8: Hello from all others"]);
+    expect(render(...sent)).toEqual(["to node1 ... node8: Hello from all others"]);
     const words = { title: "counterexample", end: "violates nobody" };
     expect(storyOf(trace(nodes, [], { sent }), words, false)).toContain(
       "\n  initially in flight to node1 ... node8: Hello from all others\n",
@@ -32,7 +32,7 @@ describe("messages in flight", () => {
 
   it("are grouped by senders of the same message, with the number of copies", () => {
     expect(
-      told(
+      render(
         hello("node2", "node1"),
         hello("node3", "node1"),
         hello("node3", "node1"),
@@ -44,6 +44,6 @@ describe("messages in flight", () => {
 
   it("are counted if there are many", () => {
     const sent = nodes.map((_, at) => hello("node2", "node1", `Tag${at}`));
-    expect(told(...sent)[0]).toMatch(/; Tag5 from node2; … 2 more$/);
+    expect(render(...sent)[0]).toMatch(/; Tag5 from node2; … 2 more$/);
   });
 });

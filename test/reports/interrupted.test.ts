@@ -16,10 +16,10 @@ import oralMessages from "../../models/traitors/oral-messages.ts";
 const again = (): string => "again";
 
 /** Returns options that abort the first check matching the predicate, at the end of a BFS level. */
-const interrupting = <Check>(isDue: (check: Check) => boolean) => {
+const interrupting = <Check>(shouldInterrupt: (check: Check) => boolean) => {
   const controller = new AbortController();
   const onProgress = (_: Progress, check: Check): void => {
-    if (isDue(check)) controller.abort();
+    if (shouldInterrupt(check)) controller.abort();
   };
   return { signal: controller.signal, onProgress };
 };
@@ -40,7 +40,8 @@ describe("an interrupted check --all", () => {
   ])("is reported as interrupted by the %s reporter", async (_, reporter, said) => {
     const isLarge = ({ scenario }: { readonly scenario: string }): boolean => scenario === "large";
     const run = await checkAll(model, interrupting(isLarge));
-    const text = run.results.map((one) => reporter.answer(one, null)).join("") + reporter.end(run);
+    const text =
+      run.results.map((one) => reporter.onResult(one, null)).join("") + reporter.end(run);
     expect(text).toContain(said);
     expect(text).not.toMatch(/FAIL|[Nn]ot as expected|actual budget-exceeded/);
   });

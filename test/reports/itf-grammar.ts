@@ -10,10 +10,10 @@ export const faultsOf = (trace: unknown): readonly string[] => {
   const { vars, states, params = [], loop = 0, ...others } = trace;
   if (!isNames(vars) || !isNames(params) || !Array.isArray(states) || states.length === 0)
     return ["vars, params or states"];
-  const strangers = Object.keys(others).filter((name) => name !== "#meta");
+  const unknownFields = Object.keys(others).filter((name) => name !== "#meta");
   const isLoop = typeof loop === "number" && Number.isInteger(loop) && loop in states;
   return [
-    ...strangers.map((name) => `${name} is no field of a trace`),
+    ...unknownFields.map((name) => `${name} is no field of a trace`),
     ...(isLoop ? [] : ["loop"]),
     ...metaFaults(trace, "#meta"),
     ...states.flatMap((state: unknown, at) =>
@@ -66,12 +66,14 @@ const formFaults = (name: string, inside: unknown, place: string): readonly stri
     case "#tup":
       return Array.isArray(inside) ? itemFaults(inside, at) : [at];
     case "#set":
-      return Array.isArray(inside) ? [...itemFaults(inside, at), ...twinFaults(inside, at)] : [at];
+      return Array.isArray(inside)
+        ? [...itemFaults(inside, at), ...duplicateFaults(inside, at)]
+        : [at];
     case "#map": {
       const isMap = Array.isArray(inside) && inside.every(isPair);
       if (!isMap) return [at];
       const keys = inside.map(([key]) => key);
-      return [...inside.flatMap((pair) => itemFaults(pair, at)), ...twinFaults(keys, at)];
+      return [...inside.flatMap((pair) => itemFaults(pair, at)), ...duplicateFaults(keys, at)];
     }
     default:
       return [at];
@@ -81,7 +83,7 @@ const formFaults = (name: string, inside: unknown, place: string): readonly stri
 const itemFaults = (items: readonly unknown[], place: string): readonly string[] =>
   items.flatMap((item, at) => expressionFaults(item, `${place}[${at}]`));
 
-const twinFaults = (items: readonly unknown[], place: string): readonly string[] =>
+const duplicateFaults = (items: readonly unknown[], place: string): readonly string[] =>
   new Set(items.map((item) => JSON.stringify(item))).size === items.length
     ? []
     : [`${place} has duplicates`];

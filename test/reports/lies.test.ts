@@ -14,7 +14,7 @@ import {
   type Scenario,
 } from "../../models/language/protocol.ts";
 import pbft from "../../models/traitors/pbft.ts";
-import { explored } from "../support/explored.ts";
+import { cachedCheck } from "../support/cached-check.ts";
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({ traitors: int(0, 1) }),
@@ -82,7 +82,7 @@ const echoing = ({ fatal, beats = false, scenario }: Echo): Model => ({
 });
 
 /** Returns the payloads that the traitor sends, with `!` appended to lies. */
-const saidIn = ({ steps, traitors }: Counterexample): readonly string[] =>
+const forgedIn = ({ steps, traitors }: Counterexample): readonly string[] =>
   steps
     .filter(({ from }) => traitors.includes(from ?? ""))
     .map(({ message, lie }) => `${JSON.stringify(message?.payload)}${lie ? "!" : ""}`);
@@ -96,7 +96,7 @@ describe("a message of a traitor in a counterexample to a liveness property", ()
     async (property) => {
       const trace = await traceOf({ fatal: [2] }, property);
       expect(trace.traitors).toEqual(["echo"]);
-      expect([trace.lies, saidIn(trace), trace.initial["echo"]]).toEqual([
+      expect([trace.lies, forgedIn(trace), trace.initial["echo"]]).toEqual([
         0,
         ['{"value":2}'],
         { value: 2 },
@@ -115,38 +115,38 @@ describe("a message of a traitor in a counterexample to a liveness property", ()
 
   it("is marked as a lie if no loyal node would send it", async () => {
     const trace = await traceOf({ fatal: [0] }, "live");
-    expect([trace.lies, saidIn(trace)]).toEqual([1, ['{"value":0}!']]);
+    expect([trace.lies, forgedIn(trace)]).toEqual([1, ['{"value":0}!']]);
   });
 
   it("is an honest message if one has the same effect as a lie", async () => {
-    expect(saidIn(await traceOf({ fatal: [0, 1] }, "live"))).toEqual(['{"value":1}']);
+    expect(forgedIn(await traceOf({ fatal: [0, 1] }, "live"))).toEqual(['{"value":1}']);
   });
 
   it("is classified correctly even if a loyal node could send messages forever", async () => {
-    const endless = { beats: true, scenario: { limits: { Beat: 0 }, unfair: ["Beat"] } };
-    expect(saidIn(await traceOf({ fatal: [2], ...endless }, "live"))).toEqual(['{"value":2}']);
-    expect(saidIn(await traceOf({ fatal: [0], ...endless }, "live"))).toEqual(['{"value":0}!']);
+    const unbounded = { beats: true, scenario: { limits: { Beat: 0 }, unfair: ["Beat"] } };
+    expect(forgedIn(await traceOf({ fatal: [2], ...unbounded }, "live"))).toEqual(['{"value":2}']);
+    expect(forgedIn(await traceOf({ fatal: [0], ...unbounded }, "live"))).toEqual(['{"value":0}!']);
   });
 });
 
 it("sample traces never mark an honest message as a lie", async () => {
-  const harmless = { ...echoing({ fatal: [2] }), properties: { fine: always(phases, () => true) } };
-  const { samples } = await check(harmless, { samples: 50 });
-  expect(new Set(samples.flatMap(saidIn))).toEqual(new Set(['{"value":2}']));
+  const passing = { ...echoing({ fatal: [2] }), properties: { fine: always(phases, () => true) } };
+  const { samples } = await check(passing, { samples: 50 });
+  expect(new Set(samples.flatMap(forgedIn))).toEqual(new Set(['{"value":2}']));
 });
 
 it("random schedules never mark an honest message as a lie", async () => {
   const said: string[] = [];
   for (let seed = 1; seed <= 20; seed++) {
     const found = await simulate(echoing({ fatal: [2] }), { seed, properties: ["safe"] });
-    said.push(...saidIn(found.counterexample!));
+    said.push(...forgedIn(found.counterexample!));
   }
   expect(new Set(said)).toEqual(new Set(['{"value":2}']));
 });
 
 describe("under the vote-counting reduction", () => {
   const trace = async (): Promise<Counterexample> =>
-    (await explored(pbft, { bug: "prepares-too-few" })).counterexample!;
+    (await cachedCheck(pbft, { bug: "prepares-too-few" })).counterexample!;
 
   it("one of a primary's two conflicting proposals is a lie; votes need not be", async () => {
     const { steps, traitors } = await trace();

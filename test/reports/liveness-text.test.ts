@@ -11,7 +11,7 @@ import {
   vocabulary,
   type Model,
 } from "../../models/language/protocol.ts";
-import { isIn, seen, walkOn } from "../fuzz/promises/graphs.ts";
+import { isIn, seen, walkOn } from "../fuzz/liveness/graphs.ts";
 import { viewOf } from "../pages/views.ts";
 import { textOf } from "./check-text.ts";
 
@@ -69,7 +69,7 @@ describe("a goal of `alwaysPossible` that becomes unreachable", () => {
     expect(text).toContain("at the start the goal was still reachable");
     expect(text).toContain("possible holds initially, and step 1 violates it");
     const view = await viewOf(jamming, { scenario: "plain", bug: "same" });
-    expect(view.courses).toEqual({ served: "holds initially, is pending from step 1 on" });
+    expect(view.timelines).toEqual({ served: "holds initially, is pending from step 1 on" });
   });
 
   it("stays unreachable from that step on, also in a longer run", () => {

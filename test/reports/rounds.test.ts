@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
 import { strategiesText } from "../../checks/reports/text/adversary-text.ts";
 import { checkText, type CheckTextOptions } from "../../checks/reports/terminal/check-text.ts";
-import { printShort } from "../../checks/model/schema/cut.ts";
+import { printShort } from "../../checks/model/schema/truncate.ts";
 import type { CheckReport } from "../../checks/results/report.ts";
-import { report, threeGenerals, told, turn, withTurns } from "./three-generals.ts";
+import { report, threeGenerals, readFrom, turn, withTurns } from "./three-generals.ts";
 
-const around: CheckTextOptions = {
+const options: CheckTextOptions = {
   bounds: ["synchronous rounds"],
   inRounds: true,
   hasOtherParameters: false,
   wanted: { counterexamples: 1, samples: false },
   hasAllCoverage: false,
-  goesOn: false,
+  continuesTrace: false,
   differences: [],
   asExpected: "as expected",
   hints: [],
@@ -19,7 +19,7 @@ const around: CheckTextOptions = {
   again: ["npx strategos check oral-messages"],
 };
 const textOf = (change: Partial<CheckReport> = {}): string =>
-  checkText({ ...threeGenerals, ...change }, around);
+  checkText({ ...threeGenerals, ...change }, options);
 /** Removes swimlanes and line breaks, which depend on the line width. */
 const flat = (text: string): string => text.replaceAll("│", "").replaceAll(/\s+/g, " ");
 
@@ -99,7 +99,7 @@ describe("the text of a check with traitors", () => {
   });
 });
 
-const toldOfThree = `counterexample: 1 lie, 2 messages read; traitor: lieutenant2
+const threeGeneralsText = `counterexample: 1 lie, 2 messages read; traitor: lieutenant2
      commander
      │   lieutenant1
      │   │   lieutenant2 (traitor)
@@ -163,7 +163,7 @@ describe("several traces", () => {
 describe("a counterexample in synchronous rounds", () => {
   it("is shown round by round, without idle turns", () => {
     const text = textOf();
-    expect(text.slice(text.indexOf("counterexample: "))).toBe(toldOfThree);
+    expect(text.slice(text.indexOf("counterexample: "))).toBe(threeGeneralsText);
   });
 
   const truth = { tag: "Report", payload: report([], "attack") };
@@ -171,11 +171,14 @@ describe("a counterexample in synchronous rounds", () => {
 
   it("marks a missing message, an unexpected one and an ignored one", () => {
     const reads = [
-      told("lieutenant2", null, { ...lied, message: null, rule: null }),
-      told("lieutenant2", report([], "retreat"), { lie: true, truth: null, rule: null }),
-      told("lieutenant2", report([], "retreat"), { ...lied, message: { tag: "Odd", payload: {} } }),
+      readFrom("lieutenant2", null, { ...lied, message: null, rule: null }),
+      readFrom("lieutenant2", report([], "retreat"), { lie: true, truth: null, rule: null }),
+      readFrom("lieutenant2", report([], "retreat"), {
+        ...lied,
+        message: { tag: "Odd", payload: {} },
+      }),
     ];
-    const text = flat(checkText(withTurns(turn(2, "lieutenant1", { reads })), around));
+    const text = flat(checkText(withTurns(turn(2, "lieutenant1", { reads })), options));
     expect(text).toContain(
       "receives nothing from lieutenant2 << LIE: a loyal node would say Report {path: [], " +
         "order: att",
@@ -187,16 +190,16 @@ describe("a counterexample in synchronous rounds", () => {
   });
 
   it("counts messages if there are many, but lists every lie", () => {
-    const honest = Array.from({ length: 14 }, () => told("lieutenant3", report([], "attack")));
-    const lie = told("lieutenant2", report([], "retreat"), lied);
+    const honest = Array.from({ length: 14 }, () => readFrom("lieutenant3", report([], "attack")));
+    const lie = readFrom("lieutenant2", report([], "retreat"), lied);
     const sends = Array.from({ length: 20 }, (_, to) => ({
       to: `lieutenant${to}`,
       tag: "Report",
       payload: report([`lieutenant${to % 10}`], "attack"),
     }));
-    const told16 = turn(2, "lieutenant1", { reads: [...honest, lie, lie], state: [], sends });
+    const busyTurn = turn(2, "lieutenant1", { reads: [...honest, lie, lie], state: [], sends });
     const text = flat(
-      checkText(withTurns(told16, turn(3, "commander", { reads: honest })), around),
+      checkText(withTurns(busyTurn, turn(3, "commander", { reads: honest })), options),
     );
     expect(text).toContain(
       "reads 16 messages, 2 of them lies: reads Report {path: [], order: retreat} from lieuten",
@@ -210,7 +213,7 @@ describe("a counterexample in synchronous rounds", () => {
   it("abbreviates a long state, but shows its last field", () => {
     const heard = Array.from({ length: 300 }, (_, at) => report([`lieutenant${at}`], "attack"));
     const state = { heard, decision: "retreat" };
-    const text = checkText(withTurns(turn(2, "lieutenant1", { state })), around);
+    const text = checkText(withTurns(turn(2, "lieutenant1", { state })), options);
     expect(flat(text)).toMatch(
       /lieutenant1 \{heard: \[\{path: .{300,400} more\], decision: retreat\}/,
     );
@@ -221,7 +224,11 @@ describe("a counterexample in synchronous rounds", () => {
 
   it("escapes control characters in names and values", () => {
     const evil = "\u001b[2J\u202e";
-    const read = told(evil, { [evil]: evil }, { rule: evil, section: evil, source: evil, ...lied });
+    const read = readFrom(
+      evil,
+      { [evil]: evil },
+      { rule: evil, section: evil, source: evil, ...lied },
+    );
     const other = { tag: evil, payload: evil };
     const reads = [read, { ...read, message: other, truth: other }, { ...read, message: null }];
     const hostile = turn(2, "lieutenant1", { reads, state: evil });

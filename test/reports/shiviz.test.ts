@@ -165,8 +165,8 @@ describe("a ShiViz log", () => {
       : step(action, "b", { from: "a", message: word(), sends: toB });
     const events = logOf(trace(["a", "b"], [one]));
     expect(events).toHaveLength(3);
-    const isOnTheWay = ["drop", "duplicate"].includes(action);
-    expect(events[2]?.host).toBe(isOfLinks || isOnTheWay ? "network" : "b");
+    const isInFlight = ["drop", "duplicate"].includes(action);
+    expect(events[2]?.host).toBe(isOfLinks || isInFlight ? "network" : "b");
   });
 });
 

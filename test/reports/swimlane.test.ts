@@ -7,7 +7,7 @@ import { swimlane } from "../../checks/reports/trace/swimlane/swimlane.ts";
 import { endText } from "../../checks/reports/trace/why-text.ts";
 import { ACTION_KINDS } from "../../checks/results/trace.ts";
 import { received, step, trace, why, word } from "./steps.ts";
-import { told, turn } from "./three-generals.ts";
+import { readFrom, turn } from "./three-generals.ts";
 
 const drawn = (nodes: readonly string[], steps: readonly Step[], width = 100): readonly string[] =>
   swimlane(trace(nodes, steps), describeAction, width);
@@ -218,7 +218,7 @@ describe("a swimlane diagram of synchronous rounds", () => {
     );
 
   it("draws an arrow from each sender that a node reads, and marks liars", () => {
-    const lines = generals([told("a", {}), told("c", {}, silence), told("c", {})]);
+    const lines = generals([readFrom("a", {}), readFrom("c", {}, silence), readFrom("c", {})]);
     expect(lines.slice(1, 5)).toEqual([
       "     a",
       "     │   b",
@@ -235,8 +235,8 @@ describe("a swimlane diagram of synchronous rounds", () => {
 
   it("draws a hollow arrow if all messages of a sender are ignored", () => {
     const ignored = { rule: null };
-    expect(pictures(generals([told("a", {}, ignored)]), 10)).toEqual(["  2  ○──▷●"]);
-    const both = [told("a", {}), told("a", {}, ignored)];
+    expect(pictures(generals([readFrom("a", {}, ignored)]), 10)).toEqual(["  2  ○──▷●"]);
+    const both = [readFrom("a", {}), readFrom("a", {}, ignored)];
     expect(pictures(generals(both), 10)).toEqual(["  2  ○──▶●"]);
   });
 });

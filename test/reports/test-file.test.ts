@@ -7,11 +7,11 @@ import { literal, quoted } from "../../checks/reports/trace/literal.ts";
 import { testFileText, type Pinned } from "../../checks/reports/trace/test-file.ts";
 import { catalogue } from "../../models/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
-import { explored } from "../support/explored.ts";
-import { isAskedNow } from "../support/night.ts";
+import { cachedCheck } from "../support/cached-check.ts";
+import { isInThisRun } from "../support/night.ts";
 
 const recorded = async (model: Model, options: CheckOptions): Promise<Trace> => {
-  const trace = recordedOf(await explored(model, options), Object.keys(model.properties));
+  const trace = recordedOf(await cachedCheck(model, options), Object.keys(model.properties));
   if (trace === null) throw new Error("it holds");
   return trace;
 };
@@ -22,7 +22,7 @@ const evaluated = (text: string): unknown => runInThisContext(`(${text})`);
 const bugs = catalogue.flatMap((model) =>
   Object.entries(model.bugs)
     .map(([bug, { in: scenario }]) => ({ model, bug, scenario }))
-    .filter((one) => isAskedNow(model, one)),
+    .filter((one) => isInThisRun(model, one)),
 );
 
 describe("a recorded counterexample", () => {

@@ -1,18 +1,18 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { placeOfFault, lineOfValue } from "../../checks/cli/input/json-places.ts";
+import { syntaxErrorPosition, lineOfValue } from "../../checks/cli/input/json-positions.ts";
 import { commandLine } from "../../checks/base/command-line.ts";
 import { pathLines } from "../../checks/reports/text/command-lines.ts";
 import { progressLine, progressText } from "../../checks/reports/terminal/progress.ts";
-import { secondsText } from "../../checks/reports/text/figures.ts";
+import { secondsText } from "../../checks/reports/text/numbers.ts";
 import { locateRules } from "../../checks/base/host/locate.ts";
-import { aligned, harmlessly, jsonText, wrapped } from "../../checks/reports/text/terminal.ts";
+import { aligned, sanitizeDeep, jsonText, wrapped } from "../../checks/reports/text/terminal.ts";
 import commit from "../../models/commit/presumed-abort.ts";
 
 describe("text for terminals", () => {
   it("escapes control characters in names", () => {
     const hostile = { "a\u001b[2J": ["\u202eb\n", "é ∀"] };
-    expect(harmlessly(hostile)).toEqual({ "a\\u{1b}[2J": ["\\u{202e}b\\u{a}", "é ∀"] });
+    expect(sanitizeDeep(hostile)).toEqual({ "a\\u{1b}[2J": ["\\u{202e}b\\u{a}", "é ∀"] });
   });
 
   it("escapes control characters in JSON so that it parses to the same strings", () => {
@@ -84,9 +84,9 @@ describe("text for terminals", () => {
 
 describe("positions in JSON", () => {
   it("are found for the first syntax error", () => {
-    expect(placeOfFault('{"a": [1, {}, [], "\\u00e9x", -1.5e3, null]}')).toBeNull();
-    expect(placeOfFault('{"a":\n [1,]}')).toBe("2:5");
-    expect(placeOfFault("")).toBe("1:1");
+    expect(syntaxErrorPosition('{"a": [1, {}, [], "\\u00e9x", -1.5e3, null]}')).toBeNull();
+    expect(syntaxErrorPosition('{"a":\n [1,]}')).toBe("2:5");
+    expect(syntaxErrorPosition("")).toBe("1:1");
   });
 
   it("are found by path, or by the longest part of it that exists", () => {

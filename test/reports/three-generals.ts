@@ -4,7 +4,7 @@ import { blankStep } from "../support/blank-step.ts";
 
 export const report = (path: readonly string[], order: string): Json => ({ path, order });
 
-export const told = (from: string, payload: Json, part: Partial<Read> = {}): Read => ({
+export const readFrom = (from: string, payload: Json, part: Partial<Read> = {}): Read => ({
   from,
   message: { tag: "Report", payload },
   rule: "lieutenant.Report",
@@ -39,12 +39,12 @@ const steps: readonly Step[] = [
   }),
   turn(0, "lieutenant1", { state: blank }),
   turn(1, "lieutenant1", {
-    reads: [told("commander", direct)],
+    reads: [readFrom("commander", direct)],
     state: { heard: [direct], decision: null },
     sends: [{ to: "lieutenant2", tag: "Report", payload: report(["lieutenant1"], "attack") }],
   }),
   turn(2, "lieutenant1", {
-    reads: [told("lieutenant2", relayed, { lie: true, truth })],
+    reads: [readFrom("lieutenant2", relayed, { lie: true, truth })],
     state: { heard: [direct, relayed], decision: "retreat" },
   }),
 ];

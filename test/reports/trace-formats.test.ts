@@ -2,14 +2,14 @@
 import { describe, expect, it } from "vitest";
 import { predecessorsOf } from "../../checks/semantics/explanation/causality.ts";
 import { circumstancesOf } from "../../checks/semantics/explanation/circumstances.ts";
-import { pastOf } from "../../checks/semantics/explanation/past.ts";
+import { pastOf } from "../../checks/semantics/explanation/causal-past.ts";
 import type { Counterexample } from "../../checks/index.ts";
 import { instanceOf, type Instance } from "../../checks/model/instance.ts";
-import { changedBy } from "../../checks/semantics/explanation/endings.ts";
+import { changedBy } from "../../checks/semantics/explanation/step-effects.ts";
 import { itfText } from "../../checks/reports/trace/itf/itf.ts";
 import { shivizText } from "../../checks/reports/trace/shiviz/shiviz.ts";
 import { toJson } from "../../checks/model/schema/to-json.ts";
-import { broken, found } from "../semantics/explanation/broken.ts";
+import { violations, found } from "../semantics/explanation/violations.ts";
 import { faultsOf, valueOf } from "./itf-grammar.ts";
 import { DEFAULT_PARSER, isWithin, parsed, readLog, type LogEvent } from "./shiviz-log.ts";
 
@@ -54,7 +54,7 @@ const pastsOf = (instance: Instance, trace: Counterexample): readonly (readonly 
 };
 
 describe("ITF and ShiViz agree with the trace", () => {
-  it.each(broken)(
+  it.each(violations)(
     "%s",
     async (_, model, choice) => {
       const { counterexample: trace } = await found(model, choice);

@@ -99,11 +99,11 @@ describe("the summary below a trace", () => {
   ])("describes the truth values %s of a property of kind %s", (holds, kind, text) => {
     const reasons = why({ truths: [truth("safe", kind, holds)] });
     const lines = endOf(trace(["a"], [], { why: reasons }));
-    const told = lines.slice(
+    const section = lines.slice(
       lines.indexOf("properties, step by step:") + 1,
       lines.indexOf("final states of the nodes:"),
     );
-    expect(told.join(" ").replaceAll(/\s+/g, " ").trim()).toBe(`safe ${text}`);
+    expect(section.join(" ").replaceAll(/\s+/g, " ").trim()).toBe(`safe ${text}`);
   });
 
   it("lists the faults, including crashes in the middle of a step", () => {

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { describe, expect, inject, it } from "vitest";
-import { modelFiles } from "../../checks/base/host/places.ts";
+import { modelFiles } from "../../checks/base/host/paths.ts";
 import { catalogue } from "../../models/index.ts";
 import { counter } from "../cli/counter.ts";
 import { root, strategos, write } from "../cli/strategos.ts";

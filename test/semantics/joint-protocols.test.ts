@@ -15,7 +15,7 @@ import {
   sometimes,
   vocabulary,
 } from "../../models/language/protocol.ts";
-import { figures, statusOf } from "../support/toys.ts";
+import { searchCounts, statusOf } from "../support/toys.ts";
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({}),
@@ -156,7 +156,7 @@ describe("a joint step with fields", () => {
 
   it("is one action for each value, with partners of any role", async () => {
     // Five states: the initial state, and one of two prices announced by one of two traders.
-    expect(await figures(trade, { properties: ["fair"] })).toEqual([1 + 4, 1 + 5 * 4, 2]);
+    expect(await searchCounts(trade, { properties: ["fair"] })).toEqual([1 + 4, 1 + 5 * 4, 2]);
   });
 
   it("is recorded in a trace with its field values, and replayed from them", async () => {

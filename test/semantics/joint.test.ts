@@ -15,7 +15,7 @@ import {
   type Joint,
   type Scenario,
 } from "../../models/language/protocol.ts";
-import { figures, logged, mail, statusOf, stepsOf } from "../support/toys.ts";
+import { searchCounts, logged, mail, statusOf, stepsOf } from "../support/toys.ts";
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({}),
@@ -66,61 +66,61 @@ describe("a joint step", () => {
   it("changes its nodes atomically, and is one action per node and set of partners", async () => {
     // Two of three nodes start at 0. Each can copy from the third, or from the other once that has
     // copied.
-    expect(await figures(gossip([0, 0, 1]))).toEqual([4, 7, 3]);
+    expect(await searchCounts(gossip([0, 0, 1]))).toEqual([4, 7, 3]);
     // With two partners out of three nodes, each node has exactly one set of partners.
-    expect(await figures(gossip([0, 0, 1], { partners: 2 }))).toEqual([4, 5, 3]);
+    expect(await searchCounts(gossip([0, 0, 1], { partners: 2 }))).toEqual([4, 5, 3]);
   });
 
   it('is one action per node if its partners are "all"', async () => {
-    expect(await figures(gossip([0, 0, 1], { partners: "all" }))).toEqual([4, 5, 3]);
+    expect(await searchCounts(gossip([0, 0, 1], { partners: "all" }))).toEqual([4, 5, 3]);
     // Enumerating subsets of the 13 partners would give 2^13 actions.
     const crowd = gossip([0, ...Array.from({ length: 13 }, () => 1)], { partners: "all" });
-    expect(await figures(crowd)).toEqual([2, 2, 2]);
-    expect(await figures(gossip([0], { partners: "all" }))).toEqual([1, 1, 1]);
+    expect(await searchCounts(crowd)).toEqual([2, 2, 2]);
+    expect(await searchCounts(gossip([0], { partners: "all" }))).toEqual([1, 1, 1]);
     // All partners must be up.
     const down = gossip([0, 1], { partners: "all", faults: { crash: 1 } });
-    expect(await figures(down)).toEqual([6, 6, 3]);
+    expect(await searchCounts(down)).toEqual([6, 6, 3]);
   });
 
   it("runs its rule only within its limit", async () => {
     const spent = gossip([0, 1], { limits: { Learn: 0 } });
     const { Learn } = spent.joint!;
     const angry = { ...spent, joint: { Learn: { ...Learn!, rule: () => undefined as never } } };
-    expect(await figures(angry)).toEqual([1, 1, 1]);
+    expect(await searchCounts(angry)).toEqual([1, 1, 1]);
   });
 
   it("evaluates its guard once per state, and its rule only if the guard holds", async () => {
     const open = gossip([0, 1, 2]);
     const { Learn } = open.joint!;
-    const asked: string[] = [];
+    const guardCalls: string[] = [];
     const rule = vi.fn(Learn!.rule);
     const when = (node: object, { self }: { readonly self: string }): boolean => {
-      asked.push(`${self} ${Reflect.get(node, "news")}`);
+      guardCalls.push(`${self} ${Reflect.get(node, "news")}`);
       return Reflect.get(node, "news") === 0;
     };
     // The first node copies from the second or the third; after that no node is at 0.
     const report = await check({ ...open, joint: { Learn: { ...Learn!, when, rule } } });
     expect(report).toMatchObject({ states: 3, generated: 3, depth: 2 });
     const states = ["gossip1 0", "gossip1 1", "gossip1 2", "gossip2 1", "gossip3 2"];
-    expect([...new Set(asked)].toSorted()).toEqual(states);
+    expect([...new Set(guardCalls)].toSorted()).toEqual(states);
     // Each guard call is made twice, as a purity check.
-    expect(asked).toHaveLength(2 * states.length);
+    expect(guardCalls).toHaveLength(2 * states.length);
     expect(rule.mock.calls.every(([node]) => Reflect.get(node, "news") === 0)).toBe(true);
   });
 
   it("reports a guard that returns a non-boolean, or throws", async () => {
     const open = gossip([0, 1]);
-    const asking = (when: unknown) =>
+    const checkWith = (when: unknown) =>
       check({ ...open, joint: { Learn: { ...open.joint!["Learn"]!, when } as never } });
-    expect((await asking(() => 1)).problem).toMatchObject({
+    expect((await checkWith(() => 1)).problem).toMatchObject({
       rule: "joint.Learn",
       message: "expected true or false, actual 1",
     });
-    const fails = asking(() => {
+    const fails = checkWith(() => {
       throw new Error("not today");
     });
     expect((await fails).problem?.message).toBe("it throws: not today");
-    await expect(asking("always")).rejects.toThrow(
+    await expect(checkWith("always")).rejects.toThrow(
       'joint.Learn: when: expected a function, actual "always"',
     );
   });
@@ -128,8 +128,8 @@ describe("a joint step", () => {
   it("may be disabled by its rule for any reason, and the rule may catch exceptions", async () => {
     const open = gossip([0, 0, 1]);
     const { Learn } = open.joint!;
-    const asking = (rule: Joint["rule"]) =>
-      figures({ ...open, joint: { Learn: { ...Learn!, rule } } });
+    const checkWith = (rule: Joint["rule"]) =>
+      searchCounts({ ...open, joint: { Learn: { ...Learn!, rule } } });
     const careful: Joint["rule"] = (...of) => {
       try {
         return Learn!.rule(...of);
@@ -137,12 +137,12 @@ describe("a joint step", () => {
         return null;
       }
     };
-    expect(await asking(careful)).toEqual([4, 7, 3]);
+    expect(await checkWith(careful)).toEqual([4, 7, 3]);
     // Copying only from the third node: each of the other two does so once, in any order.
     const choosy: Joint["rule"] = (node, others, together, context) =>
       together.partners[0] === "gossip3" ? Learn!.rule(node, others, together, context) : null;
-    expect(await asking(choosy)).toEqual([4, 5, 3]);
-    expect(await asking(() => null)).toEqual([1, 1, 1]);
+    expect(await checkWith(choosy)).toEqual([4, 5, 3]);
+    expect(await checkWith(() => null)).toEqual([1, 1, 1]);
   });
 
   it("is reported with its partners and their states", async () => {
@@ -163,16 +163,16 @@ describe("a joint step", () => {
   it("can send, and needs all participants up and connected", async () => {
     const all = sometimes(news, ({ gossip }) => gossip.every((it) => it === 1));
     const learns = sometimes(news, ({ gossip: [one] }) => one === 1);
-    expect(await figures(gossip([0, 1], { hints: true }))).toEqual([3, 3, 3]);
+    expect(await searchCounts(gossip([0, 1], { hints: true }))).toEqual([3, 3, 3]);
     // Either node may crash first, which disables the joint step.
     const crashing = gossip([0, 1], { faults: { crash: 1 } }, { all, learns });
-    expect(await figures(crashing)).toEqual([6, 6, 3]);
+    expect(await searchCounts(crashing)).toEqual([6, 6, 3]);
     const faults = { oneWay: { times: 1, sides: [["gossip2"]] } };
-    expect(await figures(gossip([0, 1], { faults }))).toEqual([6, 7, 4]);
+    expect(await searchCounts(gossip([0, 1], { faults }))).toEqual([6, 7, 4]);
   });
 
   it("can be limited; an uncharged limit is reported as unused", async () => {
-    expect(await figures(gossip([0, 1, 2], { limits: { Learn: 1 } }))).toEqual([4, 4, 2]);
+    expect(await searchCounts(gossip([0, 1, 2], { limits: { Learn: 1 } }))).toEqual([4, 4, 2]);
     const idle = await check(gossip([1, 1], { limits: { Learn: 1 } }));
     expect(idle.vacuity).toEqual(["the limit of Learn is never used"]);
   });
@@ -220,8 +220,8 @@ describe("a constraint on initial states", () => {
     new Set([0, next[0]!, next[next[0]!]!]).size === 3 && next[next[next[0]!]!] === 0;
 
   it("applies to all nodes together: of 27 combinations, two are rings", async () => {
-    expect(await figures(inRing(() => true))).toEqual([27, 27, 1]);
-    expect(await figures(inRing(isRing))).toEqual([2, 2, 1]);
+    expect(await searchCounts(inRing(() => true))).toEqual([27, 27, 1]);
+    expect(await searchCounts(inRing(isRing))).toEqual([2, 2, 1]);
   });
 
   it("must allow at least one combination", async () => {

@@ -123,12 +123,12 @@ describe("the action order deliver, timer, request, crash", () => {
 });
 
 /** Naive BFS: returns the lexicographically smallest shortest path from a to the goal, or null. */
-const wayTo = (edges: Edges, goal: Place): readonly Place[] | null => {
-  const ways = new Map<Place, readonly Place[]>([["a", []]]);
-  for (const [place, way] of ways)
+const pathTo = (edges: Edges, goal: Place): readonly Place[] | null => {
+  const paths = new Map<Place, readonly Place[]>([["a", []]]);
+  for (const [place, path] of paths)
     for (const next of places)
-      if (edges[place]?.includes(next) && !ways.has(next)) ways.set(next, [...way, next]);
-  return ways.get(goal) ?? null;
+      if (edges[place]?.includes(next) && !paths.has(next)) paths.set(next, [...path, next]);
+  return paths.get(goal) ?? null;
 };
 
 describe("a random graph of eight vertices", () => {
@@ -141,8 +141,8 @@ describe("a random graph of eight vertices", () => {
     await fc.assert(
       fc.asyncProperty(drawings, async (edges) => {
         const report = await check(graph(edges, { properties: { dry: avoids("h") } }));
-        const way = wayTo(edges, "h");
-        expect(stepsOf(report)).toEqual(way && way.map((to) => `walker request Go ${to}`));
+        const path = pathTo(edges, "h");
+        expect(stepsOf(report)).toEqual(path && path.map((to) => `walker request Go ${to}`));
       }),
       { numRuns: 100 },
     );
@@ -150,7 +150,7 @@ describe("a random graph of eight vertices", () => {
 });
 
 describe("the state counts of a violated check", () => {
-  const figuresOf = ({ states, generated, depth }: Awaited<ReturnType<typeof check>>) => ({
+  const countsOf = ({ states, generated, depth }: Awaited<ReturnType<typeof check>>) => ({
     states,
     generated,
     depth,
@@ -167,14 +167,14 @@ describe("the state counts of a violated check", () => {
     );
     for (const report of reports) {
       expect(report).toMatchObject({ verdict: "violated", counterexample: { length: 2 } });
-      expect(figuresOf(report)).toEqual(figuresOf(reports[0]!));
+      expect(countsOf(report)).toEqual(countsOf(reports[0]!));
     }
   });
 
   it("expand the whole BFS level before the violation, and nothing later", async () => {
     const report = await check(graph(wide, { properties: { dry: avoids("d") } }));
     // From a, b and c: two edges each; d, e and f are not expanded.
-    expect(figuresOf(report)).toEqual({ states: 6, generated: 1 + 6, depth: 3 });
+    expect(countsOf(report)).toEqual({ states: 6, generated: 1 + 6, depth: 3 });
   });
 
   it("expand the violation's whole BFS level if it depends on enabled actions", async () => {
@@ -182,7 +182,7 @@ describe("the state counts of a violated check", () => {
     const edges = { a: ["b", "c", "d"], c: ["e"], d: ["f", "g"] } as const;
     const report = await check(graph(edges, { properties: { ends } }));
     expect(stepsOf(report)).toEqual(["walker request Go b"]);
-    expect(figuresOf(report)).toEqual({ states: 7, generated: 1 + 3 + 0 + 1 + 2, depth: 3 });
+    expect(countsOf(report)).toEqual({ states: 7, generated: 1 + 3 + 0 + 1 + 2, depth: 3 });
   });
 });
 

@@ -11,7 +11,7 @@ import {
   type Model,
 } from "../../models/language/protocol.ts";
 import { calls, heard, hears } from "./round-toys.ts";
-import { figures } from "../support/toys.ts";
+import { searchCounts } from "../support/toys.ts";
 
 const always1 = (...log: readonly string[]) =>
   always(
@@ -56,8 +56,8 @@ describe("a round", () => {
   it("gives every node one turn, and is the last if no rule fires", async () => {
     // The initial state plus three rounds of two turns: round 0 sends, round 1 receives, round 2 is
     // idle.
-    expect(await figures(calls({ notes: [[1]] }))).toEqual([7, 7, 7]);
-    expect(await figures(calls({ notes: [[1], [1]], until: 4 }))).toEqual([19, 19, 19]);
+    expect(await searchCounts(calls({ notes: [[1]] }))).toEqual([7, 7, 7]);
+    expect(await searchCounts(calls({ notes: [[1], [1]], until: 4 }))).toEqual([19, 19, 19]);
   });
 
   it("lets a node notice a missing message", async () => {

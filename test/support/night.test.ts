@@ -1,8 +1,8 @@
 /** Tests that scenarios and bugs marked `nightly` are excluded from the default test run. */
 import { describe, expect, it } from "vitest";
 import { avoids, graph } from "./toys.ts";
-import { explored } from "./explored.ts";
-import { isAskedNow, isNightly, sized } from "./night.ts";
+import { cachedCheck } from "./cached-check.ts";
+import { isInThisRun, isNightly, sized } from "./night.ts";
 
 const walk = graph({ a: ["b"] }, { properties: { never: avoids("c") } });
 const bug = { breaks: "never", in: "long", length: 1 } as const;
@@ -20,16 +20,16 @@ describe("the nightly flag", () => {
     // A bug does not inherit the `nightly` flag from its scenario.
     [{ scenario: "long", bug: "quick" }, false],
     [{ scenario: "short", bug: "slow" }, true],
-  ])("of %j is %s", (asked, expected) => {
-    expect(isNightly(model, asked)).toBe(expected);
-    expect(isAskedNow(model, asked)).toBe(sized(!expected, true));
+  ])("of %j is %s", (selection, expected) => {
+    expect(isNightly(model, selection)).toBe(expected);
+    expect(isInThisRun(model, selection)).toBe(sized(!expected, true));
   });
 
   it("makes a test that ignores it throw in the default test run", async () => {
-    const answer = explored(model, { scenario: "long" }).then(
+    const result = cachedCheck(model, { scenario: "long" }).then(
       ({ states }) => states,
       ({ message }: Error) => message,
     );
-    expect(await answer).toBe(sized<string | number>("nightly-walk long runs only nightly", 2));
+    expect(await result).toBe(sized<string | number>("nightly-walk long runs only nightly", 2));
   });
 });

@@ -32,7 +32,7 @@ const graphs = vocabulary({
 
 export const seen = graphs.observe({ walker: ({ at }) => at });
 /** Observes each walker's vertex, or `down` if it has crashed. */
-export const standing = graphs.observe({ walker: ({ at }, { up }) => (up ? at : "down") });
+export const placeOrDown = graphs.observe({ walker: ({ at }, { up }) => (up ? at : "down") });
 /** The invariant that no walker is at the given vertex. */
 export const avoids = (place: Place): Property =>
   always(seen, ({ walker }) => !walker.includes(place));
@@ -180,7 +180,7 @@ export const binary = (bell: number | null = null): Model =>
 // ── Report helpers ──────────────────────────────────────────────────────────────────────────────
 
 /** Checks a model and returns its distinct states, generated states and search depth. */
-export const figures = async (
+export const searchCounts = async (
   model: Model,
   options?: CheckOptions,
 ): Promise<readonly [number, number, number]> => {

@@ -28,6 +28,7 @@ const SHARED = /^models\/[\w-]+\/shared\//;
 const CATALOGUE = "models/index.ts";
 const GALLERY = "models/gallery.ts";
 const CLI = /^checks\/cli\//;
+const DOOR = "checks/base/host/host.ts";
 const HOST = /^(?:checks\/(?:cli|reports|base\/host)\/|impl\/runtime\/)/;
 
 /** The layers of `checks`, lowest first: each may import those before it. */
@@ -58,6 +59,8 @@ const layerOf = (path: string): string => {
 function upwards(from: string, to: string): string | null {
   const [layer, other] = [layerOf(from), layerOf(to)];
   if (layer === other) return null;
+  if (other === "base/host" && to !== DOOR && !HOST.test(from) && !from.startsWith("checks/vitest"))
+    return `the checker reaches Node through ${DOOR} only`;
   for (const one of [layer, other]) if (!LAYERS.includes(one)) return `${one} is not in LAYERS`;
   return LAYERS.indexOf(other) < LAYERS.indexOf(layer) ? null : `${other} is above ${layer}`;
 }
@@ -147,12 +150,12 @@ const HOST_WORDS = new RegExp(
 );
 
 /** Finds uses of clocks, randomness and `process`, which would make a search nondeterministic. */
-export function findHostWords(files: readonly Code[]): string[] {
+export function findHostAccess(files: readonly Code[]): string[] {
   return (
     files
       .filter(({ path }) => /^(?:models|checks|impl)\//.test(path) && !HOST.test(path))
       // This file hides the clock and `Math.random` from protocol code, so it must name them.
-      .filter(({ path }) => path !== "checks/model/moments.ts")
+      .filter(({ path }) => path !== "checks/model/determinism.ts")
       .flatMap((file) =>
         [...file.code.matchAll(HOST_WORDS)].map(({ 0: word, index }) =>
           at(file, index, `uses ${word.replace(/\s*[.(]$/, "")}`),

@@ -1,8 +1,8 @@
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { findCycles, findForbiddenImports, findHostWords, findNodeInPages } from "./imports.ts";
+import { findCycles, findForbiddenImports, findHostAccess, findNodeInPages } from "./imports.ts";
 import { isProgram, readSources, toCode, type Code } from "./source.ts";
-import { findBannedWords, findLeaningComments, findMachineWords } from "./words.ts";
+import { findBannedWords, findDependentComments, findMachinePaths } from "./words.ts";
 import { findOldActions } from "./workflows.ts";
 
 const sources = readSources(fileURLToPath(new URL("../..", import.meta.url)));
@@ -26,7 +26,7 @@ describe("this repository", () => {
   });
 
   it("uses clocks, randomness and `process` only in platform modules", () => {
-    expect(findHostWords(programs)).toEqual([]);
+    expect(findHostAccess(programs)).toEqual([]);
   });
 
   it("has pages that run without Node", () => {
@@ -43,11 +43,11 @@ describe("this repository", () => {
   });
 
   it("has doc comments that stand alone", () => {
-    expect(findLeaningComments(programs)).toEqual([]);
+    expect(findDependentComments(programs)).toEqual([]);
   });
 
   it("contains no paths or addresses of a developer's machine", () => {
-    expect(findMachineWords(sources)).toEqual([]);
+    expect(findMachinePaths(sources)).toEqual([]);
   });
 
   it("uses GitHub actions that are still supported", () => {
@@ -125,6 +125,12 @@ describe("the import layering check", () => {
       "../search/search.ts",
       ["engine/search is above engine/store"],
     ],
+    ["checks/model/instance.ts", "../base/host/host.ts", []],
+    [
+      "checks/model/instance.ts",
+      "../base/host/locate.ts",
+      ["the checker reaches Node through checks/base/host/host.ts only"],
+    ],
     ["checks/model/instance.ts", "../attic/chest.ts", ["attic is not in LAYERS"]],
   ])("lets folders of checks import only lower ones: %s, %s", (from, to, reasons) => {
     const found = imports(from, `import { one } from "${to}";`);
@@ -189,16 +195,16 @@ describe("uses of clocks, randomness and `process`", () => {
     "`${process.pid}`",
     "globalThis.crypto",
   ])("are found: %s", (words) => {
-    const uses = findHostWords([file("checks/search.ts", "// why", `const x = ${words};`)]);
+    const uses = findHostAccess([file("checks/search.ts", "// why", `const x = ${words};`)]);
     expect(uses).toEqual([expect.stringMatching(/^checks\/search.ts:2 uses /)]);
-    expect(findHostWords([file("checks/cli/main.ts", words)])).toEqual([]);
-    expect(findHostWords([file("checks/reports/text.ts", words)])).toEqual([]);
+    expect(findHostAccess([file("checks/cli/main.ts", words)])).toEqual([]);
+    expect(findHostAccess([file("checks/reports/text.ts", words)])).toEqual([]);
   });
 
   it.each([`"Date"`, "/Date/", "node.process.step", "const process = 1", "upDate", "// Date"])(
     "are not reported in %s",
     (words) => {
-      expect(findHostWords([file("checks/search.ts", words)])).toEqual([]);
+      expect(findHostAccess([file("checks/search.ts", words)])).toEqual([]);
     },
   );
 });
@@ -220,11 +226,11 @@ describe("the banned words", () => {
     ["/** What of it is left. */", "What"],
     ["/**\n * The same for a node.\n */", "The same"],
   ])("may not begin a doc comment: %j", (comment, word) => {
-    expect(findLeaningComments([file("checks/search.ts", "", comment)])).toEqual([
+    expect(findDependentComments([file("checks/search.ts", "", comment)])).toEqual([
       `checks/search.ts:2 a doc comment begins with "${word}": begin with its subject or verb`,
     ]);
     const plain = ["/** Whatsoever. */", "// What", "/** Returns what is left. */"];
-    expect(findLeaningComments([file("checks/search.ts", ...plain)])).toEqual([]);
+    expect(findDependentComments([file("checks/search.ts", ...plain)])).toEqual([]);
   });
 
   const model = (inRule: string, inProperty: string): Code =>
@@ -262,12 +268,12 @@ describe("machine-specific paths and URLs", () => {
     ["https://registry", "npmjs", "org"].join("."),
     `"resolved": ${JSON.stringify(["http:", "", "127.0.0.1", "effect.tgz"].join("/"))}`,
   ])("are found in any text: %s", (words) => {
-    const found = findMachineWords([{ path: "README.md", text: `\n${words}` }]);
+    const found = findMachinePaths([{ path: "README.md", text: `\n${words}` }]);
     expect(found).toEqual([expect.stringMatching(/^README.md:2 /)]);
   });
 
   it("do not include public addresses", () => {
     const text = "docs/framework/root.md https://www.npmjs.com/package/effect";
-    expect(findMachineWords([{ path: "README.md", text }])).toEqual([]);
+    expect(findMachinePaths([{ path: "README.md", text }])).toEqual([]);
   });
 });

@@ -46,12 +46,12 @@ function after(text: string, pattern: RegExp, start: number): number | null {
 }
 
 /** First words of a doc comment that depend on the previous line or delay the subject. */
-const LEANING =
+const DEPENDENT_OPENINGS =
   "The same|And|But|Or|So|Also|Those|Of|As|What|How|(?:In w|To w|W)hich|Who\\w*|Whatever";
-const OPENING = new RegExp(String.raw`/\*\*[\s*]*(${LEANING})\b`, "g");
+const OPENING = new RegExp(String.raw`/\*\*[\s*]*(${DEPENDENT_OPENINGS})\b`, "g");
 
 /** Editors show a doc comment alone, so each has to be understood without the line above it. */
-export function findLeaningComments(files: readonly Source[]): string[] {
+export function findDependentComments(files: readonly Source[]): string[] {
   return files
     .filter(({ path }) => /^(?:models|checks|impl|pages)\//.test(path))
     .flatMap((file) =>
@@ -69,7 +69,7 @@ const MACHINE: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Finds machine-specific paths and registry URLs, which would break on other machines. */
-export function findMachineWords(files: readonly Source[]): string[] {
+export function findMachinePaths(files: readonly Source[]): string[] {
   return files.flatMap((file) =>
     MACHINE.flatMap(([word, what]) =>
       [...file.text.matchAll(word)].map(({ index }) => at(file, index, what)),

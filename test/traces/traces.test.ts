@@ -2,12 +2,12 @@
 import { describe, expect, it } from "vitest";
 import { storyOf } from "../../checks/reports/trace/story.ts";
 import { strategosHere as strategos } from "../cli/strategos.ts";
-import { broken } from "../semantics/explanation/broken.ts";
-import { explored } from "../support/explored.ts";
+import { violations } from "../semantics/explanation/violations.ts";
+import { cachedCheck } from "../support/cached-check.ts";
 
 describe("the counterexample", () => {
-  it.for(broken)("of %s equals its snapshot", async ([, model, choice]) => {
-    const { property, counterexample } = await explored(model, choice);
+  it.for(violations)("of %s equals its snapshot", async ([, model, choice]) => {
+    const { property, counterexample } = await cachedCheck(model, choice);
     const words = { title: "counterexample", end: `violates ${property}` };
     const text = `${storyOf(counterexample!, words, model.vocabulary.synchronous === true)}\n`;
     expect(Math.max(...text.split("\n").map(({ length }) => length))).toBeLessThanOrEqual(100);
@@ -26,7 +26,9 @@ describe("the counterexample", () => {
   });
 
   it("has a snapshot file of its own", () => {
-    const files = broken.map(([, { name }, choice]) => `${name}/${Object.values(choice).join()}`);
+    const files = violations.map(
+      ([, { name }, choice]) => `${name}/${Object.values(choice).join()}`,
+    );
     expect(new Set(files).size).toBe(files.length);
   });
 });

@@ -21,9 +21,9 @@ import type { CheckReport, Json } from "../../checks/results/report.ts";
 import type { ScenesReport } from "../../checks/results/scenes-report.ts";
 import type { SimulateReport } from "../../checks/results/simulate-report.ts";
 import type { WitnessReport } from "../../checks/results/witness-report.ts";
-import type { TransactionsReport } from "../../checks/histories/transactions/judge.ts";
+import type { TransactionsReport } from "../../checks/histories/transactions/check-transactions.ts";
 import type { ComparedProtocol } from "../../checks/analyses/compare/compare.ts";
-import type { DividedElection } from "../../checks/analyses/compare/split-brain.ts";
+import type { PartitionedElection } from "../../checks/analyses/compare/split-brain.ts";
 
 /** Exact type equality: the two generic function types match only if A and B are identical. */
 type Same<A, B> =
@@ -48,7 +48,10 @@ export const compared: {
   readonly scenes: Same<ScenesReport, Omit<typeof ScenesDocument.Type, OfFiles>>;
   readonly conform: Same<ConformResult, (typeof ConformDocument.Type)["results"][number]>;
   readonly simulate: Same<SimulateReport, Omit<typeof SimulateDocument.Type, OfFiles>>;
-  readonly splitBrain: Same<DividedElection, (typeof SplitBrainDocument.Type)["elections"][number]>;
+  readonly splitBrain: Same<
+    PartitionedElection,
+    (typeof SplitBrainDocument.Type)["elections"][number]
+  >;
   readonly transactions: Same<
     TransactionsReport,
     Omit<(typeof TransactionsDocument.Type)["histories"][number], "file">

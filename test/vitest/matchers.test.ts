@@ -158,45 +158,45 @@ describe("an inconclusive check fails", () => {
   const cases = [
     {
       name: "if a limit stops the search",
-      ask: (not: boolean) => {
-        const asked = expect(twoPhaseCommit);
+      run: (not: boolean) => {
+        const subject = expect(twoPhaseCommit);
         return [
-          (not ? asked.not : asked).toHold(limited),
-          (not ? asked.not : asked).toViolate("atomicity", limited),
-          (not ? asked.not : asked).toViolate({ ...limited, within: 99 }),
-          (not ? asked.not : asked).toReach("commits", limited),
+          (not ? subject.not : subject).toHold(limited),
+          (not ? subject.not : subject).toViolate("atomicity", limited),
+          (not ? subject.not : subject).toViolate({ ...limited, within: 99 }),
+          (not ? subject.not : subject).toReach("commits", limited),
         ];
       },
-      says: /: unknown, since maxStates \(5\) ended the search \(\d+ states, \d+ levels\)\n/,
+      message: /: unknown, since maxStates \(5\) ended the search \(\d+ states, \d+ levels\)\n/,
     },
     {
       name: "if it is vacuous",
-      ask: (not: boolean) => {
-        const asked = expect(oralMessages);
+      run: (not: boolean) => {
+        const subject = expect(oralMessages);
         return [
-          (not ? asked.not : asked).toHold(deserted),
-          (not ? asked.not : asked).toViolate("ic1", deserted),
+          (not ? subject.not : subject).toHold(deserted),
+          (not ? subject.not : subject).toViolate("ic1", deserted),
         ];
       },
-      says: /: the check is vacuous: fewer than two nodes are loyal\n/,
+      message: /: the check is vacuous: fewer than two nodes are loyal\n/,
     },
     {
       name: "if the model is invalid",
-      ask: (not: boolean) => {
-        const asked = expect(broken);
+      run: (not: boolean) => {
+        const subject = expect(broken);
         return [
-          (not ? asked.not : asked).toHold(),
-          (not ? asked.not : asked).toViolate(),
-          (not ? asked.not : asked).toReach("commits"),
+          (not ? subject.not : subject).toHold(),
+          (not ? subject.not : subject).toViolate(),
+          (not ? subject.not : subject).toReach("commits"),
         ];
       },
-      says: /: the model is invalid: .*coordinator\.Begin: .*\n/,
+      message: /: the model is invalid: .*coordinator\.Begin: .*\n/,
     },
   ];
 
-  it.each(cases)("$name, whether negated or not", async ({ ask, says }) => {
-    const texts = await Promise.all([...ask(false), ...ask(true)].map(failureOf));
-    expect(texts).toEqual(texts.map(() => expect.stringMatching(says)));
+  it.each(cases)("$name, whether negated or not", async ({ run, message }) => {
+    const texts = await Promise.all([...run(false), ...run(true)].map(failureOf));
+    expect(texts).toEqual(texts.map(() => expect.stringMatching(message)));
   });
 
   it("and names the limit in the command that reproduces it", async () => {
@@ -206,19 +206,19 @@ describe("an inconclusive check fails", () => {
 });
 
 describe("misuse fails, whether negated or not", () => {
-  const asked = expect(twoPhaseCommit);
+  const subject = expect(twoPhaseCommit);
   // JavaScript users can write calls that the TypeScript compiler would reject.
   const ofThree = expect(3) as unknown as { readonly toHold: () => Promise<void> };
 
   it.each([
-    ["toHold", () => asked.toHold({ scenario: "x" }), 'unknown scenario "x"'],
+    ["toHold", () => subject.toHold({ scenario: "x" }), 'unknown scenario "x"'],
     ["not.toHold", () => expect(twoPhaseCommit).not.toHold({ bug: "x" }), 'unknown bug "x"'],
-    ["toViolate", () => asked.toViolate("x"), 'unknown property "x" of two-phase-commit'],
+    ["toViolate", () => subject.toViolate("x"), 'unknown property "x" of two-phase-commit'],
     ["not.toViolate", () => expect(twoPhaseCommit).not.toViolate("x"), 'unknown property "x"'],
     ["not.toReach", () => expect(twoPhaseCommit).not.toReach("x"), 'unknown property "x"'],
-    ["within", () => asked.toViolate({ within: -1 }), "within: expected a whole number of at le"],
+    ["within", () => subject.toViolate({ within: -1 }), "within: expected a whole number of at le"],
     ["a number", () => ofThree.toHold(), "toHold expects a model, as returned by model({ ... })"],
-  ])("%s", async (_, ask, says) => {
-    await expect(ask()).rejects.toThrow(says);
+  ])("%s", async (_, run, message) => {
+    await expect(run()).rejects.toThrow(message);
   });
 });

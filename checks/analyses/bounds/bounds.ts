@@ -1,24 +1,24 @@
 /** `bounds`: checks a model over a grid of parameter values, by default nodes by traitors. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { MAX_SEARCHED } from "../check/plan.ts";
+import { MAX_SEARCHED_STRATEGIES } from "../check/plan.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
 import type {
-  AskedLimits,
+  LimitOptions,
   CheckOptions,
   CheckReport,
-  Pile,
+  UnboundedChannel,
   Progress,
 } from "../../results/report.ts";
-import { type Answering, oneByOne, type SuiteCheck } from "../suite/answering.ts";
-import { cellOf, cellQuestionsOf, type CellQuestion, type GridOptions } from "./cells.ts";
+import { type CheckRunner, runSequentially, type SuiteCheck } from "../suite/runner.ts";
+import { cellOf, planGrid, type CellPlan, type GridOptions } from "./cells.ts";
 
 /** Options of `bounds`. Search limits apply to each grid cell separately. */
-export interface BoundsOptions extends GridOptions, AskedLimits, Pick<CheckOptions, "signal"> {
+export interface BoundsOptions extends GridOptions, LimitOptions, Pick<CheckOptions, "signal"> {
   /** Called after each grid cell is checked, with its full report, including any counterexample. */
   readonly onReport?: (report: CheckReport, cell: CellSize) => void;
   readonly onProgress?: (progress: Progress, cell: CellSize) => void;
-  readonly onPile?: (pile: Pile, cell: CellSize) => void;
+  readonly onPile?: (pile: UnboundedChannel, cell: CellSize) => void;
 }
 
 /** Coordinates of a grid cell: node count, traitor count, and any other numeric axes by name. */
@@ -31,29 +31,29 @@ export type CellSize = Pick<Cell, "nodes" | "traitors"> & Readonly<Record<string
  * @throws InvalidModel if a check finds the model invalid.
  */
 export const bounds = (model: Model, options: BoundsOptions = {}): Promise<BoundsReport> =>
-  boundsBy(oneByOne, model, options);
+  boundsWith(runSequentially, model, options);
 
 /** Like `bounds`, but runs the checks with the given runner, such as a process pool. */
-export const boundsBy = async (
-  answering: Answering,
+export const boundsWith = async (
+  runner: CheckRunner,
   model: Model,
   options: BoundsOptions,
 ): Promise<BoundsReport> => {
-  const { axes, isUsual, cells: questions } = cellQuestionsOf(model, options);
-  const asked = questions.filter(({ isEmpty }) => !isEmpty);
-  const checks = asked.map((question) => checkOf(model, question, options, axes));
-  const known = new Map<CellQuestion, Cell>();
-  for await (const { report } of answering(checks, options.signal)) {
-    const question = asked[known.size]!;
-    options.onReport?.(report, sizeOf(question, axes));
-    if (report.verdict === "invalid-model") throw invalidOf(report);
-    known.set(question, cellOf(question, report, report.verdict));
+  const { axes, isNodesByTraitors: isUsual, cells: plans } = planGrid(model, options);
+  const nonEmpty = plans.filter(({ isEmpty }) => !isEmpty);
+  const checks = nonEmpty.map((plan) => checkOf(model, plan, options, axes));
+  const results = new Map<CellPlan, Cell>();
+  for await (const { report } of runner(checks, options.signal)) {
+    const plan = nonEmpty[results.size]!;
+    options.onReport?.(report, sizeOf(plan, axes));
+    if (report.verdict === "invalid-model") throw invalidModelError(report);
+    results.set(plan, cellOf(plan, report, report.verdict));
   }
   // Grid cells that an interrupt left unchecked are reported as `budget-exceeded`.
-  const cells = questions.map((question): Cell => {
-    const { blank, isEmpty } = question;
+  const cells = plans.map((plan): Cell => {
+    const { blank, isEmpty } = plan;
     if (isEmpty) return blank;
-    return known.get(question) ?? { ...blank, verdict: "budget-exceeded", interrupted: true };
+    return results.get(plan) ?? { ...blank, verdict: "budget-exceeded", interrupted: true };
   });
   const varied = isUsual ? {} : { axes };
   return { version: 1, model: model.name, bug: options.bug ?? null, ...varied, cells };
@@ -61,28 +61,28 @@ export const boundsBy = async (
 
 const checkOf = (
   model: Model,
-  question: CellQuestion,
+  plan: CellPlan,
   options: BoundsOptions,
   axes: readonly string[],
 ): SuiteCheck => {
   const { nodes: _, traitors: __, axes: ___, signal: ____, ...others } = options;
   const { onReport: _____, onProgress, onPile, ...limits } = others;
-  const size = sizeOf(question, axes);
+  const size = sizeOf(plan, axes);
   const timeout = defaultTimeout(model, options);
   return {
     model,
     options: {
       ...limits,
       ...(timeout !== null && { timeout }),
-      maxStrategies: MAX_SEARCHED,
-      parameters: question.replaced,
+      maxStrategies: MAX_SEARCHED_STRATEGIES,
+      parameters: plan.replaced,
       ...(onProgress && { onProgress: (progress) => onProgress(progress, size) }),
       ...(onPile && { onPile: (pile) => onPile(pile, size) }),
     },
   };
 };
 
-const sizeOf = ({ blank }: CellQuestion, axes: readonly string[]): CellSize => {
+const sizeOf = ({ blank }: CellPlan, axes: readonly string[]): CellSize => {
   const { nodes, traitors, parameters } = blank;
   const others = axes.flatMap((name) => {
     const value = parameters[name];
@@ -91,7 +91,7 @@ const sizeOf = ({ blank }: CellQuestion, axes: readonly string[]): CellSize => {
   return { ...Object.fromEntries(others), nodes, traitors };
 };
 
-const invalidOf = ({ problem, verdict }: CheckReport): InvalidModel => {
+const invalidModelError = ({ problem, verdict }: CheckReport): InvalidModel => {
   const { message = verdict, rule = "", event = null, field = null } = problem ?? {};
   return new InvalidModel(message, {
     rule,

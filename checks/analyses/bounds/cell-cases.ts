@@ -23,9 +23,9 @@ export const casesInCells = async (
   const hasVotes = model.vocabulary.synchronous && model.scenes?.vote !== undefined;
   for (const { verdict, traitors, parameters, states, strategies } of cells) {
     const isSmall = strategies !== null || states <= MAX_STATES;
-    const isTold = verdict === "holds-within-bounds" && traitors > 0 && isSmall;
+    const hasCases = verdict === "holds-within-bounds" && traitors > 0 && isSmall;
     const report =
-      hasVotes && bug === null && isTold
+      hasVotes && bug === null && hasCases
         ? await scenes(model, {
             ...options,
             parameters: parametersFromJson(model, parameters),

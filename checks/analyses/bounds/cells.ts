@@ -9,15 +9,15 @@ import { validateParts } from "../../model/parts.ts";
 import { parametersOf, rangesOf, withDefaults } from "../../model/parameters.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import type { Literal } from "../../model/schema/shape.ts";
-import { figuresOf } from "./figures.ts";
+import { metricsOf } from "./metrics.ts";
 import { axesOf, valuesOf, type Axis } from "./ranges.ts";
-import { allowedOf, populationOf } from "../suite/size.ts";
-import { insteadOf } from "./suggested-axes.ts";
+import { validParametersOf, populationOf } from "../suite/node-count.ts";
+import { suggestionText } from "./suggested-axes.ts";
 import { predictedOf } from "../suite/prediction.ts";
 
 type CellSize = Pick<Cell, "nodes" | "traitors">;
 
-export interface CellQuestion {
+export interface CellPlan {
   /** Parameters that override those of the scenario. */
   readonly replaced: Readonly<Record<string, unknown>>;
   /** The grid cell's fields that are known before the search. */
@@ -43,11 +43,11 @@ export interface GridOptions extends Pick<CheckOptions, "bug"> {
 }
 
 /** The cells of a grid in row-major order, and the names of the parameters that vary. */
-export interface GridQuestions {
+export interface GridPlan {
   readonly axes: readonly string[];
   /** Whether the two axes are nodes and traitors, either by default or as given. */
-  readonly isUsual: boolean;
-  readonly cells: readonly CellQuestion[];
+  readonly isNodesByTraitors: boolean;
+  readonly cells: readonly CellPlan[];
 }
 
 /**
@@ -55,42 +55,42 @@ export interface GridQuestions {
  * immediately rather than an hour into the run.
  * @throws UsageError
  */
-export const cellQuestionsOf = (model: Model, options: GridOptions): GridQuestions => {
-  const asked = withSingleAxis(model, withOwnGrid(model, options));
-  const { bug, parameters: others = {} } = asked;
-  assertAxes(model, asked);
-  const axes = axesOf(model, asked, others);
+export const planGrid = (model: Model, options: GridOptions): GridPlan => {
+  const resolved = withSingleAxis(model, withDefaultAxes(model, options));
+  const { bug, parameters: others = {} } = resolved;
+  assertAxes(model, resolved);
+  const axes = axesOf(model, resolved, others);
   const scenario = bug === undefined ? undefined : model.bugs[bug]?.in;
   const [first = ""] = Object.keys(model.scenarios);
   const given = model.scenarios[scenario ?? first]?.parameters ?? {};
   const withBug = { ...given, ...model.bugs[bug ?? ""]?.parameters };
-  const isUsual = asked.axes === undefined && axes.has("nodes");
-  const cells = combinationsOf([...axes]).map((place) => {
-    const replaced = { ...others, ...place };
-    return questionOf(model, { given, withBug, replaced }, isUsual);
+  const isNodesByTraitors = resolved.axes === undefined && axes.has("nodes");
+  const cells = combinationsOf([...axes]).map((coordinates) => {
+    const replaced = { ...others, ...coordinates };
+    return planCell(model, { given, withBug, replaced }, isNodesByTraitors);
   });
   // If the model rejects every combination, throw the validation error of the first one.
-  if (!isUsual && cells.every(({ isEmpty }) => isEmpty))
+  if (!isNodesByTraitors && cells.every(({ isEmpty }) => isEmpty))
     parametersOf(model, withBug, cells[0]!.replaced);
-  return { axes: [...axes.keys()], isUsual, cells };
+  return { axes: [...axes.keys()], isNodesByTraitors, cells };
 };
 
 /**
  * Adds the default axes from the model's `grid`. If the user gave one axis, only the first default
  * axis is added, before it; if the user gave two or more, none is added.
  */
-const withOwnGrid = ({ grid = {} }: Model, options: GridOptions): GridOptions => {
+const withDefaultAxes = ({ grid = {} }: Model, options: GridOptions): GridOptions => {
   const { axes: typed = {}, parameters = {} } = options;
   const { nodes, traitors, ...others } = grid;
-  const open = Object.entries(others).filter(([name]) => !(name in { ...typed, ...parameters }));
+  const unset = Object.entries(others).filter(([name]) => !(name in { ...typed, ...parameters }));
   const count = Object.keys(typed).length;
   if (count > 1) return options;
   if (count === 1)
-    return { ...options, axes: { ...Object.fromEntries(open.slice(0, 1)), ...typed } };
+    return { ...options, axes: { ...Object.fromEntries(unset.slice(0, 1)), ...typed } };
   return {
     ...(nodes !== undefined && { nodes }),
     ...(traitors !== undefined && { traitors }),
-    ...(open.length > 0 && { axes: Object.fromEntries(open) }),
+    ...(unset.length > 0 && { axes: Object.fromEntries(unset) }),
     ...options,
   };
 };
@@ -119,7 +119,7 @@ const combinationsOf = ([first, ...others]: readonly (readonly [
 type Values = Readonly<Record<string, unknown>>;
 
 /** Sources of a grid cell's parameters: the scenario, the scenario plus bug, and overrides. */
-interface Sources {
+interface ParameterSources {
   readonly given: object;
   readonly withBug: object;
   readonly replaced: Values;
@@ -130,32 +130,36 @@ interface Sources {
  * grids, if the model rejects its combination of values.
  * @throws UsageError if the model rejects node and traitor counts that leave enough loyal nodes.
  */
-const questionOf = (model: Model, sources: Sources, isUsual: boolean): CellQuestion => {
+const planCell = (
+  model: Model,
+  sources: ParameterSources,
+  isNodesByTraitors: boolean,
+): CellPlan => {
   const { given, withBug, replaced } = sources;
-  const parameters = allowedOf(model, withBug, replaced);
+  const parameters = validParametersOf(model, withBug, replaced);
   if (parameters === null) {
-    const refused = withDefaults(model, { ...withBug, ...replaced });
-    const size = sizeOf(refused, () => 0);
-    if (isUsual && !leavesTooFewLoyal(size.nodes, size.traitors))
+    const rejected = withDefaults(model, { ...withBug, ...replaced });
+    const size = sizeOf(rejected, () => 0);
+    if (isNodesByTraitors && !leavesTooFewLoyal(size.nodes, size.traitors))
       parametersOf(model, withBug, replaced);
-    const blank = blankOf(size, refused, isUsual ? predictedOf(model, refused) : null);
+    const blank = blankOf(size, rejected, isNodesByTraitors ? predictedOf(model, rejected) : null);
     return { replaced, blank, isEmpty: true };
   }
   const size = sizeOf(parameters, () => populationOf(model, parameters));
   // The parameter `nodes` may count only one role, so also check the total number of nodes.
   const isEmpty =
-    isUsual &&
+    isNodesByTraitors &&
     leavesTooFewLoyal(size.nodes, size.traitors) &&
     leavesTooFewLoyal(populationOf(model, parameters), size.traitors);
   // Theory predicts verdicts for the model without the bug, so ignore the bug's parameters.
-  const sound = allowedOf(model, given, replaced);
-  const blank = blankOf(size, parameters, sound && predictedOf(model, sound));
-  return { replaced, blank: { ...blank, ...(!isEmpty && figuresOf(model, parameters)) }, isEmpty };
+  const withoutBug = validParametersOf(model, given, replaced);
+  const blank = blankOf(size, parameters, withoutBug && predictedOf(model, withoutBug));
+  return { replaced, blank: { ...blank, ...(!isEmpty && metricsOf(model, parameters)) }, isEmpty };
 };
 
 /** @param countNodes supplies the node count if the model has no parameter `nodes`. */
-const sizeOf = (parameters: Values, everyone: () => number): CellSize => ({
-  nodes: Number(parameters["nodes"] ?? everyone()),
+const sizeOf = (parameters: Values, countNodes: () => number): CellSize => ({
+  nodes: Number(parameters["nodes"] ?? countNodes()),
   traitors: Number(parameters["traitors"] ?? 0),
 });
 
@@ -165,13 +169,13 @@ const assertAxes = (model: Model, options: GridOptions): void => {
   validateParts(model);
   if (bug !== undefined) named("bug", model.bugs, bug, model);
   const known = rangesOf(model).map(({ name }) => name);
-  const isUsual = Object.keys(axes).length === 0;
-  if (isUsual) assertTraitors(model, known, options);
+  const isNodesByTraitors = Object.keys(axes).length === 0;
+  if (isNodesByTraitors) assertTraitors(model, known, options);
   const typed = [
     ...(nodes === undefined ? [] : ["nodes"]),
     ...(traitors === undefined ? [] : ["traitors"]),
   ];
-  const names = isUsual ? ["nodes", "traitors"] : [...typed, ...Object.keys(axes)];
+  const names = isNodesByTraitors ? ["nodes", "traitors"] : [...typed, ...Object.keys(axes)];
   for (const name of names)
     if (!known.includes(name)) throw unknownPart("parameter", name, known, model);
   for (const name of Object.keys(parameters))
@@ -185,7 +189,7 @@ const assertTraitors = (model: Model, known: readonly string[], options: GridOpt
   if (missing.length > 0)
     throw new UsageError(
       `bounds varies the parameters nodes and traitors, and ${model.name} has ${without}; ` +
-        insteadOf(model, options),
+        suggestionText(model, options),
     );
   if (model.traitors !== "traitors")
     throw new UsageError(
@@ -211,7 +215,7 @@ const blankOf = (size: CellSize, parameters: object, expected: Cell["expected"])
 };
 
 /** Extracts a grid cell's fields, except the verdict, from its check report. */
-export const answerOf = ({
+export const cellFieldsOf = ({
   method,
   states,
   seconds,
@@ -238,7 +242,7 @@ export const answerOf = ({
 });
 
 export const cellOf = (
-  { blank }: CellQuestion,
+  { blank }: CellPlan,
   report: CheckReport,
   verdict: Cell["verdict"],
-): Cell => ({ ...blank, ...answerOf(report), verdict });
+): Cell => ({ ...blank, ...cellFieldsOf(report), verdict });

@@ -1,10 +1,10 @@
 /** Builds the axes of a `bounds` grid from integer ranges: `3..7`, `4`, or lists of these. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { WrongParameter } from "../../base/errors.ts";
+import { InvalidParameter } from "../../base/errors.ts";
 import { quote } from "../../model/schema/print.ts";
 import type { Literal } from "../../model/schema/shape.ts";
 import { choicesOf, rangesOf } from "../../model/parameters.ts";
-import { allowedOf, populationOf } from "../suite/size.ts";
+import { validParametersOf, populationOf } from "../suite/node-count.ts";
 
 export interface Range {
   readonly least: number;
@@ -18,17 +18,17 @@ export type Axis = Range | readonly Literal[];
 export type Axes = ReadonlyMap<string, Axis>;
 
 /** Grid axes as the user specifies them: each a range string or a single number. */
-export interface Typed {
+export interface AxisOptions {
   readonly nodes?: string | number;
   readonly traitors?: string | number;
   readonly axes?: Readonly<Record<string, string | number>>;
 }
 
 /** Default spans (maximum minus minimum) of the node axis and of other axes. */
-const NODES = 4;
-export const OTHERS = 2;
+const NODES_SPAN = 4;
+export const DEFAULT_SPAN = 2;
 /** Default span of an axis that is derived from the model's parameters, not given by the user. */
-const CHOSEN = 5;
+const DERIVED_SPAN = 5;
 
 /**
  * Resolves the axes of a grid. Without `axes`, these are nodes and traitors (by default their
@@ -38,11 +38,12 @@ const CHOSEN = 5;
  */
 export const axesOf = (
   model: Model,
-  { nodes, traitors, axes = {} }: Typed,
+  { nodes, traitors, axes = {} }: AxisOptions,
   others: Readonly<Record<string, unknown>>,
 ): Axes =>
   Object.keys(axes).length === 0
-    ? (ownAxes(model, { nodes, traitors }, others) ?? usualAxes(model, { nodes, traitors }, others))
+    ? (parameterAxes(model, { nodes, traitors }, others) ??
+      nodeTraitorAxes(model, { nodes, traitors }, others))
     : chosenAxes(
         model,
         {
@@ -63,7 +64,7 @@ type Values = Readonly<Record<string, unknown>>;
  * For a model with a default node count, uses every parameter that has no default as an axis.
  * Returns null if the user gave a node count, or fewer than two such parameters are unset.
  */
-const ownAxes = (model: Model, { nodes, traitors }: Sizes, others: Values): Axes | null => {
+const parameterAxes = (model: Model, { nodes, traitors }: Sizes, others: Values): Axes | null => {
   if (model.defaults?.["nodes"] === undefined || nodes !== undefined) return null;
   const axes = new Map<string, Axis>();
   for (const { name, range, default: hasDefault } of rangesOf(model)) {
@@ -72,19 +73,25 @@ const ownAxes = (model: Model, { nodes, traitors }: Sizes, others: Values): Axes
     const typed = name === "traitors" ? traitors : undefined;
     if (choices !== null) axes.set(name, choices);
     else if (range.includes(".."))
-      axes.set(name, rangeOf(name, typed, allowedRange(model, name, others), CHOSEN));
+      axes.set(name, rangeOf(name, typed, allowedRange(model, name, others), DERIVED_SPAN));
   }
   return axes.size < 2 ? null : axes;
 };
 
-const usualAxes = (model: Model, typed: Sizes, others: Values): Axes => {
+const nodeTraitorAxes = (model: Model, typed: Sizes, others: Values): Axes => {
   const declared = allowedRange(model, "nodes", others);
-  const nodes = rangeOf("nodes", typed.nodes, declared, NODES);
-  const liars = allowedRange(model, "traitors", { ...others, nodes: nodes.most });
+  const nodes = rangeOf("nodes", typed.nodes, declared, NODES_SPAN);
+  const allowedTraitors = allowedRange(model, "traitors", { ...others, nodes: nodes.most });
   // Traitors may exceed the parameter `nodes`, which may count only one role.
-  const everyone = liars.most > nodes.most ? everyoneAt(model, nodes.most, others) : 0;
-  const most = Math.min(liars.most, Math.max(nodes.most, everyone));
-  const traitors = rangeOf("traitors", typed.traitors, { least: liars.least, most }, OTHERS);
+  const totalNodes =
+    allowedTraitors.most > nodes.most ? totalNodesAt(model, nodes.most, others) : 0;
+  const most = Math.min(allowedTraitors.most, Math.max(nodes.most, totalNodes));
+  const traitors = rangeOf(
+    "traitors",
+    typed.traitors,
+    { least: allowedTraitors.least, most },
+    DEFAULT_SPAN,
+  );
   return new Map([
     ["nodes", nodes],
     ["traitors", traitors],
@@ -94,9 +101,9 @@ const usualAxes = (model: Model, typed: Sizes, others: Values): Axes => {
 /**
  * The total node count over all roles for a value of `nodes`; 0 if the model rejects that value.
  */
-const everyoneAt = (model: Model, nodes: number, others: Values): number => {
+const totalNodesAt = (model: Model, nodes: number, others: Values): number => {
   const [scenario] = Object.values(model.scenarios);
-  const parameters = allowedOf(model, scenario?.parameters ?? {}, { ...others, nodes });
+  const parameters = validParametersOf(model, scenario?.parameters ?? {}, { ...others, nodes });
   return parameters === null ? 0 : populationOf(model, parameters);
 };
 
@@ -133,22 +140,22 @@ export const rangesOfList = (
 ): readonly Range[] =>
   String(typed)
     .split(",")
-    .map((part) => rangeOf(name, part, allowed, OTHERS));
+    .map((part) => rangeOf(name, part, allowed, DEFAULT_SPAN));
 
 const rangeOf = (
   name: string,
   typed: string | number | undefined,
   { least, most }: Range,
-  more: number,
+  span: number,
 ): Range => {
-  const usual = { least, most: Math.min(most, least + more) };
+  const usual = { least, most: Math.min(most, least + span) };
   if (typed === undefined) return usual;
   const text = String(typed);
   const [, first, last = first] = /^(\d{1,9})(?:\.\.(\d{1,9}))?$/.exec(text) ?? [];
   const range = { least: Number(first), most: Number(last) };
   if (range.least >= least && range.least <= range.most && range.most <= most) return range;
   const within = most === Infinity ? `from ${least} upwards` : `within ${least}..${most}`;
-  throw new WrongParameter(
+  throw new InvalidParameter(
     name,
     `: expected a range ${within} such as ${least}..${usual.most}, actual ${quote(text)}`,
   );

@@ -2,28 +2,37 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { rangesOf } from "../../model/parameters.ts";
-import { fileOf } from "../../base/host/model-file.ts";
-import { allowedRange, OTHERS, type Range, rangesOfList, type Typed } from "./ranges.ts";
-import { namesReadBy, usualValues } from "../suite/size.ts";
+import { fileOf } from "../../base/host/host.ts";
+import {
+  allowedRange,
+  DEFAULT_SPAN,
+  type Range,
+  rangesOfList,
+  type AxisOptions,
+} from "./ranges.ts";
+import { namesReadBy, defaultParameters } from "../suite/node-count.ts";
 
 type Values = Readonly<Record<string, unknown>>;
-interface Asked extends Typed {
+interface GridRequest extends AxisOptions {
   readonly bug?: string;
   readonly parameters?: Values;
 }
 
 /** The maximum number of axes to suggest, since each one multiplies the number of grid cells. */
-const MOST_AXES = 3;
+const MAX_AXES = 3;
 
 /**
  * Suggests `bounds` options for an informative grid: it varies the parameters that the model's
  * `predicts` reads, near their values in the first scenario, and keeps ranges the user gave.
  * Returns null if the model has no numeric parameter.
  */
-export const suggestedAxes = (model: Model, asked: Asked = {}): readonly string[] | null => {
-  const { bug, axes = {}, parameters = {}, traitors } = asked;
+export const suggestedAxes = (
+  model: Model,
+  requested: GridRequest = {},
+): readonly string[] | null => {
+  const { bug, axes = {}, parameters = {}, traitors } = requested;
   // `bounds` always treats the node count as an axis, even if it has a single value.
-  const { nodes = asked.nodes, ...others } = parameters;
+  const { nodes = requested.nodes, ...others } = parameters;
   const typed: Values = {
     ...(nodes !== undefined && { nodes }),
     ...(traitors !== undefined && { traitors }),
@@ -31,7 +40,7 @@ export const suggestedAxes = (model: Model, asked: Asked = {}): readonly string[
   };
   const names = namesToVary(model, typed, others);
   if (names.length === 0) return null;
-  const known: Record<string, unknown> = { ...usualValues(model), ...others };
+  const known: Record<string, unknown> = { ...defaultParameters(model), ...others };
   const words = names.flatMap((name) => {
     const text = typed[name] as string | number | undefined;
     const ranges =
@@ -52,9 +61,9 @@ export const suggestedAxes = (model: Model, asked: Asked = {}): readonly string[
 };
 
 /** The hint for an error about missing grid axes: a `bounds` command that works for the model. */
-export const insteadOf = (model: Model, asked: Asked): string => {
+export const suggestionText = (model: Model, requested: GridRequest): string => {
   const file = fileOf(model) ?? "MODEL";
-  const words = suggestedAxes(model, asked);
+  const words = suggestedAxes(model, requested);
   if (words === null) return `${model.name} has no numeric parameters to vary`;
   return `try ${commandLine("bounds", file, ...words)}`;
 };
@@ -67,10 +76,10 @@ const namesToVary = (model: Model, typed: Values, others: Values): readonly stri
   const read = new Set(namesReadBy(model, "predicts"));
   const given = numbers.filter((name) => model.defaults?.[name] === undefined);
   const best = [numbers.filter((name) => read.has(name)), given].find(({ length }) => length > 1);
-  const asked = numbers.filter((name) => name in typed);
+  const requested = numbers.filter((name) => name in typed);
   const first = (best ?? numbers).filter((name) => isRelated(model, name));
-  const all = new Set([...asked, ...first, ...(best ?? numbers)]);
-  const wanted = new Set([...all].slice(0, MOST_AXES));
+  const all = new Set([...requested, ...first, ...(best ?? numbers)]);
+  const wanted = new Set([...all].slice(0, MAX_AXES));
   // Keep declaration order: a parameter's bound may refer to an earlier parameter.
   return numbers.filter((name) => wanted.has(name));
 };
@@ -91,7 +100,7 @@ const rangeNear = (model: Model, name: string, known: Values): Range => {
   const { least, most } = allowedRange(model, name, known);
   const declared = rangesOf(model).find((one) => one.name === name)?.range ?? "";
   // A parameter bounded by another, such as a quorum size, is varied from its minimum.
-  if (!/\.\.\d*$/.test(declared)) return { least, most: Math.min(most, least + OTHERS) };
+  if (!/\.\.\d*$/.test(declared)) return { least, most: Math.min(most, least + DEFAULT_SPAN) };
   const usual = Number(known[name] ?? least);
   const first = model.predicts === undefined ? usual - 1 : usual;
   const start = Math.max(least, Math.min(first, most - 1));

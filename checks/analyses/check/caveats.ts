@@ -1,46 +1,47 @@
 /** The caveats on a verdict: assumptions, abandoned reductions, and sampled checks. */
-import type { Claim } from "../../model/properties/claims.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import {
   assumptionsOfHolding,
   assumptionsOfObsolete,
 } from "../../engine/reductions/assumptions.ts";
 import type { CheckReport } from "../../results/report.ts";
-import type { JudgedSearch } from "../../engine/search/judged-search.ts";
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { grouped } from "../../base/counted.ts";
-import type { Promised } from "./liveness.ts";
+import type { LivenessOutcome } from "./liveness.ts";
 
 interface Findings {
-  readonly promised: readonly Promised[];
+  readonly liveness: readonly LivenessOutcome[];
   /** Assumptions about state-space reductions that could not be verified. */
   readonly unverified: readonly string[];
   /** Whether at least one property is reported to hold. */
   readonly holdsAny: boolean;
   /** The violated property that determines the verdict, if any. */
-  readonly violated: Claim | undefined;
+  readonly violated: CheckedProperty | undefined;
 }
 
 export const caveatsOf = (
-  { tables, stopped }: JudgedSearch,
-  claims: readonly Claim[],
-  { promised, unverified, holdsAny, violated }: Findings,
+  { tables, stopped }: CheckingSearch,
+  properties: readonly CheckedProperty[],
+  { liveness, unverified, holdsAny, violated }: Findings,
 ): Pick<CheckReport, "assumptions" | "fallbacks" | "sampled"> => {
   const holds = violated === undefined && stopped === null;
-  const ofViolation = violated === undefined ? [] : assumptionsOfObsolete(tables, claims, violated);
-  const ofHolding =
+  const violationAssumptions =
+    violated === undefined ? [] : assumptionsOfObsolete(tables, properties, violated);
+  const holdingAssumptions =
     holds || holdsAny
       ? [
           ...unverified,
           ...assumptionsOfHolding(tables),
-          ...assumptionsOfObsolete(tables, claims, undefined),
+          ...assumptionsOfObsolete(tables, properties, undefined),
         ]
       : [];
   const assumptions = [
-    ...ofViolation,
-    ...ofHolding
-      .filter((text) => !ofViolation.includes(text))
+    ...violationAssumptions,
+    ...holdingAssumptions
+      .filter((text) => !violationAssumptions.includes(text))
       .map((text) => (holds ? text : `${text} (for the properties that hold)`)),
   ];
-  const fallbacks = promised.flatMap((one) => one.fallbacks);
+  const fallbacks = liveness.flatMap((one) => one.fallbacks);
   const { runs, repeated } = tables.steps.repeats;
   const purity = `purity: ${grouped(repeated)} of ${grouped(runs)} rule calls were repeated`;
   return {

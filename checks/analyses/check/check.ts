@@ -4,31 +4,34 @@ import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
 import { hasTooFewLoyal, TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import { composedReportOf } from "./composed.ts";
 import { compose } from "../../engine/composition/compose.ts";
-import type { JudgedSearch } from "../../engine/search/judged-search.ts";
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { findCounterexamples, hasCountedLies } from "./counterexamples.ts";
 import { warningsOf, warnOfTrivialGoals } from "./warnings.ts";
-import { choiceOf, namesOf } from "./asked.ts";
-import { host } from "../../base/host/host.ts";
+import { selectionOf, identityOf } from "./identity.ts";
+import { host, locateRules } from "../../base/host/host.ts";
 import { hasCountedStrategies, planOf } from "./plan.ts";
 import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
 import { graphOf } from "./graph.ts";
 import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
 import { instanceOf, instanceWithout, type Instance } from "../../model/instance.ts";
-import { claimsOf, type Claim } from "../../model/properties/claims.ts";
-import { withUnjudged } from "../../model/judgeable.ts";
-import { locateRules } from "../../base/host/locate.ts";
+import { propertiesOf, type CheckedProperty } from "../../model/properties/checked-property.ts";
+import { withUnchecked } from "../../model/checkable.ts";
 import { MAX_DRAWN, UNSTOPPED, type CheckOptions, type CheckReport } from "../../results/report.ts";
-import { findBroken, judgePromises, type Promised } from "./liveness.ts";
+import {
+  findLivenessViolation,
+  checkLivenessProperties,
+  type LivenessOutcome,
+} from "./liveness.ts";
 import { unfiredRules } from "./coverage.ts";
 import { samplesOf } from "./samples.ts";
-import { coveredBy, reportOf, violationOf } from "./searched.ts";
+import { coveredBy, reportOf, violationOf } from "./search-report.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { verifyReductions } from "./soundness.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import type { Reduction } from "../../results/trace.ts";
 import { caveatsOf } from "./caveats.ts";
 import { hasSymmetricStart, searches } from "./searches.ts";
-import { emptyPromises } from "./statuses.ts";
+import { vacuousLiveness } from "./statuses.ts";
 import { RelayedVote } from "../../semantics/network/votes.ts";
 
 /**
@@ -37,17 +40,17 @@ import { RelayedVote } from "../../semantics/network/votes.ts";
  */
 export const check = async (model: Model, options: CheckOptions = {}): Promise<CheckReport> => {
   const since = host.now();
-  const named = namesOf(model, options);
+  const named = identityOf(model, options);
   let chosen = {};
   try {
     const without = options.from?.counterexample.without;
-    const instance = instanceOf(model, { ...choiceOf(options), without });
-    const claims = claimsFor(instance, options);
+    const instance = instanceOf(model, { ...selectionOf(options), without });
+    const properties = propertiesFor(instance, options);
     chosen = { parameters: toJsonRecord(instance.parameters) };
-    const answer = await exploredSoundly(instance, claims, options);
-    const asked = options.seek === undefined ? options.properties : [options.seek];
-    const reports = withUnjudged(model, asked, answer.properties ?? []);
-    const report = { ...named, ...blank, ...chosen, ...answer, properties: reports };
+    const result = await checkWithFallbacks(instance, properties, options);
+    const selected = options.seek === undefined ? options.properties : [options.seek];
+    const reports = withUnchecked(model, selected, result.properties ?? []);
+    const report = { ...named, ...blank, ...chosen, ...result, properties: reports };
     return { ...report, ...warningsOf(instance) };
   } catch (error) {
     if (!(error instanceof InvalidModel)) throw error;
@@ -57,48 +60,54 @@ export const check = async (model: Model, options: CheckOptions = {}): Promise<C
   }
 };
 
-const claimsFor = (instance: Instance, options: CheckOptions): readonly Claim[] => {
+const propertiesFor = (instance: Instance, options: CheckOptions): readonly CheckedProperty[] => {
   const { seek, properties, parameters } = options;
-  if (seek === undefined) return claimsOf(instance, properties, isReplaced(parameters));
-  return claimsOf(instance, [seek], true).map((claim) => ({ ...claim, outOfReach: true }));
+  if (seek === undefined) return propertiesOf(instance, properties, hasOverrides(parameters));
+  return propertiesOf(instance, [seek], true).map((property) => ({
+    ...property,
+    outOfReach: true,
+  }));
 };
 
 /** Runs the check, and restarts it without any reduction that proves unsound for the model. */
-const exploredSoundly = async (
+const checkWithFallbacks = async (
   instance: Instance,
-  claims: readonly Claim[],
+  properties: readonly CheckedProperty[],
   options: CheckOptions,
 ): Promise<Partial<CheckReport>> => {
   const since = host.now();
-  const again = async (reduction: Reduction, reason: string): Promise<Partial<CheckReport>> => {
+  const retryWithout = async (
+    reduction: Reduction,
+    reason: string,
+  ): Promise<Partial<CheckReport>> => {
     const seconds = host.now() - since;
     const rest = options.timeout === undefined ? {} : { timeout: options.timeout - seconds };
     const plain = instanceWithout(instance, [...instance.without, reduction]);
-    const report = await exploredSoundly(plain, claims, { ...options, ...rest });
+    const report = await checkWithFallbacks(plain, properties, { ...options, ...rest });
     const fallbacks = [{ reduction, property: null, reason }, ...(report.fallbacks ?? [])];
     return { ...report, fallbacks, seconds: seconds + (report.seconds ?? 0) };
   };
   try {
-    return await explored(instance, claims, options);
+    return await checkInstance(instance, properties, options);
   } catch (error) {
-    if (error instanceof NotReducible) return again(error.reduction, error.message);
+    if (error instanceof NotReducible) return retryWithout(error.reduction, error.message);
     if (error instanceof RelayedVote)
-      return again("countsVotes", `${error.rule}: ${error.message}`);
-    const isFault = error instanceof InvalidModel || error instanceof OutsideSchema;
-    if (!isFault || instance.scenario.symmetric !== true || hasSymmetricStart(instance))
+      return retryWithout("countsVotes", `${error.rule}: ${error.message}`);
+    const isModelError = error instanceof InvalidModel || error instanceof OutsideSchema;
+    if (!isModelError || instance.scenario.symmetric !== true || hasSymmetricStart(instance))
       throw error;
-    return again("symmetric", `in a state with permuted nodes: ${error.message}`);
+    return retryWithout("symmetric", `in a state with permuted nodes: ${error.message}`);
   }
 };
 
-const explored = async (
+const checkInstance = async (
   instance: Instance,
-  claims: readonly Claim[],
+  properties: readonly CheckedProperty[],
   options: CheckOptions,
 ): Promise<Partial<CheckReport>> => {
   if (hasTooFewLoyal(instance))
     return {
-      ...unexplored(instance, claims),
+      ...unexplored(instance, properties),
       verdict: "vacuous",
       vacuity: [TOO_FEW_LOYAL],
     };
@@ -106,47 +115,47 @@ const explored = async (
   const plan = planOf(instance, options.method);
   const { strategies = 0 } = hasCountedStrategies(instance) ? (plan.adversary ?? {}) : {};
   if (plan.method === "composition") {
-    const composition = await compose(instance, claims, limits, host, options);
+    const composition = await compose(instance, properties, limits, host, options);
     const memoryLimit = memoryLimitOf(limits, composition.stopped);
     return { ...plan, ...composedReportOf(instance, composition), memoryLimit };
   }
   if ((strategies ?? Infinity) > (options.maxStrategies ?? Infinity))
-    return { ...plan, ...unexplored(instance, claims), stopped: "strategies" };
-  const searchWithout = searches(instance, claims, limits, options);
+    return { ...plan, ...unexplored(instance, properties), stopped: "strategies" };
+  const searchWithout = searches(instance, properties, limits, options);
   const search = await searchWithout([]);
   // Read coverage first: later phases reuse the memo tables and would inflate their counters.
-  const covered = coveredBy(instance, claims, search);
-  const promised = await judgePromises(claims, search, searchWithout, options);
-  const unverified = await verifyReductions(search, claims, promised, options);
-  warnOfTrivialGoals(promised);
+  const covered = coveredBy(instance, properties, search);
+  const liveness = await checkLivenessProperties(properties, search, searchWithout, options);
+  const unverified = await verifyReductions(search, properties, liveness, options);
+  warnOfTrivialGoals(liveness);
   if (search.found.size <= MAX_DRAWN) options.onGraph?.(graphOf(search));
   // Build the report first: `findCounterexamples` may deepen the search and change its counts.
-  const answer = reportOf(claims, search, covered, promised);
+  const result = reportOf(properties, search, covered, liveness);
   const count = options.counterexamples ?? 1;
   const plain = hasComparablePaths(search, options) ? search : await searchWithout(["symmetric"]);
   // The search without symmetry reduction may exhaust its budget before it finds the violation.
-  const toTell = plain.judge.hasSeenEnough ? plain : search;
+  const traceSearch = plain.monitor.hasSeenEnough ? plain : search;
   const violation =
-    (await findCounterexamples(instance, claims, toTell, { count, watching: options })) ??
-    findBroken(claims, promised);
-  const memoryLimit = memoryLimitOf(limits, answer.stopped);
-  const isFine = answer.verdict === "holds-within-bounds" && violation === null;
-  const samples = isFine ? samplesOf(claims, search, options.samples ?? 0) : [];
-  const caveats = caveatsOf(search, claims, {
-    promised,
+    (await findCounterexamples(instance, properties, traceSearch, { count, watching: options })) ??
+    findLivenessViolation(properties, liveness);
+  const memoryLimit = memoryLimitOf(limits, result.stopped);
+  const isPassing = result.verdict === "holds-within-bounds" && violation === null;
+  const samples = isPassing ? samplesOf(properties, search, options.samples ?? 0) : [];
+  const caveats = caveatsOf(search, properties, {
+    liveness,
     unverified,
-    holdsAny: answer.properties.some(({ status }) => status === "holds"),
-    violated: violation?.claim,
+    holdsAny: result.properties.some(({ status }) => status === "holds"),
+    violated: violation?.property,
   });
   const report = {
-    ...answer,
+    ...result,
     ...caveats,
     samples,
     ...(violation === null ? {} : violationOf(violation)),
   };
   return {
     ...plan,
-    ...(isPartial(options) ? withoutVacuity(report, promised) : report),
+    ...(isPartial(options) ? withoutVacuity(report, liveness) : report),
     memoryLimit,
   };
 };
@@ -157,7 +166,7 @@ const explored = async (
  * one of these is needed and the search is small, it is repeated without symmetry.
  */
 const hasComparablePaths = (
-  { judge, generated, tables: { instance, symmetry } }: JudgedSearch,
+  { monitor: judge, generated, tables: { instance, symmetry } }: CheckingSearch,
   { counterexamples = 1, from }: CheckOptions,
 ): boolean =>
   symmetry === null ||
@@ -173,8 +182,11 @@ const isPartial = ({ seek, from }: CheckOptions): boolean =>
  * Suppresses vacuity for a partial check, where unmet witnesses and unfired rules are expected. An
  * undecided liveness property still makes the verdict vacuous.
  */
-const withoutVacuity = (report: ReturnType<typeof reportOf>, promised: readonly Promised[]) => {
-  const vacuity = emptyPromises(promised.filter(({ answer }) => answer?.status === "undecided"));
+const withoutVacuity = (
+  report: ReturnType<typeof reportOf>,
+  liveness: readonly LivenessOutcome[],
+) => {
+  const vacuity = vacuousLiveness(liveness.filter(({ result }) => result?.status === "undecided"));
   const isExcused = report.verdict === "vacuous" && vacuity.length === 0;
   return {
     ...report,
@@ -184,9 +196,12 @@ const withoutVacuity = (report: ReturnType<typeof reportOf>, promised: readonly 
 };
 
 /** Report fields for a check that stops before the search starts. */
-const unexplored = (instance: Instance, claims: readonly Claim[]): Partial<CheckReport> => ({
+const unexplored = (
+  instance: Instance,
+  properties: readonly CheckedProperty[],
+): Partial<CheckReport> => ({
   verdict: "budget-exceeded",
-  properties: claims.map(({ name, property }) => ({
+  properties: properties.map(({ name, definition: property }) => ({
     name,
     kind: property.kind,
     status: "unknown",
@@ -222,7 +237,7 @@ const blank = {
   problem: null,
 } satisfies Partial<CheckReport>;
 
-const isReplaced = (parameters: object | undefined): boolean =>
+const hasOverrides = (parameters: object | undefined): boolean =>
   parameters !== undefined && Object.keys(parameters).length > 0;
 
 export const problemOf = (

@@ -3,7 +3,7 @@ import type { Composition } from "../../engine/composition/compose.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { strategyReplayer, turnsUntil } from "../../semantics/traces/round-counterexample.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { Claim } from "../../model/properties/claims.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { unfiredRules } from "./coverage.ts";
 import { missedWitnesses, propertyReport, unviolatedVerdict } from "./statuses.ts";
@@ -12,15 +12,15 @@ import { RECURSION } from "../../engine/reductions/assumptions.ts";
 /** @throws Error if the counterexample does not replay: the model's `recursion` is then wrong. */
 export const composedReportOf = (instance: Instance, composition: Composition) => {
   const { statuses, states, initial, depth, seconds, stopped, worst } = composition;
-  const isSettled = (claim: Claim): boolean =>
-    statuses.some((status) => status.claim === claim && status.settled !== null);
-  const claims = statuses.map(({ claim }) => claim);
-  const vacuity = stopped === null ? missedWitnesses(claims, isSettled) : [];
+  const isSettled = (property: CheckedProperty): boolean =>
+    statuses.some((status) => status.property === property && status.settled !== null);
+  const properties = statuses.map(({ property }) => property);
+  const vacuity = stopped === null ? missedWitnesses(properties, isSettled) : [];
   return {
     verdict: worst === null ? unviolatedVerdict(stopped, vacuity) : ("violated" as const),
-    property: worst?.claim.name ?? null,
-    properties: claims.map((claim) =>
-      propertyReport(claim, isSettled(claim) ? depth : null, stopped === null),
+    property: worst?.property.name ?? null,
+    properties: properties.map((property) =>
+      propertyReport(property, isSettled(property) ? depth : null, stopped === null),
     ),
     states,
     initial,
@@ -43,11 +43,11 @@ export const composedReportOf = (instance: Instance, composition: Composition) =
 const verifiedCounterexample = (
   instance: Instance,
   { statuses }: Composition,
-  { claim, strategy, lies, length }: NonNullable<Composition["worst"]>,
+  { property, strategy, lies, length }: NonNullable<Composition["worst"]>,
 ): Counterexample => {
-  const turns = turnsUntil(instance, strategy, claim);
-  const claims = statuses.map(({ claim }) => claim);
-  const shown = { claim, claims, minimal: true };
+  const turns = turnsUntil(instance, strategy, property);
+  const properties = statuses.map(({ property }) => property);
+  const shown = { property, properties, minimal: true };
   const found = counterexampleOf(strategyReplayer(instance), { strategy, turns }, shown);
   if (found.lies === lies && found.length === length) return found;
   throw new Error(

@@ -20,13 +20,13 @@ export const counts = async (
   options: Omit<CheckOptions, "seek" | "from"> = {},
 ): Promise<Counts> => {
   const report = await check(model, options);
-  const why = vagueness(report);
+  const why = whyNotReproducible(report);
   if (why !== null) throw new UsageError(`${model.name} has no counts to compare: ${why}`);
   const { states, generated, depth } = report;
   return { states, generated, depth };
 };
 
-const vagueness = ({ stopped, problem, method }: CheckReport): string | null => {
+const whyNotReproducible = ({ stopped, problem, method }: CheckReport): string | null => {
   if (problem !== null) return `the model is invalid: ${problem.rule}: ${problem.message}`;
   if (method === "composition") return "it was composed of sub-instances, and no state was visited";
   if (stopped !== null && ["memory", "heap", "time", "interrupt"].includes(stopped))

@@ -1,14 +1,14 @@
 /** Builds the coverage part of a report. */
 import { groupedBy } from "../../base/grouped.ts";
 import { statesByLevel } from "../../engine/search/levels.ts";
-import { pileOf } from "./unbounded.ts";
+import { findUnboundedChannel } from "./unbounded.ts";
 import type { Kind } from "../../semantics/actions.ts";
 import type { Search } from "../../engine/search/search.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Coverage, RuleReport } from "../../results/report.ts";
 
 /** The number of local states sampled per node to count the distinct values of each field. */
-const LOOKED_AT = 2_000;
+const SAMPLE_SIZE = 2_000;
 
 /** Counts the firings of each rule. Restarts that have no explicit rule are omitted. */
 export const rulesOf = (search: Search): readonly RuleReport[] => {
@@ -36,7 +36,7 @@ export const coverageOf = (search: Search): Coverage => ({
   actions: actionsOf(search),
   levels: statesByLevel(search.found.levels, search.found.outside, search.found.size),
   fields: fieldsOf(search),
-  pile: search.stopped === null ? null : pileOf(search),
+  pile: search.stopped === null ? null : findUnboundedChannel(search),
   ...(search.stopped !== null && widestOf(search)),
 });
 
@@ -78,7 +78,7 @@ const fieldsOf = ({ tables }: Search): Coverage["fields"] => {
   const { instance, steps } = tables;
   const values = new Map<string, Set<string>>();
   for (const { index, role } of instance.nodes)
-    for (let local = 0; local < Math.min(LOOKED_AT, steps.locals(index)); local++)
+    for (let local = 0; local < Math.min(SAMPLE_SIZE, steps.locals(index)); local++)
       for (const [field, value] of Object.entries(steps.state(index, local))) {
         const name = `${role}.${field}`;
         const known = values.get(name) ?? new Set();

@@ -1,10 +1,10 @@
 /** Input and output types of the search for counterexamples. */
 import type { Watching } from "../../engine/search/search.ts";
-import type { Claim } from "../../model/properties/claims.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 
 export interface FoundViolation {
-  readonly claim: Claim;
+  readonly property: CheckedProperty;
   readonly counterexample: Counterexample;
   /** Further counterexamples, each with a different causal order of events. */
   readonly others: readonly Counterexample[];

@@ -2,12 +2,12 @@
 import { eventOf, messageOf } from "../../semantics/traces/counterexample.ts";
 import type { Action } from "../../semantics/actions.ts";
 import { successors } from "../../engine/states/path.ts";
-import type { JudgedSearch } from "../../engine/search/judged-search.ts";
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { GraphState, GraphTransition, StateGraph } from "../../results/state-graph.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 
 /** Returns the state graph: every state that the search found, and the transitions between them. */
-export const graphOf = (search: JudgedSearch): StateGraph => {
+export const graphOf = (search: CheckingSearch): StateGraph => {
   const { found, tables } = search;
   const states = Array.from({ length: found.size }, (_, row) => stateOf(search, row));
   const transitions = states.flatMap(({ isOutside }, from) =>
@@ -21,7 +21,7 @@ export const graphOf = (search: JudgedSearch): StateGraph => {
   return { states, transitions };
 };
 
-const stateOf = (search: JudgedSearch, row: number): GraphState => {
+const stateOf = (search: CheckingSearch, row: number): GraphState => {
   const { instance, cells, steps, envelopes, environment } = search.tables;
   const columns = search.found.columns(row);
   const { cut } = environment.value(columns[instance.nodes.length]!);
@@ -29,7 +29,7 @@ const stateOf = (search: JudgedSearch, row: number): GraphState => {
   return {
     isInitial: row < search.found.starts.length,
     isOutside: search.found.isOutside(row),
-    settles: [...search.judge.settled].flatMap(([{ name }, settled]) =>
+    settles: [...search.monitor.settled].flatMap(([{ name }, settled]) =>
       settled.row === row && settled.after === null ? [name] : [],
     ),
     nodes: instance.nodes.map(({ id, index }) => {
@@ -52,7 +52,7 @@ const stateOf = (search: JudgedSearch, row: number): GraphState => {
 };
 
 const transitionOf = (
-  { tables }: JudgedSearch,
+  { tables }: CheckingSearch,
   from: number,
   to: number,
   action: Action,
@@ -60,8 +60,8 @@ const transitionOf = (
   const { instance } = tables;
   const { kind, node, subject, leaving } = action;
   const idOf = (index: number): string => instance.nodes[index]!.id;
-  const isParting = kind === "partition" || kind === "one-way";
-  const about = isParting
+  const isPartition = kind === "partition" || kind === "one-way";
+  const about = isPartition
     ? instance.partitions[subject]!.side.map(idOf).join(", ")
     : (eventOf(tables, action)?.tag ?? null);
   return {

@@ -1,20 +1,20 @@
 /** Checks the liveness properties of a model, after the safety search has built its state space. */
-import type { Answer } from "../../engine/liveness/answer.ts";
-import { brokenPromise } from "../../engine/liveness/broken.ts";
-import { judgePromise } from "../../engine/liveness/judge.ts";
-import { askedOf, type Claim } from "../../model/properties/claims.ts";
-import type { JudgedSearch } from "../../engine/search/judged-search.ts";
+import type { LivenessResult } from "../../engine/liveness/result.ts";
+import { livenessCounterexample } from "../../engine/liveness/counterexample.ts";
+import { checkLivenessProperty } from "../../engine/liveness/check.ts";
+import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Watching } from "../../engine/search/search.ts";
 import type { FoundViolation } from "./found-violation.ts";
 import type { Fallback } from "../../results/report.ts";
 import type { Reduction } from "../../results/trace.ts";
 
-export interface Promised {
-  readonly claim: Claim;
+export interface LivenessOutcome {
+  readonly property: CheckedProperty;
   /** The search whose state space the liveness property was checked on. */
-  readonly search: JudgedSearch;
+  readonly search: CheckingSearch;
   /** Null if a limit stopped the liveness check. */
-  readonly answer: Answer | null;
+  readonly result: LivenessResult | null;
   /** Reductions that were dropped because the liveness check was inconclusive with them. */
   readonly fallbacks: readonly Fallback[];
 }
@@ -23,36 +23,42 @@ export interface Promised {
  * Checks each liveness property, unless a safety violation ended the search early.
  * @param searchWithout repeats the search without the given reductions.
  */
-export const judgePromises = async (
-  claims: readonly Claim[],
-  first: JudgedSearch,
-  searchWithout: (reductions: readonly Reduction[]) => Promise<JudgedSearch>,
+export const checkLivenessProperties = async (
+  properties: readonly CheckedProperty[],
+  first: CheckingSearch,
+  searchWithout: (reductions: readonly Reduction[]) => Promise<CheckingSearch>,
   watching: Watching,
-): Promise<readonly Promised[]> => {
-  const judge = async (claim: Claim, fallbacks: readonly Fallback[]): Promise<Promised> => {
+): Promise<readonly LivenessOutcome[]> => {
+  const judge = async (
+    property: CheckedProperty,
+    fallbacks: readonly Fallback[],
+  ): Promise<LivenessOutcome> => {
     const search = await searchWithout(fallbacks.map(({ reduction }) => reduction));
-    const answer = await search.finish(watching, (isOver) => judgePromise(search, claim, isOver));
-    if (answer?.status !== "inconclusive") return { claim, search, answer, fallbacks };
+    const result = await search.finish(watching, (isOver) =>
+      checkLivenessProperty(search, property, isOver),
+    );
+    if (result?.status !== "inconclusive") return { property, search, result, fallbacks };
     // The reduced search already hit a limit, so a larger, unreduced search would hit it too.
-    if (!search.isComplete) return { claim, search, answer: null, fallbacks };
-    return judge(claim, [...fallbacks, answer.fallback]);
+    if (!search.isComplete) return { property, search, result: null, fallbacks };
+    return judge(property, [...fallbacks, result.fallback]);
   };
-  const promised: Promised[] = [];
-  if (first.judge.hasSeenEnough && !first.isComplete) return promised;
-  for (const claim of claims) if (askedOf(claim) === "run") promised.push(await judge(claim, []));
-  return promised;
+  const outcomes: LivenessOutcome[] = [];
+  if (first.monitor.hasSeenEnough && !first.isComplete) return outcomes;
+  for (const property of properties)
+    if (propertyScope(property) === "run") outcomes.push(await judge(property, []));
+  return outcomes;
 };
 
 /** The first violated liveness property, with its counterexample; null if there is none. */
-export const findBroken = (
-  claims: readonly Claim[],
-  promised: readonly Promised[],
+export const findLivenessViolation = (
+  properties: readonly CheckedProperty[],
+  outcomes: readonly LivenessOutcome[],
 ): FoundViolation | null => {
-  for (const { claim, search, answer } of promised)
-    if (claim.decides && answer?.status === "violated")
+  for (const { property, search, result } of outcomes)
+    if (property.decides && result?.status === "violated")
       return {
-        claim,
-        counterexample: brokenPromise(search, claims, claim, answer),
+        property,
+        counterexample: livenessCounterexample(search, properties, property, result),
         others: [],
         notLeast: null,
       };

@@ -1,6 +1,6 @@
 /** Chooses between state search and compositional checking, and counts adversary strategies. */
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
-import { strategiesOf as strategiesOfRun } from "../../semantics/rounds/good-faith.ts";
+import { countStrategies as strategiesOfRun } from "../../semantics/rounds/strategy-count.ts";
 import { largestMenu } from "../../semantics/adversary/forgeries.ts";
 import { recursionOf, refusalOf, rolesOf } from "../../engine/composition/recursion.ts";
 import {
@@ -12,16 +12,16 @@ import type { Instance } from "../../model/instance.ts";
 import type { Adversary, Method } from "../../results/report.ts";
 
 /** Above this many adversary strategies, compositional checking is preferred to search. */
-export const MAX_SEARCHED = 2_000_000;
+export const MAX_SEARCHED_STRATEGIES = 2_000_000;
 /**
  * Above this many messages in a traitor-free run, compositional checking is preferred to search.
  */
-const MAX_READ = 2_000;
+const MAX_MESSAGES = 2_000;
 /**
  * Above this many choices in one menu (what a traitor may send to one node), compositional checking
  * is preferred to search.
  */
-const MAX_OFFERED = 200;
+const MAX_MENU_SIZE = 200;
 
 export interface Plan {
   readonly method: Method;
@@ -49,9 +49,9 @@ export const planOf = (instance: Instance, chosen: Method | undefined): Plan => 
 const isTooLarge = (instance: Instance, strategies: number | null): boolean => {
   const { relays, lieutenants } = rolesOf(instance);
   const read = readsOf(lieutenants.length, relays) * lieutenants.length;
-  if ((strategies ?? Infinity) > MAX_SEARCHED || read > MAX_READ) return true;
+  if ((strategies ?? Infinity) > MAX_SEARCHED_STRATEGIES || read > MAX_MESSAGES) return true;
   try {
-    return instance.traitors > 0 && (largestMenu(instance) ?? 0) > MAX_OFFERED;
+    return instance.traitors > 0 && (largestMenu(instance) ?? 0) > MAX_MENU_SIZE;
   } catch (error) {
     if (error instanceof InvalidModel) return true;
     throw error;

@@ -2,7 +2,7 @@
 import { replayerOf } from "../../engine/states/path-replayer.ts";
 import type { Path } from "../../engine/states/path.ts";
 import type { Search } from "../../engine/search/search.ts";
-import type { Claim } from "../../model/properties/claims.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Counterexample } from "../../results/report.ts";
 
 /** The number of candidate end states for sample paths, spread evenly over the state space. */
@@ -20,7 +20,7 @@ interface Candidate {
  * the most action pairs not yet covered, preferring longer paths on ties.
  */
 export const samplesOf = (
-  claims: readonly Claim[],
+  properties: readonly CheckedProperty[],
   search: Search,
   count: number,
 ): readonly Counterexample[] => {
@@ -41,10 +41,10 @@ export const samplesOf = (
     chosen.push(next);
     for (const pair of next.pairs) shown.add(pair);
   }
-  const replayer = replayerOf(search.tables, claims);
+  const replayer = replayerOf(search.tables, properties);
   return chosen.map(({ path }) => {
     const trace = replayer.traceOf(replayer.withFewestLies?.(path) ?? path);
-    return { ...trace, minimal: trace.minimal && !search.goesOn };
+    return { ...trace, minimal: trace.minimal && !search.continuesTrace };
   });
 };
 

@@ -4,31 +4,31 @@ import { host } from "../../base/host/host.ts";
 import { distinctStarts, type Start } from "../../engine/states/starts.ts";
 import { tablesOf } from "../../engine/states/tables.ts";
 import { type Instance, instanceWithout } from "../../model/instance.ts";
-import { type Claim, readsHistory } from "../../model/properties/claims.ts";
+import { type CheckedProperty, readsHistory } from "../../model/properties/checked-property.ts";
 import type { CheckOptions, Progress } from "../../results/report.ts";
 import type { Reduction } from "../../results/trace.ts";
 import type { Limits } from "../../engine/search/budget.ts";
-import { JudgedSearch } from "../../engine/search/judged-search.ts";
+import { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Watching } from "../../engine/search/search.ts";
-import { startAtEndOf } from "./continuing.ts";
-import { pileOf } from "./unbounded.ts";
+import { startAtEndOf } from "./continue-trace.ts";
+import { findUnboundedChannel } from "./unbounded.ts";
 
 /** Returns a memoised function that runs the search with the given reductions disabled. */
 export const searches = (
   instance: Instance,
-  claims: readonly Claim[],
+  properties: readonly CheckedProperty[],
   limits: Limits,
   options: CheckOptions,
 ) => {
-  const known = new Map<string, Promise<JudgedSearch>>();
-  const searched = async (reductions: readonly Reduction[]): Promise<JudgedSearch> => {
+  const known = new Map<string, Promise<CheckingSearch>>();
+  const searched = async (reductions: readonly Reduction[]): Promise<CheckingSearch> => {
     const plain =
       reductions.length === 0
         ? instance
         : instanceWithout(instance, [...instance.without, ...reductions]);
-    const search = new JudgedSearch(
+    const search = new CheckingSearch(
       plain,
-      claims,
+      properties,
       limits,
       host,
       [],
@@ -36,10 +36,10 @@ export const searches = (
     );
     const { equivariance } = search.tables;
     if (equivariance !== undefined) equivariance.isExhaustive = options.verifyReductions === true;
-    await search.run(watching(search, options), startFor(plain, claims, search, options));
+    await search.run(watching(search, options), startFor(plain, properties, search, options));
     return search;
   };
-  return (reductions: readonly Reduction[]): Promise<JudgedSearch> => {
+  return (reductions: readonly Reduction[]): Promise<CheckingSearch> => {
     const search = known.get(reductions.join()) ?? searched(reductions);
     known.set(reductions.join(), search);
     return search;
@@ -68,25 +68,25 @@ export const hasSymmetricStart = (instance: Instance): boolean => {
 };
 
 /** Seconds of searching after which to look for an unbounded channel and warn about it. */
-const LONG = 3;
+const WARN_AFTER_SECONDS = 3;
 
-const watching = (search: JudgedSearch, { onPile, ...options }: CheckOptions): Watching => {
+const watching = (search: CheckingSearch, { onPile, ...options }: CheckOptions): Watching => {
   if (onPile === undefined) return options;
-  let isTold = false;
+  let hasLooked = false;
   const onProgress = (progress: Progress): void => {
     options.onProgress?.(progress);
-    if (isTold || progress.seconds < LONG) return;
-    isTold = true;
-    const pile = pileOf(search);
-    if (pile !== null && pile.limits !== null) onPile(pile);
+    if (hasLooked || progress.seconds < WARN_AFTER_SECONDS) return;
+    hasLooked = true;
+    const channel = findUnboundedChannel(search);
+    if (channel !== null && channel.limits !== null) onPile(channel);
   };
   return { ...options, onProgress };
 };
 
 const startFor = (
   instance: Instance,
-  claims: readonly Claim[],
-  { tables }: JudgedSearch,
+  properties: readonly CheckedProperty[],
+  { tables }: CheckingSearch,
   { from }: CheckOptions,
 ): Start | undefined =>
-  from === undefined ? undefined : startAtEndOf(tables, from, readsHistory(instance, claims));
+  from === undefined ? undefined : startAtEndOf(tables, from, readsHistory(instance, properties));

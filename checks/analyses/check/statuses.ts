@@ -1,8 +1,12 @@
 /** Derives each property's status and the overall verdict, for search and composition alike. */
-import { isViolation, isWitness, type Claim } from "../../model/properties/claims.ts";
-import type { Violated } from "../../engine/liveness/answer.ts";
+import {
+  isViolation,
+  isWitness,
+  type CheckedProperty,
+} from "../../model/properties/checked-property.ts";
+import type { LivenessViolation } from "../../engine/liveness/result.ts";
 import type { Search } from "../../engine/search/search.ts";
-import type { Promised } from "./liveness.ts";
+import type { LivenessOutcome } from "./liveness.ts";
 import type { PropertyReport, Verdict } from "../../results/report.ts";
 
 /**
@@ -11,56 +15,59 @@ import type { PropertyReport, Verdict } from "../../results/report.ts";
  * @param isComplete whether the whole bounded state space was explored.
  */
 export const propertyReport = (
-  claim: Claim,
+  property: CheckedProperty,
   depth: number | null,
   isComplete: boolean,
 ): PropertyReport => {
-  const seen = { name: claim.name, kind: claim.property.kind, depth };
-  if (depth !== null) return { ...seen, status: isViolation(claim) ? "violated" : "met" };
+  const seen = { name: property.name, kind: property.definition.kind, depth };
+  if (depth !== null) return { ...seen, status: isViolation(property) ? "violated" : "met" };
   if (!isComplete) return { ...seen, status: "unknown" };
-  if (claim.outOfReach) return { ...seen, status: "out-of-reach" };
-  return { ...seen, status: isWitness(claim) ? "not-met" : "holds" };
+  if (property.outOfReach) return { ...seen, status: "out-of-reach" };
+  return { ...seen, status: isWitness(property) ? "not-met" : "holds" };
 };
 
 /**
  * Builds the report entry of a liveness property; an incomplete search cannot show that it holds.
  */
-export const promiseReport = ({ claim, answer, search }: Promised): PropertyReport => {
-  const seen = { name: claim.name, kind: claim.property.kind, depth: null };
-  if (answer?.status === "violated") {
-    const depth = search.found.levelOf(answer.row);
-    return { ...seen, status: "violated", depth, ...lengthsOf(search, answer) };
+export const livenessReport = ({ property, result, search }: LivenessOutcome): PropertyReport => {
+  const seen = { name: property.name, kind: property.definition.kind, depth: null };
+  if (result?.status === "violated") {
+    const depth = search.found.levelOf(result.row);
+    return { ...seen, status: "violated", depth, ...lengthsOf(search, result) };
   }
-  if (answer === null || !search.isComplete) return { ...seen, status: "unknown" };
-  if (answer.status !== "undecided") return { ...seen, status: "holds" };
-  return { ...seen, status: claim.outOfReach ? "out-of-reach" : "undecided" };
+  if (result === null || !search.isComplete) return { ...seen, status: "unknown" };
+  if (result.status !== "undecided") return { ...seen, status: "holds" };
+  return { ...seen, status: property.outOfReach ? "out-of-reach" : "undecided" };
 };
 
-const lengthsOf = ({ found }: Search, { lasso }: Violated): Pick<PropertyReport, "lasso"> => {
+const lengthsOf = (
+  { found }: Search,
+  { lasso }: LivenessViolation,
+): Pick<PropertyReport, "lasso"> => {
   if (lasso === undefined) return {};
-  const loop = found.levelOf(lasso.stem[0]!) - 1 + lasso.stem.length - 1;
+  const loop = found.levelOf(lasso.prefix[0]!) - 1 + lasso.prefix.length - 1;
   return { lasso: { length: loop + lasso.loop.length, loop } };
 };
 
 /** Vacuity reasons for liveness properties: never triggered, undecided, or wrongly `outOfReach`. */
-export const emptyPromises = (promised: readonly Promised[]): readonly string[] =>
-  promised.flatMap(({ claim: { name, decides, outOfReach }, answer, search }) => {
-    if (!decides || answer === null || !search.isComplete) return [];
-    if (answer.status === "never-due") return [`${name} is never triggered`];
-    if (answer.status === "undecided")
-      return outOfReach ? [] : [`${name} is undecided: ${answer.reason}`];
-    return outOfReach && answer.status === "holds"
+export const vacuousLiveness = (liveness: readonly LivenessOutcome[]): readonly string[] =>
+  liveness.flatMap(({ property: { name, decides, outOfReach }, result, search }) => {
+    if (!decides || result === null || !search.isComplete) return [];
+    if (result.status === "never-due") return [`${name} is never triggered`];
+    if (result.status === "undecided")
+      return outOfReach ? [] : [`${name} is undecided: ${result.reason}`];
+    return outOfReach && result.status === "holds"
       ? [`${name} holds, although the scenario lists it in outOfReach`]
       : [];
   });
 
 /** Vacuity reasons for witnesses (`sometimes` properties) that no reachable state satisfies. */
 export const missedWitnesses = (
-  claims: readonly Claim[],
-  isSettled: (claim: Claim) => boolean,
+  properties: readonly CheckedProperty[],
+  isSettled: (property: CheckedProperty) => boolean,
 ): readonly string[] =>
-  claims
-    .filter((claim) => claim.decides && isWitness(claim) && !isSettled(claim))
+  properties
+    .filter((property) => property.decides && isWitness(property) && !isSettled(property))
     .map(({ name }) => `${name} is never met`);
 
 /** The verdict of a check that found no violation: budget exceeded, vacuous, or holds. */

@@ -1,36 +1,36 @@
 /** Detects unbounded channels, the usual reason why a search does not terminate. */
 import type { Search } from "../../engine/search/search.ts";
 import type { Tables } from "../../engine/states/tables.ts";
-import type { Pile } from "../../results/report.ts";
+import type { UnboundedChannel } from "../../results/report.ts";
 
 /** The number of states sampled from the end of a BFS level. */
-const LOOKED_AT = 256;
+const SAMPLE_SIZE = 256;
 
 /** Fewer in-flight messages of one type than this are common in finite models, so not reported. */
-const MANY = 8;
+const MIN_IN_FLIGHT = 8;
 
 /**
  * Finds the message type that accumulates without bound: the most frequent one in flight, if its
  * peak count has grown since the middle BFS level. Returns null if there is none.
  */
-export const pileOf = (search: Search): Pile | null => {
+export const findUnboundedChannel = (search: Search): UnboundedChannel | null => {
   const { found, tables } = search;
   const { levels, size } = found;
   // Synchronous channels are bounded: every message is read in the next round.
   if (tables.instance.inRounds) return null;
-  const [tag, most] = mostIn(search, size);
-  const [, before] = mostIn(search, levels[Math.ceil(levels.length / 2)] ?? 0);
-  if (tag === null || most < MANY || most <= before) return null;
+  const [tag, most] = peakInFlight(search, size);
+  const [, before] = peakInFlight(search, levels[Math.ceil(levels.length / 2)] ?? 0);
+  if (tag === null || most < MIN_IN_FLIGHT || most <= before) return null;
   return { tag, most, ...sourceOf(tables, tag) };
 };
 
 /**
  * The message type with the highest in-flight count in one state, sampled just before index `to`.
  */
-const mostIn = (search: Search, to: number): readonly [string | null, number] => {
+const peakInFlight = (search: Search, to: number): readonly [string | null, number] => {
   const { cells, envelopes, instance } = search.tables;
   let [tag, most]: [string | null, number] = [null, 0];
-  for (let row = Math.max(0, to - LOOKED_AT); row < to; row++) {
+  for (let row = Math.max(0, to - SAMPLE_SIZE); row < to; row++) {
     const counts = new Map<string, number>();
     const columns = search.found.columns(row);
     for (const [node, table] of cells.entries())
@@ -53,7 +53,7 @@ const mostIn = (search: Search, to: number): readonly [string | null, number] =>
 const sourceOf = (
   { steps, envelopes, instance }: Tables,
   tag: string,
-): Pick<Pile, "rule" | "limits"> => {
+): Pick<UnboundedChannel, "rule" | "limits"> => {
   const tagOf = (envelope: number): string =>
     instance.nodes[envelopes.receiver(envelope)]!.receives[envelopes.tag(envelope)]!.tag;
   let sender: string | null = null;

@@ -1,36 +1,36 @@
 /** Detects vacuous checks: unmet witnesses, unused fault budgets, properties never evaluated. */
 import { lowerBound } from "../../engine/search/levels.ts";
-import type { JudgedSearch } from "../../engine/search/judged-search.ts";
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Instance } from "../../model/instance.ts";
-import { askedOf, type Claim } from "../../model/properties/claims.ts";
+import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { missedWitnesses } from "./statuses.ts";
 import { stoppedSteps } from "../../engine/reductions/stopped-steps.ts";
 
 /** Lists the reasons why a check is vacuous; empty if the search was incomplete. */
 export const vacuityOf = (
   instance: Instance,
-  claims: readonly Claim[],
-  search: JudgedSearch,
+  properties: readonly CheckedProperty[],
+  search: CheckingSearch,
 ): readonly string[] => {
   const { budgets, scenario } = instance;
-  const { isComplete, judge, tables } = search;
+  const { isComplete, monitor: judge, tables } = search;
   if (!isComplete) return [];
-  const unasked = claims.filter(
-    (claim) => claim.decides && askedOf(claim) === "final" && !judge.hasRested,
+  const unchecked = properties.filter(
+    (property) => property.decides && propertyScope(property) === "final" && !judge.sawQuiescence,
   );
   const excused: ReadonlySet<string> = new Set(scenario.unused);
   const { spent } = tables.environment;
   const unused = budgets.pools.filter(
-    ({ amount, excuse }, at) => amount > 0 && !excused.has(excuse) && !spent.has(at),
+    ({ amount, unusedName: excuse }, at) => amount > 0 && !excused.has(excuse) && !spent.has(at),
   );
   return [
-    ...missedWitnesses(claims, (claim) => judge.settled.has(claim)),
-    ...unasked.map(({ name }) => `${name} is never checked: no reachable state is quiescent`),
+    ...missedWitnesses(properties, (property) => judge.settled.has(property)),
+    ...unchecked.map(({ name }) => `${name} is never checked: no reachable state is quiescent`),
     ...unused.map(({ name }) => `${name} is never used`),
     ...stoppedSteps(instance).map(
       (tag) => `${tag} never happens: it needs a node that is down, cut off or a traitor`,
     ),
-    ...(instance.inRounds ? [] : inactivityReasons(instance, claims, search)),
+    ...(instance.inRounds ? [] : inactivityReasons(instance, properties, search)),
   ];
 };
 
@@ -40,20 +40,24 @@ export const vacuityOf = (
  */
 const inactivityReasons = (
   { budgets, scenario }: Instance,
-  claims: readonly Claim[],
-  { states, generated, found: { starts, outside } }: JudgedSearch,
+  properties: readonly CheckedProperty[],
+  { states, generated, found: { starts, outside } }: CheckingSearch,
 ): readonly string[] => {
   if (generated > starts.length) {
     const startsOutside = lowerBound(outside, starts.length);
     const staysInside = states > starts.length - startsOutside || outside.length === startsOutside;
     return staysInside ? [] : ["every action leads outside the bounds"];
   }
-  const ofSteps = claims.filter((claim) => claim.decides && askedOf(claim) === "step");
+  const stepProperties = properties.filter(
+    (property) => property.decides && propertyScope(property) === "step",
+  );
   const excused: ReadonlySet<string> = new Set(scenario.unused);
-  const shut = budgets.pools.filter(({ amount, excuse }) => amount === 0 && !excused.has(excuse));
+  const disabled = budgets.pools.filter(
+    ({ amount, unusedName: excuse }) => amount === 0 && !excused.has(excuse),
+  );
   return [
-    ...ofSteps.map(({ name }) => `${name} is never checked: no action is ever enabled`),
+    ...stepProperties.map(({ name }) => `${name} is never checked: no action is ever enabled`),
     ...(states === 0 ? ["all initial states are outside the bounds: none is expanded"] : []),
-    ...shut.map(({ name }) => `${name} is 0, and no action is ever enabled`),
+    ...disabled.map(({ name }) => `${name} is 0, and no action is ever enabled`),
   ];
 };

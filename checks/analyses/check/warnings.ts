@@ -1,19 +1,19 @@
 /** Collects a check's warnings about the model, and adds those that need separate analysis. */
 import { View } from "../../engine/evaluation/view.ts";
-import { misreadBeside } from "../../model/guarded.ts";
+import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isInOrder } from "../../model/network-kinds.ts";
-import { warn, warningsBeside } from "../../model/warnings.ts";
+import { warn, modelWarningsOf } from "../../model/warnings.ts";
 import type { CheckReport } from "../../results/report.ts";
-import { locateProperty } from "../../base/host/property.ts";
-import type { Promised } from "./liveness.ts";
+import { locateProperty } from "../../base/host/host.ts";
+import type { LivenessOutcome } from "./liveness.ts";
 
 /** Collects all warnings. Call it last, since running the model's functions can add warnings. */
 export const warningsOf = (instance: Instance): Pick<CheckReport, "misread" | "warnings"> => {
   warnOfIgnoredObsolete(instance);
   warnOfHiddenFields(instance);
-  const misread = [...misreadBeside(instance.parameters)];
-  return { misread, warnings: [...misread, ...warningsBeside(instance.parameters)] };
+  const misread = [...misspeltReadsOf(instance.parameters)];
+  return { misread, warnings: [...misread, ...modelWarningsOf(instance.parameters)] };
 };
 
 /**
@@ -33,11 +33,11 @@ const warnOfIgnoredObsolete = ({ model, bug, nodes, parameters }: Instance): voi
         about.length > 0 &&
         about.every(({ network }) => isInOrder(network))
       )
-        warn(parameters, predicate, `obsolete.${name} has no effect: ${KEPT}`);
+        warn(parameters, predicate, `obsolete.${name} has no effect: ${KEPT_BY_FIFO}`);
   }
 };
 
-const KEPT = "a fifo or queue network keeps obsolete messages";
+const KEPT_BY_FIFO = "a fifo or queue network keeps obsolete messages";
 
 /** Warns about message fields named `from` or `round`, which the engine overwrites on delivery. */
 const warnOfHiddenFields = ({ model, inRounds, parameters }: Instance): void => {
@@ -52,12 +52,12 @@ const warnOfHiddenFields = ({ model, inRounds, parameters }: Instance): void => 
 };
 
 /** Warns about liveness properties whose goal is already true whenever they are triggered. */
-export const warnOfTrivialGoals = (promised: readonly Promised[]): void => {
-  for (const { claim, search, answer } of promised) {
-    const { name, property: definition } = claim;
-    const { found, tables, isComplete, goesOn } = search;
+export const warnOfTrivialGoals = (liveness: readonly LivenessOutcome[]): void => {
+  for (const { property, search, result } of liveness) {
+    const { name, definition } = property;
+    const { found, tables, isComplete, continuesTrace: goesOn } = search;
     const isResponse = definition.kind === "leadsTo";
-    if (answer?.status !== "holds" || !isComplete || goesOn) continue;
+    if (result?.status !== "holds" || !isComplete || goesOn) continue;
     if (!isResponse && definition.kind !== "eventually") continue;
     const isPending = (...seen: readonly object[]): boolean =>
       !definition.holds(...seen) && (!isResponse || definition.due(...seen));
@@ -69,12 +69,12 @@ export const warnOfTrivialGoals = (promised: readonly Promised[]): void => {
     while (row < rows && found.holding(view, row) === 0) row++;
     if (row < rows) continue;
     const { model, parameters } = tables.instance;
-    const why = isResponse ? WHENEVER_DUE : AT_START;
+    const why = isResponse ? TRUE_WHEN_TRIGGERED : TRUE_INITIALLY;
     warn(parameters, locateProperty(model, name), `property ${name} holds trivially: ${why}`);
   }
 };
 
-const WHENEVER_DUE = "its goal is already true in every state that triggers it";
-const AT_START =
+const TRUE_WHEN_TRIGGERED = "its goal is already true in every state that triggers it";
+const TRUE_INITIALLY =
   "its goal is already true in every initial state; for a goal that must recur, use " +
   "infinitelyOften or leadsTo";

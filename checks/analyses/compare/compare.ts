@@ -8,10 +8,10 @@ import { groupedBy } from "../../base/grouped.ts";
 import { instanceOf } from "../../model/instance.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { subsetsOf } from "../../model/schema/domain.ts";
-import { type Ask, sought, valid, withoutPlace } from "./ask.ts";
-import { type Lies, liesBorne } from "./lies.ts";
-import { messagesIn } from "./messages.ts";
-import { agreeingModel, DECIDES, decidingModel, initialAfter } from "./remaining.ts";
+import { type RunCheck, findWitness, assertValid, withoutSource } from "./run-check.ts";
+import { type ByzantineTolerance, toleratedTraitors } from "./byzantine.ts";
+import { messageCostOf } from "./message-cost.ts";
+import { agreeingModel, DECIDES, decidingModel, initialAfter } from "./derived-models.ts";
 
 type Server = readonly string[];
 
@@ -31,7 +31,7 @@ interface Disagreement {
   readonly run: Counterexample;
 }
 
-export interface ComparedProtocol extends Lies {
+export interface ComparedProtocol extends ByzantineTolerance {
   readonly model: string;
   readonly because: string;
   /**
@@ -76,40 +76,45 @@ const UNKNOWN = {
 export const comparedProtocol = async (
   model: Model,
   agreement: Agreement,
-  ask: Ask,
+  runCheck: RunCheck,
 ): Promise<ComparedProtocol> => {
   const { because, scenario } = agreement;
   const faultless = { ...model, bugs: {}, scenarios: { "no-fault": scenario } };
   const plain = decidingModel(faultless, agreement, (_, decision) => decision !== "abort");
-  const { witness: run } = await sought(ask, plain, DECIDES);
+  const { witness: run } = await findWitness(runCheck, plain, DECIDES);
   const known = { model: model.name, because, run };
   if (run === null) return { ...known, ...UNKNOWN };
   const servers = serversOf(agreement, run);
   const instance = instanceOf(plain, {});
-  const moments = Array.from({ length: run.length + 1 }, (_, after) => ({
+  const snapshots = Array.from({ length: run.length + 1 }, (_, after) => ({
     ...plain,
     initial: initialAfter(instance, run, after),
   }));
-  const { messages, chain } = messagesIn(run, (node) => serverOf(agreement, node));
+  const { messages, chain } = messageCostOf(run, (node) => serverOf(agreement, node));
   const next =
-    agreement.again === undefined ? messages : await nextIn(ask, moments.at(-1)!, agreement);
+    agreement.again === undefined
+      ? messages
+      : await nextDecisionMessages(runCheck, snapshots.at(-1)!, agreement);
   const remaining: Remaining[] = [];
   for (const left of subsetsOf(servers, servers.length - 1).slice(1)) {
     const down = servers.filter((server) => !left.includes(server)).flat();
     const stops = { stop: { ...scenario, down } };
-    const canDecide = (moment: Model): Promise<boolean | null> =>
-      isReached(
-        ask,
-        decidingModel({ ...moment, scenarios: stops }, agreement, (node) => !down.includes(node)),
+    const canDecide = (snapshot: Model): Promise<boolean | null> =>
+      canReachDecision(
+        runCheck,
+        decidingModel({ ...snapshot, scenarios: stops }, agreement, (node) => !down.includes(node)),
       );
-    remaining.push({ servers: left, decide: await eachMoment(moments, run, down, canDecide) });
+    remaining.push({
+      servers: left,
+      decide: await decidesAfterEachStep(snapshots, run, down, canDecide),
+    });
   }
-  const cuts = cutsIn(servers, remaining);
-  const lost = await lostBy(cuts, servers[0]!, async ({ server, after }) => {
+  const partitions = partitionsIn(servers, remaining);
+  const lost = await partitionLoss(partitions, servers[0]!, async ({ server, after }) => {
     // Partitions do not work with the reduction `countsVotes`; dropping it keeps the verdict.
     const { countsVotes: _, ...delivering } = scenario;
-    const cut = { ...moments[after]!, scenarios: { cut: { ...delivering, apart: server } } };
-    return valid(await ask(agreeingModel(cut, agreement), {}));
+    const cut = { ...snapshots[after]!, scenarios: { cut: { ...delivering, apart: server } } };
+    return assertValid(await runCheck(agreeingModel(cut, agreement), {}));
   });
   return {
     ...known,
@@ -118,46 +123,52 @@ export const comparedProtocol = async (
     next,
     servers,
     remaining,
-    mayStop: mostStopped(servers, remaining),
-    withoutLeader: always(remaining.find((one) => isOthers(one, servers[0]!, servers))!.decide),
+    mayStop: toleratedCrashes(servers, remaining),
+    withoutLeader: allTrue(
+      remaining.find((one) => isComplementOf(one, servers[0]!, servers))!.decide,
+    ),
     ...lost,
-    ...(await liesBorne(plain, agreement, servers.length, ask)),
+    ...(await toleratedTraitors(plain, agreement, servers.length, runCheck)),
   };
 };
 
 /** Counts the messages of a second decision, starting from the state after the first. */
-const nextIn = async (ask: Ask, after: Model, agreement: Agreement): Promise<number | null> => {
+const nextDecisionMessages = async (
+  runCheck: RunCheck,
+  after: Model,
+  agreement: Agreement,
+): Promise<number | null> => {
   const { scenario, again } = agreement;
   const parameters = { ...scenario.parameters, ...again };
   const model = { ...after, scenarios: { next: { ...scenario, parameters } } };
   const twice = decidingModel(model, agreement, () => true, 2);
-  const { witness } = await sought(ask, twice, DECIDES);
-  return witness && messagesIn(witness, (node) => serverOf(agreement, node)).messages;
+  const { witness } = await findWitness(runCheck, twice, DECIDES);
+  return witness && messageCostOf(witness, (node) => serverOf(agreement, node)).messages;
 };
 
 /**
  * Checks after each step whether the survivors can decide. A step by a node that then crashes
  * cannot affect them, so the previous result is reused.
  */
-const eachMoment = async (
-  moments: readonly Model[],
+const decidesAfterEachStep = async (
+  snapshots: readonly Model[],
   { steps }: Counterexample,
   down: readonly string[],
-  canDecide: (moment: Model) => Promise<boolean | null>,
+  canDecide: (snapshot: Model) => Promise<boolean | null>,
 ): Promise<readonly (boolean | null)[]> => {
   const decide: (boolean | null)[] = [];
-  for (const [after, moment] of moments.entries()) {
-    const isAsBefore = after > 0 && down.includes(steps[after - 1]!.node!);
+  for (const [after, snapshot] of snapshots.entries()) {
+    const isUnchanged = after > 0 && down.includes(steps[after - 1]!.node!);
     // The run ends with a decision, so no check is needed after its last step.
     const hasDecided = after === steps.length;
-    decide.push(isAsBefore ? decide[after - 1]! : hasDecided || (await canDecide(moment)));
+    decide.push(isUnchanged ? decide[after - 1]! : hasDecided || (await canDecide(snapshot)));
   }
   return decide;
 };
 
 /** Whether a decision is reachable in the model; null if the search was incomplete. */
-const isReached = async (ask: Ask, model: Model): Promise<boolean | null> => {
-  const { status } = await sought(ask, model, DECIDES);
+const canReachDecision = async (runCheck: RunCheck, model: Model): Promise<boolean | null> => {
+  const { status } = await findWitness(runCheck, model, DECIDES);
   return status === "unknown" ? null : status === "met";
 };
 
@@ -173,71 +184,76 @@ const serversOf = (agreement: Agreement, { initial, steps }: Counterexample): re
 };
 
 /** Three-valued AND, where null means unknown. */
-const always = (answers: readonly (boolean | null)[]): boolean | null => {
-  if (answers.includes(false)) return false;
-  return answers.includes(null) ? null : true;
+const allTrue = (values: readonly (boolean | null)[]): boolean | null => {
+  if (values.includes(false)) return false;
+  return values.includes(null) ? null : true;
 };
 
-const mostStopped = (
+const toleratedCrashes = (
   servers: readonly Server[],
   remaining: readonly Remaining[],
 ): number | null => {
   for (let stopped = 1; stopped < servers.length; stopped++) {
     const left = remaining.filter((one) => one.servers.length === servers.length - stopped);
-    const decide = always(left.flatMap((one) => one.decide));
+    const decide = allTrue(left.flatMap((one) => one.decide));
     if (decide !== true) return decide === null ? null : stopped - 1;
   }
   return servers.length - 1;
 };
 
 /** A partition that isolates one server after a given step, and which side can still decide. */
-interface Cut {
+interface Partition {
   readonly server: Server;
   readonly after: number;
-  readonly itDecides: boolean | null;
+  readonly isolatedDecides: boolean | null;
   readonly othersDecide: boolean | null;
 }
 
-const isOthers = ({ servers }: Remaining, server: Server, all: readonly Server[]): boolean =>
+const isComplementOf = ({ servers }: Remaining, server: Server, all: readonly Server[]): boolean =>
   servers.length === all.length - 1 && !servers.includes(server);
 
 /** Derives partition results from crash results: to each side, the other looks crashed. */
-const cutsIn = (servers: readonly Server[], remaining: readonly Remaining[]): readonly Cut[] =>
+const partitionsIn = (
+  servers: readonly Server[],
+  remaining: readonly Remaining[],
+): readonly Partition[] =>
   servers.flatMap((server) => {
     const alone = remaining.find((one) => one.servers.length === 1 && one.servers[0] === server)!;
-    const others = remaining.find((one) => isOthers(one, server, servers))!;
-    return alone.decide.map((itDecides, after) => ({
+    const others = remaining.find((one) => isComplementOf(one, server, servers))!;
+    return alone.decide.map((isolatedDecides, after) => ({
       server,
       after,
-      itDecides,
+      isolatedDecides,
       othersDecide: others.decide[after]!,
     }));
   });
 
 /** Classifies the effect of partitions. Agreement is checked only where both sides can decide. */
-const lostBy = async (
-  cuts: readonly Cut[],
+const partitionLoss = async (
+  partitions: readonly Partition[],
   leader: Server,
-  agree: (cut: Cut) => Promise<CheckReport>,
+  agree: (cut: Partition) => Promise<CheckReport>,
 ): Promise<Pick<ComparedProtocol, "loss" | "disagreement">> => {
   let isKnown = true;
-  for (const cut of cuts.filter(({ itDecides, othersDecide }) => itDecides && othersDecide)) {
+  for (const cut of partitions.filter(
+    ({ isolatedDecides, othersDecide }) => isolatedDecides && othersDecide,
+  )) {
     const { counterexample, stopped } = await agree(cut);
     if (counterexample !== null) {
-      const disagreement = { after: cut.after, run: withoutPlace(counterexample) };
+      const disagreement = { after: cut.after, run: withoutSource(counterexample) };
       return { loss: "agreement", disagreement };
     }
     isKnown &&= stopped === null;
   }
-  return { loss: isKnown ? lossOfDecisions(cuts, leader) : null, disagreement: null };
+  return { loss: isKnown ? lossOfDecisions(partitions, leader) : null, disagreement: null };
 };
 
-const lossOfDecisions = (cuts: readonly Cut[], leader: Server): Loss | null => {
-  const larger = always(cuts.map(({ othersDecide }) => othersDecide));
-  const smaller = always(cuts.map(({ itDecides }) => itDecides));
-  const leading = always(
-    cuts.map(({ server, itDecides, othersDecide }) =>
-      server === leader ? itDecides : othersDecide,
+const lossOfDecisions = (partitions: readonly Partition[], leader: Server): Loss | null => {
+  const larger = allTrue(partitions.map(({ othersDecide }) => othersDecide));
+  const smaller = allTrue(partitions.map(({ isolatedDecides }) => isolatedDecides));
+  const leading = allTrue(
+    partitions.map(({ server, isolatedDecides, othersDecide }) =>
+      server === leader ? isolatedDecides : othersDecide,
     ),
   );
   if ([larger, smaller, leading].includes(null)) return null;

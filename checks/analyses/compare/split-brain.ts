@@ -1,15 +1,15 @@
 /** Checks a leader election for split brain: how many nodes can lead in a partitioned network. */
 import { type Election, type Model, sometimes } from "../../../models/language/protocol.ts";
 import { predecessorsOf } from "../../semantics/explanation/causality.ts";
-import { heardIn } from "../../semantics/explanation/past.ts";
+import { finalClocks } from "../../semantics/explanation/causal-past.ts";
 import type { Counterexample, Json } from "../../results/report.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import { type Ask, sought } from "./ask.ts";
+import { type RunCheck, findWitness } from "./run-check.ts";
 
 /** The number of nodes on each side of a partition. */
 type Sides = readonly [number, number];
 
-export interface Divided {
+export interface PartitionResult {
   readonly sides: Sides;
   /** The model's parameters; `limits` caps how often its timers, requests and joint steps fire. */
   readonly parameters: Readonly<Record<string, Json>>;
@@ -22,11 +22,11 @@ export interface Divided {
   readonly states: number;
 }
 
-export interface DividedElection {
+export interface PartitionedElection {
   readonly model: string;
   readonly because: string;
   readonly setting?: string;
-  readonly divisions: readonly Divided[];
+  readonly divisions: readonly PartitionResult[];
 }
 
 /** The partitions to try: majority against minority for 3, 4 and 5 nodes, and an even split. */
@@ -38,52 +38,52 @@ const SIDES: readonly Sides[] = [
 ];
 
 /** @param runCheck the model checker, or a cache of its reports. */
-export const dividedElection = async (
+export const checkSplitBrain = async (
   model: Model,
   election: Election,
-  ask: Ask,
-): Promise<DividedElection> => {
-  const divisions: Divided[] = [];
-  for (const sides of SIDES) divisions.push(await divided(model, election, sides, ask));
+  runCheck: RunCheck,
+): Promise<PartitionedElection> => {
+  const divisions: PartitionResult[] = [];
+  for (const sides of SIDES) divisions.push(await checkPartition(model, election, sides, runCheck));
   const { because, setting } = election;
   return { model: election.model, because, ...(setting !== undefined && { setting }), divisions };
 };
 
-const divided = async (
+const checkPartition = async (
   model: Model,
   election: Election,
   sides: Sides,
-  ask: Ask,
-): Promise<Divided> => {
-  const parted = partedModel(model, election, sides);
+  runCheck: RunCheck,
+): Promise<PartitionResult> => {
+  const partitioned = partitionedModel(model, election, sides);
   const { parameters, limits = {} } = election.among(sides[0] + sides[1]);
-  const asked = {
+  const setup = {
     sides,
     parameters: toJsonRecord(parameters),
-    limits: limits as Divided["limits"],
+    limits: limits as PartitionResult["limits"],
   };
-  let answer: Divided = { ...asked, leaders: 0, run: null, states: 0 };
+  let result: PartitionResult = { ...setup, leaders: 0, run: null, states: 0 };
   for (const leaders of [1, 2] as const) {
-    const { status, witness, states } = await sought(ask, parted, NAMES[leaders]);
-    if (status === "unknown") return { ...asked, leaders: null, run: null, states };
-    if (witness === null) return { ...answer, states };
-    const run = election.cutFrom ? withCut(witness, partsOf(election, sides)[1]) : witness;
-    answer = { ...asked, leaders, run, states };
+    const { status, witness, states } = await findWitness(runCheck, partitioned, NAMES[leaders]);
+    if (status === "unknown") return { ...setup, leaders: null, run: null, states };
+    if (witness === null) return { ...result, states };
+    const run = election.cutFrom ? withPartition(witness, partsOf(election, sides)[1]) : witness;
+    result = { ...setup, leaders, run, states };
   }
-  return answer;
+  return result;
 };
 
 /**
  * Annotates a trace with the partition, for a model that encodes connectivity in node state. Its
  * joint (multi-node) steps are given all nodes, so unreachable ones are removed as partners.
  */
-const withCut = (run: Counterexample, far: ReadonlySet<string>): Counterexample => {
+const withPartition = (run: Counterexample, far: ReadonlySet<string>): Counterexample => {
   const steps = run.steps.map((step) => ({
     ...step,
     partners: step.partners.filter(({ node }) => far.has(node) === far.has(step.node ?? "")),
   }));
   const cut = { ...run, apart: [...far], steps };
-  return { ...cut, why: run.why && { ...run.why, heard: heardIn(cut, predecessorsOf(cut)) } };
+  return { ...cut, why: run.why && { ...run.why, heard: finalClocks(cut, predecessorsOf(cut)) } };
 };
 
 /** The nodes on each side of the partition. */
@@ -96,7 +96,7 @@ const partsOf = ({ leads }: Election, [one, other]: Sides) => {
 const NAMES = { 1: "one-leads", 2: "two-lead" } as const;
 
 /** A variant of the election model with a partition that exists from the start and never heals. */
-const partedModel = (model: Model, election: Election, [one, other]: Sides): Model => {
+const partitionedModel = (model: Model, election: Election, [one, other]: Sides): Model => {
   const { leads, among, cutFrom } = election;
   const [role = ""] = Object.keys(leads);
   const parts = partsOf(election, [one, other]);
@@ -105,7 +105,7 @@ const partedModel = (model: Model, election: Election, [one, other]: Sides): Mod
   const scenario = among(one + other);
   return {
     ...model,
-    ...(cutFrom && { initial: cutInStates(model, role, parts, cutFrom) }),
+    ...(cutFrom && { initial: partitionInStates(model, role, parts, cutFrom) }),
     properties: { [NAMES[1]]: atLeast(1), [NAMES[2]]: atLeast(2) },
     scenarios: {
       [`${one}-and-${other}`]: cutFrom ? scenario : { ...scenario, apart: [...parts[1]] },
@@ -115,7 +115,7 @@ const partedModel = (model: Model, election: Election, [one, other]: Sides): Mod
 };
 
 /** Encodes a partition in the initial states, for a model whose nodes store their connectivity. */
-const cutInStates = (
+const partitionInStates = (
   { initial }: Model,
   role: string,
   [near, far]: readonly [ReadonlySet<string>, ReadonlySet<string>],

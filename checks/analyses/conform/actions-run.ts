@@ -17,7 +17,7 @@ import {
   type Rules,
 } from "./enabled-actions.ts";
 import { Cores } from "./cores.ts";
-import type { Divergence } from "./examiner.ts";
+import type { Divergence } from "./test-case-runner.ts";
 import type { Sources } from "./sources.ts";
 
 /**
@@ -86,7 +86,7 @@ export class ActionsRun {
   take(action: Action): void {
     const event = eventOfAction(action);
     const node = this.#instance.nodes[action.node];
-    if (event !== null) this.cores.tell(node!, event, this.#actions.length);
+    if (event !== null) this.cores.deliver(node!, event, this.#actions.length);
     if (this.cores.found !== null) return;
     const loss = action.leaving === undefined ? LOSSES[action.kind] : "nothing";
     if (loss !== undefined) this.cores.stop(node!, loss);
@@ -100,28 +100,28 @@ export class ActionsRun {
    * each action of the node suffices: an event that is disabled between two of its actions is also
    * disabled just before the second.
    */
-  decline(node: Node): void {
+  deliverDeclined(node: Node): void {
     if (this.cores.found !== null) return;
     const { declined } = this.#enabledActions(node);
     for (const event of declined) this.steps.push({ kind: "aside", node: node.index, event });
-    this.cores.tellDeclined(node, declined, this.#actions.length);
+    this.cores.deliverDeclined(node, declined, this.#actions.length);
   }
 
   /** Replays a step of another run if it is enabled in this run. Used for shrinking. */
   follow(step: Step): void {
     const node = this.#instance.nodes[step.node] ?? null;
     if (step.kind !== "aside") {
-      const action = this.enabledAt(node).find((one) => isSame(one, step));
+      const action = this.enabledAt(node).find((one) => isSameAction(one, step));
       if (action !== undefined) this.take({ ...action, ...leavingOf(step) });
     } else if (this.#enabledActions(node!).declined.includes(step.event)) {
-      this.cores.tell(node!, step.event, this.#actions.length, true);
+      this.cores.deliver(node!, step.event, this.#actions.length, true);
       if (this.cores.found === null) this.steps.push(step);
     }
   }
 
   #enabledActions(node: Node): NodeActions {
     const known = this.#cached[node.index];
-    if (known !== undefined && isAlike(known.world, this.#world, node)) return known;
+    if (known !== undefined && hasSameEnabledActions(known.world, this.#world, node)) return known;
     const enabled = enabledActions(this.#rules, this.#world, node);
     this.#cached[node.index] = { ...enabled, world: this.#world };
     return enabled;
@@ -132,7 +132,7 @@ export class ActionsRun {
  * Whether two global states of one run agree on everything that determines a node's enabled
  * actions.
  */
-const isAlike = (a: World, b: World, { index }: Node): boolean =>
+const hasSameEnabledActions = (a: World, b: World, { index }: Node): boolean =>
   a.states[index] === b.states[index] &&
   a.inboxes[index] === b.inboxes[index] &&
   a.left === b.left &&
@@ -144,12 +144,12 @@ const isAlike = (a: World, b: World, { index }: Node): boolean =>
  * Action equality for shrinking: ignores whether a timer fires by false suspicion, and which
  * messages are sent before a mid-step crash.
  */
-const isSame = (a: Action, b: Action): boolean =>
-  bare(a.kind) === bare(b.kind) &&
+const isSameAction = (a: Action, b: Action): boolean =>
+  baseKind(a.kind) === baseKind(b.kind) &&
   a.subject === b.subject &&
   (a.leaving === undefined) === (b.leaving === undefined);
 
-const bare = (kind: Action["kind"]): Action["kind"] => (kind === "suspect" ? "timer" : kind);
+const baseKind = (kind: Action["kind"]): Action["kind"] => (kind === "suspect" ? "timer" : kind);
 
 const leavingOf = ({ leaving }: Action): Pick<Action, "leaving"> =>
   leaving === undefined ? {} : { leaving };

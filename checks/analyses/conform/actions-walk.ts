@@ -13,8 +13,13 @@ import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.t
 import type { Node } from "../../model/instance.ts";
 import { deliverable } from "../../semantics/network/inbox.ts";
 import type { Stimulus } from "./comparer.ts";
-import { type Heard, SingleVotes } from "./single-votes.ts";
-import { noEvents, type TestCase, type EventHistory, type Question } from "./examiner.ts";
+import { type ReplayedNode, SingleVotes } from "./single-votes.ts";
+import {
+  noEvents,
+  type TestCase,
+  type EventHistory,
+  type Expectation,
+} from "./test-case-runner.ts";
 
 /**
  * A traversal of the stored states. `visit` yields the test cases that no earlier state has
@@ -35,7 +40,7 @@ export class ActionsWalk implements Walk {
    * Per node, the (local state, event) pairs already covered, with a separate set for restarts
    * after a power loss.
    */
-  readonly #asked: readonly Readonly<Record<Loss, PairMap>>[];
+  readonly #covered: readonly Readonly<Record<Loss, PairMap>>[];
   readonly #votes: SingleVotes;
 
   constructor(search: Search) {
@@ -43,7 +48,7 @@ export class ActionsWalk implements Walk {
     this.#votes = new SingleVotes(search.tables);
     const { nodes } = search.tables.instance;
     this.#visited = nodes.map(() => ({ nothing: new PairMap(), unsynced: new PairMap() }));
-    this.#asked = nodes.map(() => ({ nothing: new PairMap(), unsynced: new PairMap() }));
+    this.#covered = nodes.map(() => ({ nothing: new PairMap(), unsynced: new PairMap() }));
   }
 
   *visit(row: number): Generator<TestCase> {
@@ -56,18 +61,18 @@ export class ActionsWalk implements Walk {
       const loss = isUp ? "nothing" : this.#lossBefore(row, node);
       const visited = this.#visited[node.index]![loss];
       // The messages that traitors can forge depend on the signatures they have collected.
-      const around = instance.signatures.isEmpty ? 0 : columns[instance.nodes.length]!;
-      if (visited.get(cell, around) >= 0) continue;
-      visited.set(cell, around, 1);
-      const { known } = environment.value(around);
+      const environmentColumn = instance.signatures.isEmpty ? 0 : columns[instance.nodes.length]!;
+      if (visited.get(cell, environmentColumn) >= 0) continue;
+      visited.set(cell, environmentColumn, 1);
+      const { known } = environment.value(environmentColumn);
       const stimuli = isUp ? this.#stimuli(node, cell, known) : restartsOf(node, loss);
       const countsVotes = node.receives.some(({ votes }) => votes !== null);
       const locals = countsVotes
         ? this.#withVotes(row, node, cell)
         : [{ local: cells[node.index]!.local(cell), past: null }];
       for (const { local, past } of locals) {
-        const questions = this.#new(node, local, stimuli);
-        if (questions.length > 0) yield this.#testCase(row, { node, local, past, questions });
+        const expectations = this.#uncovered(node, local, stimuli);
+        if (expectations.length > 0) yield this.#testCase(row, { node, local, past, expectations });
       }
     }
   }
@@ -89,12 +94,12 @@ export class ActionsWalk implements Walk {
     ];
   }
 
-  #new(node: Node, local: number, stimuli: readonly Stimulus[]): readonly Question[] {
+  #uncovered(node: Node, local: number, stimuli: readonly Stimulus[]): readonly Expectation[] {
     const { steps } = this.#search.tables;
     return stimuli.flatMap(({ event, ...loss }) => {
-      const asked = this.#asked[node.index]![loss.loss ?? "nothing"];
-      if (asked.get(local, event) >= 0) return [];
-      asked.set(local, event, 1);
+      const entry = this.#covered[node.index]![loss.loss ?? "nothing"];
+      if (entry.get(local, event) >= 0) return [];
+      entry.set(local, event, 1);
       // A step that makes the model invalid is unreachable, or the search would have reported it.
       const step = attempt(() => steps.step(node.index, local, event));
       // Skip restarts that are disabled in the model.
@@ -104,16 +109,16 @@ export class ActionsWalk implements Walk {
   }
 
   /** Yields the local states that a node passes through when it receives votes one at a time. */
-  *#withVotes(row: number, node: Node, cell: number): Generator<Heard> {
+  *#withVotes(row: number, node: Node, cell: number): Generator<ReplayedNode> {
     const { tables, found } = this.#search;
     const { actions, outcomes } = found.pathTo(row);
     const rows = [row];
     for (let one = found.parentOf(row); one >= 0; one = found.parentOf(one)) rows.unshift(one);
     const cellAt = (at: number): number => found.columns(rows[at]!)[node.index]!;
     const initial = tables.steps.internState(node.index, outcomes[node.index]!.state);
-    const heard = this.#votes.told(node, initial, pastOf(node, actions), cellAt);
-    yield heard;
-    yield* this.#votes.counting(node, cell, heard, actions.length);
+    const replayed = this.#votes.replay(node, initial, pastOf(node, actions), cellAt);
+    yield replayed;
+    yield* this.#votes.counting(node, cell, replayed, actions.length);
   }
 
   /**
@@ -126,23 +131,23 @@ export class ActionsWalk implements Walk {
     let [at, parent] = [row, this.#search.found.parentOf(row)];
     while (parent >= 0 && !cells[index]!.isUp(this.#search.found.columns(parent)[index]!))
       [at, parent] = [parent, this.#search.found.parentOf(parent)];
-    const left = (of: number): number => this.#leftIn(of)[faults.powerLoss]!;
+    const left = (of: number): number => this.#remainingBudgets(of)[faults.powerLoss]!;
     return parent >= 0 && left(at) < left(parent) ? "unsynced" : "nothing";
   }
 
   /** Returns the remaining budgets in a stored state. */
-  #leftIn(row: number): readonly number[] {
+  #remainingBudgets(row: number): readonly number[] {
     const { environment, instance } = this.#search.tables;
     return environment.value(this.#search.found.columns(row)[instance.nodes.length]!).left;
   }
 
   /** @param past the node's event history, or null to derive it from the path. */
-  #testCase(row: number, { past, ...asked }: Asked): TestCase {
+  #testCase(row: number, { past, ...entry }: TestCaseParts): TestCase {
     const { steps } = this.#search.tables;
     const { actions, outcomes } = this.#search.found.pathTo(row);
-    const { node } = asked;
+    const { node } = entry;
     return {
-      ...asked,
+      ...entry,
       initial: steps.internState(node.index, outcomes[node.index]!.state),
       past: past ?? pastOf(node, actions),
       at: actions.length,
@@ -150,8 +155,8 @@ export class ActionsWalk implements Walk {
   }
 }
 
-type Asked = Pick<TestCase, "node" | "local" | "questions"> & {
-  readonly past: Heard["past"] | null;
+type TestCaseParts = Pick<TestCase, "node" | "local" | "expectations"> & {
+  readonly past: ReplayedNode["past"] | null;
 };
 
 /** Returns a node's restart events, each tagged with the data lost in the crash. */

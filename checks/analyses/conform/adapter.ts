@@ -3,7 +3,7 @@ import { isRecord } from "../../base/records.ts";
 import type { Adapter, StartNode } from "../../../impl/adapter.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import { each, record, type Form } from "../../model/forms.ts";
+import { each, record, type Validator } from "../../model/validators.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
@@ -12,9 +12,9 @@ import { unknownName } from "../../base/names.ts";
 import { isPromise } from "../../base/thenable.ts";
 import { described } from "../../model/schema/print.ts";
 import { durableOf, restartsIn } from "./disks.ts";
-import { playerOf, startNode } from "./start-node.ts";
+import { implementationOf, startNode } from "./start-node.ts";
 
-const player: Form = (value, of, part) => {
+const player: Validator = (value, of, part) => {
   if (typeof value === "function" || value === "model") return;
   const expected = 'expected a function or "model"';
   throw new UsageError(`${of}: ${part}: ${expected}, actual ${described(value)}`);
@@ -35,10 +35,10 @@ export const validateAdapter = (value: unknown, where: string): void =>
  */
 const assertRoles = ({ name, vocabulary }: Model, { roles }: Adapter): void => {
   const known = Object.keys(vocabulary.roles);
-  const stranger = Object.keys(roles).find((role) => !known.includes(role));
-  if (stranger !== undefined)
+  const invalid = Object.keys(roles).find((role) => !known.includes(role));
+  if (invalid !== undefined)
     throw new UsageError(
-      `the implementation: ${unknownName("role", stranger, known, { of: name })}`,
+      `the implementation: ${unknownName("role", invalid, known, { of: name })}`,
     );
   const missing = known.filter((role) => !Object.hasOwn(roles, role));
   if (missing.length > 0)
@@ -57,13 +57,19 @@ export const assertFits = (instance: Instance, adapter: Adapter): void => {
   const outcomes = initialOutcomes(instance);
   for (const role of Object.keys(adapter.roles)) {
     const node = instance.nodes.find((one) => one.role === role);
-    if (node !== undefined) assertWhole(instance, adapter, node, outcomes[node.index]![0]!.state);
+    if (node !== undefined)
+      assertHasMethods(instance, adapter, node, outcomes[node.index]![0]!.state);
   }
 };
 
-const assertWhole = (instance: Instance, adapter: Adapter, node: Node, initial: object): void => {
+const assertHasMethods = (
+  instance: Instance,
+  adapter: Adapter,
+  node: Node,
+  initial: object,
+): void => {
   const { role } = node;
-  const player = playerOf(adapter, role);
+  const player = implementationOf(adapter, role);
   if (player === null) return;
   const started = startOf(player, node, initial);
   if (started === FAILED) return;
@@ -76,7 +82,7 @@ const assertWhole = (instance: Instance, adapter: Adapter, node: Node, initial: 
     );
   for (const method of ["take", "state"])
     if (typeof started[method] !== "function") throw lacks(method);
-  assertOneWay(instance, node);
+  assertDeterministicRestart(instance, node);
   const durable = durableOf(instance, role);
   if (typeof started["restarted"] === "function") return;
   if (durable.length > 0)
@@ -88,11 +94,11 @@ const assertWhole = (instance: Instance, adapter: Adapter, node: Node, initial: 
  * Rejects roles whose restart is nondeterministic in the model: the implementation restarts in a
  * single state, and the test cannot choose which.
  */
-const assertOneWay = (instance: Instance, node: Node): void => {
-  const ways = restartsIn(instance, node).length;
-  if (ways > 1)
+const assertDeterministicRestart = (instance: Instance, node: Node): void => {
+  const count = restartsIn(instance, node).length;
+  if (count > 1)
     throw new UsageError(
-      `role ${node.role} can restart in ${ways} states, but an implementation only in one: ` +
+      `role ${node.role} can restart in ${count} states, but an implementation only in one: ` +
         `make the fields that differ durable, or leave the role to the model`,
     );
 };

@@ -13,19 +13,19 @@ import { envelopesOf } from "../../model/sends.ts";
 import { compareBytes } from "../../model/schema/compare.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import {
-  called,
+  callImplementation,
   canonical,
   encoded,
-  InvalidAnswer,
+  InvalidResult,
   fieldsThatDiffer,
-  only,
+  pickFields,
   sameSends,
   sendsIn,
-} from "./answers.ts";
+} from "./call-results.ts";
 import { Disks, durableOf } from "./disks.ts";
 import type { Difference, Reaction } from "../../results/conform-report.ts";
 import type { Sources } from "./sources.ts";
-import { playerOf, restartNode, startNode } from "./start-node.ts";
+import { implementationOf, restartNode, startNode } from "./start-node.ts";
 
 export type Mismatch = Pick<Difference, "expected" | "actual" | "durable" | "fields">;
 
@@ -71,23 +71,24 @@ export class Comparer {
 
   /** Whether the adapter implements the node's role instead of leaving it to the model. */
   isCompared({ role }: Node): boolean {
-    return playerOf(this.#adapter, role) !== null;
+    return implementationOf(this.#adapter, role) !== null;
   }
 
   /** Starts a node of the implementation. @throws InvalidResult */
   start(node: Node, initial: number): Core {
     const state = this.#sources.steps.state(node.index, initial);
-    const player = playerOf(this.#adapter, node.role)!;
-    return { running: called(null, () => startNode(player, node, state)) };
+    const player = implementationOf(this.#adapter, node.role)!;
+    return { running: callImplementation(null, () => startNode(player, node, state)) };
   }
 
   /**
    * Delivers an event to a node, or restarts the node, and returns the messages it sends.
    * @throws InvalidResult
    */
-  tell(core: Core, node: Node, { event, loss = "nothing" }: Stimulus): readonly Send[] {
-    const told = this.eventOf(node, event);
-    if (told.kind !== "restart") return sendsIn(called(null, () => core.running.take(told)));
+  deliver(core: Core, node: Node, { event, loss = "nothing" }: Stimulus): readonly Send[] {
+    const named = this.eventOf(node, event);
+    if (named.kind !== "restart")
+      return sendsIn(callImplementation(null, () => core.running.take(named)));
     core.running = restartNode(core.running, loss, null);
     return sendsIn(core.running.sent ?? []);
   }
@@ -106,12 +107,12 @@ export class Comparer {
    * @throws InvalidResult
    */
   isAt(core: Core, node: Node, local: number): boolean {
-    return this.#shows(core, node, local) && this.#keeps(core, node, local);
+    return this.#stateMatches(core, node, local) && this.#durableMatches(core, node, local);
   }
 
   /** Whether an implementation node's `state()` equals the given local state of the model. */
-  #shows(core: Core, node: Node, local: number): boolean {
-    const found = called("state", () => core.running.state());
+  #stateMatches(core: Core, node: Node, local: number): boolean {
+    const found = callImplementation("state", () => core.running.state());
     const bytes = encoded(node, found, "state");
     return compareBytes(bytes, this.#sources.steps.stateBytes(node.index, local)) === 0;
   }
@@ -124,10 +125,11 @@ export class Comparer {
     try {
       const one = core();
       for (const event of events)
-        if (this.tell(one, node, event).length > 0 || !this.#shows(one, node, local)) return false;
-      return this.#keeps(one, node, local);
+        if (this.deliver(one, node, event).length > 0 || !this.#stateMatches(one, node, local))
+          return false;
+      return this.#durableMatches(one, node, local);
     } catch (error) {
-      if (error instanceof InvalidAnswer) return false;
+      if (error instanceof InvalidResult) return false;
       throw error;
     }
   }
@@ -148,11 +150,11 @@ export class Comparer {
     const { instance } = this.#sources;
     const expected = this.#expected(local, step);
     const round = instance.inRounds ? this.eventOf(node, stimulus.event).round + 1 : 0;
-    return this.#compared(node, expected, round, core, () => this.tell(core, node, stimulus));
+    return this.#compared(node, expected, round, core, () => this.deliver(core, node, stimulus));
   }
 
   /** Returns the mismatch for an implementation that threw or returned an invalid result. */
-  failed(node: Node, local: number, step: number, { message, field }: InvalidAnswer): Mismatch {
+  failed(node: Node, local: number, step: number, { message, field }: InvalidResult): Mismatch {
     return this.#withError(node, this.#expected(local, step), message, field);
   }
 
@@ -198,19 +200,19 @@ export class Comparer {
     sent: () => readonly Send[],
   ): Mismatch | null {
     try {
-      const sends = this.#numbered(node, sent(), round);
+      const sends = this.#internSends(node, sent(), round);
       const agrees =
         sameSends(sends, expected.sends, this.#sources.envelopes) &&
         this.isAt(core, node, expected.local);
       return agrees ? null : this.#explained(core, node, expected, sends);
     } catch (error) {
-      if (!(error instanceof InvalidAnswer)) throw error;
+      if (!(error instanceof InvalidResult)) throw error;
       return this.#withError(node, expected, error.message, error.field);
     }
   }
 
   /** Interns sent messages, so that their payloads are compared by canonical bytes. */
-  #numbered(node: Node, sends: readonly Send[], round: number): readonly number[] {
+  #internSends(node: Node, sends: readonly Send[], round: number): readonly number[] {
     if (sends.length === 0) return [];
     const { instance, envelopes } = this.#sources;
     const place = { rule: "sends" };
@@ -218,13 +220,13 @@ export class Comparer {
       const intern = envelopes.internIn(round);
       return envelopesOf(instance, intern, node.index, { state: {}, sends }, place);
     } catch (error) {
-      if (error instanceof InvalidModel) throw new InvalidAnswer(error.message, error.field);
+      if (error instanceof InvalidModel) throw new InvalidResult(error.message, error.field);
       throw error;
     }
   }
 
   /** Whether the implementation's durable fields after a restart would equal the model's. */
-  #keeps(core: Core, node: Node, local: number): boolean {
+  #durableMatches(core: Core, node: Node, local: number): boolean {
     const { steps } = this.#sources;
     const wanted = this.#disks.kept(node, local);
     if (wanted === NONE) return true;
@@ -242,9 +244,9 @@ export class Comparer {
     const fields = durableOf(this.#sources.instance, role);
     if (fields.length === 0) return null;
     const again = restartNode(core.running, "nothing", "durable");
-    const found: unknown = called("durable", () => again.state());
+    const found: unknown = callImplementation("durable", () => again.state());
     if (typeof found !== "object" || found === null)
-      throw new InvalidAnswer("its state after a restart is not an object", "durable");
+      throw new InvalidResult("its state after a restart is not an object", "durable");
     const given = new Map<string, unknown>(Object.entries(found));
     return { ...state, ...Object.fromEntries(fields.map((name) => [name, given.get(name)])) };
   }
@@ -252,7 +254,7 @@ export class Comparer {
   #explained(core: Core, node: Node, expected: Expected, sends: readonly number[]): Mismatch {
     const { steps } = this.#sources;
     const wanted = steps.state(node.index, expected.local);
-    const shown = called("state", () => core.running.state());
+    const shown = callImplementation("state", () => core.running.state());
     const found = canonical(node, shown, "state");
     const durable = this.#explainedDisk(core, node, expected.local);
     return {
@@ -276,7 +278,10 @@ export class Comparer {
     const names = durableOf(instance, node.role);
     return {
       fields: fieldsThatDiffer("durable", wanted, kept),
-      shown: { expected: toJson(only(names, wanted)), actual: toJson(only(names, kept)) },
+      shown: {
+        expected: toJson(pickFields(names, wanted)),
+        actual: toJson(pickFields(names, kept)),
+      },
     };
   }
 

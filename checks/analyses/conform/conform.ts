@@ -54,11 +54,11 @@ export const conform = async (
   const { scenario = Object.keys(model.scenarios)[0] ?? "", parameters } = options;
   let chosen = {};
   try {
-    const asked = options.random === undefined ? model : asDelivered(model, scenario);
-    const instance = instanceOf(asked, { scenario, ...(parameters && { parameters }) });
+    const tested = options.random === undefined ? model : withoutReductions(model, scenario);
+    const instance = instanceOf(tested, { scenario, ...(parameters && { parameters }) });
     chosen = { parameters: toJsonRecord(instance.parameters) };
-    const answer = await compared(instance, adapter, options);
-    return { ...blank, ...chosen, ...answer, scenario, seconds: host.now() - since };
+    const outcome = await compared(instance, adapter, options);
+    return { ...blank, ...chosen, ...outcome, scenario, seconds: host.now() - since };
   } catch (error) {
     if (!(error instanceof InvalidModel)) throw error;
     const problem = problemOf(model, undefined, error);
@@ -70,7 +70,7 @@ export const conform = async (
  * Returns the model without the reductions that drop obsolete messages and count votes in one step,
  * so that random runs deliver every message individually.
  */
-const asDelivered = (model: Model, name: string): Model => {
+const withoutReductions = (model: Model, name: string): Model => {
   const known = model.obsolete ? { ...model, obsolete: {} } : model;
   const scenario = model.scenarios[name];
   if (scenario?.countsVotes === undefined) return known;
@@ -84,7 +84,7 @@ const compared = async (
   options: ConformOptions,
 ): Promise<Partial<ConformResult>> => {
   const { timeout = Infinity } = options;
-  assertSingle(instance);
+  assertNoJointSteps(instance);
   assertFits(instance, adapter);
   if (hasTooFewLoyal(instance))
     throw new UsageError(
@@ -104,7 +104,7 @@ const compared = async (
  * Rejects models with joint steps (atomic across several nodes): an implementation handles one
  * event at one node.
  */
-const assertSingle = ({ model }: Instance): void => {
+const assertNoJointSteps = ({ model }: Instance): void => {
   const joint = Object.keys(model.joint ?? {});
   if (joint.length > 0)
     throw new UsageError(

@@ -2,9 +2,14 @@
 import type { Adapter, Loss } from "../../../impl/adapter.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { Node } from "../../model/instance.ts";
-import { InvalidAnswer } from "./answers.ts";
+import { InvalidResult } from "./call-results.ts";
 import { Comparer, type Core, type Stimulus, type Mismatch } from "./comparer.ts";
-import { Examiner, noEvents, type Divergence, type EventHistory } from "./examiner.ts";
+import {
+  TestCaseRunner,
+  noEvents,
+  type Divergence,
+  type EventHistory,
+} from "./test-case-runner.ts";
 import type { Sources } from "./sources.ts";
 
 export class Cores {
@@ -19,7 +24,7 @@ export class Cores {
 
   readonly #initial: readonly number[];
   /** The running implementation nodes; null for roles that only the model plays. */
-  readonly #cores: readonly (Core | InvalidAnswer | null)[];
+  readonly #cores: readonly (Core | InvalidResult | null)[];
   readonly #histories: EventHistory[];
   /** For each node: the data lost when it last stopped. */
   readonly #losses: Loss[];
@@ -57,7 +62,7 @@ export class Cores {
    * Delivers an event to both model and implementation, and compares the results.
    * @param at the index of the action or turn that the event belongs to.
    */
-  tell(node: Node, event: number, at: number, isOffPath = false): void {
+  deliver(node: Node, event: number, at: number, isOffPath = false): void {
     const { index } = node;
     const step = this.step(node, event);
     const core = this.#cores[index]!;
@@ -77,23 +82,23 @@ export class Cores {
    * Delivers events that are disabled in the model, before the action at index `at`. The node must
    * ignore them, so they are checked as a batch, and individually only if the batch fails.
    */
-  tellDeclined(node: Node, events: readonly number[], at: number): void {
+  deliverDeclined(node: Node, events: readonly number[], at: number): void {
     const core = this.#cores[node.index]!;
-    if (events.length === 0 || core === null || core instanceof InvalidAnswer) return;
-    const told = events.map((event) => ({ event }));
+    if (events.length === 0 || core === null || core instanceof InvalidResult) return;
+    const stimuli = events.map((event) => ({ event }));
     this.pairs += events.length;
     this.nodes.add(node.id);
     const past = this.#histories[node.index]!;
-    const all = told.reduce<EventHistory>(
+    const all = stimuli.reduce<EventHistory>(
       (prev, one) => ({ prev, ...one, at, isOffPath: true }),
       past,
     );
     this.#histories[node.index] = all;
     const local = this.locals[node.index]!;
-    if (this.comparer.ignores(() => core, node, local, told)) return;
+    if (this.comparer.ignores(() => core, node, local, stimuli)) return;
     this.found ??= this.#firstDivergence(node, all);
     // A nondeterministic implementation may pass the replay, so redeliver to the running node.
-    for (const event of events) if (this.found === null) this.tell(node, event, at, true);
+    for (const event of events) if (this.found === null) this.deliver(node, event, at, true);
   }
 
   /**
@@ -101,8 +106,8 @@ export class Cores {
    * model.
    */
   #firstDivergence(node: Node, past: EventHistory): Divergence | null {
-    const examiner = new Examiner(this.sources, this.comparer);
-    return examiner.firstDivergence({ node, initial: this.#initial[node.index]! }, past);
+    const runner = new TestCaseRunner(this.sources, this.comparer);
+    return runner.firstDivergence({ node, initial: this.#initial[node.index]! }, past);
   }
 
   #stimulus({ index, inputs }: Node, event: number): Stimulus {
@@ -111,23 +116,23 @@ export class Cores {
   }
 
   #compared(
-    core: Core | InvalidAnswer,
+    core: Core | InvalidResult,
     node: Node,
     event: Stimulus,
     step: number,
   ): Mismatch | null {
     const local = this.locals[node.index]!;
-    return core instanceof InvalidAnswer
+    return core instanceof InvalidResult
       ? this.comparer.failed(node, local, step, core)
       : this.comparer.compare(core, node, local, event, step);
   }
 
-  #start(node: Node): Core | InvalidAnswer | null {
+  #start(node: Node): Core | InvalidResult | null {
     if (!this.comparer.isCompared(node)) return null;
     try {
       return this.comparer.start(node, this.locals[node.index]!);
     } catch (error) {
-      if (error instanceof InvalidAnswer) return error;
+      if (error instanceof InvalidResult) return error;
       throw error;
     }
   }

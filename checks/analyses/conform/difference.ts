@@ -5,12 +5,12 @@
 import { NONE } from "../../semantics/network/events.ts";
 import type { Handler } from "../../engine/memos/steps.ts";
 import type { AnyRule } from "../../model/apply.ts";
-import { locateRules } from "../../base/host/locate.ts";
+import { locateRules } from "../../base/host/host.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Comparer } from "./comparer.ts";
-import { eventsOf, type Divergence } from "./examiner.ts";
-import type { Difference, ToldEvent } from "../../results/conform-report.ts";
+import { eventsOf, type Divergence } from "./test-case-runner.ts";
+import type { Difference, DeliveredEvent } from "../../results/conform-report.ts";
 import type { Sources } from "./sources.ts";
 
 /** Builds the report of a conformance difference. The trace must lead up to the diverging event. */
@@ -20,7 +20,7 @@ export const differenceOf = (
   { node, past, event, at, local, step, mismatch }: Divergence,
   { traitors, initial, down, apart, sent, steps: path }: Counterexample,
 ): Difference => {
-  const told = (number: number): ToldEvent => {
+  const told = (number: number): DeliveredEvent => {
     const { kind, tag, from, round, fields } = comparer.eventOf(node, number);
     return { kind, tag, from, round, payload: toJson(fields) };
   };

@@ -25,7 +25,7 @@ export interface NodeActions {
 
 /** Access to the model's transitions from the nodes' current states. */
 export interface Rules extends Pick<Cores, "sources" | "step"> {
-  readonly interpreter: Pick<Interpreter, "isDue">;
+  readonly interpreter: Pick<Interpreter, "mayFire">;
 }
 
 /** The actions that stop a node, and the data lost in each. */
@@ -35,7 +35,7 @@ export const LOSSES: Readonly<Partial<Record<Action["kind"], Loss>>> = {
 };
 
 /** Whether a budget exists and is not used up. */
-const isLeft = ({ left }: World, pool: number): boolean => pool >= 0 && left[pool]! > 0;
+const hasBudget = ({ left }: World, pool: number): boolean => pool >= 0 && left[pool]! > 0;
 
 export const enabledActions = (rules: Rules, world: World, node: Node): NodeActions => {
   if (world.traitors.includes(node.index)) return { actions: [], declined: [] };
@@ -46,14 +46,14 @@ export const enabledActions = (rules: Rules, world: World, node: Node): NodeActi
     ...forged(rules, world, node, declined),
     ...inputs(rules, world, node, declined),
   ];
-  const mayStop = isLeft(world, node.faults.crashMidStep);
+  const mayStop = hasBudget(world, node.faults.crashMidStep);
   const stopping = own.filter(({ kind }) => mayStop && kind !== "discard" && kind !== "suspect");
   const actions = [
     ...own,
     ...messageFaults(rules, world, node),
     ...(["crash", "power-loss"] as const).flatMap((kind): readonly Action[] => {
       const pool = node.faults[kind === "crash" ? "crash" : "powerLoss"];
-      return isLeft(world, pool) ? [{ kind, node: node.index, subject: 0 }] : [];
+      return hasBudget(world, pool) ? [{ kind, node: node.index, subject: 0 }] : [];
     }),
     ...stopping.map((action) => ({ ...action, leaving: 0 })),
   ];
@@ -119,9 +119,10 @@ const inputs = (rules: Rules, world: World, node: Node, declined: number[]): rea
       declined.push(event);
       return [];
     }
-    if (budget >= 0 && !isLeft(world, budget)) return [];
-    if (rules.interpreter.isDue(world, node, subject)) return [{ kind, node: node.index, subject }];
-    return isLeft(world, detects?.suspect ?? -1)
+    if (budget >= 0 && !hasBudget(world, budget)) return [];
+    if (rules.interpreter.mayFire(world, node, subject))
+      return [{ kind, node: node.index, subject }];
+    return hasBudget(world, detects?.suspect ?? -1)
       ? [{ kind: "suspect", node: node.index, subject }]
       : [];
   });
@@ -133,13 +134,13 @@ const messageFaults = ({ sources }: Rules, world: World, node: Node): readonly A
     deliverable(inbox, sources.envelopes).flatMap((place): readonly Action[] => {
       const subject = inbox[place]!;
       const pool = node.receives[sources.envelopes.tag(subject)]![kind];
-      return isLeft(world, pool) ? [{ kind, node: node.index, subject }] : [];
+      return hasBudget(world, pool) ? [{ kind, node: node.index, subject }] : [];
     }),
   );
 };
 
 const restarts = (rules: Rules, world: World, node: Node): readonly Action[] => {
-  if (!isLeft(world, node.faults.restart)) return [];
+  if (!hasBudget(world, node.faults.restart)) return [];
   return node.inputs.flatMap(({ kind }, subject): readonly Action[] => {
     const mayRestart = kind === "restart" && rules.step(node, inputEvent(subject)) !== NONE;
     return mayRestart ? [{ kind, node: node.index, subject }] : [];
@@ -150,9 +151,9 @@ const restarts = (rules: Rules, world: World, node: Node): readonly Action[] => 
 export const linkActions = ({ partitions }: Instance, world: World): readonly Action[] => {
   if (partitions.length === 0) return [];
   const heal: Action = { kind: "heal", node: -1, subject: 0 };
-  const partings = partitions.flatMap(({ kind, links, budget }, subject): readonly Action[] => {
+  const splits = partitions.flatMap(({ kind, links, budget }, subject): readonly Action[] => {
     const isNew = links.some((link) => !world.cut.has(link));
-    return isNew && isLeft(world, budget) ? [{ kind, node: -1, subject }] : [];
+    return isNew && hasBudget(world, budget) ? [{ kind, node: -1, subject }] : [];
   });
-  return world.cut.size > 0 ? [...partings, heal] : partings;
+  return world.cut.size > 0 ? [...splits, heal] : splits;
 };

@@ -14,7 +14,7 @@ import type { CheckOptions, Counterexample, Progress } from "../../results/repor
 import { ActionsWalk, type Walk } from "./actions-walk.ts";
 import { Comparer } from "./comparer.ts";
 import { differenceOf } from "./difference.ts";
-import { Examiner, type Divergence, type TestCase } from "./examiner.ts";
+import { TestCaseRunner, type Divergence, type TestCase } from "./test-case-runner.ts";
 import type { ConformResult, Difference } from "../../results/conform-report.ts";
 import { TurnsWalk } from "./turns-walk.ts";
 
@@ -27,11 +27,11 @@ type ConformOutcome = Pick<
 export const exhaustive = async (
   instance: Instance,
   adapter: Adapter,
-  asked: Pick<CheckOptions, "maxStates" | "maxMemory" | "timeout">,
+  options: Pick<CheckOptions, "maxStates" | "maxMemory" | "timeout">,
   host: Host,
   watching: Watching,
 ): Promise<ConformOutcome> => {
-  const { maxStates, maxMemory, timeout = Infinity } = asked;
+  const { maxStates, maxMemory, timeout = Infinity } = options;
   const onPause = (): void => watching.onProgress?.(comparison.progress(host));
   const pacer = new Pacer(host, { timeout, signal: watching.signal, onPause });
   // The comparison takes about as long as the search, so the search gets half of the time.
@@ -41,14 +41,14 @@ export const exhaustive = async (
   await search.run(watching);
   const comparison = new Comparison(search, adapter);
   const stopped = await comparison.run(pacer);
-  const answer = comparison.answer(search.stopped ?? stopped);
-  return { ...answer, memoryLimit: memoryLimitOf(limits, answer.stopped) };
+  const outcome = comparison.outcome(search.stopped ?? stopped);
+  return { ...outcome, memoryLimit: memoryLimitOf(limits, outcome.stopped) };
 };
 
 class Comparison {
   readonly #search: Search;
   readonly #comparer: Comparer;
-  readonly #examiner: Examiner;
+  readonly #runner: TestCaseRunner;
   readonly #walk: Walk;
   readonly #nodes = new Set<string>();
   #pairs = 0;
@@ -60,7 +60,7 @@ class Comparison {
     const { tables } = search;
     this.#search = search;
     this.#comparer = new Comparer(tables, adapter);
-    this.#examiner = new Examiner(tables, this.#comparer);
+    this.#runner = new TestCaseRunner(tables, this.#comparer);
     this.#walk = tables.instance.inRounds ? new TurnsWalk(search) : new ActionsWalk(search);
   }
 
@@ -74,9 +74,9 @@ class Comparison {
     for (let row = 0; row < rows; row++) {
       this.#left = rows - row;
       for (const testCase of this.#testCases(row)) {
-        if (testCase !== null) this.#ask(row, testCase);
+        if (testCase !== null) this.#runTestCase(row, testCase);
         if (this.#found !== null) return null;
-        if (pacer.isDue && (await pacer.isOver())) return pacer.stopped;
+        if (pacer.shouldYield && (await pacer.isOver())) return pacer.stopped;
       }
     }
     return null;
@@ -92,7 +92,7 @@ class Comparison {
     yield null;
   }
 
-  answer(stopped: ConformOutcome["stopped"]): Omit<ConformOutcome, "memoryLimit"> {
+  outcome(stopped: ConformOutcome["stopped"]): Omit<ConformOutcome, "memoryLimit"> {
     const { instance } = this.#search.tables;
     const verdict = stopped === null ? "conforms-within-bounds" : "budget-exceeded";
     return {
@@ -105,10 +105,10 @@ class Comparison {
     };
   }
 
-  #ask(row: number, testCase: TestCase): void {
-    this.#pairs += testCase.questions.length;
+  #runTestCase(row: number, testCase: TestCase): void {
+    this.#pairs += testCase.expectations.length;
     this.#nodes.add(testCase.node.id);
-    const found = this.#examiner.ask(testCase);
+    const found = this.#runner.run(testCase);
     if (found !== null) this.#found = { found, row };
   }
 

@@ -12,8 +12,8 @@ import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { ActionsRun, stepOf, type RunStart, type Step } from "./actions-run.ts";
 import { differenceIn, roughDifferenceIn, type RandomRun, type RunResult } from "./random-run.ts";
-import { minimal } from "../../base/ddmin.ts";
-import { kindOf } from "./kind.ts";
+import { ddmin } from "../../base/ddmin.ts";
+import { kindOf } from "./difference-kind.ts";
 import type { Difference } from "../../results/conform-report.ts";
 import { sourcesOf } from "./sources.ts";
 
@@ -125,13 +125,13 @@ const played = (
     const actions = all.filter((action) => !muted.includes(nameOf(node, action)));
     const action = actions[pick % actions.length];
     if (action === undefined) continue;
-    if (node !== null) run.decline(node);
+    if (node !== null) run.deliverDeclined(node);
     if (cores.found !== null) break;
     taken.push([slot, all.indexOf(action), leaving]);
     run.take(action.leaving === undefined ? action : { ...action, leaving });
     if (cores.found !== null) break;
   }
-  for (const node of nodes) run.decline(node);
+  for (const node of nodes) run.deliverDeclined(node);
   const effective = { ...start, muted: [], choices: taken };
   return { cores, effective, difference: () => roughDifferenceIn(run) };
 };
@@ -160,6 +160,6 @@ const shrunk = (run: ActionsRun, adapter: Adapter, start: RunStart): Difference 
   // Disabled events matter only if the implementation wrongly changed its state on one.
   const first = again(actions) ?? again(run.steps);
   if (first === null) return null;
-  const least = again(minimal(first.steps, (steps) => again(steps)?.steps ?? null));
-  return differenceIn(least ?? first);
+  const shortest = again(ddmin(first.steps, (steps) => again(steps)?.steps ?? null));
+  return differenceIn(shortest ?? first);
 };

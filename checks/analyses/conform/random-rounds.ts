@@ -9,10 +9,10 @@ import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { forgeriesBy } from "../../semantics/adversary/signing.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
-import { leastRounds } from "../../semantics/rounds/run.ts";
+import { minRounds } from "../../semantics/rounds/run.ts";
 import { differenceIn, type RandomRun } from "./random-run.ts";
-import { minimal } from "../../base/ddmin.ts";
-import { kindOf } from "./kind.ts";
+import { ddmin } from "../../base/ddmin.ts";
+import { kindOf } from "./difference-kind.ts";
 import type { Difference } from "../../results/conform-report.ts";
 import {
   RoundsRun,
@@ -29,7 +29,7 @@ interface Deviation {
   /** The sender's index among the traitors, and the receiver's among the loyal nodes. */
   readonly from: number;
   readonly to: number;
-  readonly way: "drop" | "alter" | "add";
+  readonly change: "drop" | "alter" | "add";
   /** Picks the message to drop, alter or add, modulo the number of candidates. */
   readonly pick: number;
   /** Picks the replacement for an altered message, modulo the number of candidates. */
@@ -82,10 +82,10 @@ const deviationsOf = (instance: Instance, steps: number): fc.Arbitrary<readonly 
   const { nodes, traitors } = instance;
   if (traitors === 0) return fc.constant([]);
   const deviation = fc.record({
-    round: fc.nat(Math.max(0, leastRounds(instance) - 1)),
+    round: fc.nat(Math.max(0, minRounds(instance) - 1)),
     from: fc.nat(traitors - 1),
     to: fc.nat(nodes.length - traitors - 1),
-    way: fc.constantFrom("drop", "alter", "add"),
+    change: fc.constantFrom("drop", "alter", "add"),
     pick: fc.nat(PICKS - 1),
     other: fc.nat(PICKS - 1),
   });
@@ -126,7 +126,7 @@ const lieOf = (
   traitors: ReadonlySet<number>,
   { round, from, to, signatures }: RoundLink,
   said: readonly number[],
-  { way, pick, other }: Deviation,
+  { change, pick, other }: Deviation,
 ): Lie | null => {
   const { receives } = instance.nodes[to]!;
   const menu = forgeriesBy(traitors, signatures, instance, instance.nodes[to]!);
@@ -134,11 +134,11 @@ const lieOf = (
     envelopes.intern(from, to, tag, payload, round);
   const adding = (drop: number | null, add: number | undefined): Lie | null =>
     add === undefined || said.includes(add) ? null : { drop, add };
-  if (way === "add")
+  if (change === "add")
     return menu.length === 0 ? null : adding(null, number(menu[pick % menu.length]!));
   const drop = said[pick % said.length];
   if (drop === undefined) return null;
-  if (way === "drop") return { drop, add: null };
+  if (change === "drop") return { drop, add: null };
   const tag = envelopes.tag(drop);
   const slot = `${tag} ${receives[tag]!.slot.of(envelopes.payload(drop) as object)}`;
   const others = menu
@@ -155,15 +155,15 @@ const shrunk = (run: RoundsRun, adapter: Adapter, setup: RunSetup): Difference |
   const kind = kindOf(sources.steps, found);
   const again = (lies: readonly Lie[]): RoundsRun | null => {
     const other = new RoundsRun(sources, adapter, setup);
-    other.play((link) => lies.filter((lie) => isOf(sources, lie, link)));
+    other.play((link) => lies.filter((lie) => isOnLink(sources, lie, link)));
     const { found } = other.cores;
     return found !== null && kindOf(sources.steps, found) === kind ? other : null;
   };
-  const least = again(minimal(run.lies, (lies) => again(lies)?.lies ?? null));
-  return least === null ? null : differenceIn(least);
+  const shortest = again(ddmin(run.lies, (lies) => again(lies)?.lies ?? null));
+  return shortest === null ? null : differenceIn(shortest);
 };
 
-const isOf = ({ envelopes }: Sources, { drop, add }: Lie, { round, from, to }: RoundLink) => {
+const isOnLink = ({ envelopes }: Sources, { drop, add }: Lie, { round, from, to }: RoundLink) => {
   const one = (drop ?? add)!;
   return (
     envelopes.round(one) === round &&

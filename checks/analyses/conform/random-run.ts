@@ -4,7 +4,7 @@ import type { Counterexample } from "../../results/report.ts";
 import type { Cores } from "./cores.ts";
 import { differenceOf } from "./difference.ts";
 import type { Difference } from "../../results/conform-report.ts";
-import { noEvents } from "./examiner.ts";
+import { noEvents } from "./test-case-runner.ts";
 
 export interface RandomRun<T> {
   /** Generates a run of at most `steps` steps. */

@@ -34,8 +34,8 @@ export const random = (
   signal: AbortSignal | undefined,
 ): Promise<ConformOutcome> =>
   instance.inRounds
-    ? new Runs(randomRounds(instance, adapter), options, host, signal).answer()
-    : new Runs(randomActions(instance, adapter), options, host, signal).answer();
+    ? new Runs(randomRounds(instance, adapter), options, host, signal).run()
+    : new Runs(randomActions(instance, adapter), options, host, signal).run();
 
 class Runs<T> {
   readonly #randomRun: RandomRun<T>;
@@ -59,7 +59,7 @@ class Runs<T> {
     });
   }
 
-  async answer(): Promise<ConformOutcome> {
+  async run(): Promise<ConformOutcome> {
     const { runs, seed, steps } = this.#options;
     await this.#check({ seed, numRuns: runs, endOnFailure: true }, (played) => this.#count(played));
     if (this.#best !== null)

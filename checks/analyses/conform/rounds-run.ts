@@ -9,7 +9,7 @@ import type { SignedValue } from "../../model/signatures.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { HeardSignatures } from "../../semantics/rounds/heard-signatures.ts";
-import { leastRounds, MAX_ROUNDS, RoundRun } from "../../semantics/rounds/run.ts";
+import { minRounds, MAX_ROUNDS, RoundRun } from "../../semantics/rounds/run.ts";
 import { Cores } from "./cores.ts";
 import type { Sources } from "./sources.ts";
 
@@ -89,7 +89,7 @@ export class RoundsRun {
       this.#inboxes = this.#nextInboxes;
       this.#nextInboxes = this.#instance.nodes.map(() => []);
       // A traitor that holds a message back may still send it in a later round.
-      if (!this.#anyRuleFired && this.#round >= leastRounds(this.#instance)) break;
+      if (!this.#anyRuleFired && this.#round >= minRounds(this.#instance)) break;
     }
   }
 
@@ -110,10 +110,10 @@ export class RoundsRun {
     for (const { index: from } of this.#instance.nodes) {
       const truths = inbox.filter((envelope) => envelopes.sender(envelope) === from);
       const isTraitor = this.#traitors.includes(from);
-      const told = isTraitor ? this.#saidBy(from, node, truths, source) : truths;
-      for (const envelope of told) this.#tell(node, messageEvent(envelope), isTraitor);
+      const delivered = isTraitor ? this.#saidBy(from, node, truths, source) : truths;
+      for (const envelope of delivered) this.#deliver(node, messageEvent(envelope), isTraitor);
     }
-    this.#tell(node, roundEvent(this.#round), false);
+    this.#deliver(node, roundEvent(this.#round), false);
     this.#turns++;
   }
 
@@ -127,11 +127,11 @@ export class RoundsRun {
     this.#send(step);
   }
 
-  #tell(node: Node, event: number, isOfTraitor: boolean): void {
+  #deliver(node: Node, event: number, isOfTraitor: boolean): void {
     if (this.cores.found !== null) return;
     const before = this.cores.locals[node.index];
     const step = this.cores.step(node, event);
-    this.cores.tell(node, event, this.#turns);
+    this.cores.deliver(node, event, this.#turns);
     if (step === NONE) return;
     const { steps } = this.cores.sources;
     const matters = steps.sends(step).length > 0 || steps.after(step) !== before;

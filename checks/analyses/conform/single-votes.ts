@@ -2,15 +2,15 @@
  * Undoes the reduction that counts a quorum of votes in one step. An implementation receives and
  * stores votes one at a time, so it has intermediate states that the reduced search lacks.
  */
-import { traitorsAround, votesSentTo } from "../../engine/transitions/counted-votes.ts";
+import { traitorsOfCell, votesSentTo } from "../../engine/transitions/counted-votes.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import type { Node } from "../../model/instance.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
 import type { Stimulus } from "./comparer.ts";
-import { type EventHistory, eventsOf, noEvents } from "./examiner.ts";
+import { type EventHistory, eventsOf, noEvents } from "./test-case-runner.ts";
 
 /** A node's local state, and the event history that led to it. */
-export interface Heard {
+export interface ReplayedNode {
   readonly local: number;
   readonly past: EventHistory;
 }
@@ -26,25 +26,30 @@ export class SingleVotes {
    * Replays an event history with votes delivered one at a time, and returns the resulting state.
    * @param cellAt returns the node's cell (state and inbox) before the action at an index.
    */
-  told(node: Node, initial: number, past: EventHistory, cellAt: (at: number) => number): Heard {
-    let heard: Heard = { local: initial, past: noEvents };
+  replay(
+    node: Node,
+    initial: number,
+    past: EventHistory,
+    cellAt: (at: number) => number,
+  ): ReplayedNode {
+    let replayed: ReplayedNode = { local: initial, past: noEvents };
     for (const { prev: _, at, ...stimulus } of eventsOf(past))
       for (const event of this.#eventsIn(node, cellAt(at), stimulus.event))
-        heard = this.#after(node, heard, { ...stimulus, event }, at) ?? heard;
-    return heard;
+        replayed = this.#after(node, replayed, { ...stimulus, event }, at) ?? replayed;
+    return replayed;
   }
 
   /**
    * Yields the node's state after each single vote of every group that the search counts in one
    * step.
    */
-  *counting(node: Node, cell: number, start: Heard, at: number): Generator<Heard> {
+  *counting(node: Node, cell: number, start: ReplayedNode, at: number): Generator<ReplayedNode> {
     for (const votes of votesSentTo(this.#tables, node, cell)) {
-      let heard: Heard | null = start;
+      let replayed: ReplayedNode | null = start;
       for (const vote of votes) {
-        heard = this.#after(node, heard, { event: messageEvent(vote) }, at);
-        if (heard === null) break;
-        yield heard;
+        replayed = this.#after(node, replayed, { event: messageEvent(vote) }, at);
+        if (replayed === null) break;
+        yield replayed;
       }
     }
   }
@@ -58,14 +63,19 @@ export class SingleVotes {
     if (!isVote) return [event];
     const table = cells[node.index]!;
     const sent = table.envelopesIn(table.inbox(cell)).slice();
-    const votes = ballots.like(event >> 1, sent, traitorsAround(this.#tables, node, cell));
+    const votes = ballots.matching(event >> 1, sent, traitorsOfCell(this.#tables, node, cell));
     return votes.slice(0, votes.indexOf(event >> 1) + 1).map(messageEvent);
   }
 
   /**
    * Applies an event to a node. Returns null if the event is disabled, such as a duplicate vote.
    */
-  #after(node: Node, { local, past }: Heard, stimulus: Stimulus, at: number): Heard | null {
+  #after(
+    node: Node,
+    { local, past }: ReplayedNode,
+    stimulus: Stimulus,
+    at: number,
+  ): ReplayedNode | null {
     const { steps } = this.#tables;
     const now = stimulus.loss === "unsynced" ? steps.afterLoss(node, local) : local;
     const step = steps.step(node.index, now, stimulus.event);

@@ -2,10 +2,10 @@
 import type { Adapter, Loss, RunningNode, StartNode } from "../../../impl/adapter.ts";
 import type { Node } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
-import { called, InvalidAnswer } from "./answers.ts";
+import { callImplementation, InvalidResult } from "./call-results.ts";
 
 /** Returns the implementation of a role; null if only the model plays the role. */
-export const playerOf = ({ roles }: Adapter, role: string): StartNode | null => {
+export const implementationOf = ({ roles }: Adapter, role: string): StartNode | null => {
   const player = roles[role];
   return player === undefined || player === "model" ? null : player;
 };
@@ -28,10 +28,10 @@ export const restartNode = (
   loss: Loss,
   field: "durable" | null,
 ): RunningNode => {
-  const again: unknown = called(field, () => running.restarted!(loss));
+  const again: unknown = callImplementation(field, () => running.restarted!(loss));
   if (isRunning(again)) return again;
   const actual = typeof again === "object" && again !== null ? "an object" : print(again);
-  throw new InvalidAnswer(
+  throw new InvalidResult(
     `restarted() must return a node with take(), state() and restarted(), but returns ${actual}`,
     field,
   );

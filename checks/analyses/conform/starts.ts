@@ -8,7 +8,7 @@ import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
 import { Comparer } from "./comparer.ts";
 import { differenceOf } from "./difference.ts";
-import { Examiner } from "./examiner.ts";
+import { TestCaseRunner } from "./test-case-runner.ts";
 import type { Difference } from "../../results/conform-report.ts";
 import { sourcesOf } from "./sources.ts";
 
@@ -18,12 +18,12 @@ import { sourcesOf } from "./sources.ts";
 export const startDifference = (instance: Instance, adapter: Adapter): Difference | null => {
   const sources = sourcesOf(instance);
   const comparer = new Comparer(sources, adapter);
-  const examiner = new Examiner(sources, comparer);
+  const runner = new TestCaseRunner(sources, comparer);
   const outcomes = initialOutcomes(instance);
   const compared = instance.nodes.filter((one) => comparer.isCompared(one) && !one.startsDown);
   for (const node of compared)
     for (const outcome of outcomes[node.index]!) {
-      const found = examiner.askStart(node, outcome);
+      const found = runner.checkStart(node, outcome);
       if (found === null) continue;
       const chosen = outcomes.map((some, index) => (index === node.index ? outcome : some[0]!));
       return differenceOf(sources, comparer, found, emptyTrace(instance, chosen));

@@ -6,12 +6,12 @@ import type { Search } from "../../engine/search/search.ts";
 import type { TurnOutcome } from "../../engine/rounds/turns.ts";
 import type { Node } from "../../model/instance.ts";
 import type { Walk } from "./actions-walk.ts";
-import { noEvents, type TestCase, type EventHistory } from "./examiner.ts";
-import { TurnQuestions } from "./turn-questions.ts";
+import { noEvents, type TestCase, type EventHistory } from "./test-case-runner.ts";
+import { TurnTestCases } from "./turn-test-cases.ts";
 
 export class TurnsWalk implements Walk {
   readonly #search: Search;
-  readonly #questions: TurnQuestions;
+  readonly #testCases: TurnTestCases;
   /** Per node, the visited cells (local state and inbox). */
   readonly #visited: readonly Set<number>[];
   /**
@@ -22,7 +22,7 @@ export class TurnsWalk implements Walk {
   constructor(search: Search) {
     const { tables, isComplete } = search;
     this.#search = search;
-    this.#questions = new TurnQuestions(tables, isComplete);
+    this.#testCases = new TurnTestCases(tables, isComplete);
     this.#visited = tables.instance.nodes.map(() => new Set());
   }
 
@@ -36,7 +36,7 @@ export class TurnsWalk implements Walk {
     const visited = this.#visited[node.index]!;
     if (visited.has(cell)) return;
     visited.add(cell);
-    yield* this.#questions.of(node, cell, this.#pathTo(row, node));
+    yield* this.#testCases.of(node, cell, this.#pathTo(row, node));
   }
 
   /** Returns the node whose turn it is; undefined at the end of a run. */

@@ -6,12 +6,17 @@ import type { Observed } from "../../../models/language/protocol.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import type { Instance } from "../../model/instance.ts";
 import { textOf } from "../../model/observed.ts";
-import { alikeIn, exchangesAmong, MAX_PERMUTATIONS, orders } from "../../model/permutations.ts";
+import {
+  symmetryClasses,
+  countPermutations,
+  MAX_PERMUTATIONS,
+  orders,
+} from "../../model/permutations.ts";
 import type { Case } from "../../results/scenes-report.ts";
 import { print } from "../../model/schema/print.ts";
 import { toJson, toJsonRecord } from "../../model/schema/to-json.ts";
 import type { Search } from "../../engine/search/search.ts";
-import { endReader, type End, type Vote } from "./ends.ts";
+import { outcomeReader, type RunOutcome, type Vote } from "./run-outcome.ts";
 import type { SceneTable } from "./scene-table.ts";
 
 /** The maximum number of cases to list; more would be unreadable. */
@@ -32,26 +37,26 @@ export const casesOf = (
   rows: readonly number[],
 ): readonly Case[] | null => {
   if (rows.length > MAX_RUNS) return null;
-  const endOf = endReader(tables, table, vote);
+  const endOf = outcomeReader(tables, table, vote);
   const runs = groupedBy(
     rows.map((row) => endOf(found.columns(row))),
     textOf,
   );
-  const exchanges = exchangesIn(tables.instance, [...runs.values()].flat());
-  if (exchanges === null) return null;
+  const permutations = permutationsIn(tables.instance, [...runs.values()].flat());
+  if (permutations === null) return null;
   const passed = new Set<string>();
   const cases: (readonly [rank: string, Case])[] = [];
   for (const [text, [end]] of runs) {
     if (passed.has(text)) continue;
     if (cases.length === MAX_CASES) return null;
-    const alike = imagesOf(end!, exchanges).filter(([image]) => runs.has(image));
-    for (const [image] of alike) passed.add(image);
-    const count = alike.reduce((sum, [image]) => sum + runs.get(image)!.length, 0);
-    const ranked = alike.map(([, image]) => [rankOf(tables.instance, image), image] as const);
+    const orbit = imagesOf(end!, permutations).filter(([image]) => runs.has(image));
+    for (const [image] of orbit) passed.add(image);
+    const count = orbit.reduce((sum, [image]) => sum + runs.get(image)!.length, 0);
+    const ranked = orbit.map(([, image]) => [rankOf(tables.instance, image), image] as const);
     const [rank, best] = ranked.toSorted(byRank)[0]!;
     cases.push([rank, caseOf(tables.instance, best, count)]);
   }
-  return cases.toSorted(byRank).map(([, told]) => told);
+  return cases.toSorted(byRank).map(([, representative]) => representative);
 };
 
 const byRank = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number =>
@@ -61,46 +66,52 @@ const byRank = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]
  * Sort key for run outcomes: first those with a loyal commander, and among them those in which the
  * last nodes are the traitors, as in textbooks.
  */
-const rankOf = ({ nodes }: Instance, { traitors, order, votes }: End): string => {
+const rankOf = ({ nodes }: Instance, { traitors, order, votes }: RunOutcome): string => {
   const loyalties = nodes.map(({ id }) => (traitors.has(id) ? 1 : 0)).join("");
   return [order === null ? 1 : 0, textOf(order), loyalties, textOf(votes)].join(" ");
 };
 
 /** A permutation of node ids and order values. */
-type Exchange = ReadonlyMap<Observed, Observed>;
+type Permutation = ReadonlyMap<Observed, Observed>;
 
 /** Returns all permutations of nodes and of order values; null if there are too many to try. */
-const exchangesIn = (instance: Instance, ends: readonly End[]): readonly Exchange[] | null => {
+const permutationsIn = (
+  instance: Instance,
+  ends: readonly RunOutcome[],
+): readonly Permutation[] | null => {
   const given = new Set(ends.flatMap(({ order }) => order));
   const groups: readonly (readonly Observed[])[] = [
-    ...alikeIn(instance).map((nodes) => nodes.map(({ id }) => id)),
+    ...symmetryClasses(instance).map((nodes) => nodes.map(({ id }) => id)),
     [...given].filter((order) => order !== null && typeof order !== "object"),
   ];
-  if (exchangesAmong(groups) > MAX_PERMUTATIONS) return null;
-  return groups.reduce<readonly Exchange[]>(
+  if (countPermutations(groups) > MAX_PERMUTATIONS) return null;
+  return groups.reduce<readonly Permutation[]>(
     (known, group) =>
       orders(group).flatMap((others) => known.map((one) => joined(one, group, others))),
     [new Map()],
   );
 };
 
-const joined = (one: Exchange, from: readonly Observed[], to: readonly Observed[]): Exchange =>
-  new Map([...one, ...from.map((name, at) => [name, to[at]!] as const)]);
+const joined = (
+  one: Permutation,
+  from: readonly Observed[],
+  to: readonly Observed[],
+): Permutation => new Map([...one, ...from.map((name, at) => [name, to[at]!] as const)]);
 
 /**
  * Returns the orbit of a run's outcome under the permutations, each image with its text. Some
  * images may be unreachable: if a tie counts as retreat, no tie counts as attack.
  */
 const imagesOf = (
-  end: End,
-  exchanges: readonly Exchange[],
-): readonly (readonly [text: string, End])[] => {
-  const images = exchanges.map((exchange) => renamed(end, exchange) as End);
+  end: RunOutcome,
+  permutations: readonly Permutation[],
+): readonly (readonly [text: string, RunOutcome])[] => {
+  const images = permutations.map((permutation) => renamed(end, permutation) as RunOutcome);
   return [...new Map(images.map((image) => [textOf(image), image]))];
 };
 
 /** Applies a permutation to all names in a value, including field names. */
-const renamed = (value: Observed, names: Exchange): Observed => {
+const renamed = (value: Observed, names: Permutation): Observed => {
   const rename = (part: Observed): Observed => renamed(part, names);
   if (Array.isArray(value)) return value.map(rename);
   if (value instanceof Set) return new Set([...value].map(rename));
@@ -111,7 +122,11 @@ const renamed = (value: Observed, names: Exchange): Observed => {
   return Object.fromEntries(fields) as Observed;
 };
 
-const caseOf = ({ nodes }: Instance, { traitors, order, votes }: End, runs: number): Case => {
+const caseOf = (
+  { nodes }: Instance,
+  { traitors, order, votes }: RunOutcome,
+  runs: number,
+): Case => {
   const ids: readonly string[] = nodes.map(({ id }) => id);
   /** Returns a record's entries, sorted by node index. */
   const inOrder = <T>(record: Readonly<Record<string, T>>): readonly (readonly [string, T])[] =>

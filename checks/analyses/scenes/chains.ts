@@ -32,7 +32,7 @@ const layersFrom = (table: SceneTable, links: Links, order: number): Layers | nu
   const isLast = (scene: number): boolean => table.of(scene).order >= 0 && !isFirst(scene);
   const before = stepsFrom(table, links, scenes.filter(isFirst));
   const last = scenes.filter((scene) => isLast(scene) && before[scene]! >= 0);
-  const steps = last.reduce((least, scene) => Math.min(least, before[scene]!), Infinity);
+  const steps = last.reduce((min, scene) => Math.min(min, before[scene]!), Infinity);
   if (steps === Infinity) return null;
   const ends = last.filter((scene) => before[scene] === steps);
   const after = stepsFrom(table, links, ends);

@@ -2,7 +2,7 @@
  * Interns scenes. A scene abstracts a final state to the set of traitors, the commander's order,
  * and each loyal node's view (the messages it received).
  */
-import type { Look } from "../../model/ask.ts";
+import type { ObserveFunction } from "../../model/predicate.ts";
 import type { Observation, Observed, Scenes } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
@@ -126,10 +126,10 @@ export const observed = (
   name: string,
 ): readonly Node[] => {
   const roles = Object.keys(model.vocabulary.roles);
-  const stranger = Object.keys(of).find((role) => !roles.includes(role));
-  if (stranger === undefined) return nodes.filter(({ role }) => of[role] !== undefined);
+  const unknownRole = Object.keys(of).find((role) => !roles.includes(role));
+  if (unknownRole === undefined) return nodes.filter(({ role }) => of[role] !== undefined);
   const known = roles.join(", ");
-  throw new InvalidModel(`it observes "${stranger}", which is not one of ${known}`, {
+  throw new InvalidModel(`it observes "${unknownRole}", which is not one of ${known}`, {
     rule: `scenes.${name}`,
   });
 };
@@ -149,7 +149,7 @@ export class SceneReader {
   constructor(table: SceneTable, tables: Tables) {
     const { givers, readers, scenes } = table;
     const project = (nodes: readonly Node[], of: Observation): readonly Projection[] =>
-      nodes.map(({ index, role }) => nodeProjection(tables, index, of[role] as Look));
+      nodes.map(({ index, role }) => nodeProjection(tables, index, of[role] as ObserveFunction));
     this.#table = table;
     this.#tables = tables;
     this.#orders = project(givers, scenes.order);

@@ -7,20 +7,25 @@ import type { Model, Scenes } from "../../../models/language/protocol.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
 import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
 import { OutOfMemory, UsageError } from "../../base/errors.ts";
-import { JudgedSearch } from "../../engine/search/judged-search.ts";
+import { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { host } from "../../base/host/host.ts";
-import { hasCountedStrategies, MAX_SEARCHED, planOf } from "../check/plan.ts";
-import { unjudgeable } from "../../model/judgeable.ts";
+import { hasCountedStrategies, MAX_SEARCHED_STRATEGIES, planOf } from "../check/plan.ts";
+import { uncheckableNames } from "../../model/checkable.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
-import { claimsOf, isViolation, isWitness, type Claim } from "../../model/properties/claims.ts";
+import {
+  propertiesOf,
+  isViolation,
+  isWitness,
+  type CheckedProperty,
+} from "../../model/properties/checked-property.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { casesOf } from "./cases.ts";
 import { shortestLayers } from "./chains.ts";
-import { lightestChain } from "./lightest.ts";
+import { chainWithFewestLies } from "./choose-chain.ts";
 import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
 import { UNSTOPPED } from "../../results/report.ts";
 import { SceneTable, SceneReader } from "./scene-table.ts";
-import { chainOf } from "./told.ts";
+import { chainOf } from "./chain-report.ts";
 
 /**
  * Finds a shortest indistinguishability chain between runs in which the commander gives different
@@ -32,7 +37,7 @@ export const scenes = async (model: Model, options: ScenesOptions = {}): Promise
   const { parameters } = options;
   const instance = instanceOf(model, parameters === undefined ? {} : { parameters });
   const table = new SceneTable(instance, model.scenes);
-  const notChecked = unjudgeable(model);
+  const notChecked = uncheckableNames(model);
   const named = {
     ...blank,
     ...(notChecked.length > 0 && { notChecked }),
@@ -45,9 +50,9 @@ export const scenes = async (model: Model, options: ScenesOptions = {}): Promise
   const { adversary } = planOf(instance, undefined);
   // A null count means that the loyal nodes never terminate, so there are no final states.
   const { strategies = 0 } = hasCountedStrategies(instance) ? (adversary ?? {}) : {};
-  if ((strategies ?? Infinity) > (options.maxStrategies ?? MAX_SEARCHED))
+  if ((strategies ?? Infinity) > (options.maxStrategies ?? MAX_SEARCHED_STRATEGIES))
     return { ...named, adversary, stopped: "strategies" };
-  return { ...named, adversary, ...(await staged(instance, table, options)) };
+  return { ...named, adversary, ...(await searchScenes(instance, table, options)) };
 };
 
 /** @throws UsageError for a model without `scenes` or without synchronous rounds. */
@@ -81,18 +86,18 @@ const blank = {
   ...UNSTOPPED,
 } satisfies Partial<ScenesReport>;
 
-const staged = async (
+const searchScenes = async (
   instance: Instance,
   table: SceneTable,
   options: ScenesOptions,
 ): Promise<Partial<ScenesReport>> => {
-  const claims = claimsOf(instance, undefined, true);
+  const properties = propertiesOf(instance, undefined, true);
   // A violation by the model's own rule must not end the search, which needs all final states.
-  const idle = claims.map((claim) => ({ ...claim, decides: false }));
+  const idle = properties.map((property) => ({ ...property, decides: false }));
   const limits = limitsOf(options, host);
   const rows: number[] = [];
   const ends = { quiescent: (_: unknown, row: number) => void rows.push(row) };
-  const search = new JudgedSearch(instance, idle, limits, host, [ends]);
+  const search = new CheckingSearch(instance, idle, limits, host, [ends]);
   await search.run(options);
   const found = await chainIn(instance, search, table, rows, options);
   const own = search.stopped === null ? ownRule(idle, search) : null;
@@ -119,7 +124,7 @@ type Found = Pick<ScenesReport, "outcome"> & Partial<Pick<ScenesReport, "chain" 
 
 const chainIn = async (
   instance: Instance,
-  search: JudgedSearch,
+  search: CheckingSearch,
   table: SceneTable,
   rows: readonly number[],
   options: ScenesOptions,
@@ -135,7 +140,7 @@ const chainIn = async (
         `${instance.model.name} fails here, but its views are only summaries, too coarse ` +
           "to decide whether another rule would do better; strategos check shows how it fails",
       );
-    const chosen = await lightestChain(search, table, layers, () => search.isOver(options));
+    const chosen = await chainWithFewestLies(search, table, layers, () => search.isOver(options));
     const chain = chainOf(instance, table, chosen);
     return { outcome: "chain", chain, minimal: chosen.minimal };
   } catch (error) {
@@ -146,13 +151,18 @@ const chainIn = async (
 };
 
 const ownRule = (
-  claims: readonly Claim[],
-  { judge }: JudgedSearch,
+  properties: readonly CheckedProperty[],
+  { monitor: judge }: CheckingSearch,
 ): Pick<ScenesReport, "verdict" | "failing"> => {
-  const namesOf = (some: readonly Claim[]): readonly string[] => some.map(({ name }) => name);
-  const violated = claims.filter((claim) => isViolation(claim) && judge.settled.has(claim));
+  const namesOf = (some: readonly CheckedProperty[]): readonly string[] =>
+    some.map(({ name }) => name);
+  const violated = properties.filter(
+    (property) => isViolation(property) && judge.settled.has(property),
+  );
   if (violated.length > 0) return { verdict: "violated", failing: namesOf(violated) };
-  const missed = claims.filter((claim) => isWitness(claim) && !judge.settled.has(claim));
+  const missed = properties.filter(
+    (property) => isWitness(property) && !judge.settled.has(property),
+  );
   const verdict = missed.length > 0 ? "vacuous" : "holds-within-bounds";
   return { verdict, failing: namesOf(missed) };
 };

@@ -3,18 +3,22 @@ import * as fc from "fast-check";
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { instanceOf } from "../../model/instance.ts";
-import { askedOf, claimsOf, isViolation } from "../../model/properties/claims.ts";
+import {
+  propertyScope,
+  propertiesOf,
+  isViolation,
+} from "../../model/properties/checked-property.ts";
 import type { CheckOptions, Counterexample, Json } from "../../results/report.ts";
-import { changedBy } from "../../semantics/explanation/endings.ts";
+import { changedBy } from "../../semantics/explanation/step-effects.ts";
 import { pathText } from "../../engine/states/path.ts";
 import { mayEndIn } from "../../engine/states/quiescence.ts";
 import { drawSchedule } from "./draw.ts";
-import { StateJudge } from "../../engine/evaluation/state-judge.ts";
+import { StateChecker } from "../../engine/evaluation/state-checker.ts";
 import { isLiveness, LivenessChecker } from "./liveness.ts";
 import { Random } from "../../base/random.ts";
-import { shrinkCandidates, wrongsOf } from "./shrink.ts";
+import { shrinkCandidates, countFaultsAndLies } from "./shrink.ts";
 import type { StopWhen } from "./walk.ts";
-import { Walker, type WalkedPath } from "./walker.ts";
+import { PathWalker, type WalkedPath } from "./walker.ts";
 
 /** One path through a model. */
 export interface Schedule {
@@ -62,10 +66,10 @@ export const scheduleArbitrary = (
   if (!Number.isInteger(steps) || steps < 0)
     throw new UsageError(`steps: expected a whole number, actual ${String(steps)}`);
   const instance = instanceOf(model, chosen);
-  const claims = claimsOf(instance, undefined, chosen.parameters !== undefined);
-  const walker = new Walker(instance, claims);
-  const judging = new StateJudge(walker.tables, claims);
-  return new Schedules(walker, judging, steps);
+  const properties = propertiesOf(instance, undefined, chosen.parameters !== undefined);
+  const walker = new PathWalker(instance, properties);
+  const stateChecker = new StateChecker(walker.tables, properties);
+  return new Schedules(walker, stateChecker, steps);
 };
 
 /**
@@ -73,79 +77,82 @@ export const scheduleArbitrary = (
  * a valid path of the model.
  */
 class Schedules extends fc.Arbitrary<Schedule> {
-  readonly #walker: Walker;
-  readonly #judging: StateJudge;
+  readonly #walker: PathWalker;
+  readonly #stateChecker: StateChecker;
   readonly #steps: number;
   readonly #liveness: readonly LivenessChecker[];
   #violated: readonly string[] = [];
 
-  constructor(walker: Walker, judging: StateJudge, steps: number) {
+  constructor(walker: PathWalker, stateChecker: StateChecker, steps: number) {
     super();
     this.#walker = walker;
-    this.#judging = judging;
+    this.#stateChecker = stateChecker;
     this.#steps = steps;
-    this.#liveness = walker.claims
+    this.#liveness = walker.properties
       .filter(isLiveness)
-      .map((claim) => new LivenessChecker(walker, judging, claim));
+      .map((property) => new LivenessChecker(walker, stateChecker, property));
   }
 
   override generate(mrng: fc.Random): fc.Value<Schedule> {
     const random = new Random(mrng.nextInt(0, 2 ** 31 - 1));
     const drawing = { random, steps: this.#steps };
-    return this.#valueOf(drawSchedule(this.#walker, this.#judging, drawing, this.#stopWhen));
+    return this.#valueOf(drawSchedule(this.#walker, this.#stateChecker, drawing, this.#stopWhen));
   }
 
   override canShrinkWithoutContext(value: unknown): value is Schedule {
-    return value instanceof Walked;
+    return value instanceof LazySchedule;
   }
 
   override shrink(value: Schedule): fc.Stream<fc.Value<Schedule>> {
-    if (!(value instanceof Walked)) return fc.Stream.nil();
+    if (!(value instanceof LazySchedule)) return fc.Stream.nil();
     const { walked } = value;
     return fc
-      .stream(shrinkCandidates(this.#walker, this.#judging, walked, this.#stopWhen))
+      .stream(shrinkCandidates(this.#walker, this.#stateChecker, walked, this.#stopWhen))
       .map((shorter) => this.#valueOf(shorter));
   }
 
   readonly #stopWhen: StopWhen = (moment) => {
-    const settled = this.#judging.settled(moment).filter(isViolation);
+    const settled = this.#stateChecker.settled(moment).filter(isViolation);
     this.#violated = settled.map(({ name }) => name);
     return this.#violated.length > 0;
   };
 
   #valueOf(walked: WalkedPath): fc.Value<Schedule> {
-    const { instance, claims, tables } = this.#walker;
+    const { instance, properties, tables } = this.#walker;
     const { columns, moves } = walked.moments.at(-1)!;
-    const isAtRest = mayEndIn(tables, columns, moves) && !this.#judging.isOutside(columns);
-    const safety = claims.filter(
-      (claim) => !isLiveness(claim) && (isAtRest || askedOf(claim) !== "final"),
+    const isQuiescent = mayEndIn(tables, columns, moves) && !this.#stateChecker.isOutside(columns);
+    const safety = properties.filter(
+      (property) => !isLiveness(property) && (isQuiescent || propertyScope(property) !== "final"),
     );
     const [violated, checked] = [[...this.#violated], safety.map(({ name }) => name)];
     for (const checker of this.#liveness) {
       const result = checker.resultsAlong(walked).at(-1);
-      if (result !== null) checked.push(checker.claim.name);
-      if (result === "violated") violated.push(checker.claim.name);
+      if (result !== null) checked.push(checker.property.name);
+      if (result === "violated") violated.push(checker.property.name);
     }
     const notChecked = Object.keys(instance.model.properties).filter(
       (name) => !checked.includes(name),
     );
-    return new fc.Value(new Walked(this.#walker, walked, { violated, notChecked }), undefined);
+    return new fc.Value(
+      new LazySchedule(this.#walker, walked, { violated, notChecked }),
+      undefined,
+    );
   }
 }
 
 /** A schedule whose trace is computed lazily, since that costs more than the random walk itself. */
-class Walked implements Schedule {
+class LazySchedule implements Schedule {
   readonly path: string;
   readonly length: number;
   readonly wrongs: number;
   readonly violated: readonly string[];
   readonly notChecked: readonly string[];
   readonly walked: WalkedPath;
-  readonly #walker: Walker;
+  readonly #walker: PathWalker;
   #trace: Counterexample | null = null;
 
   constructor(
-    walker: Walker,
+    walker: PathWalker,
     walked: WalkedPath,
     { violated, notChecked }: Pick<Schedule, "violated" | "notChecked">,
   ) {
@@ -155,7 +162,7 @@ class Walked implements Schedule {
     this.notChecked = notChecked;
     this.path = pathText(walked)!;
     this.length = walker.lengthOf(walked);
-    this.wrongs = wrongsOf(walked);
+    this.wrongs = countFaultsAndLies(walked);
   }
 
   get trace(): Counterexample {

@@ -36,7 +36,7 @@ export class BiasedPicker {
   readonly #faultHorizon: number;
   readonly #weights = new Map<string, number>();
   /** Per kind of fault, the step it is scheduled for. Redrawn after every fault. */
-  readonly #due = new Map<string, number>();
+  readonly #faultSteps = new Map<string, number>();
   #taken = 0;
 
   constructor(instance: Instance, random: Random, isKnown: IsKnown) {
@@ -60,7 +60,7 @@ export class BiasedPicker {
     });
     const move = moves[this.#draw(weights)]!;
     this.#taken++;
-    if (isFault(move.action)) this.#due.clear();
+    if (isFault(move.action)) this.#faultSteps.clear();
     return move;
   }
 
@@ -68,7 +68,7 @@ export class BiasedPicker {
    * Returns the class of a move, for weighting. In synchronous models all moves of a state are
    * turns of one node, and are classed by their number of lies.
    */
-  #kindOf({ action, wrongs }: Move): string {
+  #kindOf({ action, faultsAndLies: wrongs }: Move): string {
     return this.#instance.inRounds ? String(wrongs) : nameOf(this.#instance, action);
   }
 
@@ -76,17 +76,18 @@ export class BiasedPicker {
    * @param count the number of moves of this kind. They share one weight, since a lie or a crash
    * has many variants.
    */
-  #weightOfMove({ action, wrongs }: Move, kind: string, count: number): number {
+  #weightOfMove({ action, faultsAndLies: wrongs }: Move, kind: string, count: number): number {
     if (this.#instance.inRounds) return this.#lieWeight ** wrongs / count;
-    if (isFault(action)) return (this.#isDue(kind) ? FAULT_WEIGHT.due : FAULT_WEIGHT.early) / count;
+    if (isFault(action))
+      return (this.#isScheduled(kind) ? FAULT_WEIGHT.due : FAULT_WEIGHT.early) / count;
     const ruleWeight = action.kind === "deliver" ? 1 : this.#weightOf(kind, PENALTY_BITS.rule);
     return ruleWeight * this.#weightOf(`at ${action.node}`, PENALTY_BITS.node);
   }
 
-  #isDue(fault: string): boolean {
+  #isScheduled(fault: string): boolean {
     const left = Math.max(0, this.#faultHorizon - this.#taken);
-    const due = this.#due.get(fault) ?? this.#taken + this.#random.below(left);
-    this.#due.set(fault, due);
+    const due = this.#faultSteps.get(fault) ?? this.#taken + this.#random.below(left);
+    this.#faultSteps.set(fault, due);
     return this.#taken >= due;
   }
 

@@ -1,10 +1,10 @@
 /** Generates one random schedule, until the step limit or until no action changes the state. */
 import { isSame } from "../../engine/states/quiescence.ts";
 import { BiasedPicker, type IsKnown } from "./biased-picker.ts";
-import type { StateJudge } from "../../engine/evaluation/state-judge.ts";
+import type { StateChecker } from "../../engine/evaluation/state-checker.ts";
 import type { Random } from "../../base/random.ts";
 import { walk, type StopWhen, type PickMove } from "./walk.ts";
-import type { WalkedPath, Walker } from "./walker.ts";
+import type { WalkedPath, PathWalker } from "./walker.ts";
 
 export interface Drawing {
   readonly random: Random;
@@ -15,8 +15,8 @@ export interface Drawing {
 }
 
 export const drawSchedule = (
-  walker: Walker,
-  judging: StateJudge,
+  walker: PathWalker,
+  stateChecker: StateChecker,
   { random, steps, isKnown = () => false }: Drawing,
   stopWhen: StopWhen,
 ): WalkedPath => {
@@ -26,7 +26,7 @@ export const drawSchedule = (
   const pick: PickMove = (possible, columns) =>
     picker.pick(possible.filter((move) => !isSame(columns, move.columns)));
   const picks = Array.from({ length: steps }, () => pick);
-  return walk(walker, judging, { initial, picks }, (moment) => {
+  return walk(walker, stateChecker, { initial, picks }, (moment) => {
     const { columns, moves } = moment;
     return stopWhen(moment) || moves.every((move) => isSame(columns, move.columns));
   });

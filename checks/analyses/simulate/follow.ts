@@ -3,17 +3,21 @@
  * actions.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { namesOf } from "../check/asked.ts";
+import { identityOf } from "../check/identity.ts";
 import { UsageError } from "../../base/errors.ts";
-import { unjudgeable } from "../../model/judgeable.ts";
+import { uncheckableNames } from "../../model/checkable.ts";
 import { instanceOf } from "../../model/instance.ts";
-import { claimsOf, isViolation, type Claim } from "../../model/properties/claims.ts";
+import {
+  propertiesOf,
+  isViolation,
+  type CheckedProperty,
+} from "../../model/properties/checked-property.ts";
 import type { CheckOptions, Counterexample, Json } from "../../results/report.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import { StateJudge, type Moment } from "../../engine/evaluation/state-judge.ts";
+import { StateChecker, type RunState } from "../../engine/evaluation/state-checker.ts";
 import { isLiveness, LivenessChecker } from "./liveness.ts";
 import { walk, type PickMove } from "./walk.ts";
-import { Walker, type WalkedPath } from "./walker.ts";
+import { PathWalker, type WalkedPath } from "./walker.ts";
 
 export interface Followed {
   readonly version: 1;
@@ -48,50 +52,56 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const { properties, ...choice } = options;
   const numbers = numbersIn(path);
   const instance = instanceOf(model, choice);
-  const claims = claimsOf(instance, properties, choice.parameters !== undefined);
-  const walker = new Walker(instance, claims);
-  const judging = new StateJudge(walker.tables, claims);
+  const checkedProperties = propertiesOf(instance, properties, choice.parameters !== undefined);
+  const walker = new PathWalker(instance, checkedProperties);
+  const stateChecker = new StateChecker(walker.tables, checkedProperties);
   const [initial = 0, ...actions] = numbers;
   const { length } = walker.starts;
   if (initial >= length)
     throw new UsageError(
       `path: it begins in initial state ${initial}, but there are only ${length}, numbered from 0`,
     );
-  let [last, settled]: [Moment | null, readonly Claim[]] = [null, []];
+  let [last, settled]: [RunState | null, readonly CheckedProperty[]] = [null, []];
   const picks = actions.map((number, at): PickMove => (possible) => {
     const move = possible[number];
     if (move === undefined) throw new UsageError(impossible(at + 1, number, possible.length));
     return move;
   });
-  const walked = walk(walker, judging, { initial, picks }, (moment) => {
-    [last, settled] = [moment, judging.settled(moment)];
+  const walked = walk(walker, stateChecker, { initial, picks }, (moment) => {
+    [last, settled] = [moment, stateChecker.settled(moment)];
     return settled.some(isDecided);
   });
   const { length: taken } = walked.moves;
-  if (taken < actions.length) refuseBeyond(judging, last!, taken + 1, settled);
-  const wrong = settled.filter(isViolation);
-  const decided = wrong.find(({ decides }) => decides);
+  if (taken < actions.length) assertStoppedAtViolation(stateChecker, last!, taken + 1, settled);
+  const violated = settled.filter(isViolation);
+  const decided = violated.find(({ decides }) => decides);
   // If a bug is enabled, check the property it should violate first.
-  const liveness = claims
+  const liveness = checkedProperties
     .filter((one) => isLiveness(one) && (one.decides || settled.length === 0))
     .toSorted((a, b) => Number(b.decides) - Number(a.decides));
-  const { broken, tooLarge } = checkLiveness(walker, judging, walked, decided ? [] : liveness);
-  const claim = decided ?? wrong[0] ?? settled[0] ?? null;
-  const answer = { ...namesOf(model, choice), parameters: toJsonRecord(instance.parameters) };
-  if (broken !== null) return { ...answer, outcome: "violates", ...broken };
-  const notChecked = wrong.length > 0 ? [] : [...unjudgeable(model, properties), ...tooLarge];
+  const { violation: broken, tooLarge } = checkLiveness(
+    walker,
+    stateChecker,
+    walked,
+    decided ? [] : liveness,
+  );
+  const property = decided ?? violated[0] ?? settled[0] ?? null;
+  const header = { ...identityOf(model, choice), parameters: toJsonRecord(instance.parameters) };
+  if (broken !== null) return { ...header, outcome: "violates", ...broken };
+  const notChecked =
+    violated.length > 0 ? [] : [...uncheckableNames(model, properties), ...tooLarge];
   return {
-    ...answer,
+    ...header,
     ...(notChecked.length > 0 && { notChecked }),
-    outcome: claim === null ? "holds" : isViolation(claim) ? "violates" : "meets",
-    property: claim?.name ?? null,
-    trace: claim === null ? walker.traceOf(walked) : walker.counterexampleOf(walked, claim),
+    outcome: property === null ? "holds" : isViolation(property) ? "violates" : "meets",
+    property: property?.name ?? null,
+    trace: property === null ? walker.traceOf(walked) : walker.counterexampleOf(walked, property),
   };
 };
 
 interface LivenessResult {
   /** The first property that the path violates. */
-  readonly broken: Pick<Followed, "property" | "trace"> | null;
+  readonly violation: Pick<Followed, "property" | "trace"> | null;
   /** Properties left undecided because too many states are reachable from the end of the path. */
   readonly tooLarge: readonly string[];
 }
@@ -101,35 +111,35 @@ interface LivenessResult {
  * none.
  */
 const checkLiveness = (
-  walker: Walker,
-  judging: StateJudge,
+  walker: PathWalker,
+  stateChecker: StateChecker,
   path: WalkedPath,
-  claims: readonly Claim[],
+  properties: readonly CheckedProperty[],
 ): LivenessResult => {
   const tooLarge: string[] = [];
-  for (const claim of judging.isOutside(path.moments.at(-1)!.columns) ? [] : claims) {
-    const trace = new LivenessChecker(walker, judging, claim).counterexampleOf(path);
-    if (trace) return { broken: { property: claim.name, trace }, tooLarge };
-    if (trace === undefined) tooLarge.push(claim.name);
+  for (const property of stateChecker.isOutside(path.moments.at(-1)!.columns) ? [] : properties) {
+    const trace = new LivenessChecker(walker, stateChecker, property).counterexampleOf(path);
+    if (trace) return { violation: { property: property.name, trace }, tooLarge };
+    if (trace === undefined) tooLarge.push(property.name);
   }
-  return { broken: null, tooLarge };
+  return { violation: null, tooLarge };
 };
 
 /** Whether a property's violation ends the replay, since later steps are meaningless. */
-const isDecided = (claim: Claim): boolean => claim.decides && isViolation(claim);
+const isDecided = (property: CheckedProperty): boolean => property.decides && isViolation(property);
 
 /**
  * Handles a replay that stopped before the end of its path. Returns normally if it stopped at a
  * violation.
  * @throws UsageError if it left the bounds, or reached a state with no enabled action.
  */
-const refuseBeyond = (
-  judging: StateJudge,
-  { columns }: Moment,
+const assertStoppedAtViolation = (
+  stateChecker: StateChecker,
+  { columns }: RunState,
   step: number,
-  settled: readonly Claim[],
+  settled: readonly CheckedProperty[],
 ): void => {
-  if (judging.isOutside(columns))
+  if (stateChecker.isOutside(columns))
     throw new UsageError(`path: step ${step} is beyond the bounds of the scenario`);
   if (!settled.some(isDecided)) throw new UsageError(impossible(step, 0, 0));
 };

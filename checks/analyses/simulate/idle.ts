@@ -5,13 +5,13 @@
 import { firedBy } from "../../semantics/traces/counterexample.ts";
 import { isSame } from "../../engine/states/quiescence.ts";
 import type { Tables } from "../../engine/states/tables.ts";
-import type { Moment } from "../../engine/evaluation/state-judge.ts";
+import type { RunState } from "../../engine/evaluation/state-checker.ts";
 
 /**
  * Returns the rule of each enabled stuttering step. Synchronous models have none, since passing the
  * turn to the next node changes the state.
  */
-export const idleRules = (tables: Tables, { columns, moves }: Moment): readonly string[] => {
+export const idleRules = (tables: Tables, { columns, moves }: RunState): readonly string[] => {
   if (tables.instance.inRounds) return [];
   const listed = moves
     .filter((move) => isSame(columns, move.columns))

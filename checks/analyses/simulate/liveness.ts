@@ -2,17 +2,21 @@
  * Checks liveness properties on random schedules. A schedule violates one if it reaches a state in
  * which a fair run can stutter forever while the goal is pending. Only `check` searches for cycles.
  */
-import { endingOf, endlessTrace } from "../../semantics/traces/lasso-check.ts";
+import { endingOf, livenessTrace } from "../../semantics/traces/lasso-check.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { endOf } from "../../semantics/traces/replay.ts";
 import { isFault } from "../../semantics/actions.ts";
 import { pathText, type Path } from "../../engine/states/path.ts";
-import { isAtRest, isSame, traitorsAct } from "../../engine/states/quiescence.ts";
-import type { Moment, StateJudge } from "../../engine/evaluation/state-judge.ts";
+import { isQuiescent, isSame, traitorsAct } from "../../engine/states/quiescence.ts";
+import type { RunState, StateChecker } from "../../engine/evaluation/state-checker.ts";
 import { StatePredicate } from "../../engine/evaluation/state-predicate.ts";
-import { askedOf, readsHistory, type Claim } from "../../model/properties/claims.ts";
+import {
+  propertyScope,
+  readsHistory,
+  type CheckedProperty,
+} from "../../model/properties/checked-property.ts";
 import type { Counterexample } from "../../results/report.ts";
-import type { WalkedPath, Walker } from "./walker.ts";
+import type { WalkedPath, PathWalker } from "./walker.ts";
 import { withFewestLies } from "../../engine/states/shadows.ts";
 
 /**
@@ -21,12 +25,12 @@ import { withFewestLies } from "../../engine/states/shadows.ts";
  */
 type Result = "holds" | "violated" | null;
 
-export const isLiveness = (claim: Claim): boolean => askedOf(claim) === "run";
+export const isLiveness = (property: CheckedProperty): boolean => propertyScope(property) === "run";
 
 export class LivenessChecker {
-  readonly claim: Claim;
-  readonly #walker: Walker;
-  readonly #judging: StateJudge;
+  readonly property: CheckedProperty;
+  readonly #walker: PathWalker;
+  readonly #stateChecker: StateChecker;
   readonly #interpreter: Interpreter;
   readonly #goal: StatePredicate;
   /** The trigger predicate of a `leadsTo` property; null for other kinds. */
@@ -36,14 +40,18 @@ export class LivenessChecker {
    */
   readonly #confirmed = new Map<string, boolean>();
 
-  constructor(walker: Walker, judging: StateJudge, claim: Claim) {
-    const { instance, claims, tables } = walker;
-    const { name, property } = claim;
+  constructor(walker: PathWalker, stateChecker: StateChecker, checked: CheckedProperty) {
+    const { instance, properties, tables } = walker;
+    const { name, definition: property } = checked;
     const { observation } = property;
-    this.claim = claim;
+    this.property = checked;
     this.#walker = walker;
-    this.#judging = judging;
-    this.#interpreter = new Interpreter(instance, readsHistory(instance, claims), tables.envelopes);
+    this.#stateChecker = stateChecker;
+    this.#interpreter = new Interpreter(
+      instance,
+      readsHistory(instance, properties),
+      tables.envelopes,
+    );
     this.#goal = new StatePredicate(tables, `property ${name}`, property);
     this.#trigger =
       property.kind === "leadsTo"
@@ -77,35 +85,35 @@ export class LivenessChecker {
    * undefined if too many states are reachable to decide.
    */
   counterexampleOf(path: Path): Counterexample | null | undefined {
-    const { claim } = this;
+    const { property } = this;
     // Round-trip through a trace, as `replay` would, to drop the steps of traitors' shadows (their
     // honest copies).
     const run = endOf(
       this.#interpreter,
       this.#walker.traceOf(withFewestLies(this.#walker.tables, path)),
     );
-    const ending = endingOf(this.#interpreter, claim, run);
+    const ending = endingOf(this.#interpreter, property, run);
     if (ending === null || ending === undefined) return ending;
-    const { claims } = this.#walker;
-    const trace = endlessTrace(this.#interpreter, run, { claim, claims }, ending);
+    const { properties } = this.#walker;
+    const trace = livenessTrace(this.#interpreter, run, { property, properties }, ending);
     return { ...trace, path: pathText(path) };
   }
 
-  #isTriggered({ before, columns }: Moment): boolean {
+  #isTriggered({ before, columns }: RunState): boolean {
     if (this.#trigger !== null) return this.#trigger.holds(columns);
-    return this.claim.property.kind !== "eventually" || before === null;
+    return this.property.definition.kind !== "eventually" || before === null;
   }
 
   /**
    * Whether a run may stutter forever in a state. `alwaysPossible` ignores fairness, so it requires
    * that only faults and traitors can change the state.
    */
-  #mayStay({ columns, moves }: Moment): boolean {
+  #mayStay({ columns, moves }: RunState): boolean {
     const { tables } = this.#walker;
-    if (this.#judging.isOutside(columns)) return false;
-    if (this.claim.property.kind !== "alwaysPossible") {
-      const fair = moves.filter(({ action }) => !tables.fairness.isCalledUnfair(action));
-      return isAtRest(tables, columns, fair);
+    if (this.#stateChecker.isOutside(columns)) return false;
+    if (this.property.definition.kind !== "alwaysPossible") {
+      const fair = moves.filter(({ action }) => !tables.fairness.isListedUnfair(action));
+      return isQuiescent(tables, columns, fair);
     }
     const isOfTraitor = traitorsAct(tables, columns);
     return moves.every(

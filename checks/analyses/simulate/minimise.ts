@@ -1,29 +1,29 @@
 /** Minimises counterexamples found by random simulation. */
 import type { Action } from "../../semantics/actions.ts";
-import { minimal } from "../../base/ddmin.ts";
-import { isViolation, type Claim } from "../../model/properties/claims.ts";
-import type { StateJudge } from "../../engine/evaluation/state-judge.ts";
+import { ddmin } from "../../base/ddmin.ts";
+import { isViolation, type CheckedProperty } from "../../model/properties/checked-property.ts";
+import type { StateChecker } from "../../engine/evaluation/state-checker.ts";
 import type { LivenessChecker } from "./liveness.ts";
 import { shrinkCandidates } from "./shrink.ts";
 import { sameAction, walk, type PickMove, type StopWhen } from "./walk.ts";
-import type { WalkedPath, Walker } from "./walker.ts";
+import type { WalkedPath, PathWalker } from "./walker.ts";
 
 /**
  * Shrinks a violating path until it is 1-minimal: removing any one action (in synchronous models,
  * any one lie or the last turn) loses the violation.
  */
 export const minimised = (
-  walker: Walker,
-  judging: StateJudge,
+  walker: PathWalker,
+  stateChecker: StateChecker,
   path: WalkedPath,
-  claim: Claim,
+  property: CheckedProperty,
 ): WalkedPath =>
   walker.instance.inRounds
-    ? withFewerLies(walker, judging, path, claim)
+    ? withFewerLies(walker, stateChecker, path, property)
     : withFewerActions(path, (picks) => {
         let isViolated = false;
-        const taken = walk(walker, judging, { initial: path.initial, picks }, (moment) => {
-          isViolated = judging.settled(moment).includes(claim);
+        const taken = walk(walker, stateChecker, { initial: path.initial, picks }, (moment) => {
+          isViolated = stateChecker.settled(moment).includes(property);
           return isViolated;
         });
         return isViolated ? taken : null;
@@ -34,30 +34,31 @@ export const minimised = (
  * safety property.
  */
 export const minimisedForLiveness = (
-  walker: Walker,
-  judging: StateJudge,
+  walker: PathWalker,
+  stateChecker: StateChecker,
   path: WalkedPath,
   checker: LivenessChecker,
 ): WalkedPath =>
   withFewerActions(path, (picks) => {
     let isUnsafe = false;
-    const taken = walk(walker, judging, { initial: path.initial, picks }, (moment) => {
-      isUnsafe = judging.settled(moment).some((one) => one.decides && isViolation(one));
+    const taken = walk(walker, stateChecker, { initial: path.initial, picks }, (moment) => {
+      isUnsafe = stateChecker.settled(moment).some((one) => one.decides && isViolation(one));
       return isUnsafe;
     });
     return isUnsafe ? null : checker.violatingPrefix(taken);
   });
 
 const withFewerLies = (
-  walker: Walker,
-  judging: StateJudge,
+  walker: PathWalker,
+  stateChecker: StateChecker,
   path: WalkedPath,
-  claim: Claim,
+  property: CheckedProperty,
 ): WalkedPath => {
   let isViolated = false;
-  const stopWhen: StopWhen = (moment) => (isViolated = judging.settled(moment).includes(claim));
-  for (const shorter of shrinkCandidates(walker, judging, path, stopWhen))
-    if (isViolated) return withFewerLies(walker, judging, shorter, claim);
+  const stopWhen: StopWhen = (moment) =>
+    (isViolated = stateChecker.settled(moment).includes(property));
+  for (const shorter of shrinkCandidates(walker, stateChecker, path, stopWhen))
+    if (isViolated) return withFewerLies(walker, stateChecker, shorter, property);
   return path;
 };
 
@@ -70,6 +71,6 @@ const withFewerActions = (
   play: (picks: readonly PickMove[]) => WalkedPath | null,
 ): WalkedPath => {
   const violating = (actions: readonly Action[]) => play(actions.map(sameAction));
-  const least = minimal(path.actions, (actions) => violating(actions)?.actions ?? null);
-  return violating(least) ?? path;
+  const shortest = ddmin(path.actions, (actions) => violating(actions)?.actions ?? null);
+  return violating(shortest) ?? path;
 };

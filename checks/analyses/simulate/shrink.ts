@@ -3,30 +3,30 @@
  * earlier in the canonical order.
  */
 import type { Action } from "../../semantics/actions.ts";
-import type { StateJudge } from "../../engine/evaluation/state-judge.ts";
+import type { StateChecker } from "../../engine/evaluation/state-checker.ts";
 import { sameAction, similarAction, walk, type StopWhen, type PickMove } from "./walk.ts";
-import type { Move, WalkedPath, Walker } from "./walker.ts";
+import type { Move, WalkedPath, PathWalker } from "./walker.ts";
 
 /**
  * Yields shrink candidates for a path, largest reductions first. Each is re-executed, which also
  * removes the actions that depend on a removed action.
  */
 export function* shrinkCandidates(
-  walker: Walker,
-  judging: StateJudge,
+  walker: PathWalker,
+  stateChecker: StateChecker,
   path: WalkedPath,
   stopWhen: StopWhen,
 ): Generator<WalkedPath> {
   const { initial } = path;
   const tries = walker.instance.inRounds ? inRounds(path) : byActions(path);
   for (const picks of tries) {
-    const shorter = walk(walker, judging, { initial, picks }, stopWhen);
+    const shorter = walk(walker, stateChecker, { initial, picks }, stopWhen);
     if (isLess(shorter, path)) yield shorter;
   }
 }
 
 const isLess = (a: WalkedPath, b: WalkedPath): boolean => {
-  const [fewer, more] = [wrongsOf(a), wrongsOf(b)];
+  const [fewer, more] = [countFaultsAndLies(a), countFaultsAndLies(b)];
   if (fewer !== more) return fewer < more;
   return a.moves.length < b.moves.length || (a.moves.length === b.moves.length && isBefore(a, b));
 };
@@ -37,8 +37,8 @@ const isBefore = (a: WalkedPath, b: WalkedPath): boolean => {
   return at >= 0 && a.moves[at]!.number < b.moves[at]!.number;
 };
 
-export const wrongsOf = ({ moves }: WalkedPath): number =>
-  moves.reduce((sum, { wrongs }) => sum + wrongs, 0);
+export const countFaultsAndLies = ({ moves }: WalkedPath): number =>
+  moves.reduce((sum, { faultsAndLies: wrongs }) => sum + wrongs, 0);
 
 /**
  * Shrink candidates for asynchronous models: remove all faults; remove one block of actions, with
@@ -46,8 +46,10 @@ export const wrongsOf = ({ moves }: WalkedPath): number =>
  * that become disabled are dropped in a first pass, and replaced by similar actions in a second.
  */
 function* byActions({ moves }: WalkedPath): Generator<readonly PickMove[]> {
-  if (moves.some(({ wrongs }) => wrongs > 0))
-    yield moves.filter(({ wrongs }) => wrongs === 0).map(({ action }) => sameAction(action));
+  if (moves.some(({ faultsAndLies: wrongs }) => wrongs > 0))
+    yield moves
+      .filter(({ faultsAndLies: wrongs }) => wrongs === 0)
+      .map(({ action }) => sameAction(action));
   for (const instead of [sameAction, similarAction])
     for (let size = moves.length; size >= 1; size >>= 1)
       for (let end = moves.length; end > 0; end -= size)
@@ -67,7 +69,7 @@ const first: PickMove = (possible) => possible[0] ?? null;
 function* inRounds({ moves }: WalkedPath): Generator<readonly PickMove[]> {
   for (let left = moves.length >> 1; left < moves.length; left = (left + moves.length + 1) >> 1)
     yield moves.slice(0, left).map(sameTurn);
-  for (const [at, { wrongs }] of moves.entries())
+  for (const [at, { faultsAndLies: wrongs }] of moves.entries())
     if (wrongs > 0)
       yield moves.map((move, other) => (other === at ? mostTruthful : sameTurn(move)));
 }
@@ -77,13 +79,15 @@ function* inRounds({ moves }: WalkedPath): Generator<readonly PickMove[]> {
  * different turn, so if the number of lies differs, picks the turn with the fewest lies instead.
  */
 const sameTurn =
-  ({ action, wrongs }: Move): PickMove =>
+  ({ action, faultsAndLies: wrongs }: Move): PickMove =>
   (possible) => {
-    const same = possible.find((one) => isSameTurn(one.action, action) && one.wrongs === wrongs);
+    const same = possible.find(
+      (one) => isSameTurn(one.action, action) && one.faultsAndLies === wrongs,
+    );
     return same ?? mostTruthful(possible);
   };
 
 const isSameTurn = (a: Action, b: Action): boolean => a.node === b.node && a.subject === b.subject;
 
 const mostTruthful = (possible: readonly Move[]): Move | null =>
-  possible.toSorted((a, b) => a.wrongs - b.wrongs)[0] ?? null;
+  possible.toSorted((a, b) => a.faultsAndLies - b.faultsAndLies)[0] ?? null;

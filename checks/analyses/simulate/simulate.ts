@@ -1,7 +1,7 @@
 /** Random simulation: runs random schedules of a model until one violates a property. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { Pacer } from "../../base/pacer.ts";
-import { choiceOf, namesOf } from "../check/asked.ts";
+import { selectionOf, identityOf } from "../check/identity.ts";
 import { problemOf } from "../check/check.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
@@ -12,12 +12,12 @@ import type {
   SimulateOptions,
   SimulateReport,
 } from "../../results/simulate-report.ts";
-import { Simulation, type Found } from "./simulation.ts";
+import { Simulation, type ViolatingSchedule } from "./simulation.ts";
 import { assumptionsOfSchedules } from "../../engine/reductions/assumptions.ts";
 
 const RUNS = 1_000;
 const STEPS = 200;
-const NOTHING: RunCoverage = {
+const EMPTY_COVERAGE: RunCoverage = {
   steps: 0,
   shortest: 0,
   median: 0,
@@ -41,28 +41,28 @@ export const simulate = async (
   const since = host.now();
   const { seed = 1, runs = RUNS, steps = STEPS } = options;
   const named = {
-    ...namesOf(model, options),
+    ...identityOf(model, options),
     parameters: {},
     properties: [],
     partlyChecked: [],
     notChecked: [],
     property: null,
     random: { seed, runs, steps, done: 0 },
-    coverage: NOTHING,
+    coverage: EMPTY_COVERAGE,
     stopped: null,
     counterexample: null,
     problem: null,
   };
   try {
-    const instance = instanceOf(model, choiceOf(options));
+    const instance = instanceOf(model, selectionOf(options));
     const simulation = new Simulation(instance, options, named.random);
-    const answer = await answerOf(simulation, options, named.random);
+    const outcome = await runSchedules(simulation, options, named.random);
     const parameters = toJsonRecord(instance.parameters);
-    const assumptions = assumptionsOfSchedules(instance, answer.verdict === "violated");
+    const assumptions = assumptionsOfSchedules(instance, outcome.verdict === "violated");
     return {
       ...named,
       parameters,
-      ...answer,
+      ...outcome,
       ...(assumptions.length > 0 && { assumptions }),
       seconds: host.now() - since,
     };
@@ -74,14 +74,14 @@ export const simulate = async (
   }
 };
 
-const answerOf = async (
+const runSchedules = async (
   simulation: Simulation,
   { timeout = Infinity, signal, onRuns }: SimulateOptions,
   random: SimulateReport["random"],
 ) => {
   const onPause = (seconds: number): void => onRuns?.(simulation.done, seconds);
   const pacer = new Pacer(host, { timeout, signal, onPause });
-  let found: Found | null = null;
+  let found: ViolatingSchedule | null = null;
   while (found === null && simulation.done < random.runs && !(await pacer.isOver()))
     found = simulation.play();
   const { stopped } = pacer;
@@ -89,7 +89,7 @@ const answerOf = async (
   return {
     verdict: found === null ? nothing : ("violated" as const),
     ...simulation.checked,
-    property: found?.claim.name ?? null,
+    property: found?.property.name ?? null,
     random: { ...random, done: simulation.done },
     coverage: simulation.coverage,
     stopped,

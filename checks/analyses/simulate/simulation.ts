@@ -1,15 +1,15 @@
 /** Generates and checks the random schedules of one seed, one at a time. */
 import type { Instance } from "../../model/instance.ts";
 import {
-  askedOf,
-  claimsOf,
+  propertyScope,
+  propertiesOf,
   isViolation,
   isWitness,
-  type Claim,
-} from "../../model/properties/claims.ts";
+  type CheckedProperty,
+} from "../../model/properties/checked-property.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { drawSchedule } from "./draw.ts";
-import { StateJudge } from "../../engine/evaluation/state-judge.ts";
+import { StateChecker } from "../../engine/evaluation/state-checker.ts";
 import { isLiveness, LivenessChecker } from "./liveness.ts";
 import { minimised, minimisedForLiveness } from "./minimise.ts";
 import { Random } from "../../base/random.ts";
@@ -20,11 +20,11 @@ import type {
   SimulateReport,
 } from "../../results/simulate-report.ts";
 import { Tally } from "./tally.ts";
-import { Walker, type WalkedPath } from "./walker.ts";
+import { PathWalker, type WalkedPath } from "./walker.ts";
 
 /** A schedule that ends with a violation. */
-export interface Found {
-  readonly claim: Claim;
+export interface ViolatingSchedule {
+  readonly property: CheckedProperty;
   readonly path: WalkedPath;
 }
 
@@ -33,15 +33,15 @@ type Checked = Pick<SimulateReport, "properties" | "partlyChecked" | "notChecked
 export class Simulation {
   /** The number of schedules run so far. */
   done = 0;
-  readonly #walker: Walker;
-  readonly #judging: StateJudge;
+  readonly #walker: PathWalker;
+  readonly #stateChecker: StateChecker;
   readonly #tally: Tally;
   readonly #random: Pick<SimulateReport["random"], "seed" | "steps">;
   /** The names of the selected properties, in declaration order. */
   readonly #selected: readonly string[];
   readonly #liveness: readonly LivenessChecker[];
   /** The liveness properties that could be evaluated in at least one state. */
-  readonly #evaluated = new Set<Claim>();
+  readonly #evaluated = new Set<CheckedProperty>();
 
   constructor(
     instance: Instance,
@@ -49,26 +49,26 @@ export class Simulation {
     random: Pick<SimulateReport["random"], "seed" | "steps">,
   ) {
     const { model, scenario, bug } = instance;
-    const all = claimsOf(instance, properties, parameters !== undefined);
+    const all = propertiesOf(instance, properties, parameters !== undefined);
     const isPlain = bug === null && properties === undefined && parameters === undefined;
     const pinned = isPlain && scenario.expect?.verdict === "violated" ? scenario.expect : null;
     // `check` reports liveness last. In simulation a liveness violation could come first and hide
     // the violation that the scenario expects.
-    const claims = all.map((claim) =>
-      pinned !== null && isLiveness(claim)
-        ? { ...claim, decides: claim.name === pinned.property }
-        : claim,
+    const checkedProperties = all.map((property) =>
+      pinned !== null && isLiveness(property)
+        ? { ...property, decides: property.name === pinned.property }
+        : property,
     );
-    this.#walker = new Walker(instance, claims);
-    this.#judging = new StateJudge(this.#walker.tables, claims);
-    this.#tally = new Tally(this.#walker, this.#judging);
+    this.#walker = new PathWalker(instance, checkedProperties);
+    this.#stateChecker = new StateChecker(this.#walker.tables, checkedProperties);
+    this.#tally = new Tally(this.#walker, this.#stateChecker);
     this.#random = random;
     this.#selected = Object.keys(model.properties).filter(
       (name) => properties?.includes(name) ?? true,
     );
-    this.#liveness = claims
-      .filter((claim) => claim.decides && isLiveness(claim))
-      .map((claim) => new LivenessChecker(this.#walker, this.#judging, claim));
+    this.#liveness = checkedProperties
+      .filter((property) => property.decides && isLiveness(property))
+      .map((property) => new LivenessChecker(this.#walker, this.#stateChecker, property));
   }
 
   /** Reports which of the selected properties the schedules so far have checked. */
@@ -77,7 +77,9 @@ export class Simulation {
       const reason = this.#whyNotChecked(name);
       return reason === null ? [] : [{ name, reason }];
     });
-    const checked = this.#walker.claims.filter(({ name }) => this.#whyNotChecked(name) === null);
+    const checked = this.#walker.properties.filter(
+      ({ name }) => this.#whyNotChecked(name) === null,
+    );
     return {
       properties: checked.map(({ name }) => ({ name })),
       partlyChecked: checked.filter(isLiveness).map(({ name }) => ({ name })),
@@ -93,48 +95,50 @@ export class Simulation {
    * Runs the next schedule, and returns its violation or null. Each schedule has a separate PRNG
    * stream, and prefers states that no earlier schedule has visited.
    */
-  play(): Found | null {
+  play(): ViolatingSchedule | null {
     const { seed, steps } = this.#random;
     const random = new Random(seed, ++this.done);
-    const drawing = { random, steps, isKnown: this.#tally.knows };
-    let claim: Claim | null = null;
-    const met = new Set<Claim>();
-    const path = drawSchedule(this.#walker, this.#judging, drawing, (moment) => {
-      const settled = this.#judging.settled(moment);
+    const drawing = { random, steps, isKnown: this.#tally.hasVisited };
+    let property: CheckedProperty | null = null;
+    const met = new Set<CheckedProperty>();
+    const path = drawSchedule(this.#walker, this.#stateChecker, drawing, (moment) => {
+      const settled = this.#stateChecker.settled(moment);
       for (const one of settled) if (!isViolation(one)) met.add(one);
-      claim ??= settled.find((one) => one.decides && isViolation(one)) ?? null;
+      property ??= settled.find((one) => one.decides && isViolation(one)) ?? null;
       this.#tally.state(moment);
-      return claim !== null;
+      return property !== null;
     });
     this.#tally.run(path, met);
     const [liveness = null] = this.#liveness.flatMap((checker) => this.#check(checker, path) ?? []);
-    return claim === null ? liveness : { claim, path };
+    return property === null ? liveness : { property, path };
   }
 
   /** Returns the minimised counterexample for a violation found by `play`. */
-  counterexampleOf({ claim, path }: Found): Counterexample {
-    const checker = this.#liveness.find((one) => one.claim === claim);
+  counterexampleOf({ property, path }: ViolatingSchedule): Counterexample {
+    const checker = this.#liveness.find((one) => one.property === property);
     if (checker !== undefined) {
-      const least = minimisedForLiveness(this.#walker, this.#judging, path, checker);
-      return checker.counterexampleOf(least)!;
+      const shortest = minimisedForLiveness(this.#walker, this.#stateChecker, path, checker);
+      return checker.counterexampleOf(shortest)!;
     }
-    const least = minimised(this.#walker, this.#judging, path, claim);
-    return this.#walker.counterexampleOf(least, claim);
+    const shortest = minimised(this.#walker, this.#stateChecker, path, property);
+    return this.#walker.counterexampleOf(shortest, property);
   }
 
-  #check(checker: LivenessChecker, path: WalkedPath): Found | null {
-    const { claim } = checker;
+  #check(checker: LivenessChecker, path: WalkedPath): ViolatingSchedule | null {
+    const { property } = checker;
     const results = checker.resultsAlong(path);
-    if (results.some((result) => result !== null)) this.#evaluated.add(claim);
+    if (results.some((result) => result !== null)) this.#evaluated.add(property);
     const length = results.indexOf("violated");
-    return length < 0 ? null : { claim, path: this.#walker.prefixOf(path, length) };
+    return length < 0 ? null : { property, path: this.#walker.prefixOf(path, length) };
   }
 
   #whyNotChecked(name: string): NotChecked["reason"] | null {
-    const claim = this.#walker.claims.find((one) => one.name === name);
-    if (claim === undefined) return "rounds";
-    if (!claim.decides && !isWitness(claim)) return "other-expected";
-    if (isLiveness(claim)) return this.#evaluated.has(claim) ? null : "not-quiescent";
-    return askedOf(claim) === "final" && !this.#tally.hasSeenRest ? "not-quiescent" : null;
+    const property = this.#walker.properties.find((one) => one.name === name);
+    if (property === undefined) return "rounds";
+    if (!property.decides && !isWitness(property)) return "other-expected";
+    if (isLiveness(property)) return this.#evaluated.has(property) ? null : "not-quiescent";
+    return propertyScope(property) === "final" && !this.#tally.hasSeenQuiescence
+      ? "not-quiescent"
+      : null;
   }
 }

@@ -1,56 +1,57 @@
 /** Coverage statistics of random schedules: states, rules, witnesses and lengths. */
 import { firedBy } from "../../semantics/traces/counterexample.ts";
-import { isWitness, type Claim } from "../../model/properties/claims.ts";
+import { isWitness, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { mayEndIn } from "../../engine/states/quiescence.ts";
 import { idleRules } from "./idle.ts";
-import type { StateJudge, Moment } from "../../engine/evaluation/state-judge.ts";
+import type { StateChecker, RunState } from "../../engine/evaluation/state-checker.ts";
 import { MAX_STATES, type RunCoverage } from "../../results/simulate-report.ts";
-import { wrongsOf } from "./shrink.ts";
-import type { WalkedPath, Walker } from "./walker.ts";
+import { countFaultsAndLies } from "./shrink.ts";
+import type { WalkedPath, PathWalker } from "./walker.ts";
 
 export class Tally {
   /** Whether any visited state was quiescent, even if a fault followed. */
-  hasSeenRest = false;
-  readonly #walker: Walker;
-  readonly #judging: StateJudge;
+  hasSeenQuiescence = false;
+  readonly #walker: PathWalker;
+  readonly #stateChecker: StateChecker;
   readonly #states = new Set<string>();
   readonly #rules = new Map<string, number>();
   readonly #witnesses = new Map<string, number>();
   /** Histogram of schedule lengths. */
   readonly #lengths = new Map<number, number>();
   #ended = 0;
-  #wrongs = 0;
-  #last: Moment | null = null;
+  #faultsAndLies = 0;
+  #last: RunState | null = null;
 
-  constructor(walker: Walker, judging: StateJudge) {
+  constructor(walker: PathWalker, stateChecker: StateChecker) {
     const { rules, joint } = walker.instance.model;
     this.#walker = walker;
-    this.#judging = judging;
+    this.#stateChecker = stateChecker;
     for (const [role, table] of Object.entries(rules))
       for (const tag of Object.keys(table)) this.#rules.set(`${role}.${tag}`, 0);
     for (const name of Object.keys(joint ?? {})) this.#rules.set(`joint.${name}`, 0);
-    for (const claim of walker.claims) if (isWitness(claim)) this.#witnesses.set(claim.name, 0);
+    for (const property of walker.properties)
+      if (isWitness(property)) this.#witnesses.set(property.name, 0);
   }
 
   /** Whether a state has been visited before. */
-  readonly knows = (columns: readonly number[]): boolean => this.#states.has(columns.join());
+  readonly hasVisited = (columns: readonly number[]): boolean => this.#states.has(columns.join());
 
   /** Records a visited state and, if the state is new, the rules that stutter in it. */
-  state(moment: Moment): void {
+  state(moment: RunState): void {
     const { columns } = moment;
     this.#last = moment;
-    this.hasSeenRest ||= this.#hasRested();
-    if (this.#states.size >= MAX_STATES || this.knows(columns)) return;
+    this.hasSeenQuiescence ||= this.#endsQuiescent();
+    if (this.#states.size >= MAX_STATES || this.hasVisited(columns)) return;
     this.#states.add(columns.join());
     for (const rule of idleRules(this.#walker.tables, moment)) this.#count(this.#rules, rule);
   }
 
   /** Records a finished schedule. Call `state` for each of its states first. */
-  run(path: WalkedPath, met: ReadonlySet<Claim>): void {
+  run(path: WalkedPath, met: ReadonlySet<CheckedProperty>): void {
     const length = this.#walker.lengthOf(path);
     this.#lengths.set(length, (this.#lengths.get(length) ?? 0) + 1);
-    this.#wrongs += wrongsOf(path);
-    if (this.#hasRested()) this.#ended++;
+    this.#faultsAndLies += countFaultsAndLies(path);
+    if (this.#endsQuiescent()) this.#ended++;
     for (const { name } of met) this.#count(this.#witnesses, name);
     for (const rule of this.#fired(path)) this.#count(this.#rules, rule);
   }
@@ -60,7 +61,7 @@ export class Tally {
       ...lengthsIn(this.#lengths),
       states: this.#states.size,
       ended: this.#ended,
-      wrongs: this.#wrongs,
+      wrongs: this.#faultsAndLies,
       rules: [...this.#rules].map(([rule, times]) => ({ rule, times })),
       witnesses: [...this.#witnesses].map(([property, runs]) => ({ property, runs })),
     };
@@ -70,10 +71,10 @@ export class Tally {
    * Whether the last state is quiescent. A state outside the bounds never is, since the run could
    * continue.
    */
-  #hasRested(): boolean {
+  #endsQuiescent(): boolean {
     if (this.#last === null) return false;
     const { columns, moves } = this.#last;
-    return mayEndIn(this.#walker.tables, columns, moves) && !this.#judging.isOutside(columns);
+    return mayEndIn(this.#walker.tables, columns, moves) && !this.#stateChecker.isOutside(columns);
   }
 
   #count(counts: Map<string, number>, name: string): void {

@@ -1,7 +1,7 @@
 /** Executes one path through a model, choosing each step with a callback. */
 import type { Action } from "../../semantics/actions.ts";
-import type { StateJudge, Moment } from "../../engine/evaluation/state-judge.ts";
-import type { Move, WalkedPath, Walker } from "./walker.ts";
+import type { StateChecker, RunState } from "../../engine/evaluation/state-checker.ts";
+import type { Move, WalkedPath, PathWalker } from "./walker.ts";
 
 /**
  * Picks one of the enabled moves, or returns null to skip to the next picker without taking a step.
@@ -9,25 +9,25 @@ import type { Move, WalkedPath, Walker } from "./walker.ts";
 export type PickMove = (possible: readonly Move[], columns: readonly number[]) => Move | null;
 
 /** Called with every state of a walk, including the initial state. Returning true ends the walk. */
-export type StopWhen = (moment: Moment) => boolean;
+export type StopWhen = (moment: RunState) => boolean;
 
 /**
  * Walks until there are no more picks, no action is enabled, the state is outside the bounds, or
  * `stopWhen` returns true.
  */
 export const walk = (
-  walker: Walker,
-  judging: StateJudge,
+  walker: PathWalker,
+  stateChecker: StateChecker,
   { initial, picks }: { readonly initial: number; readonly picks: Iterable<PickMove> },
   stopWhen: StopWhen,
 ): WalkedPath => {
   const moves: Move[] = [];
   let { columns } = walker.starts[initial]!;
   let possible = walker.moves(columns);
-  const moments: Moment[] = [{ before: null, columns, moves: possible }];
+  const moments: RunState[] = [{ before: null, columns, moves: possible }];
   let isOver = stopWhen(moments[0]!);
   for (const pick of picks) {
-    if (isOver || possible.length === 0 || judging.isOutside(columns)) break;
+    if (isOver || possible.length === 0 || stateChecker.isOutside(columns)) break;
     const move = pick(possible, columns);
     if (move === null) continue;
     moves.push(move);
@@ -53,10 +53,10 @@ export const similarAction =
   (action: Action): PickMove =>
   (possible, columns) =>
     sameAction(action)(possible, columns) ??
-    possible.find((one) => isAlike(one.action, action)) ??
+    possible.find((one) => isSimilar(one.action, action)) ??
     null;
 
-const isAlike = (a: Action, b: Action): boolean =>
+const isSimilar = (a: Action, b: Action): boolean =>
   a.kind === b.kind && a.node === b.node && a.leaving === b.leaving;
 
-const isSame = (a: Action, b: Action): boolean => isAlike(a, b) && a.subject === b.subject;
+const isSame = (a: Action, b: Action): boolean => isSimilar(a, b) && a.subject === b.subject;

@@ -13,52 +13,52 @@ import {
 } from "../../engine/states/path.ts";
 import { distinctStarts, type Start } from "../../engine/states/starts.ts";
 import { countingTables, tablesOf, type Tables } from "../../engine/states/tables.ts";
-import type { Moment } from "../../engine/evaluation/state-judge.ts";
+import type { RunState } from "../../engine/evaluation/state-checker.ts";
 import type { Instance } from "../../model/instance.ts";
-import { readsHistory, type Claim } from "../../model/properties/claims.ts";
+import { readsHistory, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { movesIn } from "../../engine/states/moves.ts";
 import type { Counterexample } from "../../results/report.ts";
 
 /** An enabled action, with its index and its successor state. */
 export interface Move extends NumberedAction, Successor {
   /** The number of lies in this move, plus 1 if the move is a fault. */
-  readonly wrongs: number;
+  readonly faultsAndLies: number;
 }
 
 export interface WalkedPath extends Path {
   readonly moves: readonly Move[];
   /** The states of the path, starting with the initial state: one more than there are moves. */
-  readonly moments: readonly Moment[];
+  readonly moments: readonly RunState[];
 }
 
-export class Walker {
+export class PathWalker {
   readonly instance: Instance;
-  readonly claims: readonly Claim[];
+  readonly properties: readonly CheckedProperty[];
   readonly tables: Tables;
   readonly starts: readonly Start[];
   readonly #replayer: Replayer<Path>;
 
-  constructor(instance: Instance, claims: readonly Claim[]) {
+  constructor(instance: Instance, properties: readonly CheckedProperty[]) {
     this.instance = instance;
-    this.claims = claims;
-    const tables = tablesOf(instance, readsHistory(instance, claims));
+    this.properties = properties;
+    const tables = tablesOf(instance, readsHistory(instance, properties));
     // Only the lie-counting tables distinguish a traitor's lies from its honest messages.
     const counts = instance.inRounds || instance.traitors > 0;
     this.tables = counts ? countingTables(tables) : tables;
     this.starts = distinctStarts(this.tables);
-    this.#replayer = replayerOf(this.tables, claims);
+    this.#replayer = replayerOf(this.tables, properties);
   }
 
   /** Returns the enabled actions of a state, in canonical order. */
   moves(columns: readonly number[]): readonly Move[] {
     return movesIn(this.tables, columns).map((move) => ({
       ...move,
-      wrongs: move.lies + Number(isFault(move.action)),
+      faultsAndLies: move.lies + Number(isFault(move.action)),
     }));
   }
 
   /** @param initial the index of the initial state. */
-  pathOf(initial: number, moves: readonly Move[], moments: readonly Moment[]): WalkedPath {
+  pathOf(initial: number, moves: readonly Move[], moments: readonly RunState[]): WalkedPath {
     return { ...pathFrom(this.starts[initial]!, initial, moves), moves, moments };
   }
 
@@ -83,7 +83,11 @@ export class Walker {
   /**
    * Returns the counterexample for a path that violates the property. @throws Error if it does not.
    */
-  counterexampleOf(path: Path, claim: Claim): Counterexample {
-    return counterexampleOf(this.#replayer, path, { claim, claims: this.claims, minimal: false });
+  counterexampleOf(path: Path, property: CheckedProperty): Counterexample {
+    return counterexampleOf(this.#replayer, path, {
+      property,
+      properties: this.properties,
+      minimal: false,
+    });
   }
 }

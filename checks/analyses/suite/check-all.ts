@@ -11,22 +11,22 @@ import type {
   SilentRule,
 } from "../../results/check-all-report.ts";
 import type {
-  AskedLimits,
+  LimitOptions,
   CheckOptions,
   CheckReport,
-  Pile,
+  UnboundedChannel,
   Progress,
 } from "../../results/report.ts";
-import { type Answer, type Answering, oneByOne, type SuiteCheck } from "./answering.ts";
+import { type CheckOutcome, type CheckRunner, runSequentially, type SuiteCheck } from "./runner.ts";
 import { predictedOf } from "./prediction.ts";
 import { differencesOf, expectationOf } from "./expectation.ts";
 import { nameOf } from "./names.ts";
-import { nightlyOf, questionsOf } from "./questions.ts";
+import { nightlyOf, checksOfModel } from "./model-checks.ts";
 import { assertShard, isInShard, type ShardChoice } from "./shards.ts";
-import { withSources, silentRules, withPlaces, markVacuous } from "./silence.ts";
+import { withSources, findDeadRules, withRuleSources, markVacuous } from "./dead-rules.ts";
 
 /** Options of `checkAll`. Limits apply to each check separately. */
-export interface CheckAllOptions extends AskedLimits, Pick<CheckOptions, "signal"> {
+export interface CheckAllOptions extends LimitOptions, Pick<CheckOptions, "signal"> {
   /**
    * Runs only one shard of the checks, to split them across machines; `strategos merge` combines
    * the results.
@@ -40,7 +40,7 @@ export interface CheckAllOptions extends AskedLimits, Pick<CheckOptions, "signal
    */
   readonly onResult?: (result: CheckResult) => void;
   readonly onProgress?: (progress: Progress, check: RunningCheck) => void;
-  readonly onPile?: (pile: Pile, check: RunningCheck) => void;
+  readonly onPile?: (pile: UnboundedChannel, check: RunningCheck) => void;
 }
 
 export interface RunningCheck extends Pick<CheckReport, "model" | "scenario" | "bug"> {
@@ -77,7 +77,7 @@ export interface ModelListener {
    */
   readonly accepted?: (subject: Subject, results: readonly CheckResult[]) => readonly CheckResult[];
   /** Receives the rules that fired in no scenario; empty unless every scenario was checked. */
-  readonly ended?: (subject: Subject, silent: readonly SilentRule[]) => void;
+  readonly ended?: (subject: Subject, deadRules: readonly SilentRule[]) => void;
 }
 
 /** Like `checkAll`, but accepts models loaded from files and a custom check runner. */
@@ -85,33 +85,36 @@ export const checkSubjects = async (
   subjects: readonly Subject[],
   options: CheckAllOptions,
   listener: ModelListener = {},
-  answering: Answering = oneByOne,
+  runner: CheckRunner = runSequentially,
 ): Promise<CheckAllReport> => {
   if (subjects.length === 0) throw new UsageError("checkAll: there is no model to check");
   if (options.shard !== undefined) assertShard(options.shard);
-  const all = subjects.map((subject) => askedOf(subject, options.nightly === true));
+  const all = subjects.map((subject) => planSubject(subject, options.nightly === true));
   const nightly = all.flatMap(({ leftOut }) => leftOut);
-  if (nightly.length > 0 && all.every(({ questions }) => questions.length === 0))
+  if (nightly.length > 0 && all.every(({ selections }) => selections.length === 0))
     throw new UsageError(`${all.map(({ model }) => model.name).join(", ")}: ${ALL_NIGHTLY}`);
   const shard = options.shard === undefined ? null : shardOf(all, options.shard);
   const own = shard === null ? all : partOf(all, shard);
   const results: CheckResult[] = [];
   const isInterrupted = (): boolean => options.signal?.aborted === true;
-  const answers = answering(checksOf(own, options), options.signal);
+  const outcomes = runner(checksOf(own, options), options.signal);
   try {
     for (const subject of own) {
-      const found = await resultsOf(subject, answers, options);
+      const found = await resultsOf(subject, outcomes, options);
       if (isInterrupted() && found.length === 0) break;
       const accepted = listener.accepted?.(subject, found) ?? found;
-      const placed = withPlaces(accepted, withSources(subject.model, silentRules(accepted)));
+      const located = withRuleSources(
+        accepted,
+        withSources(subject.model, findDeadRules(accepted)),
+      );
       // A rule that never fired here may fire in another shard, or in a skipped or nightly check.
       const isWhole = shard === null && !isInterrupted() && subject.leftOut.length === 0;
-      const silent = isWhole ? silentRules(placed) : [];
-      listener.ended?.(subject, silent);
-      results.push(...markVacuous(placed, silent));
+      const deadRules = isWhole ? findDeadRules(located) : [];
+      listener.ended?.(subject, deadRules);
+      results.push(...markVacuous(located, deadRules));
     }
   } finally {
-    await answers.return();
+    await outcomes.return();
   }
   return {
     version: 1,
@@ -125,56 +128,62 @@ export const checkSubjects = async (
 /** The error text for models in which every check is nightly, so that none would run. */
 const ALL_NIGHTLY = "all scenarios and bugs are nightly; --nightly checks them";
 
-interface Asked extends Subject {
-  readonly questions: readonly CheckOptions[];
+interface PlannedSubject extends Subject {
+  readonly selections: readonly CheckOptions[];
   readonly leftOut: readonly NightlyCheck[];
 }
 
-const askedOf = (subject: Subject, withNightly: boolean): Asked => {
+const planSubject = (subject: Subject, withNightly: boolean): PlannedSubject => {
   const { model, module } = subject;
   validateParts(model);
   const leftOut = withNightly ? [] : nightlyOf(model);
   return {
     ...subject,
-    questions: questionsOf(model, withNightly),
+    selections: checksOfModel(model, withNightly),
     leftOut: module === null ? leftOut : leftOut.map((check) => ({ ...check, module })),
   };
 };
 
-const shardOf = (subjects: readonly Asked[], { index, count }: ShardChoice): Shard => ({
+const shardOf = (subjects: readonly PlannedSubject[], { index, count }: ShardChoice): Shard => ({
   index,
   count,
-  checks: subjects.reduce((sum, { questions }) => sum + questions.length, 0),
+  checks: subjects.reduce((sum, { selections }) => sum + selections.length, 0),
   models: subjects.map(({ model }) => model.name),
-  labels: subjects.flatMap(({ model, questions }) =>
-    questions.map(({ scenario = "", bug = null }) => nameOf({ model: model.name, scenario, bug })),
+  labels: subjects.flatMap(({ model, selections }) =>
+    selections.map(({ scenario = "", bug = null }) => nameOf({ model: model.name, scenario, bug })),
   ),
 });
 
-const partOf = (subjects: readonly Asked[], shard: ShardChoice): readonly Asked[] => {
+const partOf = (
+  subjects: readonly PlannedSubject[],
+  shard: ShardChoice,
+): readonly PlannedSubject[] => {
   let place = 0;
   return subjects
     .map((subject) => ({
       ...subject,
-      questions: subject.questions.filter(() => isInShard(place++, shard)),
+      selections: subject.selections.filter(() => isInShard(place++, shard)),
     }))
-    .filter(({ questions }) => questions.length > 0);
+    .filter(({ selections }) => selections.length > 0);
 };
 
-const checksOf = (subjects: readonly Asked[], options: CheckAllOptions): readonly SuiteCheck[] => {
+const checksOf = (
+  subjects: readonly PlannedSubject[],
+  options: CheckAllOptions,
+): readonly SuiteCheck[] => {
   const { shard: _, nightly: __, signal: ___, onResult: ____, ...others } = options;
   const { onProgress, onPile, ...limits } = others;
-  const asked = subjects.flatMap(({ model, questions }) =>
-    questions.map((question) => ({ model, question })),
+  const planned = subjects.flatMap(({ model, selections }) =>
+    selections.map((selection) => ({ model, question: selection })),
   );
-  return asked.map(({ model, question }, at) => {
-    const { bug = null, scenario = model.bugs[bug ?? ""]?.in ?? "" } = question;
-    const running = { model: model.name, scenario, bug, place: at + 1, count: asked.length };
+  return planned.map(({ model, question: selection }, at) => {
+    const { bug = null, scenario = model.bugs[bug ?? ""]?.in ?? "" } = selection;
+    const running = { model: model.name, scenario, bug, place: at + 1, count: planned.length };
     return {
       model,
       options: {
         ...limits,
-        ...question,
+        ...selection,
         ...(onProgress && { onProgress: (progress) => onProgress(progress, running) }),
         ...(onPile && { onPile: (pile) => onPile(pile, running) }),
       },
@@ -184,15 +193,15 @@ const checksOf = (subjects: readonly Asked[], options: CheckAllOptions): readonl
 
 /** Collects the results of one model; after an interrupt, only those that completed. */
 const resultsOf = async (
-  subject: Asked,
-  answers: AsyncGenerator<Answer, void>,
+  subject: PlannedSubject,
+  outcomes: AsyncGenerator<CheckOutcome, void>,
   { onResult }: CheckAllOptions,
 ): Promise<readonly CheckResult[]> => {
   const results: CheckResult[] = [];
-  for (const question of subject.questions) {
-    const { done, value } = await answers.next();
+  for (const selection of subject.selections) {
+    const { done, value } = await outcomes.next();
     if (done) break;
-    const result = resultOf(subject, question, value);
+    const result = resultOf(subject, selection, value);
     onResult?.(result);
     results.push(result);
   }
@@ -201,10 +210,10 @@ const resultsOf = async (
 
 const resultOf = (
   { model, module }: Subject,
-  question: CheckOptions,
-  { report, memory }: Answer,
+  selection: CheckOptions,
+  { report, memory }: CheckOutcome,
 ): CheckResult => {
-  const expected = expectationOf(model, { options: question }, report.scenario);
+  const expected = expectationOf(model, { options: selection }, report.scenario);
   const differences = differencesOf(expected, report);
   return {
     ...report,

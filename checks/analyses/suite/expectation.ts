@@ -3,7 +3,7 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
-import type { ChangedFigure } from "../../results/check-all-report.ts";
+import type { ChangedCount } from "../../results/check-all-report.ts";
 import type { CheckOptions, CheckReport, Verdict } from "../../results/report.ts";
 
 export interface Expectation {
@@ -13,12 +13,12 @@ export interface Expectation {
   /** The witness (`sometimes` property) that is expected to be unreachable. */
   readonly missed?: string;
   /** Expected counts, which must match exactly; counts that the model does not pin are absent. */
-  readonly figures: Readonly<Partial<Record<"states" | "generated" | "depth" | "length", number>>>;
+  readonly counts: Readonly<Partial<Record<"states" | "generated" | "depth" | "length", number>>>;
   /** The suffix of "as expected" that names the scenario or bug; empty if nothing is pinned. */
   readonly of: string;
 }
 
-export interface Question {
+export interface ExpectationRequest {
   readonly options: CheckOptions;
   /** The verdict given with `--expect`, which overrides the model's expected result. */
   readonly verdict?: Verdict;
@@ -31,21 +31,21 @@ export interface Question {
  */
 export const expectationOf = (
   model: Model,
-  { options, verdict }: Question,
+  { options, verdict }: ExpectationRequest,
   scenarioName: string,
 ): Expectation => {
-  if (verdict !== undefined) return { verdict, figures: {}, of: "" };
+  if (verdict !== undefined) return { verdict, counts: {}, of: "" };
   if (options.from !== undefined) return afterTrace(options.from);
   const overridden = Object.keys(options.parameters ?? {}).length > 0;
   const expected =
     options.bug === undefined
       ? ofScenario(model, scenarioName, overridden)
       : ofBug(model, options.bug, scenarioName);
-  const judged = options.properties;
+  const selected = options.properties;
   const settled = expected.property ?? expected.missed;
-  if (settled !== undefined && judged?.includes(settled) === false)
-    return { verdict: "holds-within-bounds", figures: {}, of: "" };
-  return overridden || (judged ?? []).length > 0 ? { ...expected, figures: {} } : expected;
+  if (settled !== undefined && selected?.includes(settled) === false)
+    return { verdict: "holds-within-bounds", counts: {}, of: "" };
+  return overridden || (selected ?? []).length > 0 ? { ...expected, counts: {} } : expected;
 };
 
 /**
@@ -54,48 +54,50 @@ export const expectationOf = (
  */
 const afterTrace = ({ property }: NonNullable<CheckOptions["from"]>): Expectation =>
   property === undefined
-    ? { verdict: "holds-within-bounds", figures: {}, of: "" }
-    : { verdict: "violated", property, figures: {}, of: "" };
+    ? { verdict: "holds-within-bounds", counts: {}, of: "" }
+    : { verdict: "violated", property, counts: {}, of: "" };
 
 const ofScenario = (model: Model, name: string, overridden: boolean): Expectation => {
-  if (overridden) return { verdict: "holds-within-bounds", figures: {}, of: "" };
+  if (overridden) return { verdict: "holds-within-bounds", counts: {}, of: "" };
   const of = ` of scenario ${name}`;
   const expect = model.scenarios[name]?.expect ?? { verdict: "holds-within-bounds" };
   if (expect.verdict === "violated") {
     const { verdict, property, length } = expect;
-    return { verdict, property, figures: length === undefined ? {} : { length }, of };
+    return { verdict, property, counts: length === undefined ? {} : { length }, of };
   }
   const { verdict, ...figures } = expect;
-  return { verdict, figures, of };
+  return { verdict, counts: figures, of };
 };
 
 const ofBug = (model: Model, name: string, scenario: string): Expectation => {
   const bug = model.bugs[name];
   const of = ` of the bug ${name}`;
-  if (bug === undefined) return { verdict: "violated", figures: {}, of };
+  if (bug === undefined) return { verdict: "violated", counts: {}, of };
   // A bug that breaks a `sometimes` makes it unreachable, so there is no trace length to compare.
   if (isWitnessIn(model, bug.breaks, scenario))
-    return { verdict: "vacuous", missed: bug.breaks, figures: {}, of };
+    return { verdict: "vacuous", missed: bug.breaks, counts: {}, of };
   const figures = bug.in === scenario ? { length: bug.length } : {};
-  return { verdict: "violated", property: bug.breaks, figures, of };
+  return { verdict: "violated", property: bug.breaks, counts: figures, of };
 };
 
 /** Lists the differences between the expected and actual result, one line each. */
 export const differencesOf = (expected: Expectation, report: CheckReport): readonly string[] => {
-  const told = (what: string, wanted: string | number, found: string | number): string =>
+  const difference = (what: string, wanted: string | number, found: string | number): string =>
     `${what}: expected ${wanted}, actual ${found}`;
   if (report.verdict !== expected.verdict)
-    return [told("verdict", expected.verdict, report.verdict)];
+    return [difference("verdict", expected.verdict, report.verdict)];
   const { missed } = expected;
   if (missed !== undefined && !isMissed(report, missed))
-    return [told(missed, "not-met", statusIn(report, missed))];
-  if (!isExpectedAnswer(expected, report))
-    return [told("property", expected.property ?? "none", report.property ?? "none")];
-  return unmatchedFigures(expected, report).map(({ figure, from, to }) => told(figure, from, to));
+    return [difference(missed, "not-met", statusIn(report, missed))];
+  if (!isExpectedVerdict(expected, report))
+    return [difference("property", expected.property ?? "none", report.property ?? "none")];
+  return mismatchedCounts(expected, report).map(({ figure, from, to }) =>
+    difference(figure, from, to),
+  );
 };
 
 /** Lists the pinned counts that differ from the report's; empty if a limit stopped the search. */
-const unmatchedFigures = (
+const mismatchedCounts = (
   expected: Expectation,
   report: CheckReport,
 ): readonly { readonly figure: string; readonly from: number; readonly to: number }[] => {
@@ -107,7 +109,7 @@ const unmatchedFigures = (
     length: report.counterexample?.length ?? 0,
   };
   return Object.entries(actual).flatMap(([figure, to]) => {
-    const from = expected.figures[figure as keyof Expectation["figures"]];
+    const from = expected.counts[figure as keyof Expectation["counts"]];
     return from === undefined || from === to ? [] : [{ figure, from, to }];
   });
 };
@@ -116,20 +118,20 @@ const unmatchedFigures = (
  * Lists the pinned counts that `--update` should rewrite; empty if the verdict or the violated
  * property differs too.
  */
-export const changedFigures = (model: Model, result: CheckReport): readonly ChangedFigure[] => {
+export const changedCounts = (model: Model, result: CheckReport): readonly ChangedCount[] => {
   const { scenario, bug } = result;
   const options = bug === null ? { scenario } : { bug };
   const expected = expectationOf(model, { options }, scenario);
-  if (!isExpectedAnswer(expected, result)) return [];
+  if (!isExpectedVerdict(expected, result)) return [];
   const entry =
     bug === null
       ? { of: "scenarios" as const, name: scenario }
       : { of: "bugs" as const, name: bug };
-  return unmatchedFigures(expected, result).map((figure) => ({ ...entry, ...figure }));
+  return mismatchedCounts(expected, result).map((figure) => ({ ...entry, ...figure }));
 };
 
 /** Whether the verdict and the violated property are as expected, ignoring counts. */
-const isExpectedAnswer = (expected: Expectation, report: CheckReport): boolean =>
+const isExpectedVerdict = (expected: Expectation, report: CheckReport): boolean =>
   report.verdict === expected.verdict &&
   (expected.property === undefined || report.property === expected.property) &&
   (expected.missed === undefined || isMissed(report, expected.missed));

@@ -78,8 +78,8 @@ const allShards = (parts: readonly ShardPart[], first: ShardPart): readonly Part
   const { count, checks } = first.shard;
   const found = new Map<number, ShardPart>();
   for (const part of parts) {
-    assertOfOneRun(part, first);
-    assertInPlace(part, first);
+    assertSameRun(part, first);
+    assertAssignedChecks(part, first);
     const { index } = part.shard;
     const other = found.get(index);
     if (other !== undefined)
@@ -98,7 +98,7 @@ const allShards = (parts: readonly ShardPart[], first: ShardPart): readonly Part
 
 const byIndex = (a: ShardPart, b: ShardPart): number => a.shard.index - b.shard.index;
 
-const assertOfOneRun = ({ file, shard, document }: ShardPart, first: ShardPart): void => {
+const assertSameRun = ({ file, shard, document }: ShardPart, first: ShardPart): void => {
   const { index, count, checks } = shard;
   if (index < 1 || index > count) throw new UsageError(`${file}: invalid shard ${index}/${count}`);
   const [run, other] = [runText(shard), runText(first.shard)];
@@ -115,7 +115,7 @@ const assertOfOneRun = ({ file, shard, document }: ShardPart, first: ShardPart):
  * Verifies that a shard holds exactly the checks assigned to it, if its report lists the run's
  * checks.
  */
-const assertInPlace = ({ file, shard, document }: ShardPart, first: ShardPart): void => {
+const assertAssignedChecks = ({ file, shard, document }: ShardPart, first: ShardPart): void => {
   const { index, count, labels } = shard;
   if (labels === undefined) return;
   const others = first.shard.labels ?? labels;

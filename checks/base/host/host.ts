@@ -1,85 +1,9 @@
-/** The engine's only access to the platform: clock, memory statistics, event loop and hashing. */
-import { readFileSync } from "node:fs";
-import { totalmem } from "node:os";
-import { setImmediate } from "node:timers/promises";
-import { getHeapStatistics, setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
-
-export interface Host {
-  /** Monotonic time in seconds. */
-  readonly now: () => number;
-  /** Resident memory of the process, in bytes. */
-  readonly memory: () => number;
-  /** Memory that the process can still allocate, in bytes. */
-  readonly freeMemory: () => number;
-  /** Whether the V8 heap, which holds objects and strings but no typed arrays, is nearly full. */
-  readonly isHeapFull: () => boolean;
-  /** Yields to the event loop, so that timers and signals are handled. */
-  readonly pause: () => Promise<void>;
-}
-
 /**
- * Memory that can still be allocated, including the page cache: the system reclaims it under
- * pressure, but `availableMemory` counts it as used in containers and outside Linux.
+ * The only module through which the checker reaches Node. A page that replaces it can run `check`;
+ * `test/browser/browser-host.ts` is such a replacement.
  */
-const freeMemory = (): number => {
-  const free = process.availableMemory();
-  const available = numberIn("/proc/meminfo", /^MemAvailable: +(\d+)/m) * 2 ** 10;
-  if (Number.isNaN(available)) return Math.max(free, totalmem() / 4);
-  const isContainer = process.constrainedMemory() < totalmem();
-  if (!isContainer) return available;
-  return Math.min(available, free + (numberIn("/sys/fs/cgroup/memory.stat", /^file (\d+)/m) || 0));
-};
-
-/** Extracts a number from a file with a regular expression; NaN if that fails. */
-const numberIn = (file: string, pattern: RegExp): number => {
-  try {
-    return Number(pattern.exec(readFileSync(file, "utf8"))?.[1]);
-  } catch {
-    return NaN;
-  }
-};
-
-/** The part of the heap limit that V8 reserves for the young generation, in bytes. */
-const YOUNG = 48 * 2 ** 20;
-const FULL_RATIO = 0.75;
-/**
- * Heap usage ratio at which a garbage collection is forced, to measure how much of the heap is
- * live.
- */
-const COLLECT_RATIO = 0.85;
-
-const isHeapFull = (): boolean => {
-  const filled = (): number => {
-    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-    return used / (limit - YOUNG);
-  };
-  if (filled() < COLLECT_RATIO) return false;
-  collectGarbage();
-  return filled() > FULL_RATIO;
-};
-
-/** Forces a full garbage collection. Takes about 20 ms or more. */
-export const collectGarbage = (): void => {
-  setFlagsFromString("--expose-gc");
-  (runInNewContext("gc") as () => void)();
-};
-
-export const host: Host = {
-  now: () => performance.now() / 1000,
-  memory: () => process.memoryUsage.rss(),
-  freeMemory,
-  isHeapFull,
-  pause: async () => {
-    await setImmediate();
-  },
-};
-
-/** Truncated SHA-256. Loads `node:crypto` lazily: it takes 2 MiB, and few commands need it. */
-export const digestOf = (text: string): string =>
-  process
-    .getBuiltinModule("node:crypto")
-    .createHash("sha256")
-    .update(text)
-    .digest("hex")
-    .slice(0, 16);
+export { locateRules } from "./locate.ts";
+export { collectGarbage, digestOf, host, type Host } from "./machine.ts";
+export { fileOf } from "./model-file.ts";
+export { locateProperty } from "./property.ts";
+export { throwLocation } from "./stack.ts";

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { Session, type Debugger, type Runtime } from "node:inspector";
 import { SourceMap, type SourceMapping } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { shownPath } from "./places.ts";
+import { shownPath } from "./paths.ts";
 
 /**
  * The source location of each rule, such as `models/commit/two-phase-commit.ts:88`; null if
@@ -15,15 +15,15 @@ import { shownPath } from "./places.ts";
 export const locateRules = (given: readonly Located[]): readonly (string | null)[] => {
   const rules = given.map((rule) => rule.written ?? rule);
   const written = rules.filter((rule) => typeof rule === "function");
-  const unknown = [...new Set(written)].filter((rule) => !PLACES.has(rule));
-  locate(unknown).forEach((place, at) => PLACES.set(unknown[at]!, place));
-  return rules.map((rule) => PLACES.get(rule) ?? null);
+  const unknown = [...new Set(written)].filter((rule) => !LOCATIONS.has(rule));
+  locate(unknown).forEach((place, at) => LOCATIONS.set(unknown[at]!, place));
+  return rules.map((rule) => LOCATIONS.get(rule) ?? null);
 };
 
 type Located = object & { readonly written?: object };
 
 /** Cache of source locations by function, including failed lookups. */
-const PLACES = new WeakMap<object, string | null>();
+const LOCATIONS = new WeakMap<object, string | null>();
 
 const locate = (rules: readonly object[]): readonly (string | null)[] => {
   if (rules.length === 0) return [];
@@ -32,10 +32,10 @@ const locate = (rules: readonly object[]): readonly (string | null)[] => {
     session.connect();
     const locations = locationsOf(session, rules);
     if (locations.some((location) => location && !SCRIPTS.has(location.scriptId)))
-      learnScripts(session);
+      loadScripts(session);
     return locations.map((location) => {
       const script = location && SCRIPTS.get(location.scriptId);
-      return script ? shown(script, location) : null;
+      return script ? formatLocation(script, location) : null;
     });
   } catch {
     // The inspector may be unavailable or in use; reports then omit source locations.
@@ -60,7 +60,7 @@ interface Script {
 const SCRIPTS = new Map<string, Script | null>();
 
 /** Fills `SCRIPTS`. V8 reports every loaded script while `Debugger.enable` runs. */
-const learnScripts = (session: Session): void => {
+const loadScripts = (session: Session): void => {
   session.on("Debugger.scriptParsed", ({ params }) => {
     // Loaders that evaluate source text give a path instead of a URL.
     const url = params.url.startsWith("/") ? pathToFileURL(params.url).href : params.url;
@@ -107,7 +107,10 @@ const locationIn = ({
 
 type Original = (line: number, column: number) => { url: string; line: number } | null;
 
-const shown = (script: Script, { lineNumber, columnNumber = 0 }: Debugger.Location): string => {
+const formatLocation = (
+  script: Script,
+  { lineNumber, columnNumber = 0 }: Debugger.Location,
+): string => {
   if (script.original === undefined) script.original = originalOf(script);
   const written = script.original?.(lineNumber, columnNumber);
   const { url, line } = written ?? { url: script.url, line: lineNumber };

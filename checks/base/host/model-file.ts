@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "./locate.ts";
-import { fileNamed, packageRoot } from "./places.ts";
+import { fileNamed, packageRoot } from "./paths.ts";
 
 /**
  * The model's name if it is in the built-in catalogue, otherwise its file; null if unknown. Locates

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join, sep } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "./locate.ts";
-import { fileShownAs, packageRoot } from "./places.ts";
+import { fileShownAs, packageRoot } from "./paths.ts";
 
 /**
  * The source location of a property's predicate, as `file:line`; null if unknown. For a built-in
@@ -13,7 +13,7 @@ export const locateProperty = ({ properties, population }: Model, name: string):
   // The method is only located, never called, so it need not be bound.
   // oxlint-disable-next-line unbound-method
   const [predicate = null, model = null] = locateRules([properties[name]?.holds ?? {}, population]);
-  if (predicate === null || model === null || !isOfLanguage(predicate)) return predicate;
+  if (predicate === null || model === null || !isBuiltIn(predicate)) return predicate;
   const path = pathOf(model);
   const line = lineOfEntry(textAt(path), name);
   return line === null ? predicate : `${path}:${line}`;
@@ -23,7 +23,7 @@ const pathOf = (place: string): string => place.replace(/:\d+$/, "");
 
 const LANGUAGE = join(packageRoot, "models", "language") + sep;
 
-const isOfLanguage = (place: string): boolean =>
+const isBuiltIn = (place: string): boolean =>
   fileShownAs(pathOf(place))?.startsWith(LANGUAGE) === true;
 
 const textAt = (path: string): string => {

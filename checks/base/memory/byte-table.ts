@@ -93,8 +93,8 @@ type Numbers = Uint8Array | Uint32Array | Int32Array;
  * @throws OutOfMemory
  */
 export const grown = <T extends Numbers>(numbers: T, length: number, fill = 0): T => {
-  const room = Math.max(length, 2 * numbers.length);
-  const copy = allocated(() => new (numbers.constructor as new (length: number) => T)(room));
+  const capacity = Math.max(length, 2 * numbers.length);
+  const copy = allocated(() => new (numbers.constructor as new (length: number) => T)(capacity));
   copy.set(numbers);
   if (fill !== 0) copy.fill(fill, numbers.length);
   return copy;

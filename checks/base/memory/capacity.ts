@@ -14,7 +14,11 @@ const AMPLE = 2 ** 26;
  * @param needed the minimum capacity.
  * @throws OutOfMemory
  */
-export const withRoom = <T>(before: number, needed: number, make: (room: number) => T): T => {
+export const withCapacity = <T>(
+  before: number,
+  needed: number,
+  make: (capacity: number) => T,
+): T => {
   const twice = Math.max(needed, 2 * before);
   try {
     return make(before < SMALL ? Math.max(twice, 8 * before) : Math.max(twice, AMPLE));

@@ -12,8 +12,8 @@ export class FieldMemo<T> {
   readonly #right: Side;
   /** Incremented when the function reads a new field, which renumbers the equivalence classes. */
   version = 0;
-  #places = new PairMap();
-  #answers: T[] = [];
+  #indices = new PairMap();
+  #results: T[] = [];
 
   /**
    * @param left maps an id to the record passed as the first argument.
@@ -30,28 +30,28 @@ export class FieldMemo<T> {
     this.#right = new Side(right, text);
   }
 
-  answer(left: number, right: number): T {
-    const known = this.#places.get(this.#left.classOf(left), this.#right.classOf(right));
-    return known >= 0 ? this.#answers[known]! : this.#ask(left, right);
+  result(left: number, right: number): T {
+    const known = this.#indices.get(this.#left.classOf(left), this.#right.classOf(right));
+    return known >= 0 ? this.#results[known]! : this.#compute(left, right);
   }
 
   /** A record's equivalence class: records that agree on all fields read so far share one. */
   leftClass = (id: number): number => this.#left.classOf(id);
   rightClass = (id: number): number => this.#right.classOf(id);
 
-  #ask(left: number, right: number): T {
+  #compute(left: number, right: number): T {
     const sides = [this.#left, this.#right] as const;
     const before = sides.map(({ fields }) => fields.size);
-    const answer = this.#watchedCall(left, right);
+    const result = this.#watchedCall(left, right);
     if (sides.some(({ fields }, at) => fields.size > before[at]!)) {
       this.version++;
       for (const side of sides) side.forget();
-      this.#places = new PairMap();
-      this.#answers = [];
+      this.#indices = new PairMap();
+      this.#results = [];
     }
-    const place = this.#answers.push(answer) - 1;
-    this.#places.set(this.#left.classOf(left), this.#right.classOf(right), place);
-    return answer;
+    const index = this.#results.push(result) - 1;
+    this.#indices.set(this.#left.classOf(left), this.#right.classOf(right), index);
+    return result;
   }
 
   #watchedCall(left: number, right: number): T {

@@ -13,29 +13,34 @@ import { pageOfScenes } from "../../reports/page/scenes-page.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import { print } from "../../model/schema/print.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
-import { type CheckReport, type AskedLimits } from "../../results/report.ts";
+import { type CheckReport, type LimitOptions } from "../../results/report.ts";
 import type { ScenesReport } from "../../results/scenes-report.ts";
-import type { Answering } from "../../analyses/suite/answering.ts";
-import { boundsBy, type BoundsOptions, type CellSize } from "../../analyses/bounds/bounds.ts";
+import type { CheckRunner } from "../../analyses/suite/runner.ts";
+import { boundsWith, type BoundsOptions, type CellSize } from "../../analyses/bounds/bounds.ts";
 import { casesInCells } from "../../analyses/bounds/cell-cases.ts";
-import { cellQuestionsOf } from "../../analyses/bounds/cells.ts";
+import { planGrid } from "../../analyses/bounds/cells.ts";
 import { statusOfCell, worstOf, type ExitStatus } from "../exit-status.ts";
 import { onInterrupt, progressOf } from "../explore.ts";
-import { chosenParameters, inOwnNames } from "../input/assignments.ts";
+import { chosenParameters, inModelNames } from "../input/assignments.ts";
 import type { Assignment } from "../../reports/text/command-lines.ts";
 import { limitsGiven } from "../input/limit-flags.ts";
 import { loadModel } from "../input/load-model.ts";
-import { answeringWith } from "../jobs/pool.ts";
-import { complaint } from "../output/complaints.ts";
-import { faultOf } from "../../reports/text/problem-text.ts";
+import { runnerFor } from "../jobs/pool.ts";
+import { checkErrorText } from "../output/check-errors.ts";
+import { problemLine } from "../../reports/text/problem-text.ts";
 import { discardingOnError } from "../output/destination.ts";
-import { assertForced, destinationOf, writePage, type OutFlags } from "../output/page-files.ts";
+import {
+  assertForceHasOut,
+  destinationOf,
+  writePage,
+  type OutFlags,
+} from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
 
 type Format = "text" | "json" | "markdown";
 
 /** The flags of `bounds`, as parsed by `commander`. */
-export interface BoundsFlags extends AskedLimits, OutFlags {
+export interface BoundsFlags extends LimitOptions, OutFlags {
   readonly nodes?: string;
   readonly traitors?: string;
   readonly param?: readonly Assignment[];
@@ -47,29 +52,31 @@ export interface BoundsFlags extends AskedLimits, OutFlags {
 
 export const runBounds = async (name: string, typed: BoundsFlags): Promise<ExitStatus> => {
   const format = formatOf(typed);
-  assertForced(typed);
+  assertForceHasOut(typed);
   const loaded = await loadModel(name);
   const { model } = loaded;
-  const flags = withOwnNames(model, typed);
+  const flags = withModelNames(model, typed);
   const options = optionsOf(model, flags);
   // Validate the options before creating the output folder.
-  const { axes } = cellQuestionsOf(model, options);
+  const { axes } = planGrid(model, options);
   const destination = destinationOf("bounds", flags);
-  const answering = answeringWith(flags.jobs, [loaded]);
-  const answer = await discardingOnError(destination, () =>
-    answered(answering, model, options, { axes, tellsCases: destination !== null }),
+  const runner = runnerFor(flags.jobs, [loaded]);
+  const outcome = await discardingOnError(destination, () =>
+    checkGrid(runner, model, options, { axes, listsCases: destination !== null }),
   );
-  if (answer === null) {
+  if (outcome === null) {
     destination?.discard();
     return 2;
   }
-  const { report, failures, cases } = answer;
+  const { report, failures, cases } = outcome;
   const { axes: varied } = report;
   const grid = gridOf(model, report, options, commandsOf(["check", name], flags, varied));
   if (destination !== null) {
     const commandOf = commandsOf(["scenes", name], flags, varied);
     const pages = cases.map(
-      (told, at) => told && pageOfScenes(told, limitsGiven(flags), commandOf(report.cells[at]!)),
+      (scenesReport, at) =>
+        scenesReport &&
+        pageOfScenes(scenesReport, limitsGiven(flags), commandOf(report.cells[at]!)),
     );
     writePage(destination, report, pageOfGrid(grid, failures, pages));
   }
@@ -93,12 +100,12 @@ const formatOf = ({ format, json }: BoundsFlags): Format => {
  * Maps `--nodes` to a range of the model's node-count parameter, if that has another name.
  * @throws UsageError if a parameter is given twice, under any name.
  */
-const withOwnNames = (model: Model, flags: BoundsFlags): BoundsFlags => {
+const withModelNames = (model: Model, flags: BoundsFlags): BoundsFlags => {
   const { nodes, traitors, param = [], ...others } = flags;
   const short = Object.entries({ nodes, traitors }).flatMap(([name, text]): readonly Assignment[] =>
     text === undefined ? [] : [[name, text]],
   );
-  const all = inOwnNames(model, [...short, ...param]);
+  const all = inModelNames(model, [...short, ...param]);
   const given = all.slice(short.length);
   const [size = "nodes"] = nodes === undefined ? [] : all[0]!;
   if (size === "nodes") return { ...flags, param: given };
@@ -129,7 +136,7 @@ const optionsOf = (model: Model, flags: BoundsFlags): BoundsOptions => {
   };
 };
 
-interface Answer {
+interface GridOutcome {
   readonly report: BoundsReport;
   /** The counterexample of each grid cell, in report order; null for cells without one. */
   readonly failures: readonly (Failure | null)[];
@@ -138,12 +145,12 @@ interface Answer {
 }
 
 /** Checks all grid cells. If the model is invalid, prints the error and returns null. */
-const answered = async (
-  answering: Answering,
+const checkGrid = async (
+  runner: CheckRunner,
   model: Model,
   options: BoundsOptions,
-  { axes, tellsCases }: { readonly axes: readonly string[]; readonly tellsCases: boolean },
-): Promise<Answer | null> => {
+  { axes, listsCases }: { readonly axes: readonly string[]; readonly listsCases: boolean },
+): Promise<GridOutcome | null> => {
   const reports = new Map<string, CheckReport>();
   const warned = new Set<string>();
   const { signal, stopListening } = onInterrupt();
@@ -156,12 +163,12 @@ const answered = async (
     for (const text of found.warnings.filter((one) => !warned.has(one))) {
       warned.add(text);
       process.stderr.write(
-        complaint(found, `warning: ${text}`, `${model.name}, ${placeOf(found.parameters)}`),
+        checkErrorText(found, `warning: ${text}`, `${model.name}, ${placeOf(found.parameters)}`),
       );
     }
   };
   try {
-    const report = await boundsBy(answering, model, {
+    const report = await boundsWith(runner, model, {
       ...options,
       ...progress.options,
       signal,
@@ -178,14 +185,16 @@ const answered = async (
         }
       );
     });
-    const cases = tellsCases
+    const cases = listsCases
       ? await casesInCells(model, report, { ...limitsGiven(options), signal })
       : [];
     return { report, failures, cases };
   } catch (error) {
     const [place, last] = [...reports].at(-1) ?? [];
     if (!(error instanceof InvalidModel) || !last?.problem) throw error;
-    process.stderr.write(complaint(last, faultOf(last.problem), `${model.name}, ${place}`));
+    process.stderr.write(
+      checkErrorText(last, problemLine(last.problem), `${model.name}, ${place}`),
+    );
     return null;
   } finally {
     progress.clear();

@@ -1,8 +1,8 @@
 /** `strategos check --all [MODEL]`: checks every scenario and bug against its expected result. */
 import { UsageError } from "../../base/errors.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
-import type { Again } from "../../reports/reporters/reporter.ts";
-import { leftText } from "../../reports/reporters/text.ts";
+import type { RerunCommand } from "../../reports/reporters/reporter.ts";
+import { uncheckableText } from "../../reports/reporters/text.ts";
 import {
   checkSubjects,
   type ModelListener,
@@ -14,9 +14,9 @@ import { statusOfAll, type ExitStatus } from "../exit-status.ts";
 import { onInterrupt, progressOf } from "../explore.ts";
 import { loadCatalogue } from "../input/catalogue.ts";
 import { limitsGiven } from "../input/limit-flags.ts";
-import { type AskedLimits } from "../../results/report.ts";
+import { type LimitOptions } from "../../results/report.ts";
 import { loadModel, type Loaded } from "../input/load-model.ts";
-import { answeringWith } from "../jobs/pool.ts";
+import { runnerFor } from "../jobs/pool.ts";
 import { reporterIn, type ReporterFlags } from "../input/reporter-flags.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { discardingOnError } from "../output/destination.ts";
@@ -24,7 +24,7 @@ import { outputIn, type Output } from "../output/outputs.ts";
 import { updatesOf } from "../pins/updates.ts";
 
 /** The flags of `check --all`. Search limits apply to each check separately. */
-export interface AllFlags extends ReporterFlags, AskedLimits {
+export interface AllFlags extends ReporterFlags, LimitOptions {
   readonly update?: true;
   readonly shard?: ShardChoice;
   readonly jobs?: number;
@@ -33,7 +33,7 @@ export interface AllFlags extends ReporterFlags, AskedLimits {
 
 /** @param name the model to check; null for the whole catalogue. */
 export const runAll = async (name: string | null, flags: AllFlags): Promise<ExitStatus> => {
-  assertWhole(flags);
+  assertUpdateFlags(flags);
   const output = outputIn(flags, againOf(name));
   const report = await discardingOnError(output, () => checked(name, flags, output));
   output.end(report);
@@ -59,19 +59,19 @@ const checked = async (
     signal,
     onResult: (result: CheckResult) => {
       progress.clear();
-      output.say(output.answer(result, updates?.statusOf(result) ?? null));
+      output.print(output.onResult(result, updates?.statusOf(result) ?? null));
     },
   };
   try {
     const listener: ModelListener = {
       accepted: ({ model }, results) => updates?.write(model, results) ?? results,
-      ended: ({ model }, silent) => {
-        output.say(output.silentRules(model.name, silent));
-        if (output.hasLines) output.say(leftText(model) + (updates?.textOf(model) ?? ""));
+      ended: ({ model }, deadRules) => {
+        output.print(output.silentRules(model.name, deadRules));
+        if (output.hasLines) output.print(uncheckableText(model) + (updates?.textOf(model) ?? ""));
       },
     };
-    const answering = answeringWith(flags.jobs, subjects);
-    const report = await checkSubjects(subjects, options, listener, answering);
+    const runner = runnerFor(flags.jobs, subjects);
+    const report = await checkSubjects(subjects, options, listener, runner);
     return updates === null ? report : { ...report, updated: updates.all() };
   } finally {
     progress.clear();
@@ -83,7 +83,7 @@ const checked = async (
  * reporter that can show the changes.
  * @throws UsageError
  */
-const assertWhole = (flags: AllFlags): void => {
+const assertUpdateFlags = (flags: AllFlags): void => {
   if (flags.update !== true) return;
   if (flags.shard !== undefined)
     throw new UsageError("--update cannot be combined with --shard: it needs all results");
@@ -93,7 +93,7 @@ const assertWhole = (flags: AllFlags): void => {
 };
 
 const againOf =
-  (name: string | null): Again =>
+  (name: string | null): RerunCommand =>
   ({ model, scenario, bug }) =>
     commandLine(
       "check",

@@ -9,7 +9,7 @@ import {
   type CheckReport,
   type Method,
   type Verdict,
-  type AskedLimits,
+  type LimitOptions,
 } from "../../results/report.ts";
 import { boundsOf } from "../../reports/text/bounds-text.ts";
 import { checkText, type CheckTextOptions } from "../../reports/terminal/check-text.ts";
@@ -22,8 +22,8 @@ import {
   assignmentsOf,
   type ParameterFlags,
 } from "../../reports/text/command-lines.ts";
-import { complaint, isOneTerminal } from "../output/complaints.ts";
-import { faultOf } from "../../reports/text/problem-text.ts";
+import { checkErrorText, isOneTerminal } from "../output/check-errors.ts";
+import { problemLine } from "../../reports/text/problem-text.ts";
 import { discardingOnError } from "../output/destination.ts";
 import {
   differencesOf,
@@ -39,7 +39,7 @@ import { loadModel, type Loaded } from "../input/load-model.ts";
 import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
 
 /** The flags of `check`, as parsed by `commander`. */
-export interface CheckFlags extends ParameterFlags, AskedLimits {
+export interface CheckFlags extends ParameterFlags, LimitOptions {
   readonly scenario?: string;
   readonly bug?: string;
   readonly property?: readonly string[];
@@ -68,10 +68,10 @@ export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitSta
   const destination = out === undefined ? null : checkFolder(out, !!force);
   const found = await discardingOnError(destination, () => searched(name, flags));
   const { loaded, drawing, options, report } = found;
-  const question = { options, ...(flags.expect === undefined ? {} : { verdict: flags.expect }) };
-  const expected = expectationOf(loaded.model, question, report.scenario);
+  const request = { options, ...(flags.expect === undefined ? {} : { verdict: flags.expect }) };
+  const expected = expectationOf(loaded.model, request, report.scenario);
   const differences = differencesOf(expected, report);
-  const kept =
+  const saved =
     destination === null
       ? null
       : writeCheck(destination, report, loaded, {
@@ -81,22 +81,22 @@ export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitSta
   if (flags.json) {
     process.stdout.write(jsonText(documentOf(report, loaded, "")));
     for (const difference of report.problem === null ? differences : [])
-      process.stderr.write(complaint(report, difference));
+      process.stderr.write(checkErrorText(report, difference));
   } else {
-    const around = textOptionsOf({
+    const textOptions = textOptionsOf({
       name,
       flags,
       model: loaded.model,
       report,
       expected,
       differences,
-      trace: kept?.file ?? null,
+      trace: saved?.file ?? null,
     });
-    process.stdout.write(checkText(report, around) + (kept?.text ?? ""));
+    process.stdout.write(checkText(report, textOptions) + (saved?.text ?? ""));
   }
   drawing?.write(report);
   if (report.problem !== null && (flags.json || !isOneTerminal()))
-    process.stderr.write(complaint(report, faultOf(report.problem)));
+    process.stderr.write(checkErrorText(report, problemLine(report.problem)));
   return statusOf(report, differences);
 };
 
@@ -148,11 +148,11 @@ interface CheckResult {
   readonly trace: string | null;
 }
 
-const textOptionsOf = (answer: CheckResult): CheckTextOptions => {
-  const { name, flags, model, report, expected, differences } = answer;
+const textOptionsOf = (result: CheckResult): CheckTextOptions => {
+  const { name, flags, model, report, expected, differences } = result;
   const { counterexample, others, samples } = report;
   const traces = [...(counterexample === null ? [] : [counterexample]), ...others, ...samples];
-  const replay = answer.trace === null ? [] : [commandLine("replay", answer.trace)];
+  const replay = result.trace === null ? [] : [commandLine("replay", result.trace)];
   return {
     bounds: [
       ...boundsOf(model, report.scenario, report.fallbacks),
@@ -162,10 +162,10 @@ const textOptionsOf = (answer: CheckResult): CheckTextOptions => {
     hasOtherParameters: assignmentsOf(flags).length > 0,
     differences,
     asExpected: `as expected${expected.of}`,
-    hints: [...oneOfText(answer), ...famousText(answer)],
+    hints: [...otherScenariosHint(result), ...famousBugHints(result)],
     limits: limitsGiven(flags),
     hasAllCoverage: flags.coverage === true,
-    goesOn: flags.from !== undefined,
+    continuesTrace: flags.from !== undefined,
     wanted: {
       counterexamples: flags.counterexamples ?? 1,
       samples: flags.samples !== undefined,
@@ -182,7 +182,7 @@ const textOptionsOf = (answer: CheckResult): CheckTextOptions => {
  * A hint that the model has more scenarios than the default one, which users may mistake for the
  * whole model. Omitted if the user chose a scenario.
  */
-const oneOfText = ({ name, flags, model, expected }: CheckResult): readonly string[] => {
+const otherScenariosHint = ({ name, flags, model, expected }: CheckResult): readonly string[] => {
   const { scenario, bug, from } = flags;
   const scenarios = Object.values(model.scenarios);
   const { length } = scenarios;
@@ -193,7 +193,7 @@ const oneOfText = ({ name, flags, model, expected }: CheckResult): readonly stri
 };
 
 /** Hints on how to enable a model's famous bugs, shown when the model holds without them. */
-const famousText = ({ name, flags, report }: CheckResult): readonly string[] =>
+const famousBugHints = ({ name, flags, report }: CheckResult): readonly string[] =>
   flags.bug === undefined && report.verdict === "holds-within-bounds" ? famousBugsOf(name) : [];
 
 /**

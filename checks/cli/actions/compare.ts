@@ -7,7 +7,7 @@ import { jsonText } from "../../reports/text/terminal.ts";
 import { comparedProtocol } from "../../analyses/compare/compare.ts";
 import { sideBySide } from "../../analyses/compare/side-by-side.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { askEach, chosen } from "../ask-each.ts";
+import { analyseEach, selectEntries } from "../analyse-each.ts";
 
 export const runCompare = async (
   name: string | undefined,
@@ -17,8 +17,8 @@ export const runCompare = async (
   const reason = leftOut.find(({ names }) => name !== undefined && names.includes(name));
   if (reason !== undefined)
     throw new UsageError(`compare does not cover ${name}: ${reason.because}`);
-  const asked = chosen(agreements, name, "protocol");
-  const protocols = await askEach(asked, comparedProtocol);
+  const selected = selectEntries(agreements, name, "protocol");
+  const protocols = await analyseEach(selected, comparedProtocol);
   const text = (): string =>
     name === undefined ? comparisonText(protocols) : protocols.map(comparedText).join("");
   process.stdout.write(json ? jsonText({ version: 1, protocols }) : text());
@@ -29,7 +29,7 @@ export const runCompare = async (
 };
 
 const runSideBySide = async (json: true | undefined): Promise<ExitStatus> => {
-  const found = (await askEach([capAndBase], sideBySide))[0]!;
+  const found = (await analyseEach([capAndBase], sideBySide))[0]!;
   const document = { version: 1, protocols: [], sideBySide: found };
   process.stdout.write(json ? jsonText(document) : sideBySideText(found));
   return found.sides.some(({ statuses }) => statuses.includes("unknown")) ? 3 : 0;

@@ -8,11 +8,11 @@ import {
   conformEnd,
   conformHead,
   conformText,
-  leftText,
-  type ConformSurroundings,
+  skippedText,
+  type ConformTextOptions,
 } from "../../reports/terminal/conform-text.ts";
 import { progressLine } from "../../reports/terminal/progress.ts";
-import { harmless, jsonText } from "../../reports/text/terminal.ts";
+import { sanitize, jsonText } from "../../reports/text/terminal.ts";
 import { chosenParameters } from "../input/assignments.ts";
 import { commandLine } from "../../base/command-line.ts";
 import {
@@ -20,7 +20,7 @@ import {
   assignmentWords,
   type ParameterFlags,
 } from "../../reports/text/command-lines.ts";
-import { faultOf } from "../../reports/text/problem-text.ts";
+import { problemLine } from "../../reports/text/problem-text.ts";
 import { loadAdapter, type LoadedAdapter } from "../input/conform-adapter.ts";
 import { worstOf, type ExitStatus } from "../exit-status.ts";
 import { onInterrupt } from "../explore.ts";
@@ -42,7 +42,7 @@ export interface ConformFlags extends ParameterFlags {
   readonly json?: true;
 }
 
-interface Asked {
+interface ConformRequest {
   /** The model's name or path, as the user typed it. */
   readonly name: string;
   readonly model: Model;
@@ -53,21 +53,21 @@ interface Asked {
 export const runConform = async (name: string, flags: ConformFlags): Promise<ExitStatus> => {
   assertRandom(flags);
   const { model } = await loadModel(name);
-  const asked = { name, model, loaded: await loadAdapter(model.name, flags.impl), flags };
-  const { compared, nightly } = scenariosOf(asked);
-  const results = await resultsOf(asked, compared);
+  const request = { name, model, loaded: await loadAdapter(model.name, flags.impl), flags };
+  const { compared, nightly } = scenariosOf(request);
+  const results = await resultsOf(request, compared);
   if (flags.json) {
-    const { impl } = asked.loaded;
+    const { impl } = request.loaded;
     const leftOut = nightly.length > 0 && { nightly };
     process.stdout.write(jsonText({ version: 1, model: model.name, impl, ...leftOut, results }));
   } else {
-    const left = nightly.map((scenario) => leftText(scenario, againOf(asked, scenario)));
+    const left = nightly.map((scenario) => skippedText(scenario, againOf(request, scenario)));
     process.stdout.write(left.join("") + conformEnd(results));
   }
   for (const { scenario, problem } of results)
     if (problem !== null)
       process.stderr.write(
-        `${harmless(`strategos: ${model.name}, ${scenario}: ${faultOf(problem)}`)}\n`,
+        `${sanitize(`strategos: ${model.name}, ${scenario}: ${problemLine(problem)}`)}\n`,
       );
   return worstOf(results.map(statusOf));
 };
@@ -89,20 +89,20 @@ const statusOf = ({ verdict }: ConformResult): ExitStatus => {
 
 /** Runs the scenarios sequentially, and prints each result as soon as it is ready. */
 const resultsOf = async (
-  asked: Asked,
+  request: ConformRequest,
   scenarios: readonly string[],
 ): Promise<readonly ConformResult[]> => {
-  const { model, loaded, flags } = asked;
-  const options = optionsOf(asked);
+  const { model, loaded, flags } = request;
+  const options = optionsOf(request);
   const { signal, stopListening } = onInterrupt();
   const results: ConformResult[] = [];
   try {
     for (const scenario of scenarios) {
-      const result = await conformed(asked, { ...options, scenario, signal });
+      const result = await conformed(request, { ...options, scenario, signal });
       if (flags.json === undefined) {
         if (results.length === 0)
           process.stdout.write(conformHead(model.name, loaded.impl, assignmentsOf(flags)));
-        process.stdout.write(conformText(result, surroundingsOf(asked, result, scenarios)));
+        process.stdout.write(conformText(result, surroundingsOf(request, result, scenarios)));
       }
       results.push(result);
     }
@@ -122,7 +122,7 @@ interface Scenarios {
  * Selects the scenarios to compare: all by default, but only the first if parameters are
  * overridden. Random runs include `nightly` scenarios, which take no longer to sample.
  */
-const scenariosOf = ({ model, flags }: Asked): Scenarios => {
+const scenariosOf = ({ model, flags }: ConformRequest): Scenarios => {
   const names = Object.keys(model.scenarios);
   if (names.length === 0)
     throw new UsageError(`${model.name} has no scenario, so its node count is unknown`);
@@ -135,7 +135,7 @@ const scenariosOf = ({ model, flags }: Asked): Scenarios => {
   return { compared: names.filter((name) => !nightly.includes(name)), nightly };
 };
 
-const optionsOf = ({ model, flags }: Asked): ConformOptions => {
+const optionsOf = ({ model, flags }: ConformRequest): ConformOptions => {
   const { maxStates, maxMemory, timeout, runs, seed, steps } = flags;
   const given = assignmentsOf(flags);
   const random = { ...(seed !== undefined && { seed }), ...(steps !== undefined && { steps }) };
@@ -148,10 +148,13 @@ const optionsOf = ({ model, flags }: Asked): ConformOptions => {
   };
 };
 
-const conformed = async (asked: Asked, options: ConformOptions): Promise<ConformResult> => {
+const conformed = async (
+  request: ConformRequest,
+  options: ConformOptions,
+): Promise<ConformResult> => {
   const { conform } = await import("../../analyses/conform/conform.ts");
-  const { model, loaded } = asked;
-  const { show, tell, clear } = progressLine(`${model.name}, ${options.scenario}`);
+  const { model, loaded } = request;
+  const { show, showText: tell, clear } = progressLine(`${model.name}, ${options.scenario}`);
   const { random } = options;
   const onRuns = (done: number, seconds: number): void =>
     tell?.(`${done} of ${random?.runs} runs`, seconds);
@@ -167,22 +170,22 @@ const conformed = async (asked: Asked, options: ConformOptions): Promise<Conform
 };
 
 const surroundingsOf = (
-  asked: Asked,
+  request: ConformRequest,
   { scenario, random }: ConformResult,
   scenarios: readonly string[],
-): ConformSurroundings => {
-  const { model, flags } = asked;
+): ConformTextOptions => {
+  const { model, flags } = request;
   const declared = model.scenarios[scenario]!;
   return {
     bounds: boundsText({ ...declared, network: networkOf(model, declared) }),
     inRounds: model.vocabulary.synchronous === true,
     width: Math.max(...scenarios.map(({ length }) => length)),
     limits: limitsGiven(flags),
-    again: againOf(asked, scenario, random?.seed),
+    again: againOf(request, scenario, random?.seed),
   };
 };
 
-const againOf = ({ name, flags }: Asked, scenario: string, seed = flags.seed): string => {
+const againOf = ({ name, flags }: ConformRequest, scenario: string, seed = flags.seed): string => {
   const { impl, runs, steps } = flags;
   return commandLine(
     "conform",

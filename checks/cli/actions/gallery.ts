@@ -8,7 +8,7 @@ import {
   choiceOf,
   type FoundBug,
   foundBug,
-  soundModelOf,
+  fixedModelOf,
 } from "../../reports/gallery/found-bug.ts";
 import { pageOfGallery } from "../../reports/page/gallery-page.ts";
 import { famousBugText, galleryText } from "../../reports/terminal/gallery-text.ts";
@@ -17,7 +17,12 @@ import type { ExitStatus } from "../exit-status.ts";
 import { explore, onInterrupt } from "../explore.ts";
 import { loadModel } from "../input/load-model.ts";
 import { discardingOnError } from "../output/destination.ts";
-import { assertForced, destinationOf, type OutFlags, writePage } from "../output/page-files.ts";
+import {
+  assertForceHasOut,
+  destinationOf,
+  type OutFlags,
+  writePage,
+} from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
 
 /** The flags of `gallery`, as parsed by `commander`. */
@@ -29,18 +34,18 @@ export const runGallery = async (
   name: string | undefined,
   flags: GalleryFlags,
 ): Promise<ExitStatus> => {
-  assertForced(flags);
+  assertForceHasOut(flags);
   const bugs = name === undefined ? gallery : [famousBugNamed(name)];
   const destination = destinationOf("gallery", flags);
   // Merely listing the bugs needs no search.
-  const isTold = name !== undefined || destination !== null;
-  const found = isTold ? await discardingOnError(destination, () => findAll(bugs)) : [];
+  const isReproduced = name !== undefined || destination !== null;
+  const found = isReproduced ? await discardingOnError(destination, () => findAll(bugs)) : [];
   if (found === null) {
     destination?.discard();
     process.stderr.write("strategos: stopped before all bugs were reproduced\n");
     return 3;
   }
-  const document = { version: 1, bugs: isTold ? found.map(toldOf) : bugs };
+  const document = { version: 1, bugs: isReproduced ? found.map(withReproduction) : bugs };
   if (destination !== null) writePage(destination, document, pageOfGallery(found));
   const text = name === undefined ? galleryText(bugs) : found.map(famousBugText).join("");
   const written = destination === null ? "" : writtenText(destination);
@@ -63,7 +68,7 @@ const findAll = async (bugs: readonly FamousBug[]): Promise<readonly FoundBug[] 
   try {
     for (const famous of bugs) {
       const { model } = await loadModel(famous.model);
-      const { model: sound } = await loadModel(soundModelOf(famous));
+      const { model: sound } = await loadModel(fixedModelOf(famous));
       const report = await explore(model, choiceOf(famous), signal, famous.name);
       const found = foundBug({ model, sound }, famous, report);
       if (found === null) return null;
@@ -75,7 +80,7 @@ const findAll = async (bugs: readonly FamousBug[]): Promise<readonly FoundBug[] 
   }
 };
 
-const toldOf = ({ famous, property, changes, counterexample }: FoundBug): FamousBug => ({
+const withReproduction = ({ famous, property, changes, counterexample }: FoundBug): FamousBug => ({
   ...famous,
   told: { property, changes, counterexample },
 });

@@ -2,29 +2,29 @@
 import { commandLine } from "../../base/command-line.ts";
 import { counted } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
-import { expectCalls } from "../../histories/linearizability/calls.ts";
-import { objectOf, type Vague } from "../../histories/formats/operations.ts";
+import { validateOperations } from "../../histories/linearizability/validate.ts";
+import { objectOf, type Interpretation } from "../../histories/formats/operations.ts";
 import { readWithSkipped } from "../../histories/formats/read-history.ts";
 import type {
   Guarantee,
-  JudgeOptions,
+  CheckHistoryOptions,
   ObjectKind,
   Operation,
 } from "../../histories/linearizability/history.ts";
-import { judge } from "../../histories/linearizability/judge.ts";
+import { checkHistory } from "../../histories/linearizability/check-history.ts";
 import { historiesText } from "../../reports/histories/histories-text.ts";
 import type { HistoryReport } from "../../reports/histories/history-report.ts";
-import { secondsText } from "../../reports/text/figures.ts";
+import { secondsText } from "../../reports/text/numbers.ts";
 import { progressLine } from "../../reports/terminal/progress.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import type { Json } from "../../results/trace.ts";
 import { worstOf, type ExitStatus } from "../exit-status.ts";
 import { onInterrupt } from "../explore.ts";
-import { about, readEach } from "../input/history-file.ts";
+import { withFileName, readEach } from "../input/history-file.ts";
 import { readAnyText } from "../input/text-file.ts";
 import { discardingOnError } from "../output/destination.ts";
 import { historyFolder } from "../output/history-files.ts";
-import { assertForced, type OutFlags } from "../output/page-files.ts";
+import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
 
 /** The flags of `linearize`, as parsed by `commander`. */
@@ -32,8 +32,8 @@ export interface LinearizeFlags extends OutFlags {
   readonly object?: ObjectKind;
   readonly initial?: string;
   readonly guarantee?: Guarantee;
-  readonly failedCas?: Vague;
-  readonly readsOfNil?: Vague;
+  readonly failedCas?: Interpretation;
+  readonly readsOfNil?: Interpretation;
   readonly encoding?: string;
   readonly timeout?: number;
   readonly maxMemory?: number;
@@ -46,13 +46,13 @@ export const runLinearize = async (
   files: readonly string[],
   flags: LinearizeFlags,
 ): Promise<ExitStatus> => {
-  assertForced(flags);
+  assertForceHasOut(flags);
   const initial = flags.initial === undefined ? undefined : valueOf(flags.initial);
   // All files are read first, so that an unreadable one is reported before a long search.
   const histories = readEach(files, (file) => historyIn(file, flags, initial));
   if (histories.length === 0) return 2;
   const folder = historyFolder(flags);
-  const reports = await discardingOnError(folder, () => judgeAll(histories));
+  const reports = await discardingOnError(folder, () => checkHistories(histories));
   const unreadable = files.filter((file) => !histories.some((read) => read.file === file));
   const document = { version: 1, histories: reports, ...(unreadable.length > 0 && { unreadable }) };
   const command = commandLine("linearize", ...files, ...choiceWords(flags));
@@ -71,16 +71,16 @@ interface History {
   readonly operations: readonly Operation[];
   /** The number of ambiguous responses (failed CAS, read of nil) excluded from the check. */
   readonly skipped: number;
-  readonly options: JudgeOptions & Pick<HistoryReport, "guarantee">;
+  readonly options: CheckHistoryOptions & Pick<HistoryReport, "guarantee">;
 }
 
 const historyIn = (file: string, flags: LinearizeFlags, initial: Json | undefined): History => {
   const { guarantee = "linearizable", timeout, maxMemory } = flags;
   const text = readAnyText(file, flags.encoding);
-  return about(file, () => {
+  return withFileName(file, () => {
     const { operations, skipped } = readWithSkipped(text, flags);
     const object = flags.object ?? objectOf(operations);
-    expectCalls(operations, object);
+    validateOperations(operations, object);
     if (initial !== undefined && object !== "register" && object !== "store")
       throw new UsageError(`--initial is for a register or a store, actual ${object}`);
     const options = {
@@ -115,12 +115,12 @@ const valueOf = (typed: string): Json => {
   }
 };
 
-const judgeAll = async (histories: readonly History[]): Promise<readonly HistoryReport[]> => {
+const checkHistories = async (histories: readonly History[]): Promise<readonly HistoryReport[]> => {
   const { signal, stopListening } = onInterrupt();
   const reports: HistoryReport[] = [];
   for (const { file, operations, skipped, options } of histories) {
-    const judgement = await withProgress(`${file}, ${counted(operations.length, "call")}`, () =>
-      judge(operations, { ...options, signal }),
+    const result = await withProgress(`${file}, ${counted(operations.length, "call")}`, () =>
+      checkHistory(operations, { ...options, signal }),
     );
     const { object, guarantee } = options;
     reports.push({
@@ -130,7 +130,7 @@ const judgeAll = async (histories: readonly History[]): Promise<readonly History
       calls: operations.length,
       clients: new Set(operations.map(({ client }) => client)).size,
       skipped,
-      ...judgement,
+      ...result,
     });
   }
   stopListening();
@@ -143,7 +143,7 @@ const withProgress = async <T>(what: string, work: () => Promise<T>): Promise<T>
   const since = performance.now();
   const tick = (): void => {
     const seconds = (performance.now() - since) / 1000;
-    progress.tell?.(secondsText(seconds), seconds);
+    progress.showText?.(secondsText(seconds), seconds);
   };
   const ticking = setInterval(tick, 100);
   try {

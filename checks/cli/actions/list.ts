@@ -6,7 +6,7 @@ import { loadGroups, writtenEntries } from "../input/catalogue.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { type Loaded, loadModel } from "../input/load-model.ts";
 import { readText } from "../input/text-file.ts";
-import { fileNamed, packageRoot } from "../../base/host/places.ts";
+import { fileNamed, packageRoot } from "../../base/host/paths.ts";
 
 export const runList = async (
   name: string | undefined,

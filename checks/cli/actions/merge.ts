@@ -2,14 +2,14 @@
 import { UsageError } from "../../base/errors.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
 import { AllDocument } from "../../reports/documents/all-document.ts";
-import type { Again } from "../../reports/reporters/reporter.ts";
+import type { RerunCommand } from "../../reports/reporters/reporter.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { statusOfAll, type ExitStatus } from "../exit-status.ts";
 import { mergeReports, type Part } from "../../analyses/suite/merge-reports.ts";
 import { decodedAs, readJson } from "../input/json-file.ts";
 import { outputIn } from "../output/outputs.ts";
 import type { ReporterFlags } from "../input/reporter-flags.ts";
-import { silentRules, withPlaces, markVacuous } from "../../analyses/suite/silence.ts";
+import { findDeadRules, withRuleSources, markVacuous } from "../../analyses/suite/dead-rules.ts";
 
 export const runMerge = (files: readonly string[], flags: ReporterFlags): ExitStatus => {
   // Read the inputs first, so that an invalid one leaves no output folder behind.
@@ -17,13 +17,13 @@ export const runMerge = (files: readonly string[], flags: ReporterFlags): ExitSt
   const output = outputIn(flags, again);
   const results: CheckResult[] = [];
   for (const [model, own] of models) {
-    for (const result of own) output.say(output.answer(result, null));
+    for (const result of own) output.print(output.onResult(result, null));
     const isWhole = !interrupted && nightly.every((check) => check.model !== model);
     // An unsharded run has already reported dead rules, and an incomplete run cannot detect them.
-    const silent = isSharded && isWhole ? silentRules(own) : [];
-    output.say(output.silentRules(model, silent));
+    const deadRules = isSharded && isWhole ? findDeadRules(own) : [];
+    output.print(output.silentRules(model, deadRules));
     // Keep source locations only for rules that fired in no shard.
-    results.push(...markVacuous(isSharded ? withPlaces(own, silent) : own, silent));
+    results.push(...markVacuous(isSharded ? withRuleSources(own, deadRules) : own, deadRules));
   }
   const report = {
     version: 1 as const,
@@ -35,7 +35,7 @@ export const runMerge = (files: readonly string[], flags: ReporterFlags): ExitSt
   return statusOfAll(report);
 };
 
-const again: Again = ({ module, model, scenario, bug }) =>
+const again: RerunCommand = ({ module, model, scenario, bug }) =>
   commandLine(
     "check",
     module ?? model,

@@ -9,7 +9,7 @@ import { commandLine } from "../../base/command-line.ts";
 import { choiceWords, type ParameterFlags } from "../../reports/text/command-lines.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { loadModel, type Loaded } from "../input/load-model.ts";
-import { assertForced, type OutFlags } from "../output/page-files.ts";
+import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import {
   checkFolder,
   documentOf,
@@ -31,7 +31,7 @@ export const runPath = async (
   path: string,
   flags: PathFlags,
 ): Promise<ExitStatus> => {
-  assertForced(flags);
+  assertForceHasOut(flags);
   const loaded = await loadModel(name);
   const { model } = loaded;
   const { scenario, bug, property: properties } = flags;
@@ -55,7 +55,7 @@ const writtenOf = (
   followed: Followed,
   loaded: Loaded,
   found: string,
-  { out, force, property: judged }: PathFlags,
+  { out, force, property: selected }: PathFlags,
 ): string => {
   if (out === undefined) return "";
   const { outcome, property, trace } = followed;
@@ -63,7 +63,7 @@ const writtenOf = (
   const isViolated = outcome === "violates";
   const published = { document: documentOf(followed, loaded, out), schema: "replay-path" };
   if (isViolated) {
-    const properties = (judged ?? Object.keys(model.properties)).map((name) => ({ name }));
+    const properties = (selected ?? Object.keys(model.properties)).map((name) => ({ name }));
     const report = { ...followed, properties, counterexample: trace };
     const commands = { found, again: () => [] };
     return writeCheck(checkFolder(out, !!force), report, loaded, commands, published).text;

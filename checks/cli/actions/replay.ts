@@ -2,17 +2,17 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
-import { modelDigest } from "../../analyses/check/asked.ts";
+import { modelDigest } from "../../analyses/check/identity.ts";
 import { replayTrace } from "../../semantics/traces/replay.ts";
 import { UsageError } from "../../base/errors.ts";
 import { replay, type Replay } from "../../replay.ts";
 import { counted } from "../../base/counted.ts";
-import { harmless, jsonText, paint, wrapped } from "../../reports/text/terminal.ts";
+import { sanitize, jsonText, paint, wrapped } from "../../reports/text/terminal.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { print } from "../../model/schema/print.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { loadModel, type Loaded } from "../input/load-model.ts";
-import { assertForced, type OutFlags } from "../output/page-files.ts";
+import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { readTrace, type TraceFile } from "../input/trace-file.ts";
 import { checkFolder, writeCheck } from "../output/trace-files.ts";
 
@@ -22,22 +22,22 @@ export interface ReplayFlags extends OutFlags {
 }
 
 export const runReplay = async (file: string, flags: ReplayFlags): Promise<ExitStatus> => {
-  assertForced(flags);
+  assertForceHasOut(flags);
   const trace = readTrace(file);
   const loaded = await modelFor(file, trace, flags.model);
   const { model } = loaded;
   const sameModel = modelDigest(model) === trace.digest;
   const result = run(model, trace, file, sameModel);
   const { scenario, bug } = trace;
-  const { story: _, ...answer } = result;
-  const document = { version: 1, model: model.name, scenario, bug, ...answer, sameModel };
-  const written = writtenAgain({ file, trace, loaded, sameModel }, answer.outcome, flags);
+  const { story: _, ...summary } = result;
+  const document = { version: 1, model: model.name, scenario, bug, ...summary, sameModel };
+  const written = writtenAgain({ file, trace, loaded, sameModel }, summary.outcome, flags);
   const text = (): string => replayText(trace, result, sameModel) + written;
   process.stdout.write(flags.json ? jsonText(document) : text());
-  return answer.outcome === "violates" ? 0 : 1;
+  return summary.outcome === "violates" ? 0 : 1;
 };
 
-interface Read {
+interface ReplayInput {
   readonly file: string;
   readonly trace: TraceFile;
   readonly loaded: Loaded;
@@ -49,7 +49,7 @@ interface Read {
  * that lists them.
  */
 const writtenAgain = (
-  { file, trace, loaded, sameModel }: Read,
+  { file, trace, loaded, sameModel }: ReplayInput,
   outcome: Replay["outcome"],
   { out, force }: OutFlags,
 ): string => {
@@ -120,16 +120,16 @@ const replayText = (
 ): string => {
   const given = Object.entries(parameters).map(([name, value]) => `${name} = ${print(value)}`);
   const variant = bug === null ? "" : `, bug ${bug}`;
-  const what = harmless(`${model}, scenario ${scenario}${variant}; ${given.join("; ")}`);
+  const what = sanitize(`${model}, scenario ${scenario}${variant}; ${given.join("; ")}`);
   const still = outcome === "violates";
-  const answer = still
-    ? paint("bad", `still violates ${harmless(property)}`)
-    : paint("good", `no longer violates ${harmless(property)}`);
+  const summary = still
+    ? paint("bad", `still violates ${sanitize(property)}`)
+    : paint("good", `no longer violates ${sanitize(property)}`);
   const changed = wrapped("", "The trace was recorded for another version of this model.");
   const lines = [what, ...(sameModel ? [] : [changed])];
   const inRounds = counterexample.steps.some(({ action }) => action === "turn");
   const unit = inRounds ? "message" : "action";
-  if (reason !== null) return [...lines, wrapped("", `${answer}: ${reason}`), ""].join("\n");
-  const told = still ? ["", story] : [];
-  return [...lines, `after ${counted(length, unit)}: ${answer}`, ...told, ""].join("\n");
+  if (reason !== null) return [...lines, wrapped("", `${summary}: ${reason}`), ""].join("\n");
+  const storyLines = still ? ["", story] : [];
+  return [...lines, `after ${counted(length, unit)}: ${summary}`, ...storyLines, ""].join("\n");
 };

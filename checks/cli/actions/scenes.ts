@@ -19,19 +19,24 @@ import {
 import type { ExitStatus } from "../exit-status.ts";
 import { onInterrupt } from "../explore.ts";
 import { limitsGiven } from "../input/limit-flags.ts";
-import { type AskedLimits } from "../../results/report.ts";
+import { type LimitOptions } from "../../results/report.ts";
 import { loadModel } from "../input/load-model.ts";
 import { discardingOnError } from "../output/destination.ts";
-import { assertForced, destinationOf, writePage, type OutFlags } from "../output/page-files.ts";
+import {
+  assertForceHasOut,
+  destinationOf,
+  writePage,
+  type OutFlags,
+} from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
 
 /** The flags of `scenes`, as parsed by `commander`. */
-export interface ScenesFlags extends ParameterFlags, AskedLimits, OutFlags {
+export interface ScenesFlags extends ParameterFlags, LimitOptions, OutFlags {
   readonly json?: true;
 }
 
 export const runScenes = async (name: string, flags: ScenesFlags): Promise<ExitStatus> => {
-  assertForced(flags);
+  assertForceHasOut(flags);
   const { model } = await loadModel(name);
   // Check for `scenes` first: a model without it would otherwise fail on an unknown parameter.
   assertScenes(model);

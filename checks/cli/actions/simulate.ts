@@ -15,14 +15,14 @@ import {
   assignmentsOf,
   type ParameterFlags,
 } from "../../reports/text/command-lines.ts";
-import { complaint } from "../output/complaints.ts";
-import { faultOf } from "../../reports/text/problem-text.ts";
+import { checkErrorText } from "../output/check-errors.ts";
+import { problemLine } from "../../reports/text/problem-text.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { discardingOnError } from "../output/destination.ts";
 import { onInterrupt } from "../explore.ts";
 import { loadModel } from "../input/load-model.ts";
 import { randomGiven } from "../input/random-flags.ts";
-import { assertForced, type OutFlags } from "../output/page-files.ts";
+import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
 
 /** The flags of `simulate`, as parsed by `commander`. */
@@ -38,7 +38,7 @@ export interface SimulateFlags extends ParameterFlags, OutFlags {
 }
 
 export const runSimulate = async (name: string, flags: SimulateFlags): Promise<ExitStatus> => {
-  assertForced(flags);
+  assertForceHasOut(flags);
   const { out, force } = flags;
   const destination = out === undefined ? null : checkFolder(out, !!force);
   const { loaded, report } = await discardingOnError(destination, () => searched(name, flags));
@@ -46,13 +46,13 @@ export const runSimulate = async (name: string, flags: SimulateFlags): Promise<E
   const again = (trace: Counterexample): readonly string[] =>
     pathLines(name, [trace], choiceWords(flags));
   const published = { document: report, schema: "simulate" };
-  const kept =
+  const saved =
     destination === null
       ? null
       : writeCheck(destination, report, loaded, { found, again }, published);
   if (flags.json) process.stdout.write(jsonText(documentOf(report, loaded, "")));
   if (report.problem !== null) {
-    process.stderr.write(complaint(report, faultOf(report.problem)));
+    process.stderr.write(checkErrorText(report, problemLine(report.problem)));
     return 2;
   }
   const { model } = loaded;
@@ -60,7 +60,7 @@ export const runSimulate = async (name: string, flags: SimulateFlags): Promise<E
   const hasOtherParameters = assignmentsOf(flags).length > 0;
   const isPlain = !hasOtherParameters && flags.property === undefined;
   const expected = isPlain ? expectedOf(model, report) : null;
-  const around = {
+  const textOptions = {
     inRounds: model.vocabulary.synchronous === true,
     isBounded: isBounded(model, report),
     hasOtherParameters,
@@ -69,10 +69,10 @@ export const runSimulate = async (name: string, flags: SimulateFlags): Promise<E
     again: [
       found,
       ...(counterexample === null ? [] : again(counterexample)),
-      ...(kept === null || kept.file === null ? [] : [commandLine("replay", kept.file)]),
+      ...(saved === null || saved.file === null ? [] : [commandLine("replay", saved.file)]),
     ],
   };
-  if (!flags.json) process.stdout.write(simulateText(report, around) + (kept?.text ?? ""));
+  if (!flags.json) process.stdout.write(simulateText(report, textOptions) + (saved?.text ?? ""));
   return statusOf(report, expected);
 };
 
@@ -118,7 +118,7 @@ const choicesOf = (
 const simulated = async (model: Model, options: SimulateOptions): Promise<SimulateReport> => {
   const { simulate } = await import("../../analyses/simulate/simulate.ts");
   const { signal, stopListening } = onInterrupt();
-  const { tell, clear } = progressLine(model.name);
+  const { showText: tell, clear } = progressLine(model.name);
   try {
     return await simulate(model, {
       ...options,

@@ -2,9 +2,9 @@
 import { transactionsText } from "../../reports/terminal/transactions-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import { type Level, LEVELS } from "../../histories/transactions/levels.ts";
-import { transactions } from "../../histories/transactions/judge.ts";
+import { transactions } from "../../histories/transactions/check-transactions.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { about, readEach, readOperations } from "../input/history-file.ts";
+import { withFileName, readEach, readOperations } from "../input/history-file.ts";
 import { oneOf } from "../input/values.ts";
 
 export interface TransactionsFlags {
@@ -19,7 +19,7 @@ export const runTransactions = (
   const level: Level = oneOf("--level", LEVELS)(typed);
   const histories = readEach(files, (file) => {
     const operations = readOperations(file);
-    return { file, ...about(file, () => transactions(operations, { level })) };
+    return { file, ...withFileName(file, () => transactions(operations, { level })) };
   });
   if (histories.length === 0) return 2;
   const text = (): string => histories.map(transactionsText).join("\n");

@@ -7,9 +7,9 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { UsageError } from "../../base/errors.ts";
-import { shownPath } from "../../base/host/places.ts";
+import { shownPath } from "../../base/host/paths.ts";
 import { progressLine } from "../../reports/terminal/progress.ts";
-import { harmless } from "../../reports/text/terminal.ts";
+import { sanitize } from "../../reports/text/terminal.ts";
 import { exitWith } from "../process-exit.ts";
 import { onInterrupt } from "../explore.ts";
 import { isPath } from "../input/load-model.ts";
@@ -38,15 +38,15 @@ export const runWatch = async (
   const { signal } = onInterrupt();
   for (;;) {
     const sources = sourcesOf(name);
-    const answer = startCheck(words, signal);
-    void answer.ended.then((status) => {
-      if (status !== null && !signal.aborted) tell(`watching ${filesText(sources)}`);
+    const child = startCheck(words, signal);
+    void child.ended.then((status) => {
+      if (status !== null && !signal.aborted) printStatus(`watching ${filesText(sources)}`);
     });
     const saved = await savedOf(sources, signal);
-    if (saved === null) return (await answer.ended) ?? INTERRUPTED;
-    answer.stop();
-    await answer.ended;
-    tell(`${saved.map(shownPath).join(", ")} changed:`);
+    if (saved === null) return (await child.ended) ?? INTERRUPTED;
+    child.stop();
+    await child.ended;
+    printStatus(`${saved.map(shownPath).join(", ")} changed:`);
   }
 };
 
@@ -99,7 +99,7 @@ const filesText = (sources: ReadonlyMap<string, string>): string => {
 };
 
 /** Prints a status line to standard error, since standard output may be redirected. */
-const tell = (text: string): void => {
+const printStatus = (text: string): void => {
   progressLine("").clear();
-  process.stderr.write(`\n${harmless(text)}\n`);
+  process.stderr.write(`\n${sanitize(text)}\n`);
 };

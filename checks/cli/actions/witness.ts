@@ -1,11 +1,11 @@
 /** `strategos witness MODEL PROPERTY`: finds a shortest trace that satisfies a `sometimes`. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { refuseOthers } from "../../model/properties/witnesses.ts";
+import { assertWitness } from "../../model/properties/witnesses.ts";
 import {
   type CheckOptions,
   type CheckReport,
   type Counterexample,
-  type AskedLimits,
+  type LimitOptions,
 } from "../../results/report.ts";
 import { boundsOf } from "../../reports/text/bounds-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
@@ -14,18 +14,18 @@ import { witnessText } from "../../reports/terminal/witness-text.ts";
 import { parametersOf } from "../input/parameters.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { choiceWords, pathLines, type ParameterFlags } from "../../reports/text/command-lines.ts";
-import { complaint } from "../output/complaints.ts";
-import { faultOf } from "../../reports/text/problem-text.ts";
+import { checkErrorText } from "../output/check-errors.ts";
+import { problemLine } from "../../reports/text/problem-text.ts";
 import { discardingOnError } from "../output/destination.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { explore, onInterrupt } from "../explore.ts";
 import { loadModel } from "../input/load-model.ts";
 import { limitsGiven } from "../input/limit-flags.ts";
-import { assertForced, type OutFlags } from "../output/page-files.ts";
+import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { witnessFolder, writeWitness } from "../output/trace-files.ts";
 
 /** The flags of `witness`, as parsed by `commander`. */
-export interface WitnessFlags extends ParameterFlags, AskedLimits, OutFlags {
+export interface WitnessFlags extends ParameterFlags, LimitOptions, OutFlags {
   readonly scenario?: string;
   readonly bug?: string;
   readonly json?: true;
@@ -36,31 +36,31 @@ export const runWitness = async (
   property: string,
   flags: WitnessFlags,
 ): Promise<ExitStatus> => {
-  assertForced(flags);
+  assertForceHasOut(flags);
   const { model } = await loadModel(name);
-  refuseOthers(model, property);
+  assertWitness(model, property);
   const { out, force } = flags;
   const destination = out === undefined ? null : witnessFolder(out, !!force);
   const report = await discardingOnError(destination, () => searched(model, property, flags));
   if (report.problem !== null) {
     destination?.discard();
-    return refused(report);
+    return reportInvalidModel(report);
   }
   const found = witnessOf(report, property);
   const command = commandLine("witness", name, property, ...choiceWords(flags));
   const again = (witness: Counterexample): readonly string[] =>
     pathLines(name, [witness], choiceWords(flags));
-  const kept =
+  const saved =
     destination === null
       ? null
       : writeWitness(destination, found, model, { found: command, again });
-  const around = {
+  const textOptions = {
     inRounds: model.vocabulary.synchronous === true,
     bounds: boundsOf(model, report.scenario, report.fallbacks),
     limits: limitsGiven(flags),
     again: [command, ...(found.witness === null ? [] : again(found.witness))],
   };
-  const text = (): string => witnessText(found, around) + (kept?.text ?? "");
+  const text = (): string => witnessText(found, textOptions) + (saved?.text ?? "");
   process.stdout.write(flags.json ? jsonText(found) : text());
   return { met: 0, "not-met": 1, unknown: 3 }[found.status] as ExitStatus;
 };
@@ -88,7 +88,7 @@ const optionsOf = async (
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
 };
 
-const refused = (report: CheckReport): ExitStatus => {
-  process.stderr.write(complaint(report, faultOf(report.problem!)));
+const reportInvalidModel = (report: CheckReport): ExitStatus => {
+  process.stderr.write(checkErrorText(report, problemLine(report.problem!)));
   return 2;
 };

@@ -112,9 +112,9 @@ const addOutputs = (command: Command): Command =>
 type CheckOrAllFlags = CheckFlags & AllFlags & { readonly all?: true; readonly watch?: true };
 
 /** Options that are valid only with `--all`. */
-const OF_ALL = ["nightly", "update", "shard", "jobs", "reporter", "outputFile"] as const;
+const ALL_ONLY = ["nightly", "update", "shard", "jobs", "reporter", "outputFile"] as const;
 const LIMITS = ["maxStates", "maxDepth", "maxMemory", "timeout"] as const;
-const TAKEN_BY_ALL: ReadonlySet<string> = new Set([...OF_ALL, ...LIMITS, "all", "force", "json"]);
+const TAKEN_BY_ALL: ReadonlySet<string> = new Set([...ALL_ONLY, ...LIMITS, "all", "force", "json"]);
 
 /**
  * Runs `check --watch`.
@@ -136,7 +136,7 @@ const runCheckOrAll = async (
   flags: CheckOrAllFlags,
 ): Promise<ExitStatus> => {
   if (flags.all === undefined) {
-    const stray = OF_ALL.find((name) => flags[name] !== undefined);
+    const stray = ALL_ONLY.find((name) => flags[name] !== undefined);
     if (stray !== undefined) throw new UsageError(`${optionName(stray)} is for --all only`);
     if (model === undefined) throw new UsageError("check: name a MODEL, or give --all");
     return (await import("../actions/check.ts")).runCheck(model, flags);

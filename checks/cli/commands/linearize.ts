@@ -1,7 +1,7 @@
 /** The command-line options of `linearize`. */
 import type { Command } from "commander";
 import { UsageError } from "../../base/errors.ts";
-import { VAGUE } from "../../histories/formats/operations.ts";
+import { INTERPRETATIONS } from "../../histories/formats/operations.ts";
 import { GUARANTEES, OBJECTS } from "../../histories/linearizability/history.ts";
 import type { LinearizeFlags } from "../actions/linearize.ts";
 import { exampleText, wholeOnce } from "../input/options.ts";
@@ -47,13 +47,13 @@ export const addLinearize = (program: Command, done: (status: number) => void): 
       "--failed-cas <V>",
       "how to treat a failed compare-and-set: observed (it saw another value) or skipped " +
         "(ignored, as in Knossos); default: observed in logs, skipped elsewhere",
-      once("--failed-cas", oneOf("--failed-cas", VAGUE)),
+      once("--failed-cas", oneOf("--failed-cas", INTERPRETATIONS)),
     )
     .option(
       "--reads-of-nil <V>",
       "how to treat a read of nil: observed (there was no value) or skipped (ignored, as in " +
         "Knossos); default: skipped in Jepsen's EDN, JSON and timeline, observed elsewhere",
-      once("--reads-of-nil", oneOf("--reads-of-nil", VAGUE)),
+      once("--reads-of-nil", oneOf("--reads-of-nil", INTERPRETATIONS)),
     )
     .option(
       "--encoding <NAME>",

@@ -63,9 +63,9 @@ export const addReplay = (program: Command, done: (status: number) => void): voi
 };
 
 /** The options that are valid with a trace file; all others require `--path`. */
-const OF_FILES: ReadonlySet<string> = new Set(["json", "out", "force"]);
+const FILE_OPTIONS: ReadonlySet<string> = new Set(["json", "out", "force"]);
 
 const refuse = (given: readonly string[], why: string): void => {
-  const first = given.find((name) => !OF_FILES.has(name));
+  const first = given.find((name) => !FILE_OPTIONS.has(name));
   if (first !== undefined) throw new UsageError(`--${first} is for ${why}`);
 };

@@ -1,16 +1,16 @@
 /** Parses `--param NAME=VALUE`, `--nodes` and `--traitors` with the model's parameter schema. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { UsageError, WrongParameter } from "../../base/errors.ts";
+import { UsageError, InvalidParameter } from "../../base/errors.ts";
 import type { Assignment } from "../../reports/text/command-lines.ts";
 import { textToParameter } from "../../model/parameters.ts";
-import { sizeParameterOf } from "../../analyses/suite/size.ts";
+import { sizeParameterOf } from "../../analyses/suite/node-count.ts";
 import { rangeHint } from "./values.ts";
 
 /**
  * Maps `nodes` in parameter assignments to the model's own node-count parameter.
  * @throws UsageError if a parameter is given twice.
  */
-export const inOwnNames = (model: Model, typed: readonly Assignment[]): readonly Assignment[] => {
+export const inModelNames = (model: Model, typed: readonly Assignment[]): readonly Assignment[] => {
   const names = typed.map(([name]) => (name === "nodes" ? sizeParameterOf(model) : name));
   const twice = names.find((name, at) => names.indexOf(name) < at);
   if (twice !== undefined) throw new UsageError(`parameter "${twice}" is given twice`);
@@ -23,14 +23,14 @@ export const chosenParameters = (
   assignments: readonly Assignment[],
 ): Readonly<Record<string, unknown>> =>
   Object.fromEntries(
-    inOwnNames(model, assignments).map(([name, text]) => [name, valueOf(model, name, text)]),
+    inModelNames(model, assignments).map(([name, text]) => [name, valueOf(model, name, text)]),
   );
 
 const valueOf = (model: Model, name: string, text: string): unknown => {
   try {
     return textToParameter(model, name, text);
   } catch (error) {
-    if (!(error instanceof WrongParameter)) throw error;
-    throw new WrongParameter(name, `${error.fault}${rangeHint(text)}`);
+    if (!(error instanceof InvalidParameter)) throw error;
+    throw new InvalidParameter(name, `${error.fault}${rangeHint(text)}`);
   }
 };

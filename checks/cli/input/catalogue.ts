@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import type { Group } from "../../../models/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import type { ModelEntry } from "../../reports/terminal/list-text.ts";
-import { builtFile, moduleFile } from "../../base/host/places.ts";
+import { builtFile, moduleFile } from "../../base/host/paths.ts";
 import { UNLIMITED } from "../../reports/text/terminal.ts";
 
 export const loadCatalogue = async (): Promise<readonly Model[]> =>

@@ -2,15 +2,15 @@
 import { UsageError } from "../../base/errors.ts";
 import { entriesOfJson } from "../../histories/formats/json.ts";
 import { readEdn } from "../../histories/formats/edn-parser.ts";
-import { complain } from "../complain.ts";
+import { printError } from "../print-error.ts";
 import { readAnyText } from "./text-file.ts";
 
 /** Parses a history's operations. @throws UsageError naming the file and, if possible, the line */
 export const readOperations = (file: string): readonly unknown[] => {
   const text = readAnyText(file);
   if (isJson(text))
-    return about(file, () => Array.from(entriesOfJson(text), ({ fields }) => fields));
-  const values = about(file, () => readEdn(text));
+    return withFileName(file, () => Array.from(entriesOfJson(text), ({ fields }) => fields));
+  const values = withFileName(file, () => readEdn(text));
   // An EDN history is either one list of operations or a sequence of top-level operations.
   const [first] = values;
   return values.length === 1 && Array.isArray(first) ? first : values;
@@ -23,13 +23,13 @@ export const readEach = <T>(files: readonly string[], read: (file: string) => T)
       return [read(file)];
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      complain(error.message);
+      printError(error.message);
       return [];
     }
   });
 
 /** Runs `read` and prefixes its errors with the file name, or `FILE:LINE` if they have a line. */
-export const about = <T>(file: string, read: () => T): T => {
+export const withFileName = <T>(file: string, read: () => T): T => {
   try {
     return read();
   } catch (error) {

@@ -1,7 +1,7 @@
 /** Reads JSON documents from files, with one-line error messages. */
 import { Either, ParseResult, Schema as S } from "@effect/schema";
 import { UsageError } from "../../base/errors.ts";
-import { lineOfValue, placeOfFault } from "./json-places.ts";
+import { lineOfValue, syntaxErrorPosition } from "./json-positions.ts";
 import { readText } from "./text-file.ts";
 
 export interface JsonFile {
@@ -26,7 +26,7 @@ const parsed = (file: string, text: string): unknown => {
   try {
     return JSON.parse(text);
   } catch {
-    const place = placeOfFault(text);
+    const place = syntaxErrorPosition(text);
     throw new UsageError(`${file}${place === null ? "" : `:${place}`}: not JSON`);
   }
 };

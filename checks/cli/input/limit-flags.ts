@@ -1,5 +1,5 @@
 /** Extracts the search limits (states, depth, memory, time) from command-line flags. */
-import type { AskedLimits } from "../../results/report.ts";
+import type { LimitOptions } from "../../results/report.ts";
 
 /** Picks the search limits from the flags, omitting those that were not set. */
 export const limitsGiven = ({
@@ -7,7 +7,7 @@ export const limitsGiven = ({
   maxDepth,
   maxMemory,
   timeout,
-}: AskedLimits): AskedLimits => {
+}: LimitOptions): LimitOptions => {
   const given = Object.entries({ maxStates, maxDepth, maxMemory, timeout });
   return Object.fromEntries(given.filter(([, value]) => value !== undefined));
 };

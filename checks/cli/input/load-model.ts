@@ -8,8 +8,8 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { unknownName } from "../../base/names.ts";
-import { moduleFile, packageRoot, shownPath } from "../../base/host/places.ts";
-import { placeOfThrow } from "../../base/host/stack.ts";
+import { moduleFile, packageRoot, shownPath } from "../../base/host/paths.ts";
+import { throwLocation } from "../../base/host/stack.ts";
 import { catalogueNames, modelNamed, writtenEntries } from "./catalogue.ts";
 import { encodingOf } from "./text-file.ts";
 
@@ -23,7 +23,7 @@ export const loadModel = async (name: string): Promise<Loaded> => {
   if (isPath(name)) return { model: await modelAt(name), module: relative("", resolve(name)) };
   const model = await modelNamed(name);
   if (model === null) {
-    const famous = (await import("../famous-bugs.ts")).insteadOfFamousBug(name);
+    const famous = (await import("../famous-bugs.ts")).famousBugAsModelText(name);
     if (famous !== null && fileOf(name) === null) throw new UsageError(famous);
     const list = (): string => commandLine("list");
     const unknown = unknownName("model", name, await catalogueNames(), { list });
@@ -82,13 +82,13 @@ export const defaultExportAt = async (path: string): Promise<unknown> => {
 const loadFailure = async (error: unknown, path: string): Promise<string> => {
   if (!(error instanceof Error)) return `${path}: throws ${String(error)} while loading`;
   // The module loader puts the position of a syntax error on the line after its message.
-  const unread = /^ParseError: ([^]*?)\s*\n\s*(.+:\d+:\d+)/.exec(error.message);
-  if (unread !== null) return unreadText(unread[2]!, unread[1]!.trim());
+  const syntaxError = /^ParseError: ([^]*?)\s*\n\s*(.+:\d+:\d+)/.exec(error.message);
+  if (syntaxError !== null) return syntaxErrorText(syntaxError[2]!, syntaxError[1]!.trim());
   // Imported lazily: it loads the model language, which would dominate the run time of `list`.
   const { messageOf } = await import("../../model/missing-exports.ts");
   const [line = ""] = messageOf(error).split("\n");
-  const message = namingModules(line);
-  const place = placeOfThrow(error) ?? path;
+  const message = suggestModule(line);
+  const place = throwLocation(error) ?? path;
   const remedy = SCHEMA_LIBRARY.test(message) ? `; if it is for a schema, ${SCHEMA_IMPORT}` : "";
   return `${place}: ${error.name === "Error" ? "" : `${error.name}: `}${message}${remedy}`;
 };
@@ -99,7 +99,7 @@ const SCHEMA_LIBRARY = /^Cannot find module '(?:@effect\/schema|effect)[/']/;
  * Formats a syntax error. Compilers assume UTF-8 and give misleading errors for other encodings, so
  * these are detected and named.
  */
-const unreadText = (place: string, message: string): string => {
+const syntaxErrorText = (place: string, message: string): string => {
   const [, file = place, rest = ""] = /^(.*?)((?::\d+)+)$/.exec(place) ?? [];
   const encoding = existsSync(file) ? encodingOf(readFileSync(file)) : "utf-8";
   return encoding === "utf-8"
@@ -111,13 +111,13 @@ const unreadText = (place: string, message: string): string => {
  * Improves a loader error about an unknown `strategos/...` module by suggesting those that exist.
  * @param message the loader's message, in which the package name appears as its entry file.
  */
-const namingModules = (message: string): string => {
+const suggestModule = (message: string): string => {
   const named = message.replace(moduleFile("checks/index"), "strategos");
-  const [, asked] = /^Cannot find module '(strategos\/[^']*)'/.exec(named) ?? [];
-  return asked === undefined ? message : unknownName("module", asked, modulesHere());
+  const [, specifier] = /^Cannot find module '(strategos\/[^']*)'/.exec(named) ?? [];
+  return specifier === undefined ? message : unknownName("module", specifier, packageModules());
 };
 
-const modulesHere = (): readonly string[] => {
+const packageModules = (): readonly string[] => {
   const { name, exports } = JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8"));
   const models = (writtenEntries() ?? []).map((model) => `${name}/models/${model.name}`);
   const others = Object.keys(exports).filter((path) => !/json|schemas|\*/.test(path));

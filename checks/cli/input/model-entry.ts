@@ -3,7 +3,7 @@ import type { Bug, Model, Scenario } from "../../../models/language/protocol.ts"
 import { budgetsOf } from "../../model/budgets.ts";
 import { inScenario } from "../../model/instance.ts";
 import { validateScenario } from "../../model/validate.ts";
-import { commentOfParameter } from "../../reports/protocol-page/source-comments.ts";
+import { commentOfParameter } from "../../reports/text/source-comments.ts";
 import { networkOf } from "../../reports/text/bounds-text.ts";
 import type { ModelEntry } from "../../reports/terminal/list-text.ts";
 import { rangesOf } from "../../model/parameters.ts";

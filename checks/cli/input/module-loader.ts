@@ -1,7 +1,7 @@
 /** Loads users' modules, in TypeScript or JavaScript, from any folder. */
 import { dirname } from "node:path";
 import { createJiti, type Jiti, type JitiOptions } from "jiti";
-import { cacheFolder } from "../../base/host/places.ts";
+import { cacheFolder } from "../../base/host/paths.ts";
 import { provided } from "./provided.ts";
 
 export const importDefault = async (file: string): Promise<unknown> => {
@@ -40,9 +40,9 @@ const retryOptions = (options: JitiOptions, error: unknown, file: string): JitiO
   if (NOT_FOUND.has(code) && options.tsconfigPaths === undefined)
     return { ...options, tsconfigPaths: dirname(file) };
   // The disk is full: compile without the cache.
-  if (NO_ROOM.has(code) && options.fsCache !== false) return { ...options, fsCache: false };
+  if (DISK_FULL.has(code) && options.fsCache !== false) return { ...options, fsCache: false };
   return null;
 };
 
 const NOT_FOUND: ReadonlySet<string> = new Set(["MODULE_NOT_FOUND", "ERR_MODULE_NOT_FOUND"]);
-const NO_ROOM: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT", "EFBIG"]);
+const DISK_FULL: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT", "EFBIG"]);

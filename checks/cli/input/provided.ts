@@ -6,7 +6,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import * as used from "../../effect.ts";
-import { modelFiles, moduleFile, packageRoot } from "../../base/host/places.ts";
+import { modelFiles, moduleFile, packageRoot } from "../../base/host/paths.ts";
 
 interface Provided {
   readonly alias: Record<string, string>;

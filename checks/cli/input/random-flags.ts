@@ -10,9 +10,9 @@ export type RandomFlags = Readonly<Partial<Record<keyof typeof MAX, number | und
 export const randomGiven = ({ runs, seed, steps }: RandomFlags): RandomFlags => {
   const given = Object.entries({ runs, seed, steps }).filter(([, value]) => value !== undefined);
   for (const [name, value] of given) {
-    const most = MAX[name as keyof typeof MAX];
-    if (value! > most)
-      throw new UsageError(`--${name}: expected a whole number up to ${most}, actual ${value}`);
+    const max = MAX[name as keyof typeof MAX];
+    if (value! > max)
+      throw new UsageError(`--${name}: expected a whole number up to ${max}, actual ${value}`);
   }
   return Object.fromEntries(given);
 };

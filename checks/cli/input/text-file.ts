@@ -2,7 +2,7 @@
 import { isUtf8 } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { UsageError } from "../../base/errors.ts";
-import { complain } from "../complain.ts";
+import { printError } from "../print-error.ts";
 
 /** The text of a file without its byte-order mark. @throws UsageError that names the file */
 export const readText = (file: string): string => decoded(bytesOf(file), file);
@@ -21,7 +21,7 @@ export const readAnyText = (file: string, encoding?: string): string => {
   if (wide !== null) return wide;
   const hasMark = bytes.toString("utf8", 0, 3) === "\u{feff}";
   if (hasMark || encodingOf(bytes) !== "utf-8" || isUtf8(bytes)) return decoded(bytes, file);
-  complain(`${file}: not UTF-8, so it is read as Latin-1`);
+  printError(`${file}: not UTF-8, so it is read as Latin-1`);
   return bytes.toString("latin1");
 };
 

@@ -26,10 +26,10 @@ export const size =
 
 /** Parses an integer that is at least `least`. */
 export const whole =
-  (option: string, least: number) =>
+  (option: string, min: number) =>
   (text: string): number => {
     const value = /^\d{1,15}$/.test(text) ? Number(text) : -1;
-    if (value < least) throw wrong(option, `a whole number of at least ${least}`, text);
+    if (value < min) throw wrong(option, `a whole number of at least ${min}`, text);
     return value;
   };
 

@@ -1,8 +1,8 @@
 /** IPC messages between the main process and its workers. They must be serialisable. */
-import type { CheckOptions, Pile, Progress } from "../../results/report.ts";
-import type { Answer } from "../../analyses/suite/answering.ts";
+import type { CheckOptions, UnboundedChannel, Progress } from "../../results/report.ts";
+import type { CheckOutcome } from "../../analyses/suite/runner.ts";
 
-export interface Question {
+export interface CheckRequest {
   readonly kind: "check";
   /** The name or the path by which the model can be loaded. */
   readonly model: string;
@@ -12,7 +12,7 @@ export interface Question {
 }
 
 /** A message to a worker: a check to run, or an interrupt from the user. */
-export type ToWorker = Question | { readonly kind: "interrupt" };
+export type ToWorker = CheckRequest | { readonly kind: "interrupt" };
 
 /** A message from a worker that has become idle: it has started, or finished a check. */
 export type Reply =
@@ -20,12 +20,12 @@ export type Reply =
   | {
       readonly kind: "answer";
       /** Null if the check exceeded this worker's share of the memory. */
-      readonly answer: Answer | null;
+      readonly outcome: CheckOutcome | null;
       /** Maps the display paths in the report to the source files that they stand for. */
       readonly files: readonly (readonly [path: string, file: string])[];
     };
 
 export type FromWorker =
   | { readonly kind: "progress"; readonly progress: Progress }
-  | { readonly kind: "pile"; readonly pile: Pile }
+  | { readonly kind: "pile"; readonly pile: UnboundedChannel }
   | Reply;

@@ -5,22 +5,22 @@
 import { availableParallelism } from "node:os";
 import { realpathSync } from "node:fs";
 import type { Model } from "../../../models/language/protocol.ts";
-import { modelDigest } from "../../analyses/check/asked.ts";
+import { modelDigest } from "../../analyses/check/identity.ts";
 import { host } from "../../base/host/host.ts";
 import { progressLine } from "../../reports/terminal/progress.ts";
-import { complain } from "../complain.ts";
+import { printError } from "../print-error.ts";
 import type { Progress } from "../../results/report.ts";
 import { print } from "../../model/schema/print.ts";
-import { moduleFile, shownFiles } from "../../base/host/places.ts";
+import { moduleFile, shownFiles } from "../../base/host/paths.ts";
 import {
-  answerBeside,
-  answerTo,
-  unanswered,
-  oneByOne,
-  type Answer,
-  type Answering,
+  runWithMemoryShare,
+  runSuiteCheck,
+  interruptedOutcome,
+  runSequentially,
+  type CheckOutcome,
+  type CheckRunner,
   type SuiteCheck,
-} from "../../analyses/suite/answering.ts";
+} from "../../analyses/suite/runner.ts";
 import { nameOf } from "../../analyses/suite/names.ts";
 import type { Loaded } from "../input/load-model.ts";
 import type { Reply } from "./messages.ts";
@@ -29,23 +29,23 @@ import { startWorker, type Worker } from "./start-worker.ts";
 /**
  * The delay before forking workers. They take most of a second to start, so short runs skip them.
  */
-const ALONE_MS = 1_000;
+const WORKER_DELAY_MS = 1_000;
 
 /**
  * Returns a check runner for these models: a process pool, or sequential if there is one job.
  * @param requested the number of parallel checks; by default, the number of cores.
  */
-export const answeringWith = (
-  asked: number | undefined,
+export const runnerFor = (
+  requested: number | undefined,
   subjects: readonly Loaded[],
-): Answering => {
-  const jobs = isProgram() ? (asked ?? availableParallelism()) : 1;
+): CheckRunner => {
+  const jobs = isProgram() ? (requested ?? availableParallelism()) : 1;
   const names = new Map(subjects.map(({ model, module }) => [model, module ?? model.name]));
   return (checks, signal) => {
-    const most = Math.min(jobs, checks.length);
-    return most < 2
-      ? oneByOne(checks, signal)
-      : new Pool(checks, { jobs: most, names, signal }).answers();
+    const parallel = Math.min(jobs, checks.length);
+    return parallel < 2
+      ? runSequentially(checks, signal)
+      : new Pool(checks, { jobs: parallel, names, signal }).outcomes();
   };
 };
 
@@ -60,7 +60,7 @@ const isProgram = (): boolean => {
   }
 };
 
-interface Conditions {
+interface PoolOptions {
   /** The number of parallel checks; at least 2. */
   readonly jobs: number;
   /** The name or path by which a worker loads each model. */
@@ -72,25 +72,25 @@ interface Conditions {
  * A deferred result of one check; resolves to null if an interrupt came before the check started.
  */
 class Slot {
-  resolve!: (answer: Answer | null) => void;
+  resolve!: (outcome: CheckOutcome | null) => void;
   reject!: (error: unknown) => void;
-  readonly answer = new Promise<Answer | null>((resolve, reject) => {
+  readonly outcome = new Promise<CheckOutcome | null>((resolve, reject) => {
     this.resolve = resolve;
     this.reject = reject;
   });
 
   constructor() {
     // The promise may reject before it is awaited; avoid an unhandled rejection.
-    this.answer.catch(() => undefined);
+    this.outcome.catch(() => undefined);
   }
 }
 
 class Pool {
   readonly #checks: readonly SuiteCheck[];
-  readonly #conditions: Conditions;
+  readonly #conditions: PoolOptions;
   readonly #slots: readonly Slot[];
   /** Aborted once the consumer has stopped reading results. */
-  readonly #over = new AbortController();
+  readonly #closed = new AbortController();
   readonly #signal: AbortSignal;
   readonly #workers = new Set<Worker>();
   /** One promise per running worker, resolved when that worker has no more checks to run. */
@@ -100,34 +100,34 @@ class Pool {
   /** The index of the check whose result is to be yielded next. */
   #awaited = 0;
   /** Checks that a worker failed to complete, to be rerun in the main process. */
-  readonly #returned: number[] = [];
+  readonly #retries: number[] = [];
   /** Checks that exceeded their share of the memory, to be rerun alone at the end. */
-  readonly #large: number[] = [];
+  readonly #oversized: number[] = [];
 
-  constructor(checks: readonly SuiteCheck[], conditions: Conditions) {
+  constructor(checks: readonly SuiteCheck[], conditions: PoolOptions) {
     this.#checks = checks;
     this.#conditions = conditions;
     this.#slots = checks.map(() => new Slot());
     const { signal } = conditions;
-    this.#signal = AbortSignal.any([this.#over.signal, ...(signal ? [signal] : [])]);
+    this.#signal = AbortSignal.any([this.#closed.signal, ...(signal ? [signal] : [])]);
   }
 
-  async *answers(): AsyncGenerator<Answer, void> {
-    const joining = setTimeout(() => this.#startWorkers(), ALONE_MS);
+  async *outcomes(): AsyncGenerator<CheckOutcome, void> {
+    const joining = setTimeout(() => this.#startWorkers(), WORKER_DELAY_MS);
     this.#signal.addEventListener("abort", () => {
       for (const worker of this.#workers) worker.interrupt();
     });
     const work = this.#work();
     try {
-      for (const { answer } of this.#slots) {
-        const found = await answer;
+      for (const { outcome } of this.#slots) {
+        const found = await outcome;
         if (found === null) return;
         yield found;
         this.#awaited++;
       }
     } finally {
       clearTimeout(joining);
-      this.#over.abort();
+      this.#closed.abort();
       this.#endWorkers();
       await work;
     }
@@ -135,35 +135,35 @@ class Pool {
 
   async #work(): Promise<void> {
     for (let at = this.#take(); at !== null; at = this.#take()) {
-      await this.#answerHere(at, () =>
-        answerBeside(this.#watched(at), this.#conditions.jobs, this.#signal),
+      await this.#runHere(at, () =>
+        runWithMemoryShare(this.#watched(at), this.#conditions.jobs, this.#signal),
       );
       // Small checks never yield to the event loop; yield here so that idle workers get work.
       await host.pause();
     }
     await Promise.all(this.#working);
     this.#endWorkers();
-    const left = this.#over.signal.aborted ? [] : [...this.#returned, ...this.#large];
+    const left = this.#closed.signal.aborted ? [] : [...this.#retries, ...this.#oversized];
     for (const at of left)
-      await this.#answerHere(at, () => answerTo(this.#watched(at), this.#signal));
+      await this.#runHere(at, () => runSuiteCheck(this.#watched(at), this.#signal));
     for (const { resolve } of this.#slots) resolve(null);
   }
 
   /** The index of the next check for the main process; null if none is left. */
   #take(): number | null {
-    return this.#returned.shift() ?? this.#begin();
+    return this.#retries.shift() ?? this.#begin();
   }
 
   #begin(): number | null {
     return this.#signal.aborted || this.#next >= this.#checks.length ? null : this.#next++;
   }
 
-  async #answerHere(at: number, ask: () => Promise<Answer | null>): Promise<void> {
+  async #runHere(at: number, ask: () => Promise<CheckOutcome | null>): Promise<void> {
     const { resolve, reject } = this.#slots[at]!;
     try {
-      const answer = await ask();
-      if (answer === null) this.#large.push(at);
-      else resolve(answer);
+      const outcome = await ask();
+      if (outcome === null) this.#oversized.push(at);
+      else resolve(outcome);
     } catch (error) {
       reject(error);
       // Start no more checks: this error ends the run once the earlier results are yielded.
@@ -203,35 +203,35 @@ class Pool {
       const { model, options } = this.#watched(at);
       const { onProgress, onPile, ...data } = options;
       const { jobs, names } = this.#conditions;
-      const question = { kind: "check", model: names.get(model)!, options: data, jobs } as const;
-      const reply = await worker.ask(question, { onProgress, ...(onPile && { onPile }) });
+      const request = { kind: "check", model: names.get(model)!, options: data, jobs } as const;
+      const reply = await worker.run(request, { onProgress, ...(onPile && { onPile }) });
       if (reply.kind === "answer") this.#receive(at, reply);
-      else if (reply.kind === "ended") return this.#miss(at, reply.signal);
+      else if (reply.kind === "ended") return this.#handleExit(at, reply.signal);
     }
     worker.end();
   }
 
-  #receive(at: number, { answer, files }: Extract<Reply, { kind: "answer" }>): void {
+  #receive(at: number, { outcome, files }: Extract<Reply, { kind: "answer" }>): void {
     for (const [path, file] of files) shownFiles.set(path, file);
-    if (answer === null) this.#large.push(at);
+    if (outcome === null) this.#oversized.push(at);
     // If the model's file changed before the worker loaded it, rerun the check in this process.
-    else if (answer.report.digest !== modelDigest(this.#checks[at]!.model)) this.#returned.push(at);
-    else this.#slots[at]!.resolve(answer);
+    else if (outcome.report.digest !== modelDigest(this.#checks[at]!.model)) this.#retries.push(at);
+    else this.#slots[at]!.resolve(outcome);
   }
 
   /** Handles a check whose worker died. It is retried here, unless a signal killed the worker. */
-  async #miss(at: number, signal: string | null): Promise<void> {
-    if (this.#over.signal.aborted) return;
-    if (signal === null) return void this.#returned.push(at);
+  async #handleExit(at: number, signal: string | null): Promise<void> {
+    if (this.#closed.signal.aborted) return;
+    if (signal === null) return void this.#retries.push(at);
     const check = this.#checks[at]!;
-    const answer = await unanswered(check);
+    const outcome = await interruptedOutcome(check);
     progressLine("").clear();
-    complain(killedText(check, answer, signal));
-    this.#slots[at]!.resolve(answer);
+    printError(killedText(check, outcome, signal));
+    this.#slots[at]!.resolve(outcome);
   }
 }
 
-const killedText = ({ options }: SuiteCheck, { report }: Answer, signal: string): string => {
+const killedText = ({ options }: SuiteCheck, { report }: CheckOutcome, signal: string): string => {
   const values = Object.entries(options.parameters ?? {});
   const name = [nameOf(report), ...values.map(([name, value]) => `${name} ${print(value)}`)];
   return (

@@ -2,8 +2,8 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import type { CheckOptions } from "../../results/report.ts";
-import { cacheFolder, moduleFile } from "../../base/host/places.ts";
-import type { FromWorker, Question, Reply, ToWorker } from "./messages.ts";
+import { cacheFolder, moduleFile } from "../../base/host/paths.ts";
+import type { FromWorker, CheckRequest, Reply, ToWorker } from "./messages.ts";
 
 /** The worker exited before replying; `signal` is null unless it was killed. */
 interface Ended {
@@ -14,8 +14,8 @@ interface Ended {
 export interface Worker {
   /** Resolves once the worker is ready for a check, or has exited. */
   readonly started: Promise<Reply | Ended>;
-  readonly ask: (
-    question: Question,
+  readonly run: (
+    request: CheckRequest,
     listener: Pick<CheckOptions, "onProgress" | "onPile">,
   ) => Promise<Reply | Ended>;
   /** Makes the worker stop its check and reply with the partial result. */
@@ -49,15 +49,15 @@ export const startWorker = (model: string): Worker => {
   });
   const reply = (): Promise<Reply | Ended> =>
     Promise.race([ended, new Promise<Reply>((resolve) => (take = resolve))]);
-  const tell = (message: ToWorker): void => void child.send(message, () => {});
+  const send = (message: ToWorker): void => void child.send(message, () => {});
   return {
     started: reply(),
-    ask: (question, watching) => {
+    run: (request, watching) => {
       listener = watching;
-      tell(question);
+      send(request);
       return reply();
     },
-    interrupt: () => tell({ kind: "interrupt" }),
+    interrupt: () => send({ kind: "interrupt" }),
     end: () => void child.kill("SIGKILL"),
   };
 };

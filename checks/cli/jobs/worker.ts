@@ -1,11 +1,11 @@
 /** Entry point of a worker process, which runs the checks that its parent sends. */
 import { Worker } from "node:worker_threads";
 import type { Model } from "../../../models/language/protocol.ts";
-import type { Pile, Progress } from "../../results/report.ts";
-import { shownFiles } from "../../base/host/places.ts";
-import { answerBeside } from "../../analyses/suite/answering.ts";
+import type { UnboundedChannel, Progress } from "../../results/report.ts";
+import { shownFiles } from "../../base/host/paths.ts";
+import { runWithMemoryShare } from "../../analyses/suite/runner.ts";
 import { loadModel } from "../input/load-model.ts";
-import type { FromWorker, Question, ToWorker } from "./messages.ts";
+import type { FromWorker, CheckRequest, ToWorker } from "./messages.ts";
 
 /**
  * Kills this worker when the parent exits and so closes the pipe. It runs in a separate thread, to
@@ -21,7 +21,7 @@ process.on("SIGINT", () => {});
 // Exit silently: the parent reruns the failed check and reports the error itself.
 process.on("uncaughtException", () => process.exit(1));
 
-const tell = (message: FromWorker): void => void process.send?.(message);
+const send = (message: FromWorker): void => void process.send?.(message);
 
 /**
  * Loads a model and suppresses what it logs while loading, which the parent has already printed.
@@ -43,15 +43,15 @@ const modelNamed = (name: string): Promise<Model> => {
 
 const interrupt = new AbortController();
 
-const handleRequest = async ({ model, options, jobs }: Question): Promise<void> => {
+const handleRequest = async ({ model, options, jobs }: CheckRequest): Promise<void> => {
   const watched = {
     ...options,
-    onProgress: (progress: Progress) => tell({ kind: "progress", progress }),
-    onPile: (pile: Pile) => tell({ kind: "pile", pile }),
+    onProgress: (progress: Progress) => send({ kind: "progress", progress }),
+    onPile: (pile: UnboundedChannel) => send({ kind: "pile", pile }),
   };
   const check = { model: await modelNamed(model), options: watched };
-  const found = await answerBeside(check, jobs, interrupt.signal);
-  tell({ kind: "answer", answer: found, files: [...shownFiles] });
+  const found = await runWithMemoryShare(check, jobs, interrupt.signal);
+  send({ kind: "answer", outcome: found, files: [...shownFiles] });
 };
 
 process.on("message", (message: ToWorker) => {
@@ -61,4 +61,4 @@ process.on("message", (message: ToWorker) => {
 
 const [, , first = ""] = process.argv;
 await modelNamed(first);
-tell({ kind: "ready" });
+send({ kind: "ready" });

@@ -17,21 +17,21 @@ interface HistoryFolder extends Pick<Destination, "discard"> {
 
 /** Prepares the output folder of `linearize`; null without `--out`. */
 export const historyFolder = (flags: OutFlags): HistoryFolder | null => {
-  const answer = destinationOf("linearize", flags);
-  if (answer === null) return null;
-  const test = destinationIn(answer.folder, ["linearize.test.ts"], !!flags.force);
+  const page = destinationOf("linearize", flags);
+  if (page === null) return null;
+  const test = destinationIn(page.folder, ["linearize.test.ts"], !!flags.force);
   return {
-    discard: answer.discard,
+    discard: page.discard,
     write: (document, reports, command) => {
-      writePage(answer, document, pageOfHistories(reports, command));
+      writePage(page, document, pageOfHistories(reports, command));
       const conflicting = reports.filter(({ conflict }) => conflict !== null);
       if (conflicting.length === 0) {
         // With --force, delete any stale test file from an earlier run.
         for (const file of test.files) rmSync(file, { force: true });
-        return answer.files;
+        return page.files;
       }
       test.write([historiesTestText(conflicting, command)]);
-      return [...answer.files, ...test.files];
+      return [...page.files, ...test.files];
     },
   };
 };

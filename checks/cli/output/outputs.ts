@@ -9,10 +9,10 @@ import { githubReporter } from "../../reports/reporters/github.ts";
 import { jsonReporter } from "../../reports/reporters/json.ts";
 import { junitReporter } from "../../reports/reporters/junit.ts";
 import { markdownReporter } from "../../reports/reporters/markdown.ts";
-import type { Again, Reporter } from "../../reports/reporters/reporter.ts";
+import type { RerunCommand, Reporter } from "../../reports/reporters/reporter.ts";
 import type { CheckAllReport } from "../../results/check-all-report.ts";
 import { textReporter } from "../../reports/reporters/text.ts";
-import { harmless } from "../../reports/text/terminal.ts";
+import { sanitize } from "../../reports/text/terminal.ts";
 import { destinationIn, type Destination } from "./destination.ts";
 import {
   isDocument,
@@ -22,43 +22,43 @@ import {
 } from "../input/reporter-flags.ts";
 import { folderInRepository, folderInWorkspace } from "./repository.ts";
 
-export interface Output extends Pick<Reporter, "answer" | "silentRules"> {
+export interface Output extends Pick<Reporter, "onResult" | "silentRules"> {
   /** Whether standard output receives line-by-line results rather than one document. */
   readonly hasLines: boolean;
   /** Removes the output folders that were created. Call it when there is nothing to write. */
   readonly discard: () => void;
   /** Prints the summary of the run, and writes the output file if there is one. */
   readonly end: (run: CheckAllReport) => void;
-  readonly say: (text: string) => void;
+  readonly print: (text: string) => void;
 }
 
 /**
  * Chooses the reporters, and prepares the output file before the first check.
  * @throws UsageError if the file cannot be written.
  */
-export const outputIn = (flags: ReporterFlags, again: Again): Output => {
+export const outputIn = (flags: ReporterFlags, again: RerunCommand): Output => {
   const { outputFile, force } = flags;
-  const asked = reporterIn(flags);
+  const requested = reporterIn(flags);
   const destination = outputFile === undefined ? null : fileAt(outputFile, force === true);
   if (force === true && destination === null)
     throw new UsageError("--force needs --output-file with check --all or merge");
   // JSON goes to standard output even if there is a file, since scripts read it there.
-  const isElsewhere = isDocument(asked) && asked !== "json" && destination !== null;
-  const hasLines = !isDocument(asked) || isElsewhere;
-  const shown = reporterOf(isElsewhere ? "text" : (asked ?? "text"), again);
-  const written = reporterOf(isDocument(asked) ? asked : "json", again);
-  const say = (text: string): void => void process.stdout.write(text);
+  const isElsewhere = isDocument(requested) && requested !== "json" && destination !== null;
+  const hasLines = !isDocument(requested) || isElsewhere;
+  const shown = reporterOf(isElsewhere ? "text" : (requested ?? "text"), again);
+  const written = reporterOf(isDocument(requested) ? requested : "json", again);
+  const print = (text: string): void => void process.stdout.write(text);
   return {
     hasLines,
     discard: () => destination?.discard(),
-    say,
-    answer: shown.answer,
+    print,
+    onResult: shown.onResult,
     silentRules: shown.silentRules,
     end: (run) => {
-      say(shown.end(run));
+      print(shown.end(run));
       if (destination === null) return;
       destination.write([written.end(run)]);
-      for (const file of hasLines ? destination.files : []) say(`wrote ${harmless(file)}\n`);
+      for (const file of hasLines ? destination.files : []) print(`wrote ${sanitize(file)}\n`);
     },
   };
 };
@@ -68,7 +68,7 @@ const fileAt = (file: string, force: boolean): Destination => {
   return destinationIn(dirname(file), [basename(file)], force, "--output-file");
 };
 
-const reporterOf = (name: ReporterName, again: Again): Reporter =>
+const reporterOf = (name: ReporterName, again: RerunCommand): Reporter =>
   match(name)
     .with("text", () => textReporter(again))
     .with("dot", () => dotReporter(again))

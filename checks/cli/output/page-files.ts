@@ -12,7 +12,7 @@ export interface OutFlags {
 }
 
 /** Rejects `--force` without `--out`. Call it before anything is loaded. @throws UsageError */
-export const assertForced = ({ out, force }: OutFlags): void => {
+export const assertForceHasOut = ({ out, force }: OutFlags): void => {
   if (force && out === undefined) throw new UsageError("--force is for --out only");
 };
 

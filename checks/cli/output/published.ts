@@ -1,7 +1,7 @@
 /** Serialises JSON documents with a `$schema`, so that editors validate them. */
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
-import { packageRoot } from "../../base/host/places.ts";
+import { packageRoot } from "../../base/host/paths.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 
 /** @param folder the output file's folder, against which the `$schema` path is relative. */
@@ -13,7 +13,7 @@ export const published = (schema: string, document: object, folder: string): str
  * package names. Falls back to the package name if no installation is found above the file.
  */
 const schemaFrom = (folder: string, name: string): string => {
-  const home = packageAround(resolve(folder));
+  const home = findInstallation(resolve(folder));
   if (home === null) return `strategos/schemas/${name}`;
   const path = relative(folder, join(home, "docs/schemas", name))
     .split(sep)
@@ -22,9 +22,9 @@ const schemaFrom = (folder: string, name: string): string => {
 };
 
 /** Finds the nearest installation or clone of Strategos at or above a folder; null if none. */
-const packageAround = (folder: string): string | null => {
+const findInstallation = (folder: string): string | null => {
   const installed = join(folder, "node_modules/strategos");
   if (existsSync(installed)) return installed;
   if (folder === packageRoot) return folder;
-  return dirname(folder) === folder ? null : packageAround(dirname(folder));
+  return dirname(folder) === folder ? null : findInstallation(dirname(folder));
 };

@@ -15,13 +15,13 @@ const folderFrom = (root: string): string => {
  */
 export const folderInWorkspace = (): string => folderFrom(process.env["GITHUB_WORKSPACE"] ?? "");
 
-export const folderInRepository = (): string => folderFrom(repositoryAround(resolve("")));
+export const folderInRepository = (): string => folderFrom(findRepositoryRoot(resolve("")));
 
 /**
  * The root of the Git repository that contains a folder; empty if there is none. `.git` can be a
  * file, as in submodules and linked worktrees.
  */
-const repositoryAround = (folder: string): string => {
+const findRepositoryRoot = (folder: string): string => {
   if (existsSync(join(folder, ".git"))) return folder;
-  return dirname(folder) === folder ? "" : repositoryAround(dirname(folder));
+  return dirname(folder) === folder ? "" : findRepositoryRoot(dirname(folder));
 };

@@ -8,7 +8,7 @@ import { itfText } from "../../reports/trace/itf/itf.ts";
 import { mermaidText } from "../../reports/trace/mermaid.ts";
 import type { TracePage } from "../../reports/page/document.ts";
 import { htmlOf } from "../../reports/page/html.ts";
-import { pageOfCheck, pageOfTrace, type Asked } from "../../reports/page/trace-page.ts";
+import { pageOfCheck, pageOfTrace, type TraceSubject } from "../../reports/page/trace-page.ts";
 import { shivizText } from "../../reports/trace/shiviz/shiviz.ts";
 import { titleOf } from "../../reports/text/titles.ts";
 import { testFileText, type Pinned } from "../../reports/trace/test-file.ts";
@@ -149,7 +149,7 @@ export const writeWitness = (
 
 /** A trace without a violation, and the labels that its output files use. */
 interface TraceContent {
-  readonly subject: Asked;
+  readonly subject: TraceSubject;
   readonly model: Model;
   readonly trace: Counterexample;
   readonly end: string;

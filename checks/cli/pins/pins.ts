@@ -1,7 +1,7 @@
 /**
  * Locates the expected (pinned) counts in a model's source, so that `--update` can rewrite them.
  */
-import type { ChangedFigure } from "../../results/check-all-report.ts";
+import type { ChangedCount } from "../../results/check-all-report.ts";
 import { tokensOf, type Token } from "./tokens.ts";
 
 export interface TextRange {
@@ -12,7 +12,7 @@ export interface TextRange {
 }
 
 /** The source range of a pinned count's number literal; null if it is missing or ambiguous. */
-export const placeOf = (source: string, pin: ChangedFigure): TextRange | null => {
+export const placeOf = (source: string, pin: ChangedCount): TextRange | null => {
   const tokens = tokensOf(source);
   const roots = tokens.flatMap((_, at) => rootAt(tokens, at, pin));
   if (roots.length !== 1) return null;
@@ -43,7 +43,7 @@ const valueOf = (literal: string): number => Number(literal.replaceAll("_", ""))
 const rootAt = (
   tokens: readonly Token[],
   at: number,
-  { of, name }: ChangedFigure,
+  { of, name }: ChangedCount,
 ): readonly number[] => {
   if (isShorthand(tokens, at, of)) return [at];
   if (!isKey(tokens, at, of)) return [];

@@ -2,11 +2,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import { UsageError } from "../../base/errors.ts";
-import { fileNamed, packageRoot, shownPath } from "../../base/host/places.ts";
+import { fileNamed, packageRoot, shownPath } from "../../base/host/paths.ts";
 import { attempt } from "../output/attempt.ts";
 import type { Loaded } from "../input/load-model.ts";
 import { placeOf, writtenAs } from "./pins.ts";
-import { type ChangedFigure } from "../../results/check-all-report.ts";
+import { type ChangedCount } from "../../results/check-all-report.ts";
 import { replaceFile } from "../output/atomic-files.ts";
 
 /** A model's source file, with its text at the time of loading. */
@@ -15,7 +15,7 @@ export interface Source {
   readonly text: string;
 }
 
-export interface Update extends ChangedFigure {
+export interface Update extends ChangedCount {
   readonly file: string;
   /** Null if no unambiguous number literal was found; the count must then be edited by hand. */
   readonly line: number | null;
@@ -44,7 +44,7 @@ export const sourceOf = (
  */
 export const update = (
   { file, text }: Source,
-  pins: readonly ChangedFigure[],
+  pins: readonly ChangedCount[],
 ): readonly Update[] => {
   const found = pins.map((pin) => ({ pin, place: placeOf(text, pin) }));
   let next = text;

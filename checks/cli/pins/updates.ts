@@ -2,9 +2,9 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { grouped } from "../../base/counted.ts";
 import type { UpdateStatus } from "../../reports/reporters/reporter.ts";
-import { harmless, wrapped } from "../../reports/text/terminal.ts";
+import { sanitize, wrapped } from "../../reports/text/terminal.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
-import { changedFigures } from "../../analyses/suite/expectation.ts";
+import { changedCounts } from "../../analyses/suite/expectation.ts";
 import type { Loaded } from "../input/load-model.ts";
 import { sourceOf, update, type Update } from "./update.ts";
 
@@ -29,7 +29,7 @@ export const updatesOf = (subjects: readonly Loaded[]): Updates => {
   const written = new Map<Model, readonly Update[]>();
   const changesOf = (result: CheckResult) => {
     const model = models.get(result.model);
-    return model === undefined ? [] : changedFigures(model, result);
+    return model === undefined ? [] : changedCounts(model, result);
   };
   return {
     statusOf: (result) => (changesOf(result).length > 0 ? "new" : "refused"),
@@ -60,10 +60,10 @@ const accepted = (result: CheckResult, updates: readonly Update[]): CheckResult 
 };
 
 const updateText = ({ file, line, of, name, figure, from, to }: Update): string => {
-  const where = harmless(line === null ? file : `${file}:${line}`);
+  const where = sanitize(line === null ? file : `${file}:${line}`);
   const change = `${where}: ${figure} ${grouped(from)} -> ${grouped(to)}`;
   if (line !== null) return `${change}\n`;
-  const whose = `${of === "bugs" ? "the bug" : "scenario"} ${harmless(name)}`;
+  const whose = `${of === "bugs" ? "the bug" : "scenario"} ${sanitize(name)}`;
   const why = "no unambiguous number literal found; change it by hand";
   return `${wrapped("", `${change} of ${whose}: ${why}`)}\n`;
 };

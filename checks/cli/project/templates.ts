@@ -1,7 +1,7 @@
 /** The files that `init` creates. They come from `templates/`, which is type-checked and tested. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { packageRoot } from "../../base/host/places.ts";
+import { packageRoot } from "../../base/host/paths.ts";
 
 export interface Template {
   readonly file: string;

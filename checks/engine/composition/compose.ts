@@ -7,10 +7,10 @@ import type { Limits } from "../search/budget.ts";
 import type { Watching } from "../search/search.ts";
 import type { Host } from "../../base/host/host.ts";
 import type { Instance } from "../../model/instance.ts";
-import { isViolation, type Claim } from "../../model/properties/claims.ts";
+import { isViolation, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { CheckReport } from "../../results/report.ts";
-import { numbers } from "./ballots.ts";
-import { refuseClaims, settles } from "./judge.ts";
+import { numbers } from "./vote-automaton.ts";
+import { rejectUnsupported, settles } from "./evaluate.ts";
 import { LimitedRun } from "./limited-run.ts";
 import { Outcomes, type Part, type ReachableOutcomes } from "./outcomes.ts";
 import { rolesOf, votingOf, type Roles } from "./recursion.ts";
@@ -34,18 +34,18 @@ export interface Composition {
    * The minimal violation: by number of lies, then length, then property order. If a limit stopped
    * the computation, it is minimal among those found so far.
    */
-  readonly worst: Worst | null;
+  readonly worst: MinimalViolation | null;
 }
 
 interface Status {
-  readonly claim: Claim;
+  readonly property: CheckedProperty;
   readonly settled: "violated" | "met" | null;
   /** The minimal number of lies that violates the property or meets the witness; else null. */
   readonly lies: number | null;
 }
 
-interface Worst {
-  readonly claim: Claim;
+interface MinimalViolation {
+  readonly property: CheckedProperty;
   readonly lies: number;
   /** The number of messages that loyal nodes read, plus the missing messages that they detect. */
   readonly length: number;
@@ -54,7 +54,7 @@ interface Worst {
 
 /** An outcome that violates a property or meets a witness. */
 interface SettlingOutcome {
-  readonly claim: Claim;
+  readonly property: CheckedProperty;
   readonly part: Part;
   readonly outcome: readonly number[];
   readonly lies: number;
@@ -69,12 +69,12 @@ interface SettlingOutcome {
  */
 export const compose = async (
   instance: Instance,
-  claims: readonly Claim[],
+  properties: readonly CheckedProperty[],
   limits: Omit<Limits, "maxDepth">,
   host: Host,
   watching: Watching = {},
 ): Promise<Composition> => {
-  refuseClaims(claims);
+  rejectUnsupported(properties);
   const roles = rolesOf(instance);
   const starts = startsOf(instance, roles);
   const outcomes = new Outcomes(votingOf(roles.recursion));
@@ -84,16 +84,16 @@ export const compose = async (
   for (const part of parts) {
     const reaches = await run.finish(outcomes.reach(part));
     if (reaches === null) break;
-    cases.push(...casesOf({ roles, starts }, claims, part, reaches));
+    cases.push(...casesOf({ roles, starts }, properties, part, reaches));
   }
   return {
-    statuses: claims.map((claim) => statusOf(claim, cases)),
+    statuses: properties.map((property) => statusOf(property, cases)),
     states: outcomes.examined,
     initial: parts.length,
     depth: roles.relays + 1,
     seconds: run.seconds,
     stopped: run.stopped,
-    worst: worstOf({ instance, roles, starts, outcomes }, claims, cases),
+    worst: minimalViolationOf({ instance, roles, starts, outcomes }, properties, cases),
   };
 };
 
@@ -111,36 +111,42 @@ const partsOf = ({ lieutenants, traitors, relays }: Roles, starts: Starts): read
 
 const casesOf = (
   setup: Pick<Setup, "roles" | "starts">,
-  claims: readonly Claim[],
+  properties: readonly CheckedProperty[],
   part: Part,
   reaches: ReachableOutcomes,
 ): readonly SettlingOutcome[] => {
   const length = part.loyal * readsOf(setup.roles.lieutenants.length, setup.roles.relays);
-  return claims.flatMap((claim) =>
+  return properties.flatMap((property) =>
     [...reaches.values()]
-      .filter(({ outcome }) => settles(setup, claim, part, outcome))
-      .map(({ outcome, lies }) => ({ claim, part, outcome, lies, length })),
+      .filter(({ outcome }) => settles(setup, property, part, outcome))
+      .map(({ outcome, lies }) => ({ property, part, outcome, lies, length })),
   );
 };
 
-const statusOf = (claim: Claim, cases: readonly SettlingOutcome[]): Status => {
-  const found = cases.filter((it) => it.claim === claim).map(({ lies }) => lies);
-  if (found.length === 0) return { claim, settled: null, lies: null };
-  return { claim, settled: isViolation(claim) ? "violated" : "met", lies: Math.min(...found) };
+const statusOf = (property: CheckedProperty, cases: readonly SettlingOutcome[]): Status => {
+  const found = cases.filter((it) => it.property === property).map(({ lies }) => lies);
+  if (found.length === 0) return { property, settled: null, lies: null };
+  return {
+    property,
+    settled: isViolation(property) ? "violated" : "met",
+    lies: Math.min(...found),
+  };
 };
 
-const worstOf = (
+const minimalViolationOf = (
   setup: Setup,
-  claims: readonly Claim[],
+  properties: readonly CheckedProperty[],
   cases: readonly SettlingOutcome[],
-): Worst | null => {
+): MinimalViolation | null => {
   const worst = cases
-    .filter(({ claim }) => claim.decides && isViolation(claim))
+    .filter(({ property }) => property.decides && isViolation(property))
     .toSorted(
       (a, b) =>
-        a.lies - b.lies || a.length - b.length || claims.indexOf(a.claim) - claims.indexOf(b.claim),
+        a.lies - b.lies ||
+        a.length - b.length ||
+        properties.indexOf(a.property) - properties.indexOf(b.property),
     )[0];
   if (worst === undefined) return null;
-  const { claim, lies, length, part, outcome } = worst;
-  return { claim, lies, length, strategy: strategyOf(setup, part, outcome) };
+  const { property, lies, length, part, outcome } = worst;
+  return { property, lies, length, strategy: strategyOf(setup, part, outcome) };
 };

@@ -37,8 +37,9 @@ export class LimitedRun {
     for (;;) {
       const step = steps.next();
       if (this.#outcomes.examined > this.#maxStates) this.stopped ??= "states";
-      else this.stopped ??= this.#pacer.runOut();
-      if (this.#pacer.isDue && (await this.#pacer.isOver())) this.stopped ??= this.#pacer.stopped;
+      else this.stopped ??= this.#pacer.exhausted();
+      if (this.#pacer.shouldYield && (await this.#pacer.isOver()))
+        this.stopped ??= this.#pacer.stopped;
       if (this.stopped !== null) return null;
       if (step.done === true) return step.value;
     }

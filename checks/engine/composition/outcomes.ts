@@ -6,7 +6,7 @@
  * the minimal cost is found by adding one sub-instance at a time. Loyal nodes are symmetric, so
  * tuples are kept sorted.
  */
-import { Ballots, multisets, numbers, type Voting } from "./ballots.ts";
+import { VoteAutomaton, multisets, numbers, type Voting } from "./vote-automaton.ts";
 
 /** A sub-instance of the recursion, reduced to what its outcomes depend on: the memo key. */
 export interface Part {
@@ -26,7 +26,7 @@ export interface ReachableOutcome {
   readonly outcome: readonly number[];
   readonly lies: number;
   /** The orders that the commander sends to the loyal receivers. */
-  readonly told: readonly number[];
+  readonly sent: readonly number[];
   /** The receivers' votes after all relays; null if they decide without any relay. */
   readonly tally: Tally | null;
 }
@@ -38,7 +38,7 @@ export type ReachableOutcomes = ReadonlyMap<string, ReachableOutcome>;
  */
 export interface Tally {
   /** Sorted, so that receivers that have not relayed their order yet come first. */
-  readonly standings: readonly number[];
+  readonly receiverStates: readonly number[];
   readonly lies: number;
   readonly before: Tally | null;
   /**
@@ -53,34 +53,34 @@ export const keyOf = (outcome: readonly number[]): string => outcome.toSorted(as
 const ascending = (a: number, b: number): number => a - b;
 
 /** Encodes a receiver's state as an integer: its votes so far and its order, until relayed. */
-export class Standings {
-  readonly #ballots: Ballots;
+export class ReceiverStates {
+  readonly #automaton: VoteAutomaton;
   readonly #spoken: number;
 
   constructor(voting: Voting, others: number) {
-    this.#ballots = new Ballots(voting, others);
-    this.#spoken = voting.orders * this.#ballots.size;
+    this.#automaton = new VoteAutomaton(voting, others);
+    this.#spoken = voting.orders * this.#automaton.size;
   }
 
   first(own: number): number {
-    return own * this.#ballots.size + this.#ballots.first[own]!;
+    return own * this.#automaton.size + this.#automaton.first[own]!;
   }
 
-  own(standing: number): number {
-    return Math.floor(standing / this.#ballots.size);
+  own(receiverState: number): number {
+    return Math.floor(receiverState / this.#automaton.size);
   }
 
-  afterSpeaking(standing: number): number {
-    return this.#spoken + (standing % this.#ballots.size);
+  afterSpeaking(receiverState: number): number {
+    return this.#spoken + (receiverState % this.#automaton.size);
   }
 
-  afterHearing(standing: number, order: number): number {
-    const ballot = standing % this.#ballots.size;
-    return standing - ballot + this.#ballots.next[ballot]![order]!;
+  afterHearing(receiverState: number, order: number): number {
+    const voteState = receiverState % this.#automaton.size;
+    return receiverState - voteState + this.#automaton.next[voteState]![order]!;
   }
 
-  outcome(standing: number): number {
-    return this.#ballots.outcome[standing % this.#ballots.size]!;
+  outcome(receiverState: number): number {
+    return this.#automaton.outcome[receiverState % this.#automaton.size]!;
   }
 }
 
@@ -91,21 +91,21 @@ export class Outcomes {
   /** The number of distinct tuples of receiver states and of outcomes found so far. */
   examined = 0;
   readonly #voting: Voting;
-  readonly #standings = new Map<number, Standings>();
+  readonly #receiverStates = new Map<number, ReceiverStates>();
   readonly #reached = new Map<string, ReachableOutcomes>();
-  readonly #afterTelling = new Map<string, readonly ReachableOutcome[]>();
+  readonly #afterSending = new Map<string, readonly ReachableOutcome[]>();
 
   constructor(voting: Voting) {
     this.#voting = voting;
   }
 
   /** Returns the receiver-state encoding for an instance with this number of receivers. */
-  standingsAmong(receivers: number): Standings {
-    const known = this.#standings.get(receivers);
+  receiverStatesAmong(receivers: number): ReceiverStates {
+    const known = this.#receiverStates.get(receivers);
     if (known !== undefined) return known;
-    const standings = new Standings(this.#voting, receivers - 1);
-    this.#standings.set(receivers, standings);
-    return standings;
+    const receiverStates = new ReceiverStates(this.#voting, receivers - 1);
+    this.#receiverStates.set(receivers, receiverStates);
+    return receiverStates;
   }
 
   /** Returns the memoised outcomes of an instance or sub-instance; undefined if not computed. */
@@ -119,13 +119,13 @@ export class Outcomes {
     if (known !== undefined) return known;
     const { commander, loyal, order } = part;
     const best = new Map<string, ReachableOutcome>();
-    const tellings =
+    const sendChoices =
       commander === "loyal"
         ? [Array<number>(loyal).fill(order)]
         : multisets(loyal, this.#voting.orders);
-    for (const told of tellings) {
-      const lies = told.filter((one) => one !== order).length;
-      for (const reached of yield* this.#reachAfter(told, part)) {
+    for (const sent of sendChoices) {
+      const lies = sent.filter((one) => one !== order).length;
+      for (const reached of yield* this.#reachAfter(sent, part)) {
         const key = reached.outcome.join();
         const before = best.get(key);
         if (before !== undefined && before.lies <= reached.lies + lies) continue;
@@ -140,33 +140,35 @@ export class Outcomes {
   /**
    * Computes the outcomes for fixed orders from the commander, not counting the commander's lies.
    */
-  *#reachAfter(told: readonly number[], part: Part): Steps<readonly ReachableOutcome[]> {
+  *#reachAfter(sent: readonly number[], part: Part): Steps<readonly ReachableOutcome[]> {
     const { loyal, traitors, relays, order } = part;
     if (relays === 0 || loyal === 0 || loyal + traitors === 1)
-      return [{ outcome: told, lies: 0, told, tally: null }];
-    const key = `${told.join()}:${traitors}:${relays}:${order}`;
-    const known = this.#afterTelling.get(key);
+      return [{ outcome: sent, lies: 0, sent, tally: null }];
+    const key = `${sent.join()}:${traitors}:${relays}:${order}`;
+    const known = this.#afterSending.get(key);
     if (known !== undefined) return known;
-    const standings = this.standingsAmong(loyal + traitors);
-    const reached = (yield* this.#tallies(told, part)).map((tally) => {
-      const outcome = tally.standings.map((one) => standings.outcome(one)).toSorted(ascending);
-      return { outcome, lies: tally.lies, told, tally };
+    const receiverStates = this.receiverStatesAmong(loyal + traitors);
+    const reached = (yield* this.#tallies(sent, part)).map((tally) => {
+      const outcome = tally.receiverStates
+        .map((one) => receiverStates.outcome(one))
+        .toSorted(ascending);
+      return { outcome, lies: tally.lies, sent, tally };
     });
-    this.#afterTelling.set(key, reached);
+    this.#afterSending.set(key, reached);
     return reached;
   }
 
   /** Computes all possible vote tallies after every receiver has relayed its order. */
-  *#tallies(told: readonly number[], part: Part): Steps<readonly Tally[]> {
-    const standings = this.standingsAmong(part.loyal + part.traitors);
-    const first = told.map((own) => standings.first(own)).toSorted(ascending);
-    let tallies: readonly Tally[] = [{ standings: first, lies: 0, before: null, said: [] }];
-    const smaller = yield* this.#smaller(told, part);
+  *#tallies(sent: readonly number[], part: Part): Steps<readonly Tally[]> {
+    const receiverStates = this.receiverStatesAmong(part.loyal + part.traitors);
+    const first = sent.map((own) => receiverStates.first(own)).toSorted(ascending);
+    let tallies: readonly Tally[] = [{ receiverStates: first, lies: 0, before: null, said: [] }];
+    const smaller = yield* this.#smaller(sent, part);
     for (let turn = 0; turn < part.loyal + part.traitors; turn++) {
       const isLoyal = turn < part.loyal;
-      const found = new BestTallies(standings, this.#voting.orders, isLoyal);
+      const found = new BestTallies(receiverStates, this.#voting.orders, isLoyal);
       for (const tally of tallies) {
-        const own = isLoyal ? standings.own(tally.standings[0]!) : -1;
+        const own = isLoyal ? receiverStates.own(tally.receiverStates[0]!) : -1;
         for (const reached of smaller.get(own)!.values()) found.add(tally, reached);
         this.examined += found.uncounted;
         found.uncounted = 0;
@@ -179,11 +181,11 @@ export class Outcomes {
 
   /** Computes the sub-instances' outcomes, keyed by the order relayed; -1 for a traitor's relay. */
   *#smaller(
-    told: readonly number[],
+    sent: readonly number[],
     { loyal, traitors, relays, order }: Part,
   ): Steps<ReadonlyMap<number, ReachableOutcomes>> {
     const found = new Map<number, ReachableOutcomes>();
-    for (const own of new Set(told)) {
+    for (const own of new Set(sent)) {
       const part = smallerOfLoyal({ loyal, traitors, relays }, own);
       found.set(own, yield* this.reach(part));
     }
@@ -224,13 +226,13 @@ class BestTallies {
   /** The number of tallies added since the caller last reset this counter. */
   uncounted = 0;
   readonly #best = new Map<string, Tally>();
-  readonly #standings: Standings;
+  readonly #receiverStates: ReceiverStates;
   readonly #orders: number;
   /** Whether the relaying node is loyal: then it is first in the tally, and skips itself. */
   readonly #isLoyal: boolean;
 
-  constructor(standings: Standings, orders: number, isLoyal: boolean) {
-    this.#standings = standings;
+  constructor(receiverStates: ReceiverStates, orders: number, isLoyal: boolean) {
+    this.#receiverStates = receiverStates;
     this.#orders = orders;
     this.#isLoyal = isLoyal;
   }
@@ -241,13 +243,13 @@ class BestTallies {
 
   /** Adds an outcome of the relay's sub-instance, in every distinct assignment to the receivers. */
   add(before: Tally, { outcome, lies }: ReachableOutcome): void {
-    const { standings } = before;
+    const { receiverStates } = before;
     const left = numbers(this.#orders).map((order) => outcome.filter((o) => o === order).length);
-    const said = standings.map(() => -1);
+    const said = receiverStates.map(() => -1);
     const first = this.#isLoyal ? 1 : 0;
     const distribute = (at: number): void => {
-      if (at === standings.length) return this.#keepCheapest(before, said, before.lies + lies);
-      const isLikeLast = at > first && standings[at] === standings[at - 1];
+      if (at === receiverStates.length) return this.#keepCheapest(before, said, before.lies + lies);
+      const isLikeLast = at > first && receiverStates[at] === receiverStates[at - 1];
       for (let order = isLikeLast ? said[at - 1]! : 0; order < this.#orders; order++) {
         if (left[order] === 0) continue;
         left[order]!--;
@@ -260,23 +262,27 @@ class BestTallies {
   }
 
   #keepCheapest(before: Tally, said: readonly number[], lies: number): void {
-    const standings = standingsAfter(this.#standings, before.standings, said).toSorted(ascending);
-    const key = standings.join();
+    const receiverStates = receiverStatesAfter(
+      this.#receiverStates,
+      before.receiverStates,
+      said,
+    ).toSorted(ascending);
+    const key = receiverStates.join();
     const known = this.#best.get(key);
     if (known !== undefined && known.lies <= lies) return;
     if (known === undefined) this.uncounted++;
-    this.#best.set(key, { standings, lies, before, said: [...said] });
+    this.#best.set(key, { receiverStates, lies, before, said: [...said] });
   }
 }
 
 /** Returns the receivers' states after each got its order in `said`; -1 marks the sender. */
-export const standingsAfter = (
-  standings: Standings,
+export const receiverStatesAfter = (
+  receiverStates: ReceiverStates,
   before: readonly number[],
   said: readonly number[],
 ): readonly number[] =>
-  before.map((standing, at) =>
+  before.map((receiverState, at) =>
     said[at] === -1
-      ? standings.afterSpeaking(standing)
-      : standings.afterHearing(standing, said[at]!),
+      ? receiverStates.afterSpeaking(receiverState)
+      : receiverStates.afterHearing(receiverState, said[at]!),
   );

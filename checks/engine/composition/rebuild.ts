@@ -3,7 +3,7 @@ import {
   keyOf,
   smallerOfLoyal,
   smallerOfTraitor,
-  standingsAfter,
+  receiverStatesAfter,
   type Outcomes,
   type Part,
   type ReachableOutcome,
@@ -38,7 +38,7 @@ export const rebuild = (
   const reached = outcomes.known(part)?.get(keyOf(target));
   if (reached === undefined) throw new Error("the target outcome was never reached");
   const { own, turns } = assigned(outcomes, part, reached, target);
-  const told = own.map((order, at) => ({ path, to: loyal[at]!, order }));
+  const sent = own.map((order, at) => ({ path, to: loyal[at]!, order }));
   const passedOn = turns.flatMap(({ speaker, said }, turn) => {
     const traitor = traitors[turn - loyal.length];
     const smaller: NamedPart = {
@@ -53,7 +53,7 @@ export const rebuild = (
       said.filter((_, at) => at !== speaker),
     );
   });
-  return [...(part.commander === "traitor" ? told : []), ...passedOn];
+  return [...(part.commander === "traitor" ? sent : []), ...passedOn];
 };
 
 /** One receiver's relay, and the order that each receiver obtains from it. */
@@ -70,11 +70,11 @@ interface RelayTurn {
 const assigned = (
   outcomes: Outcomes,
   part: Part,
-  { told, tally }: ReachableOutcome,
+  { sent, tally }: ReachableOutcome,
   target: readonly number[],
 ): { readonly own: readonly number[]; readonly turns: readonly RelayTurn[] } => {
   if (tally === null) return { own: target, turns: [] };
-  const { own, turns, outcome } = replay(outcomes, part, told, tally);
+  const { own, turns, outcome } = replay(outcomes, part, sent, tally);
   const free = outcome.map((_, at) => at);
   const places = target.map((order) => {
     const at = free.findIndex((place) => outcome[place] === order);
@@ -96,24 +96,24 @@ const assigned = (
 const replay = (
   outcomes: Outcomes,
   { loyal, traitors }: Part,
-  told: readonly number[],
+  sent: readonly number[],
   last: Tally,
 ) => {
-  const standings = outcomes.standingsAmong(loyal + traitors);
+  const receiverStates = outcomes.receiverStatesAmong(loyal + traitors);
   const tallies: Tally[] = [];
   for (let tally: Tally | null = last; tally !== null; tally = tally.before) tallies.unshift(tally);
-  let places = told.map((_, place) => place);
-  let before = tallies[0]!.standings;
-  const own = before.map((standing) => standings.own(standing));
+  let places = sent.map((_, place) => place);
+  let before = tallies[0]!.receiverStates;
+  const own = before.map((receiverState) => receiverStates.own(receiverState));
   const turns = tallies.slice(1).map(({ said }): RelayTurn => {
     const byPlace = said.map((_, place) => said[places.indexOf(place)]!);
     const speaker = byPlace.indexOf(-1);
-    const after = standingsAfter(standings, before, said);
+    const after = receiverStatesAfter(receiverStates, before, said);
     const order = after.map((_, at) => at).toSorted((a, b) => after[a]! - after[b]!);
     places = order.map((at) => places[at]!);
     before = order.map((at) => after[at]!);
     return { speaker, said: byPlace };
   });
-  const outcome = places.map((_, place) => standings.outcome(before[places.indexOf(place)]!));
+  const outcome = places.map((_, place) => receiverStates.outcome(before[places.indexOf(place)]!));
   return { own, turns, outcome };
 };

@@ -4,7 +4,7 @@ import { InvalidModel } from "../../base/errors.ts";
 import { callModel } from "../../model/apply.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
-import { numbers, type Voting } from "./ballots.ts";
+import { numbers, type Voting } from "./vote-automaton.ts";
 
 /** Returns the model's `recursion` with the selected bug's overrides, or null if it has none. */
 export const recursionOf = ({ model, bug }: Instance): Recursion | null =>
@@ -43,12 +43,12 @@ export const rolesOf = (instance: Instance): Roles => {
   const commanders = instance.nodes.filter(({ role }) => role === recursion.commander);
   const lieutenants = instance.nodes.filter(({ role }) => role === recursion.lieutenants);
   if (commanders.length !== 1)
-    throw wrong("commander", "one node of this role", String(commanders.length));
+    throw mismatch("commander", "one node of this role", String(commanders.length));
   const stranger = instance.nodes.find((it) => ![...commanders, ...lieutenants].includes(it));
   if (stranger !== undefined)
-    throw wrong("lieutenants", "no nodes but these and the commander", stranger.id);
-  const relays = askModel("relays", () => recursion.relays(instance.parameters));
-  if (!isCount(relays)) throw wrong("relays", "a whole number from 0 on", print(relays));
+    throw mismatch("lieutenants", "no nodes but these and the commander", stranger.id);
+  const relays = callRecursion("relays", () => recursion.relays(instance.parameters));
+  if (!isCount(relays)) throw mismatch("relays", "a whole number from 0 on", print(relays));
   const { traitors } = instance;
   return { recursion, commander: commanders[0]!, lieutenants, traitors, relays };
 };
@@ -58,14 +58,14 @@ const validateNames = ({ model }: Instance, recursion: Recursion): void => {
   const known = Object.keys(model.vocabulary.roles);
   for (const field of ["commander", "lieutenants"] as const) {
     const role = recursion[field];
-    if (!known.includes(role)) throw wrong(field, `one of ${known.join(", ")}`, print(role));
+    if (!known.includes(role)) throw mismatch(field, `one of ${known.join(", ")}`, print(role));
     if (typeof shows?.[role] !== "function")
-      throw wrong(`shows.${role}`, "a function", print(shows?.[role]));
+      throw mismatch(`shows.${role}`, "a function", print(shows?.[role]));
   }
   if (recursion.commander === recursion.lieutenants)
-    throw wrong("lieutenants", "a role other than the commander's", recursion.lieutenants);
+    throw mismatch("lieutenants", "a role other than the commander's", recursion.lieutenants);
   if (!Array.isArray(orders) || orders.length === 0 || new Set(orders).size < orders.length)
-    throw wrong("orders", "one order or more, each once", print(orders));
+    throw mismatch("orders", "one order or more, each once", print(orders));
 };
 
 const isCount = (value: unknown): value is number => Number.isInteger(value) && Number(value) >= 0;
@@ -75,29 +75,30 @@ const isCount = (value: unknown): value is number => Number.isInteger(value) && 
  * @throws InvalidModel unless a node that receives no other votes keeps its own order.
  */
 export const votingOf = ({ orders, vote }: Recursion): Voting => {
-  const ask = (own: number, said: readonly number[]): number => {
+  const callVote = (own: number, said: readonly number[]): number => {
     const list = orders.flatMap((order, at) => Array<string>(said[at]!).fill(order));
-    const answer = askModel("vote", () => vote(orders[own]!, Object.freeze(list)));
-    const outcome = orders.indexOf(answer);
-    if (outcome === -1) throw wrong("vote", `one of ${orders.join(", ")}`, print(answer));
+    const result = callRecursion("vote", () => vote(orders[own]!, Object.freeze(list)));
+    const outcome = orders.indexOf(result);
+    if (outcome === -1) throw mismatch("vote", `one of ${orders.join(", ")}`, print(result));
     return outcome;
   };
   const nothing = numbers(orders.length).map(() => 0);
   for (const own of numbers(orders.length)) {
-    const alone = ask(own, nothing);
+    const alone = callVote(own, nothing);
     if (alone !== own)
-      throw wrong("vote", `its own ${orders[own]} if there are no other votes`, orders[alone]!);
+      throw mismatch("vote", `its own ${orders[own]} if there are no other votes`, orders[alone]!);
   }
-  return { orders: orders.length, vote: ask };
+  return { orders: orders.length, vote: callVote };
 };
 
 /**
  * Calls a user-defined function of the model's `recursion`.
  * @throws InvalidModel that names the field, if the function throws.
  */
-export const askModel = <T>(field: string, call: () => T): T => callModel(call, placeOf(field));
+export const callRecursion = <T>(field: string, call: () => T): T =>
+  callModel(call, placeOf(field));
 
 export const placeOf = (field: string) => ({ rule: "recursion", field });
 
-const wrong = (field: string, expected: string, actual: string): InvalidModel =>
+const mismatch = (field: string, expected: string, actual: string): InvalidModel =>
   new InvalidModel(`expected ${expected}, actual ${actual}`, placeOf(field));

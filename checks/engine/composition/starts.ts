@@ -5,7 +5,7 @@ import { deepFreeze } from "../../model/freeze.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
-import { askModel, placeOf, type Roles } from "./recursion.ts";
+import { callRecursion, placeOf, type Roles } from "./recursion.ts";
 
 /** The commander's initial states and the observable node states, indexed by order. */
 export interface Starts {
@@ -43,7 +43,7 @@ export const startsOf = (instance: Instance, roles: Roles): Starts => {
 const statesOf = ({ recursion }: Roles, { role, state }: Node): readonly object[] => {
   const place = placeOf(`shows.${role}`);
   return recursion.orders.map((order) => {
-    const shown = askModel(`shows.${role}`, () => recursion.shows[role]!(order));
+    const shown = callRecursion(`shows.${role}`, () => recursion.shows[role]!(order));
     const bytes = insideSchema(`shows.${role}`, place, () => state.encode(shown));
     return deepFreeze(state.decode(bytes) as object);
   });

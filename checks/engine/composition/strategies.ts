@@ -14,12 +14,12 @@ interface Size {
  */
 export const strategiesOf = ({ nodes, traitors, relays, orders }: Size): number => {
   const lieutenants = nodes - 1;
-  const ways = (commander: "loyal" | "traitor", below: number): number => {
+  const count = (commander: "loyal" | "traitor", below: number): number => {
     const coalitions = choose(lieutenants, below);
     if (coalitions === 0) return 0;
     return coalitions * orders ** slotsOf(commander, lieutenants - below, below, relays);
   };
-  return orders * ways("loyal", traitors) + ways("traitor", traitors - 1);
+  return orders * count("loyal", traitors) + count("traitor", traitors - 1);
 };
 
 /** Counts the messages from traitors to loyal nodes in an instance and its sub-instances. */
@@ -40,9 +40,9 @@ export const slotsOf = (
 /** The binomial coefficient; 0 if `some` is out of range. */
 export const choose = (all: number, some: number): number => {
   if (some < 0 || some > all) return 0;
-  let ways = 1;
-  for (let taken = 1; taken <= some; taken++) ways = (ways * (all - some + taken)) / taken;
-  return ways;
+  let count = 1;
+  for (let taken = 1; taken <= some; taken++) count = (count * (all - some + taken)) / taken;
+  return count;
 };
 
 /** Counts the messages that a lieutenant reads: one for each relay path that ends at it. */

@@ -6,7 +6,7 @@ import type { Instance, Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
 import type { Outcomes, Part } from "./outcomes.ts";
 import { rebuild, type TraitorMessage } from "./rebuild.ts";
-import { askModel, placeOf, type Roles } from "./recursion.ts";
+import { callRecursion, placeOf, type Roles } from "./recursion.ts";
 import type { Starts } from "./starts.ts";
 
 /** A model instance with the outcomes that composition has computed for it. */
@@ -46,7 +46,7 @@ const saidOf = ({ instance, roles }: Setup, { path, to, order }: TraitorMessage)
   const receiver = nodes[to]!;
   const names = Object.freeze(path.map((index) => nodes[index]!.id));
   const place = placeOf("tells");
-  const send = askModel("tells", () =>
+  const send = callRecursion("tells", () =>
     recursion.tells(receiver.id, names, recursion.orders[order]!),
   );
   const tag = receiver.tagNumber.get(send?.tag);

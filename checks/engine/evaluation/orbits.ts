@@ -34,7 +34,7 @@ export const observedIn = (
       moves.map((to) => plain.projections[to[at]!]!),
     ),
   );
-  const [asked, results] = [new ListInterner(), [] as number[]];
+  const [inputs, results] = [new ListInterner(), [] as number[]];
   const holdingUnder = (number: number, states: readonly (readonly number[])[]): number => {
     const images = states.map((ids) => {
       const image = [...ids];
@@ -42,7 +42,7 @@ export const observedIn = (
         image[moves[number]![at]!] = orbits[at]!.lists[id]![number]!;
       return image;
     });
-    return (results[asked.intern(images.flat())] ??= plain.holding(...images));
+    return (results[inputs.intern(images.flat())] ??= plain.holding(...images));
   };
   const holding: ProjectedObservation["holding"] = (...states) => {
     const bits = holdingUnder(0, states);

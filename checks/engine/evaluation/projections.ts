@@ -5,13 +5,13 @@ import type {
   Observed,
   Standing,
 } from "../../../models/language/protocol.ts";
-import { guardedContext } from "../../model/guarded.ts";
-import { InvalidModel, type FaultPlace } from "../../base/errors.ts";
+import { guardedContext } from "../../model/misspelt-reads.ts";
+import { InvalidModel, type DefectLocation } from "../../base/errors.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { grown } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Tables } from "../states/tables.ts";
-import { askPredicate, type Look } from "../../model/ask.ts";
+import { evaluatePredicate, type ObserveFunction } from "../../model/predicate.ts";
 import { readBy, textOf, type Seen } from "../../model/observed.ts";
 import { attempt } from "../transitions/offers.ts";
 
@@ -53,7 +53,7 @@ export class Projection {
    * Interns an observed value. Calls `look` twice, to detect nondeterminism.
    * @throws InvalidModel if `look` is nondeterministic, or its value has no unique serialisation.
    */
-  observe(look: () => Observed, place: FaultPlace): number {
+  observe(look: () => Observed, place: DefectLocation): number {
     const id = this.#intern(readBy(look, place));
     if (id === this.#intern(readBy(look, place))) return id;
     throw new InvalidModel("it is not deterministic: two calls return different results", place);
@@ -94,8 +94,10 @@ export const projectObservation = (
   const seen = nodes.filter(({ role }) => observation[role] !== undefined);
   const history = observation["history"];
   const projections = [
-    ...seen.map(({ index, role }) => nodeProjection(tables, index, observation[role] as Look)),
-    ...(history === undefined ? [] : [historyProjection(tables, history as Look)]),
+    ...seen.map(({ index, role }) =>
+      nodeProjection(tables, index, observation[role] as ObserveFunction),
+    ),
+    ...(history === undefined ? [] : [historyProjection(tables, history as ObserveFunction)]),
   ];
   const roles = [...seen.map(({ role }) => role), ...(history === undefined ? [] : ["history"])];
   const valueOf = (ids: readonly number[]): object =>
@@ -110,7 +112,8 @@ export const projectObservation = (
     if (after?.every((id, at) => id === before![at]) === true) return 2 ** predicates.length - 1;
     const values = states.map(valueOf);
     return predicates.reduce(
-      (bits, { name, holds }, at) => (askPredicate(holds, values, name) ? bits | (1 << at) : bits),
+      (bits, { name, holds }, at) =>
+        evaluatePredicate(holds, values, name) ? bits | (1 << at) : bits,
       0,
     );
   };
@@ -135,7 +138,11 @@ const seenBy = (
 };
 
 /** The memoised observation of one node: a function of its state, `up` and `inboxEmpty`. */
-export const nodeProjection = (tables: Tables, index: number, look: Look): Projection => {
+export const nodeProjection = (
+  tables: Tables,
+  index: number,
+  look: ObserveFunction,
+): Projection => {
   const node = tables.instance.nodes[index]!;
   const cells = tables.cells[index]!;
   const known = new PairMap();
@@ -176,7 +183,7 @@ export const nodeProjection = (tables: Tables, index: number, look: Look): Proje
   });
 };
 
-const historyProjection = (tables: Tables, look: Look): Projection => {
+const historyProjection = (tables: Tables, look: ObserveFunction): Projection => {
   const { instance, history } = tables;
   const place = { rule: "observation of history" };
   return new Projection(instance.nodes.length + 1, (projection, number) =>

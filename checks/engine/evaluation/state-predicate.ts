@@ -10,9 +10,9 @@ export class StatePredicate {
   readonly #known = new Map<string, boolean>();
 
   /** @param name identifies the predicate in error messages. */
-  constructor(tables: Tables, name: string, asked: Within) {
-    const predicate = { name, holds: (...seen: readonly object[]) => asked.holds(...seen) };
-    const { projections, holding } = observedIn(tables, asked.observation, [predicate]);
+  constructor(tables: Tables, name: string, definition: Within) {
+    const predicate = { name, holds: (...seen: readonly object[]) => definition.holds(...seen) };
+    const { projections, holding } = observedIn(tables, definition.observation, [predicate]);
     this.#projections = projections;
     this.#evaluate = holding;
   }

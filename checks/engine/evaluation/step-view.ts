@@ -17,7 +17,7 @@ export class StepView {
   #combinations = 1;
   /** The value ids of each interned observation tuple. */
   readonly #seen: (readonly number[])[] = [];
-  readonly #answers = new PairMap();
+  readonly #results = new PairMap();
 
   constructor(tables: Tables, observation: Observation, predicates: readonly Predicate[]) {
     const { projections, holding } = observedIn(tables, observation, predicates);
@@ -62,10 +62,10 @@ export class StepView {
 
   /** Evaluates the predicates on two interned observations; returns a mask of those that hold. */
   holding(before: number, after: number): number {
-    const known = this.#answers.get(before, after);
+    const known = this.#results.get(before, after);
     if (known >= 0) return known;
     const bits = this.#evaluate(this.#seen[before]!, this.#seen[after]!);
-    this.#answers.set(before, after, bits);
+    this.#results.set(before, after, bits);
     return bits;
   }
 }

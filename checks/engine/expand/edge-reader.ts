@@ -5,7 +5,7 @@
 import { grown } from "../../base/memory/byte-table.ts";
 import type { Store } from "../store/store.ts";
 import type { Tables } from "../states/tables.ts";
-import { Walker } from "./walker.ts";
+import { RowWalker } from "./row-walker.ts";
 
 /** The outgoing edges of one state, in the fixed order of actions, as a slice of shared arrays. */
 export interface Edges {
@@ -24,7 +24,7 @@ export class EdgeReader {
   readonly #store: Store;
   readonly #symmetry: Tables["symmetry"];
   readonly #widen: () => void;
-  readonly #walker: Walker;
+  readonly #walker: RowWalker;
   /**
    * The edges of states `#first..#last - 1` are buffered. `#begins` holds the offset of each
    * state's edges, followed by the end offset.
@@ -52,7 +52,7 @@ export class EdgeReader {
     this.#store = store;
     this.#symmetry = tables.symmetry;
     this.#widen = widen;
-    this.#walker = new Walker(tables, store, this.#pace);
+    this.#walker = new RowWalker(tables, store, this.#pace);
     this.#walker.batch.isFiltering = false;
   }
 

@@ -10,7 +10,7 @@ import type { Observer } from "../memos/observer.ts";
 import type { RowStepper } from "./row-stepper.ts";
 import { Store } from "../store/store.ts";
 import type { Tables } from "../states/tables.ts";
-import { Walker } from "./walker.ts";
+import { RowWalker } from "./row-walker.ts";
 
 /** The maximum number of states expanded between two clock checks. */
 const ROWS_APART = 1 << 12;
@@ -47,7 +47,7 @@ export class Expander {
   readonly #observers: readonly Observer[];
   readonly #bounds: RowBounds;
   readonly #pacing: Pacing;
-  readonly #walker: Walker;
+  readonly #walker: RowWalker;
   readonly #batch: Batch;
   readonly #stepper: RowStepper;
   /** The index of the state that is being expanded. */
@@ -69,11 +69,11 @@ export class Expander {
     this.#columns = new Columns(tables);
     this.#symmetry = tables.symmetry;
     this.store = new Store(this.#columns.firstLayout());
-    this.#walker = new Walker(tables, this.store, this.#pace);
+    this.#walker = new RowWalker(tables, this.store, this.#pace);
     this.#batch = this.#walker.batch;
     this.#batch.isFiltering = observers.every(({ stepping }) => !stepping);
     this.#stepper = this.#walker.stepper;
-    tables.lists.pool.onForget = () => this.addToCoverage();
+    tables.lists.pool.onEvict = () => this.addToCoverage();
   }
 
   /** The number of transitions generated from expanded states. */
@@ -108,7 +108,7 @@ export class Expander {
       const stretch = Math.min(to, (this.#row | (ROWS_APART - 1)) + 1);
       const row = this.#walker.rows(this.#row, stretch);
       if (this.#stop !== "limit") this.#row = row;
-      if (this.#stepper.hasOverflowed && this.#stop === null) this.#retreat();
+      if (this.#stepper.hasOverflowed && this.#stop === null) this.#retryAfterOverflow();
       else if (this.#row < to) this.#isInterrupted();
     }
     // A half-expanded state's transitions count as generated, but not towards rule coverage.
@@ -132,8 +132,8 @@ export class Expander {
    * Handles a column overflow during a state's expansion: drops its successors from the batch and
    * the duplicate filter, flushes those of earlier states, and repacks. The state is then retried.
    */
-  #retreat(): void {
-    this.#batch.retreat();
+  #retryAfterOverflow(): void {
+    this.#batch.rollBackRow();
     this.widen();
   }
 

@@ -67,12 +67,14 @@ export class RowStepper {
   }
 
   /** Returns the id of the list of messages that traitors can forge for a node in a state. */
-  numberTold(place: number, row: number): number {
+  forgeryListNumber(place: number, row: number): number {
     const { lists } = this.#tables;
     const node = lists.columnOf(place);
     const cell = this.#store.read(row, node);
-    const around = this.#store.read(row, this.#columns.environment);
-    const number = this.#derived(place, row, () => lists.numberTold(node, cell, around));
+    const environmentId = this.#store.read(row, this.#columns.environment);
+    const number = this.#derived(place, row, () =>
+      lists.forgeryListNumber(node, cell, environmentId),
+    );
     lists.pool.reserve(place, number + 1);
     return number;
   }
@@ -173,9 +175,9 @@ export class RowStepper {
       const next = cells[node]!.next(cell, effect.after[at]!, cells[node]!.inbox(cell));
       if (!this.#move(to, node, next - cell)) return Change.overflow;
     }
-    const around = this.#read(to, this.#columns.environment);
-    const learnt = environment.learn(around, learning.from(traitors, effect.sends));
-    if (!this.#move(to, this.#columns.environment, learnt - around)) return Change.overflow;
+    const environmentId = this.#read(to, this.#columns.environment);
+    const learnt = environment.learn(environmentId, learning.from(traitors, effect.sends));
+    if (!this.#move(to, this.#columns.environment, learnt - environmentId)) return Change.overflow;
     for (const envelope of effect.sends) {
       const receiver = this.#tables.envelopes.receiver(envelope);
       const cell = this.#read(to, receiver);
@@ -206,7 +208,7 @@ export class RowStepper {
     this.#batch.begin();
     this.hasAbandonedRow = false;
     const { pool } = this.#tables.lists;
-    if (pool.top > pool.softLimit) pool.makeRoom(row);
+    if (pool.top > pool.softLimit) pool.growOrEvict(row);
   }
 
   /** Rolls back the use counts of a state's first `places` transition lists. Returns `row`. */
@@ -228,7 +230,7 @@ export class RowStepper {
   reserve(): void {
     const { cells, lists, environment } = this.#tables;
     for (let node = 0; node < cells.length; node++) lists.pool.reserve(node, cells[node]!.size);
-    if (lists.firstTold > cells.length) lists.pool.reserve(cells.length, environment.size);
+    if (lists.firstForgeryPlace > cells.length) lists.pool.reserve(cells.length, environment.size);
   }
 
   /** Rolls back the coverage of rules that were first enabled in state `row` or later. */

@@ -34,7 +34,7 @@ export class WalkAny implements Walk {
    */
   #row(row: number): number {
     const { lists: memo, store, batch, counts, stepper, pace } = this.#sources;
-    const { pool: lists, firstTold } = memo;
+    const { pool: lists, firstForgeryPlace: firstTold } = memo;
     const { firsts } = lists;
     const { words, word, shift, mask } = store.layout;
     const base = row * words;
@@ -45,7 +45,7 @@ export class WalkAny implements Walk {
       const number =
         place < firstTold
           ? (store.rows[base + word[column]!]! >>> shift[column]!) & mask[column]!
-          : stepper.numberTold(place, row);
+          : stepper.forgeryListNumber(place, row);
       let at = lists.starts[firsts[place]! + number]!;
       if (at < 0) {
         at = stepper.list(place, number, row);

@@ -5,46 +5,46 @@
 import { Interrupted } from "../../base/errors.ts";
 import type { NumberedAction } from "../states/path.ts";
 import type { Search } from "../search/search.ts";
-import type { Lasso } from "./answer.ts";
-import { stepsFrom, type Step } from "./steps.ts";
-import { Mark, type Pending } from "./pending.ts";
+import type { Lasso } from "./result.ts";
+import { stepsFrom, type ClassifiedStep } from "./steps.ts";
+import { Mark, type LivenessMarks } from "./marks.ts";
 import { ROWS_APART, type IsOver } from "./sweeps.ts";
-import type { Limited } from "./limited.ts";
+import type { LimitBlockedActions } from "./limit-blocked.ts";
 
 /** The maximum number of SCC entry states that are tried in search of a short cycle. */
 const MAX_STARTS = 16;
 
 /** The possible ends of a lasso: stuttering states and fair SCCs with a pending obligation. */
-interface Places {
+interface LassoTargets {
   /** Whether a fair run may stutter forever in a state. */
-  readonly staysAt: (row: number) => boolean;
+  readonly canStutter: (row: number) => boolean;
   /** The SCCs that contain a fair cycle. */
-  readonly loops: readonly (readonly number[])[];
-  readonly limited: Limited;
+  readonly components: readonly (readonly number[])[];
+  readonly limited: LimitBlockedActions;
 }
 
-export const lassoTo = async (
+export const buildLasso = async (
   search: Search,
-  pending: Pending,
-  { staysAt, loops: fair, limited }: Places,
+  marks: LivenessMarks,
+  { canStutter, components: fair, limited }: LassoTargets,
   isOver: IsOver,
 ): Promise<Lasso> => {
   const loopAt = new Map(fair.flatMap((rows) => rows.map((row) => [row, rows] as const)));
-  const isEnd = (row: number): boolean => loopAt.has(row) || staysAt(row);
-  const { ends, parents } = await nearest(search, pending, isEnd, isOver);
-  const still = ends.find(staysAt);
+  const isEnd = (row: number): boolean => loopAt.has(row) || canStutter(row);
+  const { ends, parents } = await nearestEnds(search, marks, isEnd, isOver);
+  const stuttering = ends.find(canStutter);
   const loops =
-    still === undefined
+    stuttering === undefined
       ? ends
           .slice(0, MAX_STARTS)
-          .map((end) => ({ end, loop: loopFrom(search, limited, loopAt.get(end)!, end) }))
-      : [{ end: still, loop: [] }];
+          .map((end) => ({ end, loop: fairCycleFrom(search, limited, loopAt.get(end)!, end) }))
+      : [{ end: stuttering, loop: [] }];
   const { end, loop } = loops.reduce((best, one) =>
     one.loop.length < best.loop.length ? one : best,
   );
-  const stem = [end];
-  for (let at = parents.get(end) ?? -1; at >= 0; at = parents.get(at) ?? -1) stem.unshift(at);
-  return { stem, loop };
+  const prefix = [end];
+  for (let at = parents.get(end) ?? -1; at >= 0; at = parents.get(at) ?? -1) prefix.unshift(at);
+  return { prefix, loop };
 };
 
 interface Nearest {
@@ -58,14 +58,14 @@ interface Nearest {
  * Multi-source BFS from the states that trigger the obligation, through states in which the goal is
  * false, to the nearest end states. A path costs the BFS depth of its source plus its own length.
  */
-const nearest = async (
+const nearestEnds = async (
   { found }: Search,
-  pending: Pending,
+  marks: LivenessMarks,
   isEnd: (row: number) => boolean,
   isOver: IsOver,
 ): Promise<Nearest> => {
   const parents = new Map<number, number>();
-  const starts = pending.rowsWith(Mark.due);
+  const starts = marks.rowsWith(Mark.triggered);
   let start = starts.next();
   let reached: readonly number[] = [];
   for (let level = 1; reached.length > 0 || start.done !== true; level++) {
@@ -85,7 +85,7 @@ const nearest = async (
       const { to, begin, end } = found.edges(row);
       for (let at = begin; at < end; at++) {
         const other = to[at]!;
-        if (!pending.has(other, Mark.pending) || parents.has(other)) continue;
+        if (!marks.has(other, Mark.unmet) || parents.has(other)) continue;
         parents.set(other, row);
         next.push(other);
       }
@@ -99,62 +99,62 @@ const nearest = async (
  * Builds a weakly fair cycle inside an SCC, greedily: takes the shortest path to a step that serves
  * or disables a starved fairness class until none is starved, then returns to the first state.
  */
-const loopFrom = (
+const fairCycleFrom = (
   search: Search,
-  limited: Limited,
+  limited: LimitBlockedActions,
   rows: readonly number[],
-  home: number,
+  origin: number,
 ): readonly NumberedAction[] => {
   const inside = new Set(rows);
-  const known = new Map<number, readonly Step[]>();
-  const stepsAt = (row: number): readonly Step[] => {
+  const known = new Map<number, readonly ClassifiedStep[]>();
+  const stepsAt = (row: number): readonly ClassifiedStep[] => {
     const steps = known.get(row) ?? stepsFrom(search, row);
     known.set(row, steps);
     return steps;
   };
-  const owedAt = (row: number): ReadonlySet<string> =>
+  const enabledAt = (row: number): ReadonlySet<string> =>
     new Set([
       ...stepsAt(row).flatMap(({ enables }) => enables),
       ...limited.classes(search.found.columns(row)),
     ]);
-  const loop: Step[] = [];
-  let owed = [...owedAt(home)];
-  let at = home;
-  const go = (steps: readonly Step[]): void => {
+  const loop: ClassifiedStep[] = [];
+  let starved = [...enabledAt(origin)];
+  let at = origin;
+  const go = (steps: readonly ClassifiedStep[]): void => {
     for (const step of steps) {
-      const here = owedAt(step.to);
-      owed = owed.filter((name) => here.has(name) && !step.serves.includes(name));
+      const here = enabledAt(step.to);
+      starved = starved.filter((name) => here.has(name) && !step.serves.includes(name));
       at = step.to;
     }
     loop.push(...steps);
   };
   /** Counts the fairness classes that are still starved after a step. */
-  const leftAfter = ({ to, serves }: Step): number => {
-    const here = owedAt(to);
-    return owed.filter((name) => here.has(name) && !serves.includes(name)).length;
+  const starvedAfter = ({ to, serves }: ClassifiedStep): number => {
+    const here = enabledAt(to);
+    return starved.filter((name) => here.has(name) && !serves.includes(name)).length;
   };
-  const wayTo = (gainOf: (step: Step) => number): readonly Step[] =>
-    shortestWay(at, (row) => stepsAt(row).filter(({ to }) => inside.has(to)), gainOf);
-  while (owed.length > 0) go(wayTo((step) => owed.length - leftAfter(step)));
-  if (at !== home || loop.length === 0) go(wayTo(({ to }) => (to === home ? 1 : 0)));
+  const pathTo = (gainOf: (step: ClassifiedStep) => number): readonly ClassifiedStep[] =>
+    shortestPath(at, (row) => stepsAt(row).filter(({ to }) => inside.has(to)), gainOf);
+  while (starved.length > 0) go(pathTo((step) => starved.length - starvedAfter(step)));
+  if (at !== origin || loop.length === 0) go(pathTo(({ to }) => (to === origin ? 1 : 0)));
   return loop.map(({ action, number }) => ({ action, number }));
 };
 
 /** BFS for the shortest path whose last step has a positive gain; ties go to the largest gain. */
-const shortestWay = (
+const shortestPath = (
   from: number,
-  stepsAt: (row: number) => readonly Step[],
-  gainOf: (step: Step) => number,
-): readonly Step[] => {
-  const ways = new Map<number, readonly Step[]>([[from, []]]);
-  let [best, most]: [readonly Step[] | null, number] = [null, 0];
-  for (const [row, way] of ways) {
+  stepsAt: (row: number) => readonly ClassifiedStep[],
+  gainOf: (step: ClassifiedStep) => number,
+): readonly ClassifiedStep[] => {
+  const paths = new Map<number, readonly ClassifiedStep[]>([[from, []]]);
+  let [best, maxGain]: [readonly ClassifiedStep[] | null, number] = [null, 0];
+  for (const [row, path] of paths) {
     // BFS visits paths in order of length, so no later path can be shorter.
-    if (best !== null && way.length >= best.length) break;
+    if (best !== null && path.length >= best.length) break;
     for (const step of stepsAt(row)) {
       const gain = gainOf(step);
-      if (gain > most) [best, most] = [[...way, step], gain];
-      if (!ways.has(step.to)) ways.set(step.to, [...way, step]);
+      if (gain > maxGain) [best, maxGain] = [[...path, step], gain];
+      if (!paths.has(step.to)) paths.set(step.to, [...path, step]);
     }
   }
   if (best === null) throw new Error("a component of the state graph is not connected");

@@ -8,11 +8,11 @@ import { NONE } from "../../semantics/network/events.ts";
 import type { Search } from "../search/search.ts";
 
 /** A transition that changes the state, or a self-loop that counts as a step for fairness. */
-export interface Step extends NumberedAction, Classes {
+export interface ClassifiedStep extends NumberedAction, Classes {
   readonly to: number;
 }
 
-export const stepsFrom = ({ found, tables }: Search, row: number): readonly Step[] => {
+export const stepsFrom = ({ found, tables }: Search, row: number): readonly ClassifiedStep[] => {
   const from = found.columns(row);
   const traitors = [...traitorsOf(tables, from)];
   const listed = [...successors(tables, from)].map(({ action, columns, entry }, number) => {
@@ -41,12 +41,12 @@ const idleLieTo = (tables: Tables, columns: readonly number[], node: Node): Acti
   const { instance, cells, environment, adversary, steps, history } = tables;
   const [table, cell] = [cells[node.index]!, columns[node.index]!];
   if (!table.isUp(cell)) return null;
-  const [around, local] = [columns[cells.length]!, table.local(cell)];
+  const [environmentId, local] = [columns[cells.length]!, table.local(cell)];
   const traitors = traitorsOf(tables, columns);
-  const { known } = environment.value(around);
+  const { known } = environment.value(environmentId);
   for (const sender of traitors) {
     const link = environment.gate({ open: [sender * instance.nodes.length + node.index] });
-    if (!environment.isOpen(around, link)) continue;
+    if (!environment.isOpen(environmentId, link)) continue;
     for (const [tag, { votes, network }] of node.receives.entries()) {
       if (votes !== null) continue;
       const { offers } = adversary.menuOf(node, tag, { sender, round: 0, traitors, known });

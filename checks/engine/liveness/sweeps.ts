@@ -11,7 +11,7 @@ export const ROWS_APART = 64;
 
 export interface Visitor {
   /** Whether to visit a state in the current pass. */
-  readonly isAsked: (row: number) => boolean;
+  readonly shouldVisit: (row: number) => boolean;
   /** Visits a state; returns whether it changed a mark on which other visits depend. */
   readonly visit: (row: number, edges: Edges) => boolean;
 }
@@ -42,11 +42,11 @@ const visitBlock = (
   found: FoundStates,
   from: number,
   isDown: boolean,
-  { isAsked, visit }: Visitor,
+  { shouldVisit, visit }: Visitor,
 ): boolean => {
   const rows: number[] = [];
   const to = Math.min(from + AHEAD, found.expanded);
-  for (let row = from; row < to; row++) if (isAsked(row)) rows.push(row);
+  for (let row = from; row < to; row++) if (shouldVisit(row)) rows.push(row);
   const [lowest, highest] = [rows[0], rows.at(-1)];
   if (lowest === undefined || highest === undefined) return false;
   // Reading a whole range of states pays off only if most of them are visited.

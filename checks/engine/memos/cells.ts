@@ -6,7 +6,7 @@
 import { OutOfMemory } from "../../base/errors.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { enter, leave, twice, without, type Inbox } from "../../semantics/network/inbox.ts";
-import { earliest } from "../../semantics/network/known.ts";
+import { withEarliest } from "../../semantics/network/known-signatures.ts";
 import { ByteTable, grown } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 
@@ -33,7 +33,7 @@ export class CellTable {
   readonly #resetsLinks: boolean;
   readonly #isObsolete: ObsoleteFilter | null;
   /** Each cell's local state id, traitor set and up flag, packed into one integer. */
-  #standing = new Int32Array(64);
+  #packedStates = new Int32Array(64);
   #inbox = new Int32Array(64);
   #size = 0;
 
@@ -61,40 +61,41 @@ export class CellTable {
     return this.#size;
   }
 
-  local = (cell: number): number => Math.floor(this.#standing[cell]! / (2 * this.#coalitions));
-  coalition = (cell: number): number => (this.#standing[cell]! >> 1) % this.#coalitions;
-  isUp = (cell: number): boolean => (this.#standing[cell]! & 1) === 1;
+  local = (cell: number): number => Math.floor(this.#packedStates[cell]! / (2 * this.#coalitions));
+  coalition = (cell: number): number => (this.#packedStates[cell]! >> 1) % this.#coalitions;
+  isUp = (cell: number): boolean => (this.#packedStates[cell]! & 1) === 1;
   /** Whether the node has crashed, and may restart. False for a stateless traitor. */
   isDown = (cell: number): boolean => !this.isUp(cell) && !this.isStateless(this.coalition(cell));
   isStateless = (coalition: number): boolean => this.#loyalties[coalition] === "traitor";
   isLoyal = (cell: number): boolean => this.#loyalties[this.coalition(cell)] === "loyal";
   /** Returns a node's local state id, traitor set and up flag, packed into one integer. */
-  standing = (cell: number): number => this.#standing[cell]!;
+  packedState = (cell: number): number => this.#packedStates[cell]!;
   /** Returns the intern id of a node's inbox; 0 is the empty inbox. */
   inbox = (cell: number): number => this.#inbox[cell]!;
 
   /** Interns a cell (a node's state and inbox), and returns its id. @throws OutOfMemory */
   intern(local: number, inbox: number, up: boolean, coalition = 0): number {
-    const standing = 2 * (local * this.#coalitions + coalition) + (up ? 1 : 0);
-    if (standing > 0x7fff_ffff) throw new OutOfMemory("a node has too many states for its table");
+    const packedState = 2 * (local * this.#coalitions + coalition) + (up ? 1 : 0);
+    if (packedState > 0x7fff_ffff)
+      throw new OutOfMemory("a node has too many states for its table");
     if (this.#isObsolete !== null && inbox !== 0) {
-      const known = this.#cells.get(standing, inbox);
+      const known = this.#cells.get(packedState, inbox);
       if (known >= 0) return known;
       const kept = this.#withoutObsolete(local, inbox);
       if (kept !== inbox) {
         const cell = this.intern(local, kept, up, coalition);
-        this.#cells.set(standing, inbox, cell);
+        this.#cells.set(packedState, inbox, cell);
         return cell;
       }
     }
-    const cell = this.#cells.intern(standing, inbox, this.#size);
+    const cell = this.#cells.intern(packedState, inbox, this.#size);
     if (cell < this.#size) return cell;
     this.#size++;
-    if (cell === this.#standing.length) {
-      this.#standing = grown(this.#standing, cell + 1);
+    if (cell === this.#packedStates.length) {
+      this.#packedStates = grown(this.#packedStates, cell + 1);
       this.#inbox = grown(this.#inbox, cell + 1);
     }
-    this.#standing[cell] = standing;
+    this.#packedStates[cell] = packedState;
     this.#inbox[cell] = inbox;
     return cell;
   }
@@ -133,7 +134,7 @@ export class CellTable {
       next = isKnown
         ? this.internInbox(
             this.envelopesIn(inbox),
-            earliest(this.knownIn(inbox), envelope, this.#envelopes),
+            withEarliest(this.knownIn(inbox), envelope, this.#envelopes),
           )
         : this.#changed(inbox, enter(this.envelopesIn(inbox), envelope, this.#envelopes));
       this.#entered.set(inbox, envelope, next);

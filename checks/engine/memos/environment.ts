@@ -97,7 +97,7 @@ export class Environment {
 
   /** Applies a gate (guarded update): the next environment, or `FORBIDDEN`. @throws InvalidModel */
   pass(environment: number, gate: number): number {
-    const known = this.#ask(environment, gate);
+    const known = this.#lookUp(environment, gate);
     if (known !== OPEN) return known;
     for (const pool of this.#gates[gate]!.spends ?? []) this.#spent.add(pool);
     const { learns = [] } = this.#gates[gate]!;
@@ -114,7 +114,7 @@ export class Environment {
 
   /** Whether a gate's guard holds. Consumes no budget. @throws InvalidModel */
   isOpen(environment: number, gate: number): boolean {
-    return this.#ask(environment, gate) !== FORBIDDEN;
+    return this.#lookUp(environment, gate) !== FORBIDDEN;
   }
 
   /** Whether a gate's guard is false only because one of the given budgets is exhausted. */
@@ -125,7 +125,7 @@ export class Environment {
     return throughGate({ ...now, left }, this.#gates[gate]!) !== null;
   }
 
-  #ask(environment: number, gate: number): number {
+  #lookUp(environment: number, gate: number): number {
     const table = this.#next[gate]!;
     const known = environment < table.length ? table[environment]! : UNKNOWN;
     return known === UNKNOWN ? this.#derive(environment, gate) : known;

@@ -3,7 +3,7 @@
  * read. Recorders are pure functions, so they are memoised.
  */
 import type { Recorder } from "../../../models/language/protocol.ts";
-import { InvalidModel, type FaultPlace } from "../../base/errors.ts";
+import { InvalidModel, type DefectLocation } from "../../base/errors.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { SAMPLE_SIZE, Sample } from "./sample.ts";
@@ -15,9 +15,9 @@ import type { Instance } from "../../model/instance.ts";
 import type { JointStep } from "../../model/joint-steps.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
 import {
-  isRecordedTogether,
+  isJointStepRecorded,
   recorded,
-  recordedTogether,
+  recordJointStep,
   recorderOf,
 } from "../../model/recorders.ts";
 import type { Codec } from "../../model/schema/codec.ts";
@@ -38,7 +38,7 @@ export class History {
   /** Memo: (history id, effect of a joint step) -> next history id. */
   readonly #nextJoint = new PairMap();
   readonly #isJoint: ReadonlySet<JointStep>;
-  readonly #asked = new Sample<{
+  readonly #sample = new Sample<{
     readonly history: number;
     readonly step: number;
     readonly next: number;
@@ -53,7 +53,7 @@ export class History {
     this.#steps = steps;
     this.#codec = kept ? instance.history : null;
     this.#isJoint = new Set(
-      kept ? instance.joint.filter((step) => isRecordedTogether(instance, step)) : [],
+      kept ? instance.joint.filter((step) => isJointStepRecorded(instance, step)) : [],
     );
     const initial = instance.model.history?.initial;
     this.#known.intern(
@@ -98,7 +98,7 @@ export class History {
     const next = this.#record(history, step);
     if (this.#steps.repeats.takesNext(true)) this.#expectSame(history, step, next);
     this.#next.set(history, step, next);
-    if (this.#asked.takesNext()) this.#asked.keep({ history, step, next });
+    if (this.#sample.takesNext()) this.#sample.keep({ history, step, next });
     this.onInput?.(history, step, next);
     return next;
   }
@@ -116,7 +116,7 @@ export class History {
 
   /** Reruns a sample of history updates, to detect nondeterminism. @throws InvalidModel */
   rerunSample(): void {
-    for (const { history, step, next } of this.#asked.kept.toReversed())
+    for (const { history, step, next } of this.#sample.kept.toReversed())
       this.#expectSame(history, step, next);
   }
 
@@ -144,14 +144,14 @@ export class History {
     );
     const record = (): number =>
       this.#derive(history, place, (past) =>
-        recordedTogether(this.#instance, past, { step, before: earlier!, after: later! }),
+        recordJointStep(this.#instance, past, { step, before: earlier!, after: later! }),
       );
     const next = record();
     if (this.#steps.repeats.takesNext(true) && next !== record()) throw notDeterministic(place);
     return next;
   }
 
-  #derive(history: number, place: FaultPlace, record: (past: object) => object): number {
+  #derive(history: number, place: DefectLocation, record: (past: object) => object): number {
     const next = callModel(() => record(this.value(history)), place);
     return insideSchema("history", place, () => this.#known.intern(this.#codec!.encode(next)));
   }
@@ -163,5 +163,5 @@ export class History {
   }
 }
 
-const notDeterministic = (place: FaultPlace): InvalidModel =>
+const notDeterministic = (place: DefectLocation): InvalidModel =>
   new InvalidModel("it is not deterministic: two runs on equal input differ", place);

@@ -4,7 +4,7 @@
  */
 import { grown } from "../../base/memory/byte-table.ts";
 import type { Instance } from "../../model/instance.ts";
-import { isWilling } from "../../model/joint-rule.ts";
+import { mayInitiate } from "../../model/joint-rule.ts";
 import type { StepMemo } from "./steps.ts";
 
 const OPEN = 1;
@@ -19,7 +19,7 @@ export class JointGuards {
    * For each joint step, by its initiator's local state: 0 (unknown), `OPEN` or `SHUT`. Steps that
    * differ only in their partners share an entry.
    */
-  readonly #known: { answers: Int32Array }[] = [];
+  readonly #known: { results: Int32Array }[] = [];
 
   constructor(instance: Instance, steps: StepMemo) {
     this.#instance = instance;
@@ -27,25 +27,25 @@ export class JointGuards {
     for (const [at, { tag, node, payload }] of instance.joint.entries()) {
       const last = instance.joint[at - 1];
       const isSame = last?.tag === tag && last.node === node && last.payload === payload;
-      this.#known.push(isSame ? this.#known[at - 1]! : { answers: new Int32Array(64) });
+      this.#known.push(isSame ? this.#known[at - 1]! : { results: new Int32Array(64) });
     }
   }
 
   /** @param number index of the step in `instance.joint`. @throws InvalidModel */
   isShut(number: number, local: number): boolean {
-    const { answers } = this.#known[number]!;
-    const known = local < answers.length ? answers[local]! : 0;
-    return (known === 0 ? this.#ask(number, local) : known) === SHUT;
+    const { results } = this.#known[number]!;
+    const known = local < results.length ? results[local]! : 0;
+    return (known === 0 ? this.#evaluate(number, local) : known) === SHUT;
   }
 
-  #ask(number: number, local: number): number {
+  #evaluate(number: number, local: number): number {
     const step = this.#instance.joint[number]!;
     const state = this.#steps.state(step.node, local);
     const known = this.#known[number]!;
-    if (local >= known.answers.length) known.answers = grown(known.answers, local + 1);
-    const answer = isWilling(this.#instance, step, state) ? OPEN : SHUT;
-    known.answers[local] = answer;
+    if (local >= known.results.length) known.results = grown(known.results, local + 1);
+    const result = mayInitiate(this.#instance, step, state) ? OPEN : SHUT;
+    known.results[local] = result;
     this.onInput?.(number, local);
-    return answer;
+    return result;
   }
 }

@@ -1,8 +1,8 @@
 /** Memo of joint (multi-node atomic) steps: (step, local states) -> (next states, sends). */
 import { InvalidModel } from "../../base/errors.ts";
-import { ChoiceMap } from "../../base/memory/choice-map.ts";
+import { ProjectionMap } from "../../base/memory/projection-map.ts";
 import type { Instance } from "../../model/instance.ts";
-import { askJointly } from "../../model/joint-rule.ts";
+import { applyJointRule } from "../../model/joint-rule.ts";
 import type { JointStep } from "../../model/joint-steps.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
 import { envelopesOf } from "../../model/sends.ts";
@@ -39,7 +39,7 @@ interface Sources {
 interface SampledRun {
   readonly step: JointStep;
   readonly locals: readonly number[];
-  readonly answer: JointEffect | null;
+  readonly result: JointEffect | null;
 }
 
 export class JointMemo {
@@ -55,7 +55,7 @@ export class JointMemo {
    * One memo per number of participants: (step, local states) -> index into `#effects`, or 0 if the
    * step is disabled.
    */
-  #known: ChoiceMap[] = [];
+  #known: ProjectionMap[] = [];
   #size = 0;
   #effects: (JointEffect | null)[] = [null];
   #made = 0;
@@ -83,48 +83,48 @@ export class JointMemo {
     const { nodes } = step;
     for (const node of nodes) if (locals[node]! < 0) return null;
     if (this.guards.isShut(number, locals[step.node]!)) return null;
-    const map = (this.#known[nodes.length] ??= new ChoiceMap(nodes.length));
+    const map = (this.#known[nodes.length] ??= new ProjectionMap(nodes.length));
     const known = map.get(number, nodes, locals);
     if (known >= 0) return this.#effects[known]!;
     const states = nodes.map((node) => locals[node]!);
-    const answer = this.#derive(step, states);
-    map.add(number, nodes, locals, answer === null ? 0 : this.#effects.push(answer) - 1);
+    const result = this.#derive(step, states);
+    map.add(number, nodes, locals, result === null ? 0 : this.#effects.push(result) - 1);
     if (++this.#size > MAX_KEPT) {
       this.#known = [];
       this.#effects = [null];
       this.#size = 0;
     }
-    this.onInput?.(number, states, answer);
-    return answer;
+    this.onInput?.(number, states, result);
+    return result;
   }
 
   /** Reruns a sample of the memoised calls, to detect nondeterminism. @throws InvalidModel */
   rerunSample(): void {
-    for (const { step, locals, answer } of this.#sample.kept.toReversed())
-      expectSame(step, answer, this.#run(step, locals));
+    for (const { step, locals, result } of this.#sample.kept.toReversed())
+      expectSame(step, result, this.#run(step, locals));
   }
 
   #derive(step: JointStep, locals: readonly number[]): JointEffect | null {
     this.#sources.steps.onRun();
-    const answer = this.#run(step, locals);
+    const result = this.#run(step, locals);
     if (this.#sources.steps.repeats.takesNext(true))
-      expectSame(step, answer, this.#run(step, locals));
-    answer?.after.forEach((after, at) =>
+      expectSame(step, result, this.#run(step, locals));
+    result?.after.forEach((after, at) =>
       this.#sources.obsolete.noteJoint(step.nodes[at]!, {
         before: locals[at]!,
         after,
         rule: step.name,
       }),
     );
-    if (answer !== null && isEqual(answer.after, locals))
-      for (const sent of answer.sends) this.bareSends.add(sent);
-    if (this.#sample.takesNext()) this.#sample.keep({ step, locals, answer });
-    return answer;
+    if (result !== null && isEqual(result.after, locals))
+      for (const sent of result.sends) this.bareSends.add(sent);
+    if (this.#sample.takesNext()) this.#sample.keep({ step, locals, result });
+    return result;
   }
 
   #run(step: JointStep, locals: readonly number[]): JointEffect | null {
     const states = step.nodes.map((node, at) => this.#sources.steps.state(node, locals[at]!));
-    const outcomes = askJointly(this.#sources.instance, step, states);
+    const outcomes = applyJointRule(this.#sources.instance, step, states);
     return outcomes && this.#interned(step, locals, outcomes);
   }
 

@@ -1,6 +1,6 @@
 /** Messages that traitors forge, with the steps that they cause; deduplicated by effect. */
 import type { Instance, Node } from "../../model/instance.ts";
-import { losesLinks } from "../../model/partitions.ts";
+import { hasPartitions } from "../../model/partitions.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { History } from "./ghost-state.ts";
@@ -40,7 +40,7 @@ export class Lies {
       const isRecorded = history.records(step);
       if (after === local && sends.length === 0 && !isRecorded) return [];
       // With partitions the sender matters: one traitor may be reachable while another is not.
-      const link = losesLinks(instance) ? `from ${envelopes.sender(envelope)}: ` : "";
+      const link = hasPartitions(instance) ? `from ${envelopes.sender(envelope)}: ` : "";
       const effect = link + (isRecorded ? `step ${step}` : [after, ...sends].join());
       return [{ envelope, step, effect }];
     });

@@ -26,12 +26,12 @@ interface Images {
 }
 
 /** The model's `obsolete` predicate for one message type at one node. */
-interface Claim {
+interface Declaration {
   readonly node: Node;
   /** The index of the message type among those that the node receives. */
   readonly tag: number;
   /** Memo by local state and message. `taken`: declared obsolete, but its rule is enabled. */
-  readonly answers: FieldMemo<"matters" | "obsolete" | "taken">;
+  readonly results: FieldMemo<"matters" | "obsolete" | "taken">;
 }
 
 /** A change of a node's local state, and the rule that made it. */
@@ -45,15 +45,15 @@ export class ObsoleteMessages {
   /** Whether any message was dropped as obsolete. */
   hasDropped = false;
   readonly #sources: Sources;
-  readonly #claims: readonly Claim[];
+  readonly #declarations: readonly Declaration[];
   /** For each node, its state changes by joint steps, which the step memo does not record. */
   readonly #joint: readonly Map<string, Change>[];
 
   constructor(sources: Sources) {
     this.#sources = sources;
     const { nodes } = sources.instance;
-    this.#claims = nodes.flatMap((node) =>
-      node.receives.flatMap((message, tag) => this.#claimOf(node, message, tag)),
+    this.#declarations = nodes.flatMap((node) =>
+      node.receives.flatMap((message, tag) => this.#declarationOf(node, message, tag)),
     );
     this.#joint = nodes.map(() => new Map());
     this.filters = nodes.map(({ index }) => this.#filterOf(index));
@@ -63,16 +63,21 @@ export class ObsoleteMessages {
   readonly filters: readonly (((local: number, envelope: number) => boolean) | null)[];
 
   #filterOf(node: number): ((local: number, envelope: number) => boolean) | null {
-    const claims = this.#claims.filter((claim) => claim.node.index === node);
-    if (claims.length === 0) return null;
-    const answers = new Map(claims.map((claim) => [claim.tag, claim.answers]));
+    const declarations = this.#declarations.filter(
+      (declaration) => declaration.node.index === node,
+    );
+    if (declarations.length === 0) return null;
+    const results = new Map(
+      declarations.map((declaration) => [declaration.tag, declaration.results]),
+    );
     const { tag } = this.#sources.envelopes;
-    return (local, envelope) => answers.get(tag(envelope))?.answer(local, envelope) === "obsolete";
+    return (local, envelope) => results.get(tag(envelope))?.result(local, envelope) === "obsolete";
   }
 
   /** Records a state change by a joint step, since `verify` needs all steps of a node. */
   noteJoint(node: number, change: Change): void {
-    if (this.#claims.length > 0) this.#joint[node]!.set(`${change.before},${change.after}`, change);
+    if (this.#declarations.length > 0)
+      this.#joint[node]!.set(`${change.before},${change.after}`, change);
   }
 
   /**
@@ -82,38 +87,40 @@ export class ObsoleteMessages {
    * @throws NotReducible if an `obsolete` predicate distinguishes symmetric nodes.
    */
   verify(generators: readonly Images[]): void {
-    if (this.#claims.length === 0) return;
+    if (this.#declarations.length === 0) return;
     const { envelopes, steps, instance } = this.#sources;
     // A message dropped at send time is in no inbox, so its permuted images are not interned yet.
     for (let envelope = 0; envelope < envelopes.size; envelope++)
       if (!envelopes.isKnown(envelope))
         for (const images of generators) images.envelopeOf(envelope);
     const all = Array.from({ length: envelopes.size }, (_, envelope) => envelope);
-    for (const claim of this.#claims) {
-      const { node, tag, answers } = claim;
+    for (const declaration of this.#declarations) {
+      const { node, tag, results } = declaration;
       const own = all.filter(
         (one) => envelopes.receiver(one) === node.index && envelopes.tag(one) === tag,
       );
       const locals = Array.from({ length: steps.locals(node.index) }, (_, local) => local);
-      const tellsApart = generators.find((images) => !this.#commutes(claim, images, locals, own));
-      if (tellsApart !== undefined)
-        throw asymmetry(instance, `obsolete.${node.receives[tag]!.name}`, tellsApart.permutation);
+      const asymmetric = generators.find(
+        (images) => !this.#commutes(declaration, images, locals, own),
+      );
+      if (asymmetric !== undefined)
+        throw asymmetry(instance, `obsolete.${node.receives[tag]!.name}`, asymmetric.permutation);
       let version: number;
       do {
-        version = answers.version;
+        version = results.version;
         // Messages that agree in all fields read so far are equivalent: check one representative.
-        const messages = distinct(own, answers.rightClass);
-        this.#expectDeclined(claim, locals, messages);
-        this.#expectLasting(claim, messages);
-      } while (answers.version !== version);
+        const messages = distinct(own, results.rightClass);
+        this.#expectDeclined(declaration, locals, messages);
+        this.#expectLasting(declaration, messages);
+      } while (results.version !== version);
     }
   }
 
-  #claimOf(node: Node, message: Message, tag: number): readonly Claim[] {
+  #declarationOf(node: Node, message: Message, tag: number): readonly Declaration[] {
     const { obsolete, rule, name } = message;
     if (obsolete === null) return [];
     const { envelopes, steps } = this.#sources;
-    const answers = new FieldMemo(
+    const results = new FieldMemo(
       (local) => steps.state(node.index, local),
       (envelope) => envelopes.event(envelope),
       print,
@@ -122,68 +129,72 @@ export class ObsoleteMessages {
         const isObsolete = callModel(() => obsolete(state, event, node.context), place);
         if (!isObsolete) return "matters";
         this.hasDropped = true;
-        const answer = applyRule(rule, state, event, node.context, { ...place, rule: name });
-        return answer === null ? "obsolete" : "taken";
+        const result = applyRule(rule, state, event, node.context, { ...place, rule: name });
+        return result === null ? "obsolete" : "taken";
       },
     );
-    return [{ node, tag, answers }];
+    return [{ node, tag, results }];
   }
 
   /** Whether an `obsolete` predicate is invariant under a permutation of the nodes. */
   #commutes(
-    { node: { index }, tag, answers }: Claim,
+    { node: { index }, tag, results }: Declaration,
     images: Images,
     locals: readonly number[],
     messages: readonly number[],
   ): boolean {
-    const { answers: others } = this.#claims.find(
+    const { results: others } = this.#declarations.find(
       (one) => one.node.index === images.permutation[index] && one.tag === tag,
     )!;
     const stateOf = (local: number): number => images.localOf(index, local);
     const messageOf = (envelope: number): number => images.envelopeOf(envelope);
     let version: number;
     do {
-      version = answers.version + others.version;
+      version = results.version + others.version;
       const lefts = distinct(
         locals,
-        (id) => `${answers.leftClass(id)} ${others.leftClass(stateOf(id))}`,
+        (id) => `${results.leftClass(id)} ${others.leftClass(stateOf(id))}`,
       );
       const rights = distinct(
         messages,
-        (id) => `${answers.rightClass(id)} ${others.rightClass(messageOf(id))}`,
+        (id) => `${results.rightClass(id)} ${others.rightClass(messageOf(id))}`,
       );
       for (const local of lefts)
         for (const envelope of rights)
           if (
-            answers.answer(local, envelope) !== others.answer(stateOf(local), messageOf(envelope))
+            results.result(local, envelope) !== others.result(stateOf(local), messageOf(envelope))
           )
             return false;
-    } while (answers.version + others.version !== version);
+    } while (results.version + others.version !== version);
     return true;
   }
 
-  #expectDeclined(claim: Claim, locals: readonly number[], messages: readonly number[]): void {
-    const { answers } = claim;
-    for (const local of distinct(locals, answers.leftClass))
+  #expectDeclined(
+    declaration: Declaration,
+    locals: readonly number[],
+    messages: readonly number[],
+  ): void {
+    const { results } = declaration;
+    for (const local of distinct(locals, results.leftClass))
       for (const envelope of messages)
-        if (answers.answer(local, envelope) === "taken")
-          throw this.#refuted(claim, envelope, local, "but its rule accepts it");
+        if (results.result(local, envelope) === "taken")
+          throw this.#refuted(declaration, envelope, local, "but its rule accepts it");
   }
 
-  #expectLasting(claim: Claim, messages: readonly number[]): void {
-    const { node, answers } = claim;
+  #expectLasting(declaration: Declaration, messages: readonly number[]): void {
+    const { node, results } = declaration;
     const seen = new Set<string>();
     for (const { before, after, rule } of this.#changesOf(node)) {
-      const classes = `${answers.leftClass(before)},${answers.leftClass(after)}`;
+      const classes = `${results.leftClass(before)},${results.leftClass(after)}`;
       if (seen.has(classes)) continue;
       seen.add(classes);
       const revived = messages.find(
         (envelope) =>
-          answers.answer(before, envelope) === "obsolete" &&
-          answers.answer(after, envelope) !== "obsolete",
+          results.result(before, envelope) === "obsolete" &&
+          results.result(after, envelope) !== "obsolete",
       );
       if (revived !== undefined)
-        throw this.#refuted(claim, revived, before, `but no longer after ${rule}`);
+        throw this.#refuted(declaration, revived, before, `but no longer after ${rule}`);
     }
   }
 
@@ -201,7 +212,7 @@ export class ObsoleteMessages {
       yield { before, after: steps.afterLoss(node, before), rule: "a power loss" };
   }
 
-  #refuted({ node, tag }: Claim, envelope: number, local: number, why: string): InvalidModel {
+  #refuted({ node, tag }: Declaration, envelope: number, local: number, why: string): InvalidModel {
     const { envelopes, steps } = this.#sources;
     const message = node.receives[tag]!;
     const state = print(steps.state(node.index, local));

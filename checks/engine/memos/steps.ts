@@ -3,7 +3,7 @@
  * input is first seen. To detect nondeterminism, some calls are repeated immediately, and a sample
  * again after the search.
  */
-import { InvalidModel, type FaultPlace } from "../../base/errors.ts";
+import { InvalidModel, type DefectLocation } from "../../base/errors.ts";
 import { callModel, applyRule, type RuleResult } from "../../model/apply.ts";
 import { firstDifference } from "../../model/difference.ts";
 import { deepFreeze } from "../../model/freeze.ts";
@@ -13,14 +13,14 @@ import { insideSchema } from "../../model/inside-schema.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import { print } from "../../model/schema/print.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
-import { Declined } from "../../base/memory/declined.ts";
+import { RejectionCache } from "../../base/memory/rejection-cache.ts";
 import { Coverage } from "./coverage.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { Repeats, SAMPLE_SIZE, Sample } from "./sample.ts";
 import { equal } from "../../../models/language/protocol.ts";
-import { uncheckedOf } from "../../model/genuine.ts";
+import { uncheckedOf } from "../../model/forgery.ts";
 
 /** The capacity of each node's cache of decoded local states. */
 const KEPT_STATES = 1 << 12;
@@ -46,10 +46,10 @@ export class StepMemo {
   readonly #rules: number[] = [];
   /** The policy for rerunning calls to detect nondeterminism, shared by all memos. */
   readonly repeats = new Repeats();
-  readonly #asked = new Sample<Asked>(SAMPLE_SIZE);
+  readonly #sample = new Sample<SampledCall>(SAMPLE_SIZE);
   readonly coverage: Coverage;
   /** Memos of the forged messages that rules reject, by node and message type. */
-  readonly #declined: readonly Declined[][];
+  readonly #declined: readonly RejectionCache[][];
   readonly #values: readonly Map<number, object>[];
 
   constructor(instance: Instance, envelopes: EnvelopeTable) {
@@ -115,10 +115,10 @@ export class StepMemo {
     return step;
   }
 
-  #declinedBy(node: Node, tag: number): Declined {
+  #declinedBy(node: Node, tag: number): RejectionCache {
     const known = this.#declined[node.index]!;
     const { rule, name } = node.receives[tag]!;
-    return (known[tag] ??= new Declined(
+    return (known[tag] ??= new RejectionCache(
       [(local) => this.state(node.index, local), this.#envelopes.event.bind(this.#envelopes)],
       print,
       (state, event) => callModel(() => rule(state, event, node.context), { rule: name }),
@@ -201,10 +201,10 @@ export class StepMemo {
    * @throws InvalidModel
    */
   rerunSample(): void {
-    for (const { node, local, event, step } of this.#asked.kept.toReversed()) {
+    for (const { node, local, event, step } of this.#sample.kept.toReversed()) {
       const known = step === NONE ? null : { after: this.after(step), sends: this.sends(step) };
       const place = this.#placeOf(node, event);
-      const again = this.#answer(this.handler(node, event).rule, node, local, event, place);
+      const again = this.#call(this.handler(node, event).rule, node, local, event, place);
       this.#expectSame(node, known, this.#interned(node, event, again, place), place);
     }
   }
@@ -213,12 +213,12 @@ export class StepMemo {
     this.onRun();
     const place = this.#placeOf(node, event);
     const { rule: call } = this.handler(node, event);
-    const answer = this.#answer(call, node, local, event, place);
-    const run = this.#interned(node, event, answer, place);
+    const result = this.#call(call, node, local, event, place);
+    const run = this.#interned(node, event, result, place);
     if (this.repeats.takesNext(this.#instance.inRounds)) {
       // The repeated call skips validation and encoding of its result, which dominate the cost.
-      const again = this.#answer(uncheckedOf(call), node, local, event, place);
-      if (!equal(answer, again))
+      const again = this.#call(uncheckedOf(call), node, local, event, place);
+      if (!equal(result, again))
         this.#expectSame(node, run, this.#interned(node, event, again, place), place);
     }
     const rule = this.coverage.rule(place.rule);
@@ -232,30 +232,36 @@ export class StepMemo {
       this.#after.push(run.after);
     }
     const step = run === null ? NONE : this.#after.length - 1;
-    if (this.#asked.takesNext()) this.#asked.keep({ node, local, event, step });
+    if (this.#sample.takesNext()) this.#sample.keep({ node, local, event, step });
     return step;
   }
 
-  #answer(rule: AnyRule, node: Node, local: number, event: number, place: FaultPlace): RuleResult {
+  #call(
+    rule: AnyRule,
+    node: Node,
+    local: number,
+    event: number,
+    place: DefectLocation,
+  ): RuleResult {
     const [state, value] = [this.state(node.index, local), this.value(node, event)];
     return applyRule(rule, state, value, node.context, place);
   }
 
-  #interned(node: Node, event: number, answer: RuleResult, place: FaultPlace): Run {
-    if (answer === null) return null;
+  #interned(node: Node, event: number, result: RuleResult, place: DefectLocation): Run {
+    if (result === null) return null;
     const intern = this.#envelopes.internIn(this.#roundAfter(event));
-    const after = insideSchema("state", place, () => this.internState(node.index, answer.state));
-    return { after, sends: envelopesOf(this.#instance, intern, node.index, answer, place) };
+    const after = insideSchema("state", place, () => this.internState(node.index, result.state));
+    return { after, sends: envelopesOf(this.#instance, intern, node.index, result, place) };
   }
 
-  #expectSame(node: Node, run: Run, again: Run, place: FaultPlace): void {
+  #expectSame(node: Node, run: Run, again: Run, place: DefectLocation): void {
     if (same(run, again)) return;
     const field = firstDifference(this.#shown(node, run), this.#shown(node, again));
     const message = "it is not deterministic: two runs on equal input differ";
     throw new InvalidModel(message, { ...place, ...(field && { field }) });
   }
 
-  #placeOf(node: Node, event: number): FaultPlace {
+  #placeOf(node: Node, event: number): DefectLocation {
     const { name, tag } = this.handler(node, event);
     return { rule: name, event: () => `${tag} ${print(this.value(node, event))}` };
   }
@@ -282,7 +288,7 @@ export interface Handler {
 }
 
 /** A sampled rule call, to be rerun after the search to detect nondeterminism. */
-interface Asked {
+interface SampledCall {
   readonly node: Node;
   readonly local: number;
   readonly event: number;

@@ -1,7 +1,7 @@
 /** The unverified assumptions behind a verdict. Each text completes the phrase "assuming that". */
 import type { Tables } from "../states/tables.ts";
 import type { Instance } from "../../model/instance.ts";
-import { askedOf, type Claim } from "../../model/properties/claims.ts";
+import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { hasSignatures, partsOf, type Shape } from "../../model/schema/shape.ts";
 import { stoppableSteps, stoppedSteps } from "./stopped-steps.ts";
 
@@ -72,8 +72,8 @@ const isSentSingly = ({ nodes, signatures }: Instance, votes: number): boolean =
  */
 export const assumptionsOfObsolete = (
   tables: Tables,
-  claims: readonly Claim[],
-  violated: Claim | undefined,
+  properties: readonly CheckedProperty[],
+  violated: CheckedProperty | undefined,
 ): readonly string[] => {
   const { instance, observed, obsolete } = tables;
   if (!obsolete.hasDropped) return [];
@@ -84,8 +84,8 @@ export const assumptionsOfObsolete = (
   );
   const seesStuttering =
     violated === undefined
-      ? claims.some((claim) => askedOf(claim) === "run")
-      : ["final", "deadlock", "run"].includes(askedOf(violated));
+      ? properties.some((property) => propertyScope(property) === "run")
+      : ["final", "deadlock", "run"].includes(propertyScope(violated));
   return isWaitedFor || observed.dependsOnInbox || (seesStuttering && maySendInVain(tables))
     ? ["obsolete messages are no longer in flight"]
     : [];

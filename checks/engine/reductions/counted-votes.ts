@@ -4,7 +4,7 @@ import type { Instance, Node } from "../../model/instance.ts";
 import { kindOfNetwork } from "../../model/network-kinds.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import type { IsOver } from "../liveness/sweeps.ts";
-import type { Claim } from "../../model/properties/claims.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Search } from "../search/search.ts";
 import { needProgress, type Pair, VoteSimulation } from "./vote-simulation.ts";
 import { ExclusiveVotes } from "./exclusive-votes.ts";
@@ -22,7 +22,7 @@ const TRANSITIONS_EACH = 16;
  */
 export const verifyCountedVotes = async (
   { tables, found, generated }: Search,
-  claims: readonly Claim[],
+  properties: readonly CheckedProperty[],
   isExhaustive: boolean,
   isOver: IsOver,
 ): Promise<boolean> => {
@@ -31,11 +31,13 @@ export const verifyCountedVotes = async (
     receives.some(({ votes }) => votes !== null),
   );
   for (const node of counting) {
-    const obstacle = obstacleAt(instance, node, needProgress(claims));
+    const obstacle = obstacleAt(instance, node, needProgress(properties));
     if (obstacle !== null) throw new NotReducible("countsVotes", obstacle);
   }
   const exclusive = new ExclusiveVotes(tables, found.starts);
-  const simulations = counting.map((node) => new VoteSimulation(tables, node, claims, exclusive));
+  const simulations = counting.map(
+    (node) => new VoteSimulation(tables, node, properties, exclusive),
+  );
   /** The worklist of state pairs, bucketed by the number of votes received. */
   const buckets: { readonly at: number; readonly pair: Pair }[][] = [];
   const seen = new Set<string>();
@@ -51,11 +53,11 @@ export const verifyCountedVotes = async (
       if (table.isLoyal(cell))
         add(at, { coalition: table.coalition(cell), counted: local, single: local, received: [] });
     }
-  const most = isExhaustive ? Infinity : Math.max(MIN_WORK, generated / TRANSITIONS_EACH);
+  const maxWork = isExhaustive ? Infinity : Math.max(MIN_WORK, generated / TRANSITIONS_EACH);
   for (;;) {
     const votes = buckets.findIndex((bucket) => bucket?.length > 0);
     if (votes < 0) return true;
-    if (simulations.reduce((sum, { work }) => sum + work, 0) > most) return false;
+    if (simulations.reduce((sum, { work }) => sum + work, 0) > maxWork) return false;
     if (await isOver()) throw new Interrupted("verifying counted votes");
     const { at, pair } = buckets[votes]!.pop()!;
     for (const next of successorsOf(simulations[at]!, pair)) add(at, next);

@@ -4,19 +4,22 @@
  */
 import { NotReducible } from "../../model/reductions.ts";
 import { isRetransmitting } from "../states/quiescence.ts";
-import { askedOf } from "../../model/properties/claims.ts";
-import type { JudgedSearch } from "../search/judged-search.ts";
+import { propertyScope } from "../../model/properties/checked-property.ts";
+import type { CheckingSearch } from "../search/checking-search.ts";
 
 /**
  * @param reportsAbsence whether the report says that a property holds or a witness is unreachable.
  * @throws NotReducible
  */
-export const verifyLossy = ({ tables, found, judge }: JudgedSearch, claimsMore: boolean): void => {
+export const verifyLossy = (
+  { tables, found, monitor: judge }: CheckingSearch,
+  reportsAbsence: boolean,
+): void => {
   const { lossy, caps } = tables.instance.scenario;
   if (lossy !== true) return;
-  if (caps !== undefined && found.outside.length > 0 && claimsMore)
+  if (caps !== undefined && found.outside.length > 0 && reportsAbsence)
     throw new NotReducible("lossy", "lost messages would count against the caps");
-  for (const [claim, { row }] of judge.settled)
-    if (askedOf(claim) === "final" && isRetransmitting(tables, found.columns(row)))
+  for (const [property, { row }] of judge.settled)
+    if (propertyScope(property) === "final" && isRetransmitting(tables, found.columns(row)))
       throw new NotReducible("lossy", "a node that repeats a lost message is not quiescent");
 };

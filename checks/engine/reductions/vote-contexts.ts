@@ -3,7 +3,7 @@
  * the node in each state, and the other events that were tried there.
  */
 import type { Tables } from "../states/tables.ts";
-import { Declined } from "../../base/memory/declined.ts";
+import { RejectionCache } from "../../base/memory/rejection-cache.ts";
 import { callModel } from "../../model/apply.ts";
 import type { Node } from "../../model/instance.ts";
 import { messageEvent } from "../../semantics/network/events.ts";
@@ -23,7 +23,7 @@ export interface Events {
   /** Events other than counted votes, whose effect may depend on the votes that the node holds. */
   readonly others: readonly number[];
   /** One representative vote for each value that can be voted for. */
-  readonly ballots: readonly number[];
+  readonly voteValues: readonly number[];
 }
 
 export class VoteContexts {
@@ -36,7 +36,7 @@ export class VoteContexts {
   /** All messages to the node that may become obsolete. */
   readonly #perishable: readonly number[];
   /** For each message type, the messages that the rule rejects without reading any votes. */
-  readonly #ignored: readonly Declined[];
+  readonly #ignored: readonly RejectionCache[];
 
   constructor(tables: Tables, node: Node) {
     const { cells, ballots, steps, envelopes } = tables;
@@ -68,7 +68,7 @@ export class VoteContexts {
     );
     this.#ignored = node.receives.map(
       ({ rule, name }) =>
-        new Declined(
+        new RejectionCache(
           [(local) => steps.state(node.index, local), (envelope) => envelopes.event(envelope)],
           print,
           (state, event) => {
@@ -112,7 +112,7 @@ export class VoteContexts {
         ...tried.filter((event) => (event & 1) === 1),
         ...[...uncounted].filter((envelope) => !this.#isIgnored(local, envelope)).map(messageEvent),
       ],
-      ballots: [...new Set(messages.flatMap((envelope) => ballots.of(envelope) ?? []))],
+      voteValues: [...new Set(messages.flatMap((envelope) => ballots.of(envelope) ?? []))],
     };
   }
 

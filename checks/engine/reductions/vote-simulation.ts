@@ -11,7 +11,7 @@ import type { Node } from "../../model/instance.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
 import { areSameSends } from "../../semantics/network/same-sends.ts";
-import { askedOf, type Claim } from "../../model/properties/claims.ts";
+import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { type SentVotes, VoteContexts } from "./vote-contexts.ts";
 import { VoteViews } from "./vote-views.ts";
 import type { ExclusiveVotes } from "./exclusive-votes.ts";
@@ -33,8 +33,10 @@ type Steps = readonly Pick<Counted, "step" | "local">[];
 const MAX_STEPS = 6;
 
 /** Whether any property depends on progress: quiescence, deadlock or liveness. */
-export const needProgress = (claims: readonly Claim[]): boolean =>
-  claims.some((claim) => askedOf(claim) !== "state" && askedOf(claim) !== "step");
+export const needProgress = (properties: readonly CheckedProperty[]): boolean =>
+  properties.some(
+    (property) => propertyScope(property) !== "state" && propertyScope(property) !== "step",
+  );
 
 export class VoteSimulation {
   /** The number of rule inputs tried so far: a machine-independent measure of time. */
@@ -47,14 +49,19 @@ export class VoteSimulation {
   readonly #histories: number;
   readonly #needsProgress: boolean;
 
-  constructor(tables: Tables, node: Node, claims: readonly Claim[], exclusive: ExclusiveVotes) {
+  constructor(
+    tables: Tables,
+    node: Node,
+    properties: readonly CheckedProperty[],
+    exclusive: ExclusiveVotes,
+  ) {
     this.#exclusive = exclusive;
     this.#tables = tables;
     this.#node = node;
     this.#contexts = new VoteContexts(tables, node);
-    this.#views = new VoteViews(tables, node, claims);
+    this.#views = new VoteViews(tables, node, properties);
     this.#histories = tables.history.size;
-    this.#needsProgress = needProgress(claims);
+    this.#needsProgress = needProgress(properties);
   }
 
   /** Returns the next (reduced, concrete) state pairs. @throws NotReducible if simulation fails. */
@@ -109,7 +116,7 @@ export class VoteSimulation {
     const sent = [...new Set(inboxes.flatMap(({ inbox }) => inbox))];
     const own = this.#contexts
       .events(pair.counted)
-      .ballots.flatMap((one) => ballots.castByAll(traitors, one));
+      .voteValues.flatMap((one) => ballots.castByAll(traitors, one));
     const forwarded = traitors.flatMap((by) =>
       [...sent, ...own].flatMap((vote) => ballots.forwardedBy(by, vote) ?? []),
     );
@@ -163,7 +170,8 @@ export class VoteSimulation {
     const [counted, single] = [pair.counted, pair.single].map((local) =>
       this.#tables.steps.afterLoss(this.#node, local),
     ) as [number, number];
-    if (this.#views.areAlike(counted, single)) return [this.#pairOf(pair, counted, single)];
+    if (this.#views.areEqualWithoutVotes(counted, single))
+      return [this.#pairOf(pair, counted, single)];
     throw refuted(`a power loss of a ${this.#node.role} depends on the votes that it holds`);
   }
 
@@ -237,15 +245,15 @@ export class VoteSimulation {
     const traitors = this.#traitorsOf(pair);
     const isLive = (vote: number): boolean => !this.#contexts.isObsolete(local, vote);
     const live = inbox.filter(isLive);
-    const things = new Set(
+    const values = new Set(
       [...live, ...pair.received.filter(isLive)].map((vote) => ballots.of(vote)!),
     );
-    return [...things]
-      .map((thing) => ballots.like(thing, live, traitors))
+    return [...values]
+      .map((value) => ballots.matching(value, live, traitors))
       .filter(({ length }) => length > 0)
       .map((votes) => ({
         votes,
-        counted: lists.votes.ballotOf(this.#node, local, votes, traitors).counted,
+        counted: lists.votes.voteStepsOf(this.#node, local, votes, traitors).counted,
       }));
   }
 
@@ -254,7 +262,7 @@ export class VoteSimulation {
     const { steps, envelopes, history } = this.#tables;
     const all = some.map(({ step }) => step);
     const isSame =
-      this.#views.areAlike(endOf(pair, some), steps.after(single)) &&
+      this.#views.areEqualWithoutVotes(endOf(pair, some), steps.after(single)) &&
       areSameSends(all.flatMap(steps.sends), steps.sends(single), envelopes) &&
       (some.length < 2 || this.#views.isOneStep([pair.counted, ...some.map(({ local }) => local)]));
     if (!isSame || ![single, ...all].some((step) => history.records(step))) return isSame;
@@ -284,7 +292,7 @@ export class VoteSimulation {
     const isSilent = ({ step, local }: Counted): boolean =>
       steps.sends(step).length === 0 &&
       !this.#tables.history.records(step) &&
-      this.#views.areAlike(local, pair.counted);
+      this.#views.areEqualWithoutVotes(local, pair.counted);
     return this.#counts(pair, sent, pair.counted).flatMap(({ votes, counted }) => {
       const required = counted.filter(({ vote }) => isLoyal(vote));
       if (

@@ -7,16 +7,16 @@ import {
   type Standing,
 } from "../../../models/language/protocol.ts";
 import type { Tables } from "../states/tables.ts";
-import type { Look } from "../../model/ask.ts";
-import { guardedContext } from "../../model/guarded.ts";
+import type { ObserveFunction } from "../../model/predicate.ts";
+import { guardedContext } from "../../model/misspelt-reads.ts";
 import type { Node } from "../../model/instance.ts";
 import { readBy } from "../../model/observed.ts";
 import { holdsVote, withoutVotes } from "../../model/votes.ts";
-import { askedOf, type Claim } from "../../model/properties/claims.ts";
+import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const STANDINGS: readonly Standing[] = [true, false].flatMap((up) =>
+const NODE_STATUSES: readonly Standing[] = [true, false].flatMap((up) =>
   [true, false].map((inboxEmpty) => ({ up, inboxEmpty })),
 );
 
@@ -37,13 +37,13 @@ export class VoteViews {
   readonly #fields: ReadonlySet<string>;
   readonly #seen: (readonly string[])[] = [];
 
-  constructor(tables: Tables, node: Node, claims: readonly Claim[]) {
+  constructor(tables: Tables, node: Node, properties: readonly CheckedProperty[]) {
     const { within } = tables.instance.scenario;
     const all = [
-      ...claims.map((claim) => ({
-        name: `property ${claim.name}`,
-        observation: claim.property.observation,
-        seesSteps: askedOf(claim) === "step" || askedOf(claim) === "run",
+      ...properties.map((property) => ({
+        name: `property ${property.name}`,
+        observation: property.definition.observation,
+        seesSteps: propertyScope(property) === "step" || propertyScope(property) === "run",
       })),
       ...(within === undefined ? [] : [{ name: "within", ...within, seesSteps: true }]),
     ];
@@ -57,7 +57,7 @@ export class VoteViews {
   }
 
   /** Whether two states are equal in all fields but their sets of votes. */
-  areAlike(one: number, other: number): boolean {
+  areEqualWithoutVotes(one: number, other: number): boolean {
     const [these, those] = [one, other].map(
       (local) => this.#tables.steps.state(this.#node.index, local) as Fields,
     );
@@ -103,14 +103,17 @@ export class VoteViews {
     const { index, role, context, faults, startsDown } = this.#node;
     const mayBeDown = startsDown || faults.crash >= 0 || faults.powerLoss >= 0;
     return (this.#seen[local] ??= this.#observers.map(({ observation }) =>
-      STANDINGS.filter(({ up }) => up || mayBeDown)
+      NODE_STATUSES.filter(({ up }) => up || mayBeDown)
         .map((one) => {
-          const standing: Context & Standing = guardedContext({
+          const observerContext: Context & Standing = guardedContext({
             ...context,
             ...one,
           });
           const look = () =>
-            (observation[role] as Look)(this.#tables.steps.state(index, local), standing);
+            (observation[role] as ObserveFunction)(
+              this.#tables.steps.state(index, local),
+              observerContext,
+            );
           return readBy(look, { rule: `observation of ${role}` }).text;
         })
         .join(),

@@ -8,7 +8,7 @@
 import type { Node } from "../../model/instance.ts";
 import { draftOf } from "./drafts.ts";
 import { Reader, type ReadingSources } from "./reading.ts";
-import { leastRounds } from "../../semantics/rounds/run.ts";
+import { minRounds } from "../../semantics/rounds/run.ts";
 import type { Cells } from "./tables.ts";
 
 /** One possible result of a node's turn in a synchronous round. */
@@ -117,8 +117,8 @@ export class Turns {
     const players = this.#players[coalition]!;
     const next = players[players.indexOf(index) + 1];
     if (next !== undefined) return envelopes.internTurn(next, round, anyRuleFired);
-    const goesOn =
-      anyRuleFired || (coalitions[coalition]!.size > 0 && round + 1 < leastRounds(instance));
-    return goesOn ? envelopes.internTurn(players[0]!, round + 1, false) : null;
+    const continues =
+      anyRuleFired || (coalitions[coalition]!.size > 0 && round + 1 < minRounds(instance));
+    return continues ? envelopes.internTurn(players[0]!, round + 1, false) : null;
   }
 }

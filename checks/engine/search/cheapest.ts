@@ -4,8 +4,8 @@
  */
 import { Interrupted } from "../../base/errors.ts";
 import type { Action } from "../../semantics/actions.ts";
-import type { Claim } from "../../model/properties/claims.ts";
-import { StateJudge, type Standing } from "../evaluation/state-judge.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { StateChecker, type StateStatus } from "../evaluation/state-checker.ts";
 import { pathFrom, type NumberedAction, type Path } from "../states/path.ts";
 import { mayEndIn } from "../states/quiescence.ts";
 import { distinctStarts, type Start } from "../states/starts.ts";
@@ -13,7 +13,7 @@ import type { Tables } from "../states/tables.ts";
 import { movesIn, type Move } from "../states/moves.ts";
 
 export interface Cheapest {
-  readonly claim: Claim;
+  readonly property: CheckedProperty;
   readonly path: Path;
 }
 
@@ -32,12 +32,12 @@ export interface SearchNode {
 }
 
 /** The limits of a uniform-cost search. */
-interface Within {
+interface CostLimits {
   /** The maximum number of rounds, for models whose runs do not terminate. */
-  readonly mostRounds?: number;
+  readonly maxRounds?: number;
   /** A filter on the transitions that the search follows. */
   readonly allows?: (from: SearchNode, move: Move) => boolean;
-  readonly mostNodes?: number;
+  readonly maxNodes?: number;
 }
 
 /**
@@ -48,65 +48,75 @@ interface Within {
  */
 export const cheapest = async (
   tables: Tables,
-  claims: readonly Claim[],
+  properties: readonly CheckedProperty[],
   stop: () => Promise<boolean>,
-  within: Within = {},
+  within: CostLimits = {},
 ): Promise<Cheapest | null> => {
-  const stateJudge = new StateJudge(tables, claims);
-  const isOutside = outsideOf(tables, stateJudge, within);
-  let best: { readonly node: SearchNode; readonly claim: Claim } | null = null;
+  const checker = new StateChecker(tables, properties);
+  const isOutside = outsideOf(tables, checker, within);
+  let best: { readonly node: SearchNode; readonly property: CheckedProperty } | null = null;
   // Among violations of equal cost, report that of the property declared first.
-  const consider = (node: SearchNode, claim: Claim | null): Cheapest | null => {
+  const consider = (node: SearchNode, property: CheckedProperty | null): Cheapest | null => {
     if (best !== null && costsMore(node, best.node)) return cheapestTo(best);
-    if (claim === null) return null;
-    if (best === null || claims.indexOf(claim) < claims.indexOf(best.claim)) best = { node, claim };
+    if (property === null) return null;
+    if (best === null || properties.indexOf(property) < properties.indexOf(best.property))
+      best = { node, property };
     return null;
   };
-  const judge = (node: SearchNode, standing: Standing): Cheapest | null =>
-    consider(node, stateJudge.violated(node.columns, standing));
-  const judgeStep = (node: SearchNode): Cheapest | null =>
-    consider(node, violatedByStep(stateJudge, node));
-  const found = await firstByCost(tables, { isOutside, judge, judgeStep }, stop, within);
+  const visit = (node: SearchNode, status: StateStatus): Cheapest | null =>
+    consider(node, checker.violated(node.columns, status));
+  const visitStep = (node: SearchNode): Cheapest | null =>
+    consider(node, violatedByStep(checker, node));
+  const found = await firstByCost(tables, { isOutside, visit, visitStep }, stop, within);
   return found ?? (best === null ? null : cheapestTo(best));
 };
 
 /** Passes a property's violations to `isEnough` by ascending cost, until it returns true. */
 export const cheapestOf = async (
   tables: Tables,
-  claim: Claim,
+  property: CheckedProperty,
   isEnough: (found: Cheapest) => boolean,
   stop: () => Promise<boolean>,
-  within: Within = {},
+  within: CostLimits = {},
 ): Promise<null> => {
-  const stateJudge = new StateJudge(tables, [claim]);
-  const show = (node: SearchNode, violated: Claim | null): Cheapest | null => {
+  const checker = new StateChecker(tables, [property]);
+  const show = (node: SearchNode, violated: CheckedProperty | null): Cheapest | null => {
     if (violated === null) return null;
-    const found = cheapestTo({ node, claim });
+    const found = cheapestTo({ node, property });
     return isEnough(found) ? found : null;
   };
   const visitor: Visitor<Cheapest> = {
-    isOutside: outsideOf(tables, stateJudge, within),
-    judge: (node, standing) => show(node, stateJudge.violated(node.columns, standing)),
-    judgeStep: (node) => show(node, violatedByStep(stateJudge, node)),
+    isOutside: outsideOf(tables, checker, within),
+    visit: (node, status) => show(node, checker.violated(node.columns, status)),
+    visitStep: (node) => show(node, violatedByStep(checker, node)),
   };
   await firstByCost(tables, visitor, stop, within);
   return null;
 };
 
-const violatedByStep = (stateJudge: StateJudge, { parent, columns }: SearchNode): Claim | null =>
-  parent === null ? null : stateJudge.violatedByStep(parent.columns, columns);
+const violatedByStep = (
+  checker: StateChecker,
+  { parent, columns }: SearchNode,
+): CheckedProperty | null =>
+  parent === null ? null : checker.violatedByStep(parent.columns, columns);
 
 const outsideOf = (
   { instance }: Tables,
-  stateJudge: StateJudge,
-  { mostRounds = Infinity }: Within,
+  checker: StateChecker,
+  { maxRounds = Infinity }: CostLimits,
 ): Visitor<Cheapest>["isOutside"] => {
-  const mostTurns = (mostRounds + 1) * instance.nodes.length;
-  return ({ columns, depth }) => depth >= mostTurns || stateJudge.isOutside(columns);
+  const maxTurns = (maxRounds + 1) * instance.nodes.length;
+  return ({ columns, depth }) => depth >= maxTurns || checker.isOutside(columns);
 };
 
-const cheapestTo = ({ node, claim }: { node: SearchNode; claim: Claim }): Cheapest => ({
-  claim,
+const cheapestTo = ({
+  node,
+  property,
+}: {
+  node: SearchNode;
+  property: CheckedProperty;
+}): Cheapest => ({
+  property,
   path: pathTo(node),
 });
 
@@ -116,9 +126,9 @@ export interface Visitor<T> {
   /** Whether to skip the successors of a search node. */
   readonly isOutside: (node: SearchNode) => boolean;
   /** Called for each distinct state. A non-null result ends the search. */
-  readonly judge: (node: SearchNode, standing: Standing) => T | null;
+  readonly visit: (node: SearchNode, status: StateStatus) => T | null;
   /** Called for each transition, even to a visited state. A non-null result ends the search. */
-  readonly judgeStep?: (node: SearchNode) => T | null;
+  readonly visitStep?: (node: SearchNode) => T | null;
 }
 
 /**
@@ -128,9 +138,9 @@ export interface Visitor<T> {
  */
 export const firstByCost = async <T>(
   tables: Tables,
-  { isOutside, judge, judgeStep }: Visitor<T>,
+  { isOutside, visit, visitStep }: Visitor<T>,
   stop: () => Promise<boolean>,
-  { allows = () => true, mostNodes = MAX_NODES }: Within = {},
+  { allows = () => true, maxNodes = MAX_NODES }: CostLimits = {},
 ): Promise<T | null> => {
   const queue = new Queue();
   const seen = new Set<string>();
@@ -147,7 +157,7 @@ export const firstByCost = async <T>(
     });
   let count = 0;
   for (let node = queue.take(); node !== null; node = queue.take()) {
-    const bySteps = judgeStep?.(node) ?? null;
+    const bySteps = visitStep?.(node) ?? null;
     if (bySteps !== null) return bySteps;
     const key = (tables.symmetry?.canonical(node.columns) ?? node.columns).join();
     if (seen.has(key)) continue;
@@ -155,10 +165,10 @@ export const firstByCost = async <T>(
     const isLeftOut = isOutside(node);
     const next = isLeftOut ? [] : movesIn(tables, node.columns);
     const mayEnd = !isLeftOut && mayEndIn(tables, node.columns, next);
-    const answer = judge(node, isLeftOut ? "outside" : mayEnd ? "end" : "inside");
-    if (answer !== null) return answer;
+    const result = visit(node, isLeftOut ? "outside" : mayEnd ? "end" : "inside");
+    if (result !== null) return result;
     for (const move of next) if (allows(node, move)) queue.add(after(node, move));
-    const isOver = ++count >= mostNodes || isFlooded(tables, node.columns);
+    const isOver = ++count >= maxNodes || isFlooded(tables, node.columns);
     if (isOver || (count % NODES_BETWEEN_STOPS === 0 && (await stop())))
       throw new Interrupted("searching by cost");
   }

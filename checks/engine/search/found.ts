@@ -6,8 +6,8 @@
 import { EdgeReader, type Edges } from "../expand/edge-reader.ts";
 import type { Expander } from "../expand/expander.ts";
 import { pathFrom, type Path } from "../states/path.ts";
-import { takenAmongAlike, takenTo } from "../states/taken.ts";
-import type { Settlement } from "../evaluation/judge.ts";
+import { takenUnderSymmetry, takenTo } from "../states/taken.ts";
+import type { Settlement } from "../evaluation/property-monitor.ts";
 import type { View } from "../evaluation/view.ts";
 import type { Start } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
@@ -148,7 +148,7 @@ export class FoundStates {
     const { initial, taken } =
       symmetry === null
         ? takenTo(store, this.#tables, row, after)
-        : takenAmongAlike(store, this.#tables, symmetry, row, after, startOf);
+        : takenUnderSymmetry(store, this.#tables, symmetry, row, after, startOf);
     return pathFrom(this.starts[initial]!, initial, taken);
   }
 }

@@ -31,11 +31,11 @@ export const lastInside = (outside: readonly number[], size: number): number => 
 };
 
 /** Binary search: the index of the first number that is at least `target`, in a sorted list. */
-export const lowerBound = (numbers: readonly number[], least: number): number => {
+export const lowerBound = (numbers: readonly number[], target: number): number => {
   let [from, to] = [0, numbers.length];
   while (from < to) {
     const middle = (from + to) >> 1;
-    if (numbers[middle]! < least) from = middle + 1;
+    if (numbers[middle]! < target) from = middle + 1;
     else to = middle;
   }
   return from;

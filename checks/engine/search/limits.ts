@@ -1,22 +1,22 @@
 /** Resolves the limits of a search from the user's options, with a default for memory. */
 import type { Limits } from "./budget.ts";
 import type { Host } from "../../base/host/host.ts";
-import type { AskedLimits } from "../../results/report.ts";
+import type { LimitOptions } from "../../results/report.ts";
 
 /** The share of free memory that a search may take by default. */
 const SHARE_OF_FREE = 3 / 4;
 
 export const limitsOf = (
-  asked: AskedLimits,
+  requested: LimitOptions,
   { memory, freeMemory }: Pick<Host, "memory" | "freeMemory">,
 ): Limits => ({
-  maxStates: asked.maxStates ?? Infinity,
-  maxDepth: asked.maxDepth ?? Infinity,
+  maxStates: requested.maxStates ?? Infinity,
+  maxDepth: requested.maxDepth ?? Infinity,
   maxMemory:
-    asked.maxMemory === undefined
+    requested.maxMemory === undefined
       ? memory() + SHARE_OF_FREE * freeMemory()
-      : asked.maxMemory * 2 ** 20,
-  timeout: asked.timeout ?? Infinity,
+      : requested.maxMemory * 2 ** 20,
+  timeout: requested.timeout ?? Infinity,
 });
 
 /** Returns the memory limit in MiB for each of several concurrent searches. */

@@ -4,7 +4,7 @@
  */
 import { Interrupted, InvalidModel, OutOfMemory, unlessInterrupted } from "../../base/errors.ts";
 import type { Host } from "../../base/host/host.ts";
-import { LOOKS_APART, Pacer } from "../../base/pacer.ts";
+import { MEMORY_INTERVAL, Pacer } from "../../base/pacer.ts";
 import { Bounds } from "../evaluation/bounds.ts";
 import type { CheckOptions, CheckReport, Progress } from "../../results/report.ts";
 import { BATCH } from "../store/batch.ts";
@@ -23,7 +23,7 @@ type Yield = () => Promise<void>;
 /** The work charged for a rule call between limit checks, relative to one partial turn result. */
 const RULE_COST = 1 << 6;
 /** The number of states to reserve memory for: the maximum added between two memory checks. */
-const ROWS_AHEAD = LOOKS_APART * BATCH;
+const ROWS_AHEAD = MEMORY_INTERVAL * BATCH;
 
 export class Search {
   readonly tables: Tables;
@@ -56,7 +56,7 @@ export class Search {
   }
 
   /** Whether the search started from the last state of a trace instead of the initial states. */
-  get goesOn(): boolean {
+  get continuesTrace(): boolean {
     return this.found.starts.some(({ past }) => past.length > 0);
   }
 
@@ -166,7 +166,7 @@ export class Search {
    * often: it also yields to the event loop.
    */
   async isOver({ signal, onProgress }: Watching): Promise<boolean> {
-    if (!this.#pacer.isDue) return false;
+    if (!this.#pacer.shouldYield) return false;
     await this.#nextSlice(async () => {
       onProgress?.(this.#progress());
       await this.#pacer.host.pause();
@@ -182,12 +182,13 @@ export class Search {
     this.#pacer.begin();
     const done = await unlessInterrupted(() => work(() => this.isOver(watching)));
     if (done === null)
-      this.stopped ??= watching.signal?.aborted === true ? "interrupt" : this.#pacer.runOut(true);
+      this.stopped ??=
+        watching.signal?.aborted === true ? "interrupt" : this.#pacer.exhausted(true);
     return done;
   }
 
   /** Whether time or memory has run out, measured now instead of at the next periodic check. */
-  isSpent = (): boolean => this.#pacer.runOut(true) !== null;
+  isSpent = (): boolean => this.#pacer.exhausted(true) !== null;
 
   /** Runs work, and treats a failed allocation as reaching the memory limit. */
   #withinMemory(work: () => void): void {
@@ -228,7 +229,7 @@ export class Search {
    * Whether a limit is reached. Also polled within a state, which may have very many successors.
    */
   #isExhausted(): boolean {
-    this.stopped ??= this.#pacer.runOut();
+    this.stopped ??= this.#pacer.exhausted();
     return this.stopped !== null;
   }
 
@@ -261,7 +262,7 @@ export class Search {
         const name = (symmetry?.canonical(start.columns) ?? start.columns).join();
         if (!found.has(name)) found.set(name, start);
         if (found.size > this.#limits.maxStates || this.#isExhausted()) break;
-        if (this.#pacer.isDue) await this.#nextSlice(yieldNow);
+        if (this.#pacer.shouldYield) await this.#nextSlice(yieldNow);
       }
     } catch (error) {
       this.#endedBy(error);

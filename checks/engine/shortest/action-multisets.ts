@@ -68,8 +68,8 @@ export class ActionMultisets {
     const known = this.#members.get(key);
     if (known !== undefined) return known;
     const ids = new Set(this.#tables.instance.nodes.map(({ id }) => JSON.stringify(id)));
-    const told = valuesIn(toJson(eventOf(this.#tables, action)?.payload ?? null));
-    const values = told.filter((value) => !ids.has(value));
+    const scalars = valuesIn(toJson(eventOf(this.#tables, action)?.payload ?? null));
+    const values = scalars.filter((value) => !ids.has(value));
     const partners = kind === "joint" ? this.#tables.instance.joint[subject]!.partners : [];
     const nodes = node < 0 ? [] : [node, ...partners];
     const member = { number: this.#members.size, action, nodes, values };

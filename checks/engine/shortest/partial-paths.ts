@@ -131,13 +131,13 @@ const ranked = (some: readonly PartialPath[]): readonly PartialPath[] => {
  */
 const pruned = (some: readonly PartialPath[]): readonly PartialPath[] => {
   const rows = groupedBy(some, ({ row }) => String(row));
-  const most = Math.max(1, Math.floor(MAX_KEPT / rows.size));
+  const quota = Math.max(1, Math.floor(MAX_KEPT / rows.size));
   return [...rows.values()].flatMap((arriving) => {
     const kept = new Map<number, ActionMultiset>();
     for (const { actions } of arriving) kept.set(actions.number, actions);
-    if (kept.size <= most) return arriving;
-    const least = [...kept.values()].toSorted(compareMultisets).slice(0, most);
-    const numbers = new Set(least.map(({ number }) => number));
+    if (kept.size <= quota) return arriving;
+    const cheapest = [...kept.values()].toSorted(compareMultisets).slice(0, quota);
+    const numbers = new Set(cheapest.map(({ number }) => number));
     return arriving.filter(({ actions }) => numbers.has(actions.number));
   });
 };

@@ -6,10 +6,10 @@
 import { Interrupted } from "../../base/errors.ts";
 import type { Action } from "../../semantics/actions.ts";
 import { successors, type Successor } from "../states/path.ts";
-import { isAtRest } from "../states/quiescence.ts";
+import { isQuiescent } from "../states/quiescence.ts";
 import type { FoundStates } from "../search/found.ts";
 import type { Search } from "../search/search.ts";
-import type { ClaimChecker } from "../evaluation/claim-checker.ts";
+import type { PropertyChecker } from "../evaluation/property-checker.ts";
 
 /** Counterexamples are minimised only if the search generated at most this many transitions. */
 export const MAX_COMPARED = 500_000;
@@ -42,14 +42,14 @@ export type IsOver = () => Promise<boolean>;
  */
 export const shortestGraph = async (
   search: Search,
-  checker: ClaimChecker,
+  checker: PropertyChecker,
   depth: number,
   isOver: IsOver,
 ): Promise<ShortestGraph> => {
   const levels: Map<number, readonly Edge[]>[] = [];
   let next: ReadonlyMap<number, readonly Edge[]> = new Map();
   // An action property is violated by a transition into the last level, so start one level earlier.
-  for (let level = depth - (checker.isOfSteps ? 1 : 0); level >= 1; level--) {
+  for (let level = depth - (checker.isActionProperty ? 1 : 0); level >= 1; level--) {
     const onPaths = new Map<number, readonly Edge[]>();
     for (const row of rowsOf(search.found, level)) {
       if (row % ROWS_BETWEEN_PAUSES === 0 && (await isOver()))
@@ -71,7 +71,7 @@ function* rowsOf({ levels, size }: FoundStates, level: number): Generator<number
 /** Returns a state's edges within the shortest-path DAG; null if the state is not in it. */
 const edgesOf = (
   { found, tables }: Search,
-  checker: ClaimChecker,
+  checker: PropertyChecker,
   row: number,
   next: ReadonlyMap<number, unknown>,
 ): readonly Edge[] | null => {
@@ -79,10 +79,10 @@ const edgesOf = (
   const isOutside = found.isOutside(row);
   let known: readonly Successor[] | null = null;
   const after = (): readonly Successor[] => (known ??= [...successors(tables, columns)]);
-  if (checker.byState(columns, isOutside, () => isAtRest(tables, columns, after()))) return [];
-  if (isOutside || (next.size === 0 && !checker.isOfSteps)) return null;
+  if (checker.byState(columns, isOutside, () => isQuiescent(tables, columns, after()))) return [];
+  if (isOutside || (next.size === 0 && !checker.isActionProperty)) return null;
   const { to, begin, end } = found.edges(row);
-  if (!checker.isOfSteps && !to.subarray(begin, end).some((reached) => next.has(reached)))
+  if (!checker.isActionProperty && !to.subarray(begin, end).some((reached) => next.has(reached)))
     return null;
   const edges = after().flatMap(({ action, columns: reached }, number): readonly Edge[] => {
     if (checker.byStep(columns, reached)) return [{ action, number, to: SETTLED_BY_STEP }];

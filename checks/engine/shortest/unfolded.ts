@@ -5,7 +5,7 @@
 import { Interrupted } from "../../base/errors.ts";
 import { successors, type Successor } from "../states/path.ts";
 import { distinctStarts, type Start } from "../states/starts.ts";
-import type { ClaimChecker } from "../evaluation/claim-checker.ts";
+import type { PropertyChecker } from "../evaluation/property-checker.ts";
 import type { Search } from "../search/search.ts";
 import {
   ROWS_BETWEEN_PAUSES,
@@ -39,7 +39,7 @@ interface Unfolded extends ShortestGraph {
  */
 export const unfolded = async (
   { found, tables }: Search,
-  checker: ClaimChecker,
+  checker: PropertyChecker,
   { levels: classes }: ShortestGraph,
   isOver: IsOver,
 ): Promise<Unfolded | null> => {
@@ -76,7 +76,7 @@ export const unfolded = async (
 };
 
 const edgesOf = (
-  checker: ClaimChecker,
+  checker: PropertyChecker,
   from: readonly number[],
   after: readonly Successor[],
   rowAfter: (columns: readonly number[]) => number | null,

@@ -8,7 +8,7 @@ import { traitorsAct } from "./quiescence.ts";
 import type { Tables } from "./tables.ts";
 
 /** @param columns the state vector: one id per node, the environment and the history variable. */
-export const isStuck = (tables: Tables, columns: readonly number[]): boolean => {
+export const isDeadlock = (tables: Tables, columns: readonly number[]): boolean => {
   const { lists, envelopes } = tables;
   const isOfTraitor = traitorsAct(tables, columns);
   for (let place = 0; place < lists.pool.firsts.length; place++) {

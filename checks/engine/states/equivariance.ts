@@ -15,17 +15,17 @@ import { groupedBy } from "../../base/grouped.ts";
 import { textOf } from "../../model/observed.ts";
 import type { Observed } from "../../../models/language/protocol.ts";
 import type { Counted, CountedVotes } from "../transitions/counted-votes.ts";
-import type { Ballots } from "../../semantics/network/votes.ts";
+import type { VoteGroups } from "../../semantics/network/votes.ts";
 import type { Node } from "../../model/instance.ts";
 
 type Sources = ImageSources & {
   readonly joint: JointMemo;
-  readonly ballots: Ballots;
+  readonly ballots: VoteGroups;
   readonly lists: { readonly votes: CountedVotes };
 };
 
 /** A newly memoised call whose symmetry has yet to be verified. */
-interface Pending {
+interface UnverifiedCall {
   /** Returns the name of the model function that was called, for error messages. */
   readonly name: () => string;
   /** Whether the call commutes with a permutation: permuted input gives the permuted result. */
@@ -47,10 +47,10 @@ export interface Equivariance {
 export const verifyEquivariance = (sources: Sources, images: readonly Images[]): Equivariance => {
   const { instance, steps, joint, history } = sources;
   const generators = images.map((one) => new GroupGenerator(sources, one));
-  const worklist: Pending[] = [];
+  const worklist: UnverifiedCall[] = [];
   const extent = { isExhaustive: false, isSampled: false };
   let [isBusy, inputs, skipped] = [false, 0, 0];
-  const verify = (name: Pending["name"], commutes: Pending["commutes"]): void => {
+  const verify = (name: UnverifiedCall["name"], commutes: UnverifiedCall["commutes"]): void => {
     extent.isSampled ||= ++inputs > MAX_EXACT && !extent.isExhaustive;
     if (extent.isSampled && (isBusy || ++skipped % SAMPLED_EACH > 0)) return;
     worklist.push({ name, commutes });
@@ -100,7 +100,7 @@ export const verifyEquivariance = (sources: Sources, images: readonly Images[]):
 };
 
 /** A function that throws only on the permuted input does not commute with the permutation. */
-const commutesWith = ({ commutes }: Pending, generator: GroupGenerator): boolean => {
+const commutesWith = ({ commutes }: UnverifiedCall, generator: GroupGenerator): boolean => {
   try {
     return commutes(generator);
   } catch (error) {
@@ -181,11 +181,11 @@ class GroupGenerator {
     const votes = cast
       .map((vote) => this.images.envelopeOf(vote))
       .toSorted(this.#sources.envelopes.compare);
-    const { counted } = lists.votes.ballotOf(node, local, cast, traitors);
-    const images = lists.votes.ballotOf(
+    const { counted } = lists.votes.voteStepsOf(node, local, cast, traitors);
+    const images = lists.votes.voteStepsOf(
       instance.nodes[permutation[node.index]!]!,
       this.images.localOf(node.index, local),
-      ballots.like(votes[0]!, votes, others),
+      ballots.matching(votes[0]!, votes, others),
       others,
     ).counted;
     const isImage = ({ step, local: after }: Counted, at: number): boolean =>

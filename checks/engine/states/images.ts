@@ -1,6 +1,6 @@
 /** Applies one permutation of the nodes to interned states, inboxes and messages, memoised. */
 import type { Instance } from "../../model/instance.ts";
-import { type Permutation, imagesOfSets, movedLink } from "../../model/permutations.ts";
+import { type Permutation, imagesOfSets, permutedLink } from "../../model/permutations.ts";
 import { enter, type Inbox } from "../../semantics/network/inbox.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { renamerOf } from "../../model/schema/rename.ts";
@@ -50,7 +50,7 @@ export class Images {
       return environment.intern({
         left,
         down: moved(down, (node) => this.permutation[node]!),
-        cut: moved(cut, (link) => movedLink(link, this.permutation)),
+        cut: moved(cut, (link) => permutedLink(link, this.permutation)),
         known: known.map(this.#signedOf).toSorted((a, b) => a - b),
       });
     }

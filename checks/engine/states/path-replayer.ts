@@ -1,7 +1,7 @@
 /** Replays a search's paths as traces, for both asynchronous and synchronous-round models. */
 import { pathText, type Path } from "./path.ts";
 import type { Tables } from "./tables.ts";
-import { readsHistory, type Claim } from "../../model/properties/claims.ts";
+import { readsHistory, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { actionReplayer, withoutIn } from "../../semantics/traces/counterexample.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import type { Replayer } from "../../semantics/traces/replayer.ts";
@@ -13,7 +13,10 @@ import { strategyOf } from "./strategies.ts";
  * @param tables the intern tables that the paths refer to.
  * @param properties all checked properties, since any of them may read the history variable.
  */
-export const replayerOf = (tables: Tables, claims: readonly Claim[]): Replayer<Path> => {
+export const replayerOf = (
+  tables: Tables,
+  properties: readonly CheckedProperty[],
+): Replayer<Path> => {
   const { instance, envelopes, turns } = tables;
   // With traitors or rounds, the action indices of `replay --path` refer to the lie-counting
   // tables.
@@ -22,7 +25,7 @@ export const replayerOf = (tables: Tables, claims: readonly Claim[]): Replayer<P
     (turns.counting || (!instance.inRounds && instance.traitors === 0));
   const pathOf = (path: Path): string | null => (hasNumbers ? pathText(path) : null);
   if (!instance.inRounds) {
-    const keepsHistory = readsHistory(instance, claims);
+    const keepsHistory = readsHistory(instance, properties);
     const { traceOf, snapshots } = actionReplayer(
       new Interpreter(instance, keepsHistory, envelopes),
     );

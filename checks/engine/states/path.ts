@@ -104,11 +104,12 @@ export const afterEntry = (
 ): readonly number[] | null => {
   const { environment, history, sending } = tables;
   const columns = [...from];
-  const [around, past] = [from.length - 2, from.length - 1];
+  const [environmentColumn, past] = [from.length - 2, from.length - 1];
   columns[node]! += delta;
-  if (gate !== null && !environment.isOpen(from[around]!, gate)) return null;
+  if (gate !== null && !environment.isOpen(from[environmentColumn]!, gate)) return null;
   if (isJoint && !join(tables, columns, subjectOf(action))) return null;
-  if (gate !== null) columns[around] = environment.pass(columns[around]!, gate);
+  if (gate !== null)
+    columns[environmentColumn] = environment.pass(columns[environmentColumn]!, gate);
   if (isRecorded) columns[past] = history.after(from[past]!, step);
   for (const { receiver, envelope } of sends)
     columns[receiver] = sending.send(envelope, columns[receiver]!);

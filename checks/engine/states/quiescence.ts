@@ -1,5 +1,5 @@
 /** Quiescence: no action changes the state, except faults, lossy deliveries and traitors' steps. */
-import { isLeftToChance, type Action, type Kind } from "../../semantics/actions.ts";
+import { isOptionalAction, type Action, type Kind } from "../../semantics/actions.ts";
 import { sendsOf, successors, type Successor } from "./path.ts";
 import { traitorsOf, type Tables } from "./tables.ts";
 import { retransmits } from "../../semantics/retransmission.ts";
@@ -7,7 +7,7 @@ import { retransmits } from "../../semantics/retransmission.ts";
 type Sources = Pick<Tables, "envelopes" | "cells" | "coalitions">;
 
 /** @param next all successors of the state. */
-export const isAtRest = (
+export const isQuiescent = (
   tables: Sources,
   columns: readonly number[],
   next: readonly Successor[],
@@ -15,7 +15,7 @@ export const isAtRest = (
   const isOfTraitor = traitorsAct(tables, columns);
   return next.every(
     ({ action, columns: after }) =>
-      isLeftToChance(action, tables.envelopes.isLossy) ||
+      isOptionalAction(action, tables.envelopes.isLossy) ||
       isOfTraitor(action) ||
       isSame(columns, after),
   );
@@ -37,7 +37,7 @@ export const mayEndIn = (
   tables: Sources & Pick<Tables, "instance">,
   columns: readonly number[],
   next: readonly Successor[],
-): boolean => (tables.instance.inRounds ? next.length === 0 : isAtRest(tables, columns, next));
+): boolean => (tables.instance.inRounds ? next.length === 0 : isQuiescent(tables, columns, next));
 
 /**
  * Returns a predicate for traitors' own steps, and for deliveries or discards of their messages.

@@ -46,12 +46,12 @@ export const liesIn = ({ actions }: Path): number =>
 
 /** Removes the steps of shadows (traitors' loyal copies), which serve only to identify lies. */
 export const withoutShadows = ({ envelopes }: Tables, path: Path): Path => {
-  const isTold = ({ kind, subject }: Action): boolean =>
+  const isFromTraitor = ({ kind, subject }: Action): boolean =>
     (kind === "deliver" || kind === "discard") && path.traitors.includes(envelopes.sender(subject));
   const actions = path.actions
     .filter(({ node }) => !path.traitors.includes(node))
-    .filter((action) => action.kind !== "discard" || !isTold(action))
-    .map((action) => (isTold(action) ? { said: "truth" as const, ...action } : action));
+    .filter((action) => action.kind !== "discard" || !isFromTraitor(action))
+    .map((action) => (isFromTraitor(action) ? { said: "truth" as const, ...action } : action));
   return { ...path, actions };
 };
 

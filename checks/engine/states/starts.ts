@@ -65,8 +65,8 @@ export const startFrom = (
   const states = columns.flatMap((cell, node) => (acting[node] ? keyOf(tables, node, cell) : []));
   const traitors = [...coalitions[coalition]!];
   const key = [Uint8Array.from(traitors), ...states];
-  const around = environment.learn(0, instance.inRounds ? [] : learnt);
-  return { columns: [...columns, around, 0], outcomes, traitors, past: [], key };
+  const environmentId = environment.learn(0, instance.inRounds ? [] : learnt);
+  return { columns: [...columns, environmentId, 0], outcomes, traitors, past: [], key };
 };
 
 const keyOf = (tables: Tables, node: number, cell: number): readonly Uint8Array[] => {

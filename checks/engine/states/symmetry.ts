@@ -18,7 +18,7 @@ import type { Arrivals } from "../store/store.ts";
 const UNKNOWN = -1;
 
 /** A permutation of the nodes, with the source column of each column of the permuted state. */
-interface Exchange {
+interface GroupElement {
   readonly permutation: Permutation;
   readonly source: Int32Array;
   readonly images: Images;
@@ -26,7 +26,7 @@ interface Exchange {
 
 export class Symmetry {
   readonly #sources: ImageSources;
-  readonly #exchanges: readonly Exchange[];
+  readonly #elements: readonly GroupElement[];
   /** The group's multiplication table: `[a][b]` is the index of permutation `a` followed by `b`. */
   readonly #products: readonly Int32Array[];
   /**
@@ -38,7 +38,7 @@ export class Symmetry {
   readonly #closed: Int32Array;
   /** Scratch buffers for the state being canonicalised, and for its smallest image so far. */
   readonly #given: Int32Array;
-  readonly #least: Int32Array;
+  readonly #smallest: Int32Array;
 
   constructor(sources: ImageSources) {
     this.#sources = sources;
@@ -46,8 +46,8 @@ export class Symmetry {
     const count = instance.nodes.length + 2;
     this.#closed = new Int32Array(count);
     this.#given = new Int32Array(count);
-    this.#least = new Int32Array(count);
-    this.#exchanges = permutationsOf(instance).map((permutation) => {
+    this.#smallest = new Int32Array(count);
+    this.#elements = permutationsOf(instance).map((permutation) => {
       const source = new Int32Array(count).map((_, column) => column);
       permutation.forEach((to, from) => {
         source[to] = from;
@@ -56,19 +56,19 @@ export class Symmetry {
     });
     this.#products = productsOf(this.permutations);
     this.#ids = Array.from({ length: count }, () =>
-      new Int32Array(64 * this.#exchanges.length).fill(UNKNOWN),
+      new Int32Array(64 * this.#elements.length).fill(UNKNOWN),
     );
   }
 
   get permutations(): readonly Permutation[] {
-    return this.#exchanges.map(({ permutation }) => permutation);
+    return this.#elements.map(({ permutation }) => permutation);
   }
 
   /** The generators of the symmetry group, as mappings on interned ids. */
   get generators(): readonly Images[] {
     return generatorsOf(this.#sources.instance).map(
       (generator) =>
-        this.#exchanges.find(({ permutation }) => permutation.join() === generator.join())!.images,
+        this.#elements.find(({ permutation }) => permutation.join() === generator.join())!.images,
     );
   }
 
@@ -77,7 +77,7 @@ export class Symmetry {
    */
   orbit(column: number, id: number): Int32Array {
     if (!this.#hasImages(column, id)) this.closeAll();
-    const count = this.#exchanges.length;
+    const count = this.#elements.length;
     return this.#ids[column]!.subarray(id * count, (id + 1) * count);
   }
 
@@ -116,11 +116,11 @@ export class Symmetry {
       const base = at * (words + 2);
       for (let column = 0; column < count; column++)
         given[column] = (items[base + word[column]!]! >>> shift[column]!) & mask[column]!;
-      if (!this.#findLeast()) continue;
-      const least = this.#least;
+      if (!this.#findSmallest()) continue;
+      const smallest = this.#smallest;
       for (let w = 0; w < words; w++) items[base + w] = 0;
       for (let column = 0; column < count; column++)
-        items[base + word[column]!]! |= least[column]! << shift[column]!;
+        items[base + word[column]!]! |= smallest[column]! << shift[column]!;
       items[base + words] = hashRow(items, base, words);
     }
   }
@@ -129,34 +129,34 @@ export class Symmetry {
   canonical(columns: readonly number[]): readonly number[] {
     this.closeAll();
     this.#given.set(columns);
-    return [...(this.#findLeast() ? this.#least : columns)];
+    return [...(this.#findSmallest() ? this.#smallest : columns)];
   }
 
   /** Applies the permutation with the given index to a state. */
   image(columns: readonly number[], number: number): readonly number[] {
     this.closeAll();
-    const { source } = this.#exchanges[number]!;
-    const count = this.#exchanges.length;
+    const { source } = this.#elements[number]!;
+    const count = this.#elements.length;
     return Array.from(source, (from) => this.#ids[from]![columns[from]! * count + number]!);
   }
 
   /** Returns the index of a permutation that maps one state to another; -1 if there is none. */
   between(from: readonly number[], to: readonly number[]): number {
-    return this.#exchanges.findIndex((_, number) =>
+    return this.#elements.findIndex((_, number) =>
       this.image(from, number).every((id, column) => id === to[column]),
     );
   }
 
   /** Finds the lexicographically smallest image of `#given`; false if it is already canonical. */
-  #findLeast(): boolean {
+  #findSmallest(): boolean {
     const given = this.#given;
-    const least = this.#least;
+    const smallest = this.#smallest;
     const [columns, ids] = [given.length, this.#ids];
-    const count = this.#exchanges.length;
+    const count = this.#elements.length;
     let isMoved = false;
     for (let number = 1; number < count; number++) {
-      const { source } = this.#exchanges[number]!;
-      const best = isMoved ? least : given;
+      const { source } = this.#elements[number]!;
+      const best = isMoved ? smallest : given;
       let column = 0;
       let id = 0;
       for (; column < columns; column++) {
@@ -167,7 +167,7 @@ export class Symmetry {
       if (column === columns || id > best[column]!) continue;
       for (let at = 0; at < columns; at++) {
         const from = source[at]!;
-        least[at] = ids[from]![given[from]! * count + number]!;
+        smallest[at] = ids[from]![given[from]! * count + number]!;
       }
       isMoved = true;
     }
@@ -181,7 +181,7 @@ export class Symmetry {
   }
 
   #hasImages(column: number, id: number): boolean {
-    const at = id * this.#exchanges.length;
+    const at = id * this.#elements.length;
     const known = this.#ids[column]!;
     return at < known.length && known[at] !== UNKNOWN;
   }
@@ -191,9 +191,9 @@ export class Symmetry {
    * multiplication table.
    */
   #setImages(column: number, id: number): void {
-    const all = Int32Array.from(this.#exchanges, ({ images }) => images.of(column, id));
+    const all = Int32Array.from(this.#elements, ({ images }) => images.of(column, id));
     const count = all.length;
-    this.#exchanges.forEach(({ permutation }, first) => {
+    this.#elements.forEach(({ permutation }, first) => {
       const [place, image] = [permutation[column] ?? column, all[first]!];
       // Several permutations may yield the same image, whose entry needs filling only once.
       if (this.#hasImages(place, image)) return;

@@ -10,8 +10,8 @@ import { Learning } from "../memos/learning.ts";
 import { MidSteps } from "../../semantics/actions.ts";
 import { CellTable, type Loyalty } from "../memos/cells.ts";
 import { EnvelopeTable } from "../../semantics/network/envelopes.ts";
-import { Knowledge } from "../../semantics/network/known.ts";
-import { Ballots } from "../../semantics/network/votes.ts";
+import { SignatureLearner } from "../../semantics/network/known-signatures.ts";
+import { VoteGroups } from "../../semantics/network/votes.ts";
 import { JointMemo } from "../memos/joint-memo.ts";
 import { ObsoleteMessages } from "../memos/obsolete.ts";
 import { SendMemo } from "../memos/send-memo.ts";
@@ -26,7 +26,7 @@ import { Forwarding } from "../../semantics/adversary/forwarding.ts";
 export interface Tables {
   readonly instance: Instance;
   readonly envelopes: EnvelopeTable;
-  readonly ballots: Ballots;
+  readonly ballots: VoteGroups;
   readonly steps: StepMemo;
   /** The intern table of (state, inbox) cells for each node. */
   readonly cells: readonly CellTable[];
@@ -105,7 +105,7 @@ const tablesOver = (
   });
   const left = instance.budgets.pools.map(({ amount }) => amount);
   const down = bits(instance.nodes.flatMap(({ startsDown, index }) => (startsDown ? [index] : [])));
-  const { learn } = new Knowledge(instance, envelopes);
+  const { learn } = new SignatureLearner(instance, envelopes);
   const cut = bits(instance.apart.links);
   const environment = new Environment({ left, down, cut, known: [] }, learn);
   const history = new History(instance, steps, keepsHistory);
@@ -117,7 +117,7 @@ const tablesOver = (
   const parts = {
     instance,
     envelopes,
-    ballots: new Ballots(instance, envelopes),
+    ballots: new VoteGroups(instance, envelopes),
     steps,
     cells,
     coalitions,

@@ -51,7 +51,7 @@ export const stepBetween = (
  * from stored states to concrete ones.
  * @param start returns the concrete initial state with a given index.
  */
-export const takenAmongAlike = (
+export const takenUnderSymmetry = (
   store: Store,
   tables: Tables,
   symmetry: Symmetry,
@@ -65,9 +65,9 @@ export const takenAmongAlike = (
   const taken: NumberedAction[] = [];
   let stored: readonly number[] = store.columns(initial);
   let here = start(initial);
-  let exchange = symmetry.between(stored, here);
+  let permutation = symmetry.between(stored, here);
   const goTo = (next: readonly number[]): void => {
-    const there = symmetry.image(next, exchange);
+    const there = symmetry.image(next, permutation);
     taken.push(stepBetween(tables, here, there));
     here = there;
   };
@@ -79,7 +79,7 @@ export const takenAmongAlike = (
     if (found === undefined) throw new Error("a stored state does not follow from its parent");
     goTo(found.columns);
     stored = next;
-    exchange = symmetry.between(stored, here);
+    permutation = symmetry.between(stored, here);
   }
   if (after !== null) goTo(after);
   return { initial, taken };

@@ -50,7 +50,7 @@ export class Batch {
   }
 
   /** Drops the current state's successors from the batch, and rolls back their count. */
-  retreat(): void {
+  rollBackRow(): void {
     this.pending = this.#rowBegins;
     this.generated = this.#counts[this.pending]!;
   }

@@ -15,7 +15,7 @@ const MIN_WORDS = 2;
 /** The bit width for ids below `count`, plus one spare value: a column is never all ones. */
 const bitsFor = (count: number): number => Math.min(31, 32 - Math.clz32(count));
 /** The bit width for ids below `count`, with 50% headroom. */
-const roomyBitsFor = (count: number): number => bitsFor(count + (count >> 1) + 1);
+const bitsWithHeadroom = (count: number): number => bitsFor(count + (count >> 1) + 1);
 
 /**
  * Packs columns into words without straddling, and distributes each word's spare bits. All columns
@@ -27,10 +27,10 @@ export const layoutFor = (
   full: readonly boolean[],
   minWords = MIN_WORDS,
 ): Layout => {
-  const roomy = counts.map(roomyBitsFor);
-  const placed = place(roomy, minWords);
-  if (placed !== null) return layoutOf(withSpareBits(roomy, placed), placed, minWords);
-  const tight = counts.map((count, at) => (full[at] === true ? roomy[at]! : bitsFor(count)));
+  const padded = counts.map(bitsWithHeadroom);
+  const placed = place(padded, minWords);
+  if (placed !== null) return layoutOf(withSpareBits(padded, placed), placed, minWords);
+  const tight = counts.map((count, at) => (full[at] === true ? padded[at]! : bitsFor(count)));
   for (let words = minWords; ; words++) {
     const fitting = place(tight, words);
     if (fitting !== null) return layoutOf(withSpareBits(tight, fitting), fitting, words);

@@ -32,7 +32,7 @@ export class ListPool {
   /** The arena size in words above which `growOrEvict` must be called. */
   softLimit = MIN_WORDS;
   /** Called before all transition lists are evicted, while their coverage counters are valid. */
-  onForget: () => void = () => {};
+  onEvict: () => void = () => {};
   /** The capacity of the list index for each node, in cell (state and inbox) ids. */
   readonly #cells: number[];
   /** The number of lists derived since the last `growOrEvict`, and the state index at that time. */
@@ -96,11 +96,11 @@ export class ListPool {
    * Doubles the arena's size limit if transition lists are reused enough; otherwise evicts them
    * all. Call it only between the expansions of two states.
    */
-  makeRoom(row: number): void {
+  growOrEvict(row: number): void {
     const areUsed = row - this.#since >= USED_AGAIN * this.#derived;
     if (areUsed && this.softLimit < MAX_WORDS) this.softLimit *= 2;
     else {
-      this.onForget();
+      this.onEvict();
       this.top = 0;
       this.complete = 0;
       this.counters = 0;

@@ -7,7 +7,7 @@ import { hashRow, hashTwo } from "../../base/memory/hash.ts";
 import { packInto, repackRows, type Layout } from "./layout.ts";
 import { Parents } from "./parents.ts";
 import { allocated } from "../../base/memory/byte-table.ts";
-import { resized, withRoom } from "../../base/memory/capacity.ts";
+import { resized, withCapacity } from "../../base/memory/capacity.ts";
 
 const FIRST_BITS = 10;
 /**
@@ -72,7 +72,7 @@ export class Store {
   insert(arrivals: Arrivals, limit: number): number {
     const { items, pending } = arrivals;
     const { words } = this.layout;
-    this.#makeRoom(pending);
+    this.#ensureCapacity(pending);
     this.#prefetch(items, words, words + 2, pending);
     return words === 2 ? this.#insertTwo(arrivals, limit) : this.#insertAny(arrivals, limit);
   }
@@ -230,11 +230,11 @@ export class Store {
    * Ensures capacity for `count` more states. Called before inserting: probing would never end in a
    * full hash table.
    */
-  #makeRoom(count: number): void {
+  #ensureCapacity(count: number): void {
     const needed = this.size + count;
     if (needed > this.#capacity)
-      withRoom(this.#capacity, needed, (room) => {
-        this.#reserve(room);
+      withCapacity(this.#capacity, needed, (capacity) => {
+        this.#reserve(capacity);
       });
     if (needed >= this.#maxRows) this.#rebuild(this.#bitsFor(needed));
   }
@@ -250,7 +250,7 @@ export class Store {
     if (bits > MAX_BITS) throw new OutOfMemory(`the visited set is limited to 2^${MAX_BITS} slots`);
     const { length } = this.#slots;
     if (2 ** bits > length)
-      this.#slots = withRoom(length, 2 ** bits, (room) => new Int32Array(room));
+      this.#slots = withCapacity(length, 2 ** bits, (capacity) => new Int32Array(capacity));
     else this.#slots.fill(0, 0, 2 ** this.#bits);
     this.#bits = bits;
     this.#maxRows = maxRows(bits);

@@ -7,7 +7,7 @@ import { withoutVotes, withVotes } from "../../model/votes.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { NONE } from "../../semantics/network/events.ts";
-import type { Ballots } from "../../semantics/network/votes.ts";
+import type { VoteGroups } from "../../semantics/network/votes.ts";
 import { actionOf } from "../../semantics/actions.ts";
 import type { CellTable } from "../memos/cells.ts";
 import type { History } from "../memos/ghost-state.ts";
@@ -16,7 +16,7 @@ import type { StepMemo } from "../memos/steps.ts";
 
 interface Sources {
   readonly envelopes: EnvelopeTable;
-  readonly ballots: Ballots;
+  readonly ballots: VoteGroups;
   readonly steps: StepMemo;
   readonly history: History;
   readonly cells: readonly CellTable[];
@@ -35,16 +35,16 @@ export interface Counted {
 }
 
 /** The steps that a node can take by counting the votes for one value. */
-export interface Ballot {
+export interface VoteSteps {
   /** The id of the value that is voted for. */
   readonly number: number;
   readonly counted: readonly Counted[];
 }
 
-const NOTHING: readonly Ballot[] = [];
+const NOTHING: readonly VoteSteps[] = [];
 
 /** Returns the set of traitors that is stored in a node's cell. */
-export const traitorsAround = (
+export const traitorsOfCell = (
   { cells, coalitions }: Pick<Sources, "cells" | "coalitions">,
   { index }: Node,
   cell: number,
@@ -58,7 +58,7 @@ export const votesSentTo = (
 ): readonly (readonly number[])[] => {
   const table = sources.cells[node.index]!;
   const sent = table.envelopesIn(table.inbox(cell)).slice();
-  return sources.ballots.sorted(sent, traitorsAround(sources, node, cell));
+  return sources.ballots.sorted(sent, traitorsOfCell(sources, node, cell));
 };
 
 export class CountedVotes {
@@ -79,12 +79,12 @@ export class CountedVotes {
   }
 
   /** Returns the vote-counting steps for each value that has a vote in the node's inbox. */
-  sentTo(node: Node, cell: number): readonly Ballot[] {
+  sentTo(node: Node, cell: number): readonly VoteSteps[] {
     if (node.receives.every(({ votes }) => votes === null)) return [];
     const local = this.#sources.cells[node.index]!.local(cell);
-    const traitors = traitorsAround(this.#sources, node, cell);
+    const traitors = traitorsOfCell(this.#sources, node, cell);
     return votesSentTo(this.#sources, node, cell).map((cast) =>
-      this.ballotOf(node, local, cast, traitors),
+      this.voteStepsOf(node, local, cast, traitors),
     );
   }
 
@@ -92,21 +92,21 @@ export class CountedVotes {
    * Returns the vote-counting steps for values that only traitors vote for.
    * @param said the messages that one traitor can forge; all traitors can cast the same votes.
    */
-  among(said: readonly number[], node: Node, cell: number): readonly Ballot[] {
+  among(said: readonly number[], node: Node, cell: number): readonly VoteSteps[] {
     const { ballots, cells } = this.#sources;
     const cast = said.filter(ballots.isCast);
     if (cast.length === 0) return NOTHING;
-    const traitors = traitorsAround(this.#sources, node, cell);
+    const traitors = traitorsOfCell(this.#sources, node, cell);
     const local = cells[node.index]!.local(cell);
     return cast
-      .map((vote) => this.ballotOf(node, local, ballots.castByAll(traitors, vote), traitors))
+      .map((vote) => this.voteStepsOf(node, local, ballots.castByAll(traitors, vote), traitors))
       .filter(({ counted }) => counted.length > 0);
   }
 
   /** Converts a node's vote-counting steps to candidate actions. */
-  offers(node: Node, cell: number, on: readonly Ballot[]): readonly Offer[] {
+  offers(node: Node, cell: number, on: readonly VoteSteps[]): readonly Offer[] {
     const inbox = this.#sources.cells[node.index]!.inbox(cell);
-    const traitors = traitorsAround(this.#sources, node, cell);
+    const traitors = traitorsOfCell(this.#sources, node, cell);
     return on.flatMap(({ counted }) =>
       counted.map(({ step, vote, local }) => {
         const isLie = traitors.includes(this.#sources.envelopes.sender(vote));
@@ -119,12 +119,12 @@ export class CountedVotes {
   /**
    * Returns a node's steps on the votes for one value, which must be in canonical counting order.
    */
-  ballotOf(
+  voteStepsOf(
     node: Node,
     local: number,
     cast: readonly number[],
     traitors: readonly number[],
-  ): Ballot {
+  ): VoteSteps {
     const known = this.#steps[node.index]!;
     const group = this.#groupOf(local, cast);
     const counted = known.get(group) ?? this.#stepsOn(node, local, cast);

@@ -23,19 +23,19 @@ export const reasonsOf = (
   sources: Sources,
   node: Node,
   cell: number,
-  { peer, seesCuts }: Detection,
+  { peer, detectsPartitions: detectsPartitions }: Detection,
 ): readonly Reason[] => {
   const { index, link, isHeard, isLoyal } = peerOf(sources, node, cell, peer);
   if (!isLoyal)
-    return seesCuts
+    return detectsPartitions
       ? [
           { kind: "timer", gate: { isCut: link } },
           { kind: "induced", gate: { open: [link] } },
         ]
       : [{ kind: "induced", gate: {} }];
   // A peer with a message in flight cannot be detected as down.
-  if (isHeard && !seesCuts) return [];
-  const gate = { ...(!isHeard && { isDown: index }), ...(seesCuts && { isCut: link }) };
+  if (isHeard && !detectsPartitions) return [];
+  const gate = { ...(!isHeard && { isDown: index }), ...(detectsPartitions && { isCut: link }) };
   return [{ kind: "timer", gate }];
 };
 
@@ -47,11 +47,11 @@ export const noReasonOf = (
   sources: Sources,
   node: Node,
   cell: number,
-  { peer, seesCuts }: Detection,
+  { peer, detectsPartitions: detectsPartitions }: Detection,
 ): Gate | null => {
   const { index, link, isHeard, isLoyal } = peerOf(sources, node, cell, peer);
   if (!isLoyal) return null;
-  return { ...(!isHeard && { isUp: index }), ...(seesCuts && { open: [link] }) };
+  return { ...(!isHeard && { isUp: index }), ...(detectsPartitions && { open: [link] }) };
 };
 
 const peerOf = (

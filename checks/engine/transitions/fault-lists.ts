@@ -5,7 +5,7 @@ import { InvalidModel } from "../../base/errors.ts";
 import { actionOf } from "../../semantics/actions.ts";
 import { noReasonOf } from "./detection.ts";
 import type { ListWriter } from "./list-writer.ts";
-import { answerTo, attempt, sending, writeOffer } from "./offers.ts";
+import { stepFor, attempt, sending, writeOffer } from "./offers.ts";
 import { inputEvent, NONE } from "../../semantics/network/events.ts";
 import type { ListSources, Offer } from "./list-sources.ts";
 
@@ -77,9 +77,9 @@ const writeSuspicions = ({ sources, writer, node, cell }: At): void => {
     const reason = noReasonOf(sources, node, cell, detects);
     if (reason === null) continue;
     const gate = { spends, ...reason };
-    const asked = answerTo(sources, node, cell, inputEvent(number), gate);
-    if (asked.step === NONE && !asked.error) continue;
-    const offer = { ...asked, action: actionOf("suspect", number), inbox, gate };
+    const result = stepFor(sources, node, cell, inputEvent(number), gate);
+    if (result.step === NONE && !result.error) continue;
+    const offer = { ...result, action: actionOf("suspect", number), inbox, gate };
     writeOffer(sources, writer, node, cell, offer);
   }
 };

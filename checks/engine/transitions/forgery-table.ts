@@ -6,15 +6,15 @@
 import type { Menu } from "../../semantics/adversary/menus.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Node } from "../../model/instance.ts";
-import type { Ballot, CountedVotes } from "./counted-votes.ts";
+import type { VoteSteps, CountedVotes } from "./counted-votes.ts";
 import { distinct, type Lie } from "../memos/lies.ts";
 import type { ListSources } from "./list-sources.ts";
 
 /** The messages that traitors can forge for a node in one local state. */
-export interface Told {
+export interface Forgeries {
   readonly lies: readonly Lie[];
   /** The vote-counting steps for values that only traitors vote for. */
-  readonly ballots: readonly Ballot[];
+  readonly voteSteps: readonly VoteSteps[];
 }
 
 type Sources = Pick<
@@ -23,7 +23,7 @@ type Sources = Pick<
 > & { readonly votes: CountedVotes };
 
 /** The forgery memos of one node. A forgery set is stored as an index into `#forgeries`. */
-interface Hearing {
+interface NodeMemos {
   /** Memo: (traitor set, environment) -> index into `menus`, the lists of forgeable messages. */
   readonly coalitions: PairMap;
   readonly menus: (readonly Menu[])[];
@@ -34,29 +34,29 @@ interface Hearing {
   /** Interns (cell, forgery set) pairs; the two arrays below map an id back to its pair. */
   readonly numbers: PairMap;
   readonly cells: number[];
-  readonly told: number[];
+  readonly forgeries: number[];
 }
 
-export const NOTHING_TOLD: Told = { lies: [], ballots: [] };
+export const NO_FORGERIES: Forgeries = { lies: [], voteSteps: [] };
 
-export class ToldTable {
+export class ForgeryTable {
   readonly #sources: Sources;
-  readonly #hearings: readonly Hearing[];
-  readonly #told = [NOTHING_TOLD];
+  readonly #memos: readonly NodeMemos[];
+  readonly #forgeries = [NO_FORGERIES];
   readonly #known = new Map<string, number>();
   /** Memo of the unions of two sets of forged messages. */
   readonly #sums = new PairMap();
 
   constructor(sources: Sources) {
     this.#sources = sources;
-    this.#hearings = sources.cells.map(() => ({
+    this.#memos = sources.cells.map(() => ({
       coalitions: new PairMap(),
       menus: [],
       parts: new PairMap(),
       all: new PairMap(),
       numbers: new PairMap(),
       cells: [0],
-      told: [0],
+      forgeries: [0],
     }));
   }
 
@@ -64,43 +64,45 @@ export class ToldTable {
    * Interns a node's cell with the messages that traitors can forge for it; 0 if there are none.
    */
   numberOf(node: Node, cell: number, environment: number): number {
-    const { all, numbers, cells, told } = this.#hearings[node.index]!;
+    const { all, numbers, cells, forgeries } = this.#memos[node.index]!;
     const table = this.#sources.cells[node.index]!;
-    const standing = table.standing(cell);
-    let now = all.get(standing, environment);
+    const packedState = table.packedState(cell);
+    let now = all.get(packedState, environment);
     if (now < 0) {
       const listens = table.isUp(cell) && table.isLoyal(cell);
       now = listens ? this.#derive(node, cell, environment) : 0;
-      all.set(standing, environment, now);
+      all.set(packedState, environment, now);
     }
     if (now === 0) return 0;
     const number = numbers.intern(cell, now, cells.length);
     if (number === cells.length) {
       cells.push(cell);
-      told.push(now);
+      forgeries.push(now);
     }
     return number;
   }
 
-  cellOf = (node: number, number: number): number => this.#hearings[node]!.cells[number]!;
-  toldBy = (node: number, number: number): Told => this.#told[this.#hearings[node]!.told[number]!]!;
+  cellOf = (node: number, number: number): number => this.#memos[node]!.cells[number]!;
+  forgeriesOf = (node: number, number: number): Forgeries =>
+    this.#forgeries[this.#memos[node]!.forgeries[number]!]!;
 
   /** Returns the messages that traitors can forge without any signature of a loyal node. */
-  withoutSignatures(node: Node, cell: number): Told {
+  withoutSignatures(node: Node, cell: number): Forgeries {
     // In environment 0, the initial one, traitors have learnt no signatures yet.
-    return this.#told[this.#derive(node, cell, 0)]!;
+    return this.#forgeries[this.#derive(node, cell, 0)]!;
   }
 
   #derive(node: Node, cell: number, environment: number): number {
     const { cells, coalitions } = this.#sources;
-    const hearing = this.#hearings[node.index]!;
+    const memos = this.#memos[node.index]!;
     const coalition = cells[node.index]!.coalition(cell);
-    const fresh = hearing.menus.length;
-    const at = hearing.coalitions.intern(coalition, environment, fresh);
-    if (at === fresh) hearing.menus.push(this.#menusFor(node, coalitions[coalition]!, environment));
-    let told = 0;
-    for (const menu of hearing.menus[at]!) told = this.#add(told, this.#partOf(node, cell, menu));
-    return told;
+    const fresh = memos.menus.length;
+    const at = memos.coalitions.intern(coalition, environment, fresh);
+    if (at === fresh) memos.menus.push(this.#menusFor(node, coalitions[coalition]!, environment));
+    let forgeries = 0;
+    for (const menu of memos.menus[at]!)
+      forgeries = this.#add(forgeries, this.#partOf(node, cell, menu));
+    return forgeries;
   }
 
   #menusFor(node: Node, traitors: ReadonlySet<number>, environment: number): readonly Menu[] {
@@ -115,10 +117,10 @@ export class ToldTable {
   /** Filters a menu (the messages that a traitor can forge) to those that affect the node. */
   #partOf(node: Node, cell: number, menu: Menu): number {
     const { cells, lies, votes } = this.#sources;
-    const { parts } = this.#hearings[node.index]!;
+    const { parts } = this.#memos[node.index]!;
     const table = cells[node.index]!;
-    const standing = table.standing(cell);
-    const known = parts.get(standing, menu.key);
+    const packedState = table.packedState(cell);
+    const known = parts.get(packedState, menu.key);
     if (known >= 0) return known;
     const local = table.local(cell);
     const isObsolete = this.#sources.obsolete.filters[node.index];
@@ -128,9 +130,9 @@ export class ToldTable {
     const part = this.#intern({
       // Traitors do not lie to each other, so a traitor's shadow receives no forged messages.
       lies: table.isLoyal(cell) ? lies.among(said, node, local) : [],
-      ballots: votes.among(said, node, cell),
+      voteSteps: votes.among(said, node, cell),
     });
-    parts.set(standing, menu.key, part);
+    parts.set(packedState, menu.key, part);
     return part;
   }
 
@@ -138,23 +140,23 @@ export class ToldTable {
     if (one === 0 || other === 0) return one + other;
     const known = this.#sums.get(one, other);
     if (known >= 0) return known;
-    const [{ lies, ballots }, more] = [this.#told[one]!, this.#told[other]!];
+    const [{ lies, voteSteps: ballots }, more] = [this.#forgeries[one]!, this.#forgeries[other]!];
     const numbers = new Set(ballots.map(({ number }) => number));
     const sum = this.#intern({
       lies: distinct([...lies, ...more.lies]),
-      ballots: [...ballots, ...more.ballots.filter(({ number }) => !numbers.has(number))],
+      voteSteps: [...ballots, ...more.voteSteps.filter(({ number }) => !numbers.has(number))],
     });
     this.#sums.set(one, other, sum);
     return sum;
   }
 
   /** Interns a set of forged messages; sets that cause the same steps share an id. */
-  #intern(told: Told): number {
-    const { lies, ballots } = told;
+  #intern(forgeries: Forgeries): number {
+    const { lies, voteSteps: ballots } = forgeries;
     if (lies.length + ballots.length === 0) return 0;
     const steps = [...lies, ...ballots.flatMap(({ counted }) => counted)].map(({ step }) => step);
     const key = steps.join();
-    const known = this.#known.get(key) ?? this.#told.push(told) - 1;
+    const known = this.#known.get(key) ?? this.#forgeries.push(forgeries) - 1;
     this.#known.set(key, known);
     return known;
   }

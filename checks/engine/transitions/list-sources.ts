@@ -3,7 +3,7 @@ import type { InvalidModel } from "../../base/errors.ts";
 import type { Environment, Gate } from "../memos/environment.ts";
 import type { Adversary } from "../../semantics/adversary/menus.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { Ballots } from "../../semantics/network/votes.ts";
+import type { VoteGroups } from "../../semantics/network/votes.ts";
 import type { MidSteps } from "../../semantics/actions.ts";
 import type { CellTable } from "../memos/cells.ts";
 import type { Learning } from "../memos/learning.ts";
@@ -15,7 +15,7 @@ import type { Forwarding } from "../../semantics/adversary/forwarding.ts";
 
 export interface ListSources extends WriterSources {
   readonly instance: Instance;
-  readonly ballots: Ballots;
+  readonly ballots: VoteGroups;
   readonly cells: readonly CellTable[];
   readonly coalitions: readonly ReadonlySet<number>[];
   readonly environment: Environment;

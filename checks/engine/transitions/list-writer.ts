@@ -121,7 +121,7 @@ export class ListWriter {
 
   #isUnfair(action: number): boolean {
     const { node } = this.#list;
-    return this.#sources.fairness.isCalledUnfair({
+    return this.#sources.fairness.isListedUnfair({
       kind: kindOf(action),
       node,
       subject: subjectOf(action),

@@ -1,6 +1,6 @@
 /** Lists the candidate actions of a node, given its state and inbox, excluding faults. */
 import type { Node } from "../../model/instance.ts";
-import { losesLinks } from "../../model/partitions.ts";
+import { hasPartitions } from "../../model/partitions.ts";
 import { deliverable, isDeliverable } from "../../semantics/network/inbox.ts";
 import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
 import { actionOf } from "../../semantics/actions.ts";
@@ -8,8 +8,8 @@ import type { CountedVotes } from "./counted-votes.ts";
 import { reasonsOf } from "./detection.ts";
 import type { Gate } from "../memos/environment.ts";
 import type { ListSources, Offer } from "./list-sources.ts";
-import { answerTo } from "./offers.ts";
-import type { Told } from "./forgery-table.ts";
+import { stepFor } from "./offers.ts";
+import type { Forgeries } from "./forgery-table.ts";
 
 export class NodeOffers {
   readonly #sources: ListSources;
@@ -32,11 +32,11 @@ export class NodeOffers {
       if (node.receives[envelopes.tag(list[at]!)]!.votes !== null) continue;
       const envelope = list[at]!;
       const gate = this.#linkTo(node, envelope);
-      const asked = answerTo(this.#sources, node, cell, messageEvent(envelope), gate);
-      if (asked.step === NONE && !asked.error && envelopes.kind(envelope) !== "fifo") continue;
+      const result = stepFor(this.#sources, node, cell, messageEvent(envelope), gate);
+      if (result.step === NONE && !result.error && envelopes.kind(envelope) !== "fifo") continue;
       offers.push({
-        ...asked,
-        action: actionOf(asked.step === NONE ? "discard" : "deliver", envelope),
+        ...result,
+        action: actionOf(result.step === NONE ? "discard" : "deliver", envelope),
         inbox: cells.inboxAfter(inbox, at),
         gate,
       });
@@ -53,7 +53,7 @@ export class NodeOffers {
    * Lists deliveries of forged messages. Skips those that the traitor's loyal shadow has really
    * sent, and votes for values that already have a vote in the inbox.
    */
-  told(node: Node, cell: number, { lies, ballots }: Told): readonly Offer[] {
+  forgeries(node: Node, cell: number, { lies, voteSteps: ballots }: Forgeries): readonly Offer[] {
     if (lies.length === 0 && ballots.length === 0) return [];
     const { envelopes, cells } = this.#sources;
     const table = cells[node.index]!;
@@ -75,7 +75,7 @@ export class NodeOffers {
   /** Returns the guard of a delivery: its link must not be partitioned. */
   #linkTo(node: Node, envelope: number): Gate | null {
     const { instance, envelopes } = this.#sources;
-    if (!losesLinks(instance)) return null;
+    if (!hasPartitions(instance)) return null;
     return { open: [envelopes.sender(envelope) * instance.nodes.length + node.index] };
   }
 
@@ -92,9 +92,9 @@ export class NodeOffers {
         // A traitor's shadow (its loyal copy) consumes no budget for timers and requests.
         const conditions = { ...(budget >= 0 && isLoyal && { spends: [budget] }), ...reason.gate };
         const gate = Object.keys(conditions).length === 0 ? null : conditions;
-        const asked = answerTo(this.#sources, node, cell, inputEvent(number), gate);
-        if (asked.step === NONE && !asked.error) continue;
-        offers.push({ ...asked, action: actionOf(reason.kind, number), inbox, gate });
+        const result = stepFor(this.#sources, node, cell, inputEvent(number), gate);
+        if (result.step === NONE && !result.error) continue;
+        offers.push({ ...result, action: actionOf(reason.kind, number), inbox, gate });
       }
     }
     return offers;
@@ -108,9 +108,9 @@ export class NodeOffers {
     const gate = { ...spends, comesUp: node.index };
     return node.inputs.flatMap(({ kind }, number) => {
       if (kind !== "restart") return [];
-      const asked = answerTo(this.#sources, node, cell, inputEvent(number), gate);
-      if (asked.step === NONE && !asked.error) return [];
-      return [{ ...asked, action: actionOf("restart", number), inbox: table.inbox(cell), gate }];
+      const result = stepFor(this.#sources, node, cell, inputEvent(number), gate);
+      if (result.step === NONE && !result.error) return [];
+      return [{ ...result, action: actionOf("restart", number), inbox: table.inbox(cell), gate }];
     });
   }
 }

@@ -12,25 +12,25 @@ import { NONE } from "../../semantics/network/events.ts";
  * has no action limits, and can reach states that no real node does.
  * @throws InvalidModel if an unguarded rule of a loyal node fails.
  */
-export const answerTo = (
+export const stepFor = (
   { steps, cells }: ListSources,
   node: Node,
   cell: number,
   event: number,
   gate: Gate | null,
 ): Pick<Offer, "step" | "error"> => {
-  const ask = (): number => steps.step(node.index, cells[node.index]!.local(cell), event);
+  const run = (): number => steps.step(node.index, cells[node.index]!.local(cell), event);
   const isLoyal = cells[node.index]!.isLoyal(cell);
-  if (gate === null && isLoyal) return { step: ask() };
-  const step = attempt(ask);
+  if (gate === null && isLoyal) return { step: run() };
+  const step = attempt(run);
   if (step instanceof InvalidModel && !isLoyal) return { step: NONE };
   return step instanceof InvalidModel ? { step: NONE, error: step } : { step };
 };
 
 /** Returns the result of `run`, or the `InvalidModel` error that it throws. */
-export const attempt = <T>(ask: () => T): T | InvalidModel => {
+export const attempt = <T>(run: () => T): T | InvalidModel => {
   try {
-    return ask();
+    return run();
   } catch (error) {
     if (error instanceof InvalidModel) return error;
     throw error;

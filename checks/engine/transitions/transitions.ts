@@ -17,7 +17,7 @@ import { ListWriter } from "./list-writer.ts";
 import { NodeOffers } from "./node-offers.ts";
 import { writeOffer } from "./offers.ts";
 import { NONE } from "../../semantics/network/events.ts";
-import { NOTHING_TOLD, ToldTable } from "./forgery-table.ts";
+import { NO_FORGERIES, ForgeryTable } from "./forgery-table.ts";
 
 export class TransitionMemo {
   readonly pool: ListPool;
@@ -25,39 +25,40 @@ export class TransitionMemo {
   readonly #writer: ListWriter;
   readonly #sources: ListSources;
   readonly #offers: NodeOffers;
-  readonly #told: ToldTable;
+  readonly #forgeries: ForgeryTable;
   /** Whether forged messages depend on learnt signatures, and so need separate transition lists. */
-  readonly hasTold: boolean;
+  readonly hasForgeryLists: boolean;
   /** The position of the first node's forged-message list among a state's transition lists. */
-  readonly firstTold: number;
+  readonly firstForgeryPlace: number;
 
   constructor(sources: ListSources) {
     this.#sources = sources;
     const votes = new CountedVotes(sources);
     this.votes = votes;
     this.#offers = new NodeOffers(sources, votes);
-    this.#told = new ToldTable({ ...sources, votes });
+    this.#forgeries = new ForgeryTable({ ...sources, votes });
     const { joint, partitions, nodes, traitors, signatures, inRounds } = sources.instance;
-    this.hasTold = traitors > 0 && !signatures.isEmpty && !inRounds;
-    this.firstTold = nodes.length + (joint.length + partitions.length > 0 ? 1 : 0);
-    this.pool = new ListPool(this.firstTold + (this.hasTold ? nodes.length : 0));
+    this.hasForgeryLists = traitors > 0 && !signatures.isEmpty && !inRounds;
+    this.firstForgeryPlace = nodes.length + (joint.length + partitions.length > 0 ? 1 : 0);
+    this.pool = new ListPool(this.firstForgeryPlace + (this.hasForgeryLists ? nodes.length : 0));
     this.#writer = new ListWriter(this.pool, sources);
   }
 
   /** Returns the state column that the actions of the transition list at `place` change. */
-  columnOf = (place: number): number => (place < this.firstTold ? place : place - this.firstTold);
+  columnOf = (place: number): number =>
+    place < this.firstForgeryPlace ? place : place - this.firstForgeryPlace;
 
   /** Returns the key of a state's transition list at `place`: a cell, environment or forgery id. */
   numberAt(place: number, columns: readonly number[]): number {
-    if (place < this.firstTold) return columns[place]!;
+    if (place < this.firstForgeryPlace) return columns[place]!;
     const { nodes } = this.#sources.instance;
     const node = this.columnOf(place);
-    return this.numberTold(node, columns[node]!, columns[nodes.length]!);
+    return this.forgeryListNumber(node, columns[node]!, columns[nodes.length]!);
   }
 
   /** Returns the key of the list of messages that traitors can forge for a node. */
-  numberTold(node: number, cell: number, environment: number): number {
-    return this.#told.numberOf(this.#sources.instance.nodes[node]!, cell, environment);
+  forgeryListNumber(node: number, cell: number, environment: number): number {
+    return this.#forgeries.numberOf(this.#sources.instance.nodes[node]!, cell, environment);
   }
 
   /** Returns the arena offset of a state's transition list at position `place`. */
@@ -74,15 +75,19 @@ export class TransitionMemo {
     this.pool.reserve(place, number + 1);
     const known = this.pool.starts[this.pool.firsts[place]! + number]!;
     if (known >= 0) return known;
-    if (place >= this.firstTold) return this.#deriveTold(place, number, row);
+    if (place >= this.firstForgeryPlace) return this.#deriveForgeries(place, number, row);
     return this.#derive(place, number, row);
   }
 
-  #deriveTold(place: number, number: number, row: number): number {
+  #deriveForgeries(place: number, number: number, row: number): number {
     const node = this.#sources.instance.nodes[this.columnOf(place)]!;
-    const cell = this.#told.cellOf(node.index, number);
+    const cell = this.#forgeries.cellOf(node.index, number);
     this.#writer.begin({ place, number, node: node.index, cell, row, isRecorded: true });
-    const offers = this.#offers.told(node, cell, this.#told.toldBy(node.index, number));
+    const offers = this.#offers.forgeries(
+      node,
+      cell,
+      this.#forgeries.forgeriesOf(node.index, number),
+    );
     this.#write(node, cell, offers);
     writeMidSteps({ sources: this.#sources, writer: this.#writer, node, cell }, offers);
     return this.#writer.end();
@@ -113,12 +118,15 @@ export class TransitionMemo {
   #writeAll(node: Node, cell: number): void {
     const isLoyal = this.#sources.cells[node.index]!.isLoyal(cell);
     // Forged messages that depend on learnt signatures go into a separate transition list.
-    const told = isLoyal && this.hasTold ? NOTHING_TOLD : this.#told.withoutSignatures(node, cell);
+    const forgeries =
+      isLoyal && this.hasForgeryLists
+        ? NO_FORGERIES
+        : this.#forgeries.withoutSignatures(node, cell);
     const offers = [
       ...this.#offers.deliveries(node, cell),
       ...this.#offers.inputs(node, cell),
       ...this.#offers.votes(node, cell),
-      ...this.#offers.told(node, cell, told),
+      ...this.#offers.forgeries(node, cell, forgeries),
     ];
     this.#write(node, cell, offers);
     if (isLoyal) writeFaults(this.#sources, this.#writer, node, cell, offers);

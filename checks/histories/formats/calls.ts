@@ -1,7 +1,7 @@
 /** Translates Jepsen's operations (`:f` and `:value`) to this checker's calls and responses. */
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
-import { callsOf } from "../linearizability/calls.ts";
+import { callsOf } from "../linearizability/validate.ts";
 import type { Call, Operation } from "../linearizability/history.ts";
 import { briefly } from "./entry.ts";
 
@@ -9,53 +9,53 @@ import { briefly } from "./entry.ts";
 interface Notation {
   /** @throws UsageError if the value is not a valid argument for this operation */
   readonly callOf: (value: Json, line: number) => Call;
-  readonly answerOf: (value: Json) => Json;
+  readonly responseOf: (value: Json) => Json;
 }
 
-const answersNothing = (): null => null;
-const answersValue = (value: Json): Json => value;
+const returnsNothing = (): null => null;
+const returnsValue = (value: Json): Json => value;
 
 const command = (name: string): Notation => ({
   callOf: () => ({ do: name }),
-  answerOf: answersNothing,
+  responseOf: returnsNothing,
 });
-const question = (name: string): Notation => ({
+const query = (name: string): Notation => ({
   callOf: () => ({ do: name }),
-  answerOf: answersValue,
+  responseOf: returnsValue,
 });
 const change = (name: string): Notation => ({
   callOf: (value) => ({ do: name, value }),
-  answerOf: answersNothing,
+  responseOf: returnsNothing,
 });
 
 const compareAndSet: Notation = {
   callOf: (value, line) => {
     if (!Array.isArray(value) || value.length !== 2)
-      throw wrong(line, "[FROM, TO] of a compare-and-set", value);
+      throw syntaxError(line, "[FROM, TO] of a compare-and-set", value);
     return { do: "compare-and-set", from: value[0], to: value[1] };
   },
-  answerOf: () => true,
+  responseOf: () => true,
 };
 
 const add: Notation = {
   callOf: (value, line) => {
     const amount = value ?? 1;
-    if (typeof amount !== "number") throw wrong(line, "a number to add", value);
+    if (typeof amount !== "number") throw syntaxError(line, "a number to add", value);
     return { do: "add", amount };
   },
-  answerOf: answersNothing,
+  responseOf: returnsNothing,
 };
 
 const NOTATIONS: ReadonlyMap<string, Notation> = new Map([
-  ["read", question("read")],
+  ["read", query("read")],
   ["write", change("write")],
   ["cas", compareAndSet],
   ["compare-and-set", compareAndSet],
-  ["get", question("get")],
+  ["get", query("get")],
   ["put", change("put")],
   ["append", change("append")],
   ["enqueue", change("enqueue")],
-  ["dequeue", question("dequeue")],
+  ["dequeue", query("dequeue")],
   ["acquire", command("acquire")],
   ["release", command("release")],
   ["add", add],
@@ -66,22 +66,22 @@ export const callNamed = (name: string, value: Json, line: number): Call =>
   notationOf(name, line).callOf(value, line);
 
 /** Extracts an operation's response from the `:value` of its Jepsen completion. */
-export const answerTo = (name: string, value: Json, line: number): Json =>
-  notationOf(name, line).answerOf(value);
+export const responseTo = (name: string, value: Json, line: number): Json =>
+  notationOf(name, line).responseOf(value);
 
 const notationOf = (name: string, line: number): Notation => {
   const notation = NOTATIONS.get(name);
   if (notation !== undefined) return notation;
   if (name === "txn")
     throw new UsageError(`${line}: this is a transaction, which strategos transactions checks`);
-  throw wrong(line, `one of the calls ${[...NOTATIONS.keys()].join(", ")}`, name);
+  throw syntaxError(line, `one of the calls ${[...NOTATIONS.keys()].join(", ")}`, name);
 };
 
-const wrong = (line: number, expected: string, actual: Json): UsageError =>
+const syntaxError = (line: number, expected: string, actual: Json): UsageError =>
   new UsageError(`${line}: expected ${expected}; actual ${briefly(actual)}`);
 
 /** Maps register operations to key-value store operations, for histories with keys. */
-const OF_STORE: ReadonlyMap<string, string> = new Map([
+const STORE_NAMES: ReadonlyMap<string, string> = new Map([
   ["read", "get"],
   ["write", "put"],
 ]);
@@ -91,8 +91,8 @@ const OF_STORE: ReadonlyMap<string, string> = new Map([
  * store lacks. Works in place, since a copy would double the history's memory.
  */
 export const renameForStore = (operations: readonly Operation[]): void => {
-  const ofStore = new Set([...callsOf("store"), ...OF_STORE.keys()]);
+  const ofStore = new Set([...callsOf("store"), ...STORE_NAMES.keys()]);
   if (!operations.every(({ key, call }) => key === null || ofStore.has(call.do))) return;
   for (const { key, call } of operations)
-    if (key !== null) Object.assign(call, { do: OF_STORE.get(call.do) ?? call.do });
+    if (key !== null) Object.assign(call, { do: STORE_NAMES.get(call.do) ?? call.do });
 };

@@ -30,16 +30,16 @@ export const readEdn = (text: string): readonly Plain[] =>
  * a large file is not held in memory twice.
  * @throws UsageError with the prefix `LINE:COLUMN: `
  */
-export const itemsOfEdn = (text: string): Iterable<Placed> => new Reader(text).values(1);
+export const itemsOfEdn = (text: string): Iterable<Located> => new Reader(text).values(1);
 
 /** A parsed value with its start offset in the text. */
-interface Placed {
+interface Located {
   readonly value: Plain;
   readonly start: number;
 }
 
 /** A parser stack frame: an unclosed collection, or a tag or `#_` that awaits its value. */
-interface Open {
+interface Frame {
   readonly kind: "array" | "map" | "tag" | "discard" | "text";
   /** The offset and text of the opening token. */
   readonly start: number;
@@ -61,23 +61,23 @@ class Reader {
   /** The start offset of the most recently parsed value. */
   #lastStart = 0;
   /** Explicit parser stack instead of recursion, so that nesting depth is unlimited. */
-  readonly #open: Open[] = [];
+  readonly #stack: Frame[] = [];
 
   constructor(text: string) {
     this.#text = text;
   }
 
   /** @param flattened the nesting depth up to which lists are flattened into their items. */
-  *values(flattened: number): Generator<Placed> {
+  *values(flattened: number): Generator<Located> {
     this.#begin("text", "", "");
     for (this.#skip(); this.#at < this.#text.length; this.#skip()) {
       this.#next();
-      const { depth, items } = this.#open.at(-1)!;
+      const { depth, items } = this.#stack.at(-1)!;
       if (depth > flattened || items.length === 0) continue;
       const value = items.pop()!;
       if (depth === flattened || !Array.isArray(value)) yield { value, start: this.#lastStart };
     }
-    const { kind, start, opening, closing } = this.#open.at(-1)!;
+    const { kind, start, opening, closing } = this.#stack.at(-1)!;
     if (kind !== "text")
       this.#fail(start, `${opening} ${closing === "" ? "has no value" : "is never closed"}`);
   }
@@ -115,16 +115,16 @@ class Reader {
     return tag === "#" ? this.#fail(start, "# needs a tag") : this.#begin("tag", tag, "");
   }
 
-  #begin(kind: Open["kind"], opening: string, closing: string): void {
-    const depth = (this.#open.at(-1)?.depth ?? 0) + DEEPER[kind];
-    this.#open.push({ kind, start: this.#at, opening, closing, depth, items: [], keys: [] });
+  #begin(kind: Frame["kind"], opening: string, closing: string): void {
+    const depth = (this.#stack.at(-1)?.depth ?? 0) + DEEPER[kind];
+    this.#stack.push({ kind, start: this.#at, opening, closing, depth, items: [], keys: [] });
     this.#at += opening.length;
   }
 
   #close(bracket: string): void {
-    const { kind, start, opening, closing, items, keys } = this.#open.at(-1)!;
+    const { kind, start, opening, closing, items, keys } = this.#stack.at(-1)!;
     if (closing !== bracket) {
-      const open = `the ${opening} of ${this.#placeOf(start)}`;
+      const open = `the ${opening} of ${this.#positionOf(start)}`;
       const why = closing === "" ? `${open} has no value` : `${open} needs ${closing}`;
       this.#fail(
         this.#at,
@@ -132,7 +132,7 @@ class Reader {
       );
     }
     if (keys.length > items.length) this.#fail(start, "the last key has no value");
-    this.#open.pop();
+    this.#stack.pop();
     this.#at++;
     this.#put(kind === "map" ? recordOf(keys, items) : items, start);
   }
@@ -140,11 +140,11 @@ class Reader {
   /** Adds a value to the innermost open collection, unless a preceding `#_` discards it. */
   #put(value: Plain, start: number): void {
     this.#lastStart = start;
-    let open = this.#open.at(-1)!;
+    let open = this.#stack.at(-1)!;
     while (open.kind === "tag" || open.kind === "discard") {
-      this.#open.pop();
+      this.#stack.pop();
       if (open.kind === "discard") return;
-      open = this.#open.at(-1)!;
+      open = this.#stack.at(-1)!;
     }
     if (open.kind !== "map" || open.keys.length > open.items.length) open.items.push(value);
     else if (typeof value !== "object" || value === null) open.keys.push(String(value));
@@ -196,10 +196,10 @@ class Reader {
   }
 
   #fail(at: number, why: string): never {
-    throw new UsageError(`${this.#placeOf(at)}: ${why}`);
+    throw new UsageError(`${this.#positionOf(at)}: ${why}`);
   }
 
-  #placeOf(at: number): string {
+  #positionOf(at: number): string {
     const before = this.#text.slice(0, at);
     return `${before.split("\n").length}:${at - before.lastIndexOf("\n")}`;
   }

@@ -57,10 +57,11 @@ const byNumber = (name: string): string | undefined =>
     : undefined;
 
 /** Decodes string escapes. Calls `onInvalid` with an unknown escape and its offset. */
-export const unescaped = (text: string, wrong: (escape: string, at: number) => never): string =>
+export const unescaped = (text: string, onInvalid: (escape: string, at: number) => never): string =>
   text.replaceAll(
     /\\(u[\da-fA-F]{4}|[^])/g,
-    (escape, name: string, at: number) => ESCAPED.get(name) ?? byNumber(name) ?? wrong(escape, at),
+    (escape, name: string, at: number) =>
+      ESCAPED.get(name) ?? byNumber(name) ?? onInvalid(escape, at),
   );
 
 const ESCAPED = new Map([

@@ -3,7 +3,7 @@ import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/records.ts";
 import { itemsOfEdn } from "./edn-parser.ts";
 import { entryOf, briefly, type Entry } from "./entry.ts";
-import { LineCounter } from "./places.ts";
+import { LineCounter } from "./line-numbers.ts";
 
 /** @throws UsageError prefixed with the line number */
 export function* entriesOfEdn(text: string): Generator<Entry> {

@@ -2,13 +2,13 @@
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "../linearizability/history.ts";
 
-export type Event = CallEvent | Outcome;
+export type Event = Invocation | Completion;
 
-export interface CallEvent extends Pick<Operation, "client" | "key" | "call" | "line"> {
+export interface Invocation extends Pick<Operation, "client" | "key" | "call" | "line"> {
   readonly kind: "call";
 }
 
-export interface Outcome extends Pick<Operation, "client" | "line"> {
+export interface Completion extends Pick<Operation, "client" | "line"> {
   /** Jepsen's `ok`, `fail` (did not take effect) and `info` (may take effect at any time). */
   readonly kind: "answered" | "failed" | "unknown";
   /** The returned value; null unless `answered`, and for operations that return nothing. */

@@ -1,7 +1,7 @@
 /** Parses Jepsen log lines, such as `INFO  jepsen.util - 0 :invoke :read nil`. */
 import { readEdn } from "./edn-parser.ts";
 import { entryOf, type Entry } from "./entry.ts";
-import { atLine, LineCounter } from "./places.ts";
+import { atLine, LineCounter } from "./line-numbers.ts";
 
 /**
  * Matches process, type, function and value after any log prefix. Excludes EDN maps, which have the

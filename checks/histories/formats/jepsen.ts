@@ -1,11 +1,11 @@
 /** Converts Jepsen's operation maps to events: one per invocation and one per completion. */
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
-import { answerTo, callNamed } from "./calls.ts";
-import type { Event, Outcome } from "./event.ts";
+import { responseTo, callNamed } from "./calls.ts";
+import type { Event, Completion } from "./event.ts";
 import { briefly, keyOf, nameOf, type Entry } from "./entry.ts";
 
-const OUTCOMES: ReadonlyMap<Json, Outcome["kind"]> = new Map([
+const OUTCOMES: ReadonlyMap<Json, Completion["kind"]> = new Map([
   ["ok", "answered"],
   ["fail", "failed"],
   ["info", "unknown"],
@@ -17,17 +17,19 @@ const OUTCOMES: ReadonlyMap<Json, Outcome["kind"]> = new Map([
  */
 export function* eventsOfJepsen(entries: () => Iterable<Entry>): Generator<Event> {
   let [isKeyed, isSorted, last] = [false, true, -Infinity];
-  for (const entry of ofClients(entries())) {
-    isKeyed ||= callsOneKey(entry);
+  for (const entry of withoutNemesis(entries())) {
+    isKeyed ||= hasIndependentKey(entry);
     if (indexOf(entry) < last) isSorted = false;
     last = indexOf(entry);
   }
-  for (const entry of isSorted ? ofClients(entries()) : inOrder([...ofClients(entries())]))
+  for (const entry of isSorted
+    ? withoutNemesis(entries())
+    : inOrder([...withoutNemesis(entries())]))
     yield eventOf(isKeyed ? withKey(entry) : entry);
 }
 
 /** Drops operations of the nemesis (Jepsen's fault injector), which may also use `:invoke`. */
-function* ofClients(entries: Iterable<Entry>): Generator<Entry> {
+function* withoutNemesis(entries: Iterable<Entry>): Generator<Entry> {
   for (const entry of entries) if (wordIn(entry, "process") !== "nemesis") yield entry;
 }
 
@@ -49,7 +51,7 @@ const wordIn = (entry: Entry, field: string): string =>
  * Whether an invocation reads `[KEY nil]` or swaps `[KEY [FROM TO]]`, the form that Jepsen uses for
  * independent keys.
  */
-const callsOneKey = (entry: Entry): boolean => {
+const hasIndependentKey = (entry: Entry): boolean => {
   const { value } = entry.fields;
   if (wordIn(entry, "type") !== "invoke" || !Array.isArray(value) || value.length !== 2)
     return false;
@@ -83,5 +85,5 @@ const eventOf = (entry: Entry): Event => {
   const f = wordIn(entry, "f");
   if (kind === "call")
     return { client, line, kind, key: keyOf(key), call: callNamed(f, value, line) };
-  return { client, line, kind, answer: kind === "answered" ? answerTo(f, value, line) : null };
+  return { client, line, kind, answer: kind === "answered" ? responseTo(f, value, line) : null };
 };

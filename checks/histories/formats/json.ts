@@ -2,7 +2,7 @@
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
 import { briefly, entryOf, type Entry } from "./entry.ts";
-import { LineCounter } from "./places.ts";
+import { LineCounter } from "./line-numbers.ts";
 
 /** Matches a whole string, a brace or a bare word; skips commas and array brackets. */
 const TOKEN = /"(?:[^"\\]|\\[^])*"|[{}]|[^\s,[\]{}"]+/g;
@@ -26,7 +26,7 @@ export function* entriesOfJson(text: string): Generator<Entry> {
 
 const parsed = (object: string, line: number): { readonly [name: string]: Json } => {
   try {
-    return JSON.parse(object.replace(NUMBER, exactly));
+    return JSON.parse(object.replace(NUMBER, quoteIfUnsafe));
   } catch {
     throw new UsageError(`${line}: not JSON: ${briefly(object)}`);
   }
@@ -36,5 +36,5 @@ const parsed = (object: string, line: number): { readonly [name: string]: Json }
 const NUMBER = /"(?:[^"\\]|\\[^])*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
 
 /** Quotes an integer literal that a JavaScript number cannot represent exactly. */
-const exactly = (token: string): string =>
+const quoteIfUnsafe = (token: string): string =>
   token.startsWith('"') || Number.isSafeInteger(Number(token)) ? token : `"${token}"`;

@@ -7,8 +7,8 @@ import { briefly, type Entry } from "./entry.ts";
 import { eventsOfJepsen } from "./jepsen.ts";
 import { entriesOfJson } from "./json.ts";
 import { entriesOfLog } from "./jepsen-log.ts";
-import { operationsOf, type Read, type Taken } from "./operations.ts";
-import { eventsOfOwn, isOwn } from "./own.ts";
+import { operationsOf, type ParsedHistory, type AmbiguityPolicy } from "./operations.ts";
+import { eventsOfNative, isNative } from "./native.ts";
 import { entriesOfTimeline } from "./timeline.ts";
 
 /** Detects EDN, JSON or HTML, whose strings or comments could be mistaken for Jepsen log lines. */
@@ -20,20 +20,25 @@ const RECORDS = /^\s*(?:[{(;#<]|\[\s*[{\]])/;
  * otherwise `skipped`; in the native JSON format, reads of null are `observed`.
  * @throws UsageError prefixed with the line number
  */
-export const readHistory = (written: string, taken: Partial<Taken> = {}): readonly Operation[] =>
-  readWithSkipped(written, taken).operations;
+export const readHistory = (
+  written: string,
+  policy: Partial<AmbiguityPolicy> = {},
+): readonly Operation[] => readWithSkipped(written, policy).operations;
 
 /** Like `readHistory`, but also returns the number of ambiguous responses that were skipped. */
-export const readWithSkipped = (written: string, taken: Partial<Taken> = {}): Read => {
+export const readWithSkipped = (
+  written: string,
+  policy: Partial<AmbiguityPolicy> = {},
+): ParsedHistory => {
   const text = written.replaceAll(/\r\n?/g, "\n");
   const isLog = !RECORDS.test(text) && entriesOfLog(text).next().done !== true;
   const entries = isLog ? () => entriesOfLog(text) : readerOf(text);
   const [first] = entries();
   if (first === undefined) throw noHistory(text);
-  const isOfJepsen = !isOwn(first);
-  const events = isOfJepsen ? eventsOfJepsen(entries) : eventsOfOwn(entries());
+  const isJepsen = !isNative(first);
+  const events = isJepsen ? eventsOfJepsen(entries) : eventsOfNative(entries());
   const usual = isLog ? "observed" : "skipped";
-  const { failedCas = usual, readsOfNil = isOfJepsen ? usual : "observed" } = taken;
+  const { failedCas = usual, readsOfNil = isJepsen ? usual : "observed" } = policy;
   const read = operationsOf(events, { failedCas, readsOfNil });
   renameForStore(read.operations);
   return read;

@@ -4,7 +4,7 @@
  */
 import { readEdn } from "./edn-parser.ts";
 import { entryOf, type Entry } from "./entry.ts";
-import { atLine, LineCounter } from "./places.ts";
+import { atLine, LineCounter } from "./line-numbers.ts";
 
 /** Matches an operation's box: type, top, height, label (`0 :cas [3 2]`) and optional result. */
 const BOX = new RegExp(
@@ -21,14 +21,14 @@ const BOX = new RegExp(
 export const entriesOfTimeline = (html: string): readonly Entry[] => {
   const lines = new LineCounter(html);
   const placed = [...html.matchAll(BOX)].flatMap((found) => {
-    const [, type, top, height, process = "", f = "", called = "", answered = called] = found;
+    const [, type, top, height, process = "", f = "", called = "", returned = called] = found;
     const line = lines.lineAt(found.index);
     const at = (place: number, kind: string, text: string) => {
       const [value = null] = atLine(line, () => readEdn(unescaped(text)));
       return { place, entry: entryOf({ process, type: kind, f, value }, line) };
     };
     const start = Number(top);
-    return [at(start, "invoke", called), at(start + Number(height), type ?? "", answered)];
+    return [at(start, "invoke", called), at(start + Number(height), type ?? "", returned)];
   });
   return placed.toSorted((a, b) => a.place - b.place).map(({ entry }) => entry);
 };

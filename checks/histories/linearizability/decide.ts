@@ -3,9 +3,9 @@ import { OutOfMemory } from "../../base/errors.ts";
 import type { Pacer } from "../../base/pacer.ts";
 
 /** A resumable search for a valid order of one partition of a history. */
-export interface Search {
+export interface ResumableSearch {
   /** Runs more steps. Returns whether an order exists; null if undecided. @throws OutOfMemory */
-  readonly goOn: (steps: number) => boolean | null;
+  readonly advance: (steps: number) => boolean | null;
   /** Approximate memory used by the search, in bytes. */
   readonly bytes: number;
   /** The number of search steps taken so far. */
@@ -15,7 +15,7 @@ export interface Search {
 }
 
 /** The partition that has no valid order, and how far into the history its search got. */
-export interface Refuted extends Pick<Search, "reached"> {
+export interface Refuted extends Pick<ResumableSearch, "reached"> {
   readonly verdict: "no";
   readonly part: number;
 }
@@ -36,14 +36,14 @@ type Decision =
 /** Steps per partition in the first round-robin round. Doubles in each round. */
 const FIRST_TURN = 1 << 10;
 /** The number of search steps between checks of the time and memory limits. */
-const STEPS_APART = 1 << 6;
+const POLL_INTERVAL = 1 << 6;
 
 /** @param starts one function per partition that creates its search, on its first turn. */
 export const decide = async (
-  starts: readonly (() => Search)[],
+  starts: readonly (() => ResumableSearch)[],
   { pacer, bytes }: Limits,
 ): Promise<Decision> => {
-  const left = new Map<number, Search | null>(starts.map((_, part) => [part, null]));
+  const left = new Map<number, ResumableSearch | null>(starts.map((_, part) => [part, null]));
   let full: number | null = null;
   let taken = 0;
   for (let turn = FIRST_TURN; left.size > 0; turn *= 2) {
@@ -66,17 +66,17 @@ export const decide = async (
 
 /** Runs a search for `steps` steps. Returns its verdict, the limit hit, or null if unfinished. */
 export const takeTurn = async (
-  search: Search,
+  search: ResumableSearch,
   steps: number,
   pacer: Pacer,
   bytes: number,
 ): Promise<boolean | Limit | null> => {
   try {
-    for (let step = 0; step < steps; step += STEPS_APART) {
-      const found = search.goOn(STEPS_APART);
+    for (let step = 0; step < steps; step += POLL_INTERVAL) {
+      const found = search.advance(POLL_INTERVAL);
       if (found !== null) return found;
       if (search.bytes > bytes) return "memory";
-      if (pacer.isDue && (await pacer.isOver())) return pacer.stopped;
+      if (pacer.shouldYield && (await pacer.isOver())) return pacer.stopped;
     }
     return null;
   } catch (error) {

@@ -32,7 +32,7 @@ export interface Call {
 }
 
 /** Sorts operations by invocation time. */
-export const inOrder = (some: Iterable<Operation>): readonly Operation[] =>
+export const byInvocation = (some: Iterable<Operation>): readonly Operation[] =>
   [...some].toSorted((one, other) => one.start - other.start);
 
 export const OBJECTS = ["register", "store", "queue", "lock", "counter"] as const;
@@ -48,7 +48,7 @@ export const GUARANTEES = [
 ] as const;
 export type Guarantee = (typeof GUARANTEES)[number];
 
-export interface JudgeOptions {
+export interface CheckHistoryOptions {
   readonly object: ObjectKind;
   /** The consistency model to check. Default: linearizable. */
   readonly guarantee?: Guarantee;
@@ -65,9 +65,9 @@ export interface JudgeOptions {
 }
 
 /** The specification to check against: object type, consistency model and initial value. */
-export type Question = Required<Pick<JudgeOptions, "object" | "guarantee" | "initial">>;
+export type HistorySpec = Required<Pick<CheckHistoryOptions, "object" | "guarantee" | "initial">>;
 
-export interface Judgement {
+export interface CheckHistoryResult {
   readonly verdict: "yes" | "no" | "unknown";
   /**
    * For a "no": the smallest set of operations found that has no valid order, in invocation order.

@@ -3,8 +3,8 @@
  * history, and checks that the result matches the recorded response.
  */
 import type { Json } from "../../results/trace.ts";
-import { ANYTHING, withAnything } from "./anything.ts";
-import type { Operation, Question } from "./history.ts";
+import { HAVOC, withHavoc } from "./havoc.ts";
+import type { Operation, HistorySpec } from "./history.ts";
 import { objectOf, type AnyObject } from "./objects.ts";
 import { isCompound, textOf } from "./values.ts";
 
@@ -22,12 +22,12 @@ export class Machine {
   readonly #states: unknown[] = [];
   readonly #ids = new Map<unknown, number>();
 
-  constructor(operations: readonly Operation[], question: Question) {
-    const one = unifier();
-    this.#operations = operations.map((operation) => unified(operation, one));
-    const object = objectOf(this.#operations, { ...question, initial: one(question.initial) });
-    const hasGaps = operations.some(({ call }) => call === ANYTHING);
-    this.#object = hasGaps ? withAnything(object, question.object) : object;
+  constructor(operations: readonly Operation[], spec: HistorySpec) {
+    const intern = interner();
+    this.#operations = operations.map((operation) => interned(operation, intern));
+    const object = objectOf(this.#operations, { ...spec, initial: intern(spec.initial) });
+    const hasGaps = operations.some(({ call }) => call === HAVOC);
+    this.#object = hasGaps ? withHavoc(object, spec.object) : object;
     this.#idOf(this.#object.initial);
   }
 
@@ -60,19 +60,19 @@ const bytesOf = (value: unknown): number => {
 };
 
 /** Interns an operation's arguments and response. Copies it only if it has arrays or records. */
-const unified = (operation: Operation, one: (value: Json) => Json): Operation => {
+const interned = (operation: Operation, intern: (value: Json) => Json): Operation => {
   const { call, answer } = operation;
   if (![answer, call["value"], call["from"], call["to"]].some(isCompound)) return operation;
-  const fields = Object.entries(call).map(([name, value]) => [name, one(value)]);
+  const fields = Object.entries(call).map(([name, value]) => [name, intern(value)]);
   return {
     ...operation,
     call: Object.fromEntries(fields),
-    answer: answer === undefined ? undefined : one(answer),
+    answer: answer === undefined ? undefined : intern(answer),
   };
 };
 
 /** Creates an interner for arrays and records, so that `===` compares them by value. */
-const unifier = (): ((value: Json) => Json) => {
+const interner = (): ((value: Json) => Json) => {
   const known = new Map<string, Json>();
   return (value) => {
     if (!isCompound(value)) return value;

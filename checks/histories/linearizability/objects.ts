@@ -1,7 +1,7 @@
 /** Sequential specifications of the supported objects: register, store, queue, lock, counter. */
 import { counter, queue, register, type SharedObject } from "../../../models/language/objects.ts";
-import { isLostDequeue } from "./calls.ts";
-import type { Call, Operation, Question } from "./history.ts";
+import { isPendingDequeue } from "./validate.ts";
+import type { Call, Operation, HistorySpec } from "./history.ts";
 import { partlyOrderedQueue } from "./partly-ordered-queue.ts";
 import { byKey } from "./values.ts";
 
@@ -11,20 +11,20 @@ export interface AnyObject extends SharedObject<unknown, Operation, unknown> {
 }
 
 /** @param operations must have interned values, so that `===` compares by value. */
-export const objectOf = (operations: readonly Operation[], question: Question): AnyObject => {
+export const objectOf = (operations: readonly Operation[], spec: HistorySpec): AnyObject => {
   const parts = byKey(operations);
-  return parts.length === 1 ? objectOfKey(operations, question) : storeOf(parts, question);
+  return parts.length === 1 ? objectOfKey(operations, spec) : storeOf(parts, spec);
 };
 
-const objectOfKey = (part: readonly Operation[], question: Question): AnyObject => {
-  const { object, initial } = question;
-  if (object === "queue") return queueOf(part, question);
+const objectOfKey = (part: readonly Operation[], spec: HistorySpec): AnyObject => {
+  const { object, initial } = spec;
+  if (object === "queue") return queueOf(part, spec);
   if (object === "lock") return lock;
-  return object === "counter" ? anyOf(counter) : cellOf(initial, visibleIn(part));
+  return object === "counter" ? anyOf(counter) : registerOf(initial, visibleIn(part));
 };
 
-const queueOf = (part: readonly Operation[], { guarantee }: Question): AnyObject => {
-  if (guarantee !== "linearizable" || part.some(isLostDequeue)) return anyOf(queue(), true);
+const queueOf = (part: readonly Operation[], { guarantee }: HistorySpec): AnyObject => {
+  if (guarantee !== "linearizable" || part.some(isPendingDequeue)) return anyOf(queue(), true);
   const { initial, apply } = partlyOrderedQueue(part);
   return { initial, apply: (state, operation) => apply(state as string, operation), isList: false };
 };
@@ -62,7 +62,7 @@ export const isAppendable = (value: unknown): value is string | null =>
   value === null || typeof value === "string";
 
 /** The sequential specification of a register, or of one key of a store, with append. */
-const cellOf = (initial: unknown, isVisible: (value: unknown) => boolean): AnyObject => {
+const registerOf = (initial: unknown, isVisible: (value: unknown) => boolean): AnyObject => {
   const { apply } = register(initial);
   const effectOf = (value: unknown, call: Call): ReturnType<typeof apply> => {
     if (call.do === "get") return apply(value, { do: "read" });
@@ -92,11 +92,11 @@ const visibleIn = (operations: readonly Operation[]): ((value: unknown) => boole
   for (const { call, answer = null } of operations)
     values.add(call.do === "compare-and-set" ? call["from"] : answer);
   const texts = [...values].filter((value) => typeof value === "string").toSorted();
-  return (value) => values.has(value) || (typeof value === "string" && isBegun(texts, value));
+  return (value) => values.has(value) || (typeof value === "string" && hasPrefix(texts, value));
 };
 
 /** Binary search: whether any of the sorted strings has the given prefix. */
-const isBegun = (texts: readonly string[], start: string): boolean => {
+const hasPrefix = (texts: readonly string[], start: string): boolean => {
   let [low, high] = [0, texts.length];
   while (low < high) {
     const middle = (low + high) >> 1;
@@ -107,16 +107,16 @@ const isBegun = (texts: readonly string[], start: string): boolean => {
 };
 
 /** The product of one sequential object per key. */
-const storeOf = (parts: readonly (readonly Operation[])[], question: Question): AnyObject => {
-  const objects = parts.map((part) => objectOfKey(part, question));
-  const places = new Map(parts.map((part, place) => [part[0]!.key, place]));
+const storeOf = (parts: readonly (readonly Operation[])[], spec: HistorySpec): AnyObject => {
+  const objects = parts.map((part) => objectOfKey(part, spec));
+  const indices = new Map(parts.map((part, index) => [part[0]!.key, index]));
   return {
     initial: objects.map(({ initial }) => initial),
     apply: (state, operation) => {
-      const [values, place] = [state as readonly unknown[], places.get(operation.key)!];
-      const effect = objects[place]!.apply(values[place], operation);
-      if (effect === null || effect.state === values[place]) return effect && { ...effect, state };
-      return { ...effect, state: values.with(place, effect.state) };
+      const [values, index] = [state as readonly unknown[], indices.get(operation.key)!];
+      const effect = objects[index]!.apply(values[index], operation);
+      if (effect === null || effect.state === values[index]) return effect && { ...effect, state };
+      return { ...effect, state: values.with(index, effect.state) };
     },
     isList: true,
   };

@@ -4,20 +4,20 @@
  * configuration is the set of linearized operations plus the object's state.
  */
 import { grown } from "../../base/memory/byte-table.ts";
-import type { Search } from "./decide.ts";
-import type { Course } from "./course.ts";
+import type { ResumableSearch } from "./decide.ts";
+import type { PrecedenceOrder } from "./precedence.ts";
 import { IMPOSSIBLE, type Machine } from "./machine.ts";
-import { Seen } from "./seen.ts";
+import { VisitedConfigurations } from "./visited.ts";
 
 /** Sentinel: every completed operation has been linearized. */
 const DONE = -1;
 /** The maximum length of a 32-bit varint, in bytes. */
 const VARINT = 5;
 
-export class OrderSearch implements Search {
-  readonly #course: Course;
+export class OrderSearch implements ResumableSearch {
+  readonly #precedence: PrecedenceOrder;
   readonly #machine: Machine;
-  readonly #seen: Seen;
+  readonly #visited: VisitedConfigurations;
   /**
    * The DFS stack of configurations. Each holds the position in each chain of operations, the
    * number linearized from each group of pending operations, the object's state, and the previous
@@ -26,7 +26,7 @@ export class OrderSearch implements Search {
   #stack: Int32Array;
   #size = 0;
   /** The configuration being expanded, in the same layout as an entry of the DFS stack. */
-  readonly #row: Int32Array;
+  readonly #configuration: Int32Array;
   readonly #used: Int32Array;
   readonly #state: number;
   readonly #before: number;
@@ -34,23 +34,23 @@ export class OrderSearch implements Search {
   #reached = 0;
   #steps = 0;
 
-  constructor(course: Course, machine: Machine) {
-    const { lanes, open } = course;
-    this.#course = course;
+  constructor(precedence: PrecedenceOrder, machine: Machine) {
+    const { chains, pending } = precedence;
+    this.#precedence = precedence;
     this.#machine = machine;
-    this.#seen = new Seen(open.length);
-    this.#state = lanes.length + open.length;
+    this.#visited = new VisitedConfigurations(pending.length);
+    this.#state = chains.length + pending.length;
     this.#before = this.#state + 1;
-    this.#row = new Int32Array(this.#state + 2);
-    this.#row[this.#before] = IMPOSSIBLE;
-    this.#used = this.#row.subarray(lanes.length, this.#state);
-    this.#key = new Uint8Array(VARINT * (lanes.length + 2));
-    this.#stack = new Int32Array(64 * this.#row.length);
-    this.#push(this.#row);
+    this.#configuration = new Int32Array(this.#state + 2);
+    this.#configuration[this.#before] = IMPOSSIBLE;
+    this.#used = this.#configuration.subarray(chains.length, this.#state);
+    this.#key = new Uint8Array(VARINT * (chains.length + 2));
+    this.#stack = new Int32Array(64 * this.#configuration.length);
+    this.#push(this.#configuration);
   }
 
   get bytes(): number {
-    return this.#seen.bytes + this.#stack.byteLength + this.#machine.bytes;
+    return this.#visited.bytes + this.#stack.byteLength + this.#machine.bytes;
   }
 
   get steps(): number {
@@ -61,25 +61,25 @@ export class OrderSearch implements Search {
     return this.#reached;
   }
 
-  goOn(steps: number): boolean | null {
+  advance(steps: number): boolean | null {
     const last = this.#steps + steps;
-    for (; this.#steps < last && this.#size > 0; this.#steps++) if (this.#isOrdered()) return true;
+    for (; this.#steps < last && this.#size > 0; this.#steps++) if (this.#expand()) return true;
     return this.#size === 0 ? false : null;
   }
 
   /** Pops and expands one configuration. Returns true if it is a complete linearization. */
-  #isOrdered(): boolean {
-    const { length } = this.#row;
+  #expand(): boolean {
+    const { length } = this.#configuration;
     this.#size--;
-    this.#row.set(this.#stack.subarray(this.#size * length, (this.#size + 1) * length));
-    const deadline = this.#settle();
+    this.#configuration.set(this.#stack.subarray(this.#size * length, (this.#size + 1) * length));
+    const deadline = this.#linearizeReads();
     if (deadline === DONE) return true;
-    if (this.#seen.skips(this.#keyOf(deadline), this.#used)) return false;
-    const { ends } = this.#course;
+    if (this.#visited.checkAndAdd(this.#keyOf(deadline), this.#used)) return false;
+    const { ends } = this.#precedence;
     this.#reached = Math.max(this.#reached, ends[deadline]!);
-    this.#pushOpen(ends[deadline]!);
+    this.#pushPending(ends[deadline]!);
     this.#pushSkipped(ends[deadline]!);
-    this.#pushAnswered(deadline);
+    this.#pushCompleted(deadline);
     return false;
   }
 
@@ -87,23 +87,23 @@ export class OrderSearch implements Search {
    * Eagerly linearizes every enabled read-only operation, since delaying one never helps. Returns
    * the deadline: the remaining operation that completes first.
    */
-  #settle(): number {
-    const { lanes, starts, ends, observes } = this.#course;
-    const row = this.#row;
+  #linearizeReads(): number {
+    const { chains, starts, ends, readOnly } = this.#precedence;
+    const row = this.#configuration;
     for (;;) {
       let deadline = DONE;
-      for (let lane = 0; lane < lanes.length; lane++) {
-        const next = lanes[lane]![row[lane]!];
+      for (let chain = 0; chain < chains.length; chain++) {
+        const next = chains[chain]![row[chain]!];
         if (next !== undefined && (deadline === DONE || ends[next]! < ends[deadline]!))
           deadline = next;
       }
       if (deadline === DONE) return DONE;
       let isSettled = true;
-      for (let lane = 0; lane < lanes.length; lane++) {
-        const next = lanes[lane]![row[lane]!];
-        if (next === undefined || !observes[next] || starts[next]! > ends[deadline]!) continue;
+      for (let chain = 0; chain < chains.length; chain++) {
+        const next = chains[chain]![row[chain]!];
+        if (next === undefined || !readOnly[next] || starts[next]! > ends[deadline]!) continue;
         if (this.#machine.next(row[this.#state]!, next) !== row[this.#state]) continue;
-        row[lane]!++;
+        row[chain]!++;
         isSettled = false;
       }
       if (isSettled) return deadline;
@@ -117,65 +117,65 @@ export class OrderSearch implements Search {
    * Without real time, the key holds every chain's position.
    */
   #keyOf(deadline: number): Uint8Array {
-    const { lanes, ends } = this.#course;
-    let length = this.#write(0, this.#row[this.#state]!);
+    const { chains, ends } = this.#precedence;
+    let length = this.#writeVarint(0, this.#configuration[this.#state]!);
     if (ends[deadline] === Infinity) {
-      for (let lane = 0; lane < lanes.length; lane++)
-        length = this.#write(length, this.#row[lane]!);
+      for (let chain = 0; chain < chains.length; chain++)
+        length = this.#writeVarint(length, this.#configuration[chain]!);
       return this.#key.subarray(0, length);
     }
-    length = this.#write(length, deadline);
-    for (let lane = 0; lane < lanes.length; lane++) {
-      if (lane % 8 === 0) this.#key[length++] = 0;
-      const last = lanes[lane]![this.#row[lane]! - 1];
+    length = this.#writeVarint(length, deadline);
+    for (let chain = 0; chain < chains.length; chain++) {
+      if (chain % 8 === 0) this.#key[length++] = 0;
+      const last = chains[chain]![this.#configuration[chain]! - 1];
       if (last !== undefined && ends[last]! >= ends[deadline]!)
-        this.#key[length - 1]! |= 1 << (lane % 8);
+        this.#key[length - 1]! |= 1 << (chain % 8);
     }
     return this.#key.subarray(0, length);
   }
 
   /** Appends a varint (seven bits per byte) to the cache key, and returns the next offset. */
-  #write(at: number, value: number): number {
+  #writeVarint(at: number, value: number): number {
     let [position, rest] = [at, value];
     for (; rest > 127; rest >>>= 7) this.#key[position++] = (rest & 127) | 128;
     this.#key[position++] = rest;
     return position;
   }
 
-  #pushOpen(end: number): void {
-    const { open, starts, lanes } = this.#course;
-    const row = this.#row;
+  #pushPending(end: number): void {
+    const { pending, starts, chains } = this.#precedence;
+    const row = this.#configuration;
     const state = row[this.#state]!;
-    for (let kind = 0; kind < open.length; kind++) {
-      const first = open[kind]![this.#used[kind]!];
+    for (let kind = 0; kind < pending.length; kind++) {
+      const first = pending[kind]![this.#used[kind]!];
       if (first === undefined || starts[first.operation]! > end) continue;
-      if (lanes.length > 0 && row[first.lane]! < first.place) continue;
+      if (chains.length > 0 && row[first.chain]! < first.position) continue;
       const next = this.#nextOf(first.operation);
-      if (next !== state) this.#pushStep(lanes.length + kind, next, state);
+      if (next !== state) this.#pushStep(chains.length + kind, next, state);
     }
   }
 
   /** Pushes successors that omit an optional operation, but only once it blocks others. */
   #pushSkipped(end: number): void {
-    const { lanes, ends, optional } = this.#course;
-    for (let lane = 0; lane < lanes.length; lane++) {
-      const next = lanes[lane]![this.#row[lane]!];
+    const { chains, ends, optional } = this.#precedence;
+    for (let chain = 0; chain < chains.length; chain++) {
+      const next = chains[chain]![this.#configuration[chain]!];
       if (next !== undefined && optional[next] && ends[next] === end)
-        this.#pushStep(lane, this.#row[this.#state]!, IMPOSSIBLE);
+        this.#pushStep(chain, this.#configuration[this.#state]!, IMPOSSIBLE);
     }
   }
 
   /**
    * Pushes a successor per enabled completed operation; the earliest to complete is tried first.
    */
-  #pushAnswered(deadline: number): void {
-    const { lanes, starts, ends } = this.#course;
+  #pushCompleted(deadline: number): void {
+    const { chains, starts, ends } = this.#precedence;
     let urgent = 0;
-    for (let lane = 0; lane < lanes.length; lane++) {
-      const next = lanes[lane]![this.#row[lane]!];
-      if (next === deadline) urgent = lane;
+    for (let chain = 0; chain < chains.length; chain++) {
+      const next = chains[chain]![this.#configuration[chain]!];
+      if (next === deadline) urgent = chain;
       else if (next !== undefined && starts[next]! <= ends[deadline]!)
-        this.#pushStep(lane, this.#nextOf(next), IMPOSSIBLE);
+        this.#pushStep(chain, this.#nextOf(next), IMPOSSIBLE);
     }
     this.#pushStep(urgent, this.#nextOf(deadline), IMPOSSIBLE);
   }
@@ -185,17 +185,17 @@ export class OrderSearch implements Search {
    * pending operation and the same state is reachable without it.
    */
   #nextOf(operation: number): number {
-    const next = this.#machine.next(this.#row[this.#state]!, operation);
-    const before = this.#row[this.#before]!;
-    const isVain = before !== IMPOSSIBLE && this.#machine.next(before, operation) === next;
-    return isVain ? IMPOSSIBLE : next;
+    const next = this.#machine.next(this.#configuration[this.#state]!, operation);
+    const before = this.#configuration[this.#before]!;
+    const isRedundant = before !== IMPOSSIBLE && this.#machine.next(before, operation) === next;
+    return isRedundant ? IMPOSSIBLE : next;
   }
 
   /** Pushes a copy of the current configuration, with the counter at `column` incremented. */
   #pushStep(column: number, state: number, before: number): void {
     if (state === IMPOSSIBLE) return;
-    this.#push(this.#row);
-    const row = (this.#size - 1) * this.#row.length;
+    this.#push(this.#configuration);
+    const row = (this.#size - 1) * this.#configuration.length;
     this.#stack[row + column]!++;
     this.#stack[row + this.#state] = state;
     this.#stack[row + this.#before] = before;

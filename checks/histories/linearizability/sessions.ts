@@ -9,8 +9,8 @@
  */
 import { groupedBy } from "../../base/grouped.ts";
 import type { Json } from "../../results/trace.ts";
-import { isRead } from "./calls.ts";
-import type { Search } from "./decide.ts";
+import { isRead } from "./validate.ts";
+import type { ResumableSearch } from "./decide.ts";
 import type { Guarantee, Operation } from "./history.ts";
 import { textOf } from "./values.ts";
 
@@ -23,7 +23,10 @@ interface Client {
 }
 
 /** Explains why reads cannot be matched to unique writes; null if they can. */
-export const riddleOf = (operations: readonly Operation[], initial: Json): string | null => {
+export const unsupportedReason = (
+  operations: readonly Operation[],
+  initial: Json,
+): string | null => {
   const writes = operations.filter(({ call }) => !isRead(call.do));
   const other = writes.find(({ call }) => call.do !== "write" && call.do !== "put");
   if (other !== undefined)
@@ -39,7 +42,7 @@ export const riddleOf = (operations: readonly Operation[], initial: Json): strin
 const nameOf = ({ key, call }: Operation): string => textOf([key, call["value"]!]);
 
 /** Estimated bytes per ordering edge between writes, and per member of a set of writes. */
-const LINK_BYTES = 64;
+const EDGE_BYTES = 64;
 
 /**
  * Checks a session guarantee as a resumable search, since the number of edges can be quadratic.
@@ -49,11 +52,11 @@ export const sessionSearch = (
   operations: readonly Operation[],
   initial: Json,
   guarantee: Guarantee,
-): Search => {
-  const work = judging(operations, initial, guarantee);
+): ResumableSearch => {
+  const work = checkSessions(operations, initial, guarantee);
   let steps = 0;
   return {
-    goOn: (more) => {
+    advance: (more) => {
       for (const last = steps + more; steps < last;) {
         const { done, value } = work.next();
         if (done === true) return value;
@@ -62,7 +65,7 @@ export const sessionSearch = (
       return null;
     },
     get bytes() {
-      return LINK_BYTES * steps;
+      return EDGE_BYTES * steps;
     },
     get steps() {
       return steps;
@@ -72,7 +75,7 @@ export const sessionSearch = (
 };
 
 /** Builds the order on writes, and returns whether the guarantee holds. Yields the work done. */
-function* judging(
+function* checkSessions(
   operations: readonly Operation[],
   initial: Json,
   guarantee: Guarantee,
@@ -82,7 +85,7 @@ function* judging(
   const later = new Map<Operation, Operation[]>(writes.map((write) => [write, []]));
   const pasts = new Map<Operation, Writes>();
   const clients = new Map<string, Client>();
-  for (const { operation, isEnd } of momentsOf(operations)) {
+  for (const { operation, isEnd } of eventsOf(operations)) {
     const { client, key, call, answer } = operation;
     yield 1;
     const { seen, written } = clients.get(client) ?? { seen: new Map(), written: new Map() };
@@ -118,7 +121,7 @@ function* judging(
 }
 
 /** All invocation and completion events, in time order. */
-const momentsOf = (operations: readonly Operation[]) =>
+const eventsOf = (operations: readonly Operation[]) =>
   operations
     .flatMap((operation) => [
       { operation, at: operation.start, isEnd: false },
@@ -134,13 +137,13 @@ const pastOf = (guarantee: Guarantee, seen: Writes, written: Writes): Writes => 
 
 /** Merges a write's dependencies into `seen`. Returns the size of the new sets, as its cost. */
 const merge = (seen: Writes, past: Writes): number => {
-  let places = 0;
+  let size = 0;
   for (const [key, writes] of past) {
     const all = new Set([...(seen.get(key) ?? []), ...writes]);
     seen.set(key, all);
-    places += all.size;
+    size += all.size;
   }
-  return places;
+  return size;
 };
 
 /** Detects a cycle in the ordering constraints on writes, by Kahn's topological sort. */

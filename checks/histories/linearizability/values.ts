@@ -2,7 +2,7 @@
 import { groupedBy } from "../../base/grouped.ts";
 import { isRecord } from "../../base/records.ts";
 import type { Json } from "../../results/trace.ts";
-import { isRead } from "./calls.ts";
+import { isRead } from "./validate.ts";
 import type { Operation } from "./history.ts";
 
 /** Canonical JSON with sorted keys, so that equal values serialize identically. */
@@ -42,7 +42,10 @@ export const byKey = (all: readonly Operation[]): readonly (readonly Operation[]
  * Finds an operation that returned a value that was never written, which no order can explain.
  * @param part the operations on one key of a register, store or queue.
  */
-export const inventedIn = (part: readonly Operation[], initial: Json): Operation | undefined => {
+export const findGarbageRead = (
+  part: readonly Operation[],
+  initial: Json,
+): Operation | undefined => {
   if (part.some(({ call }) => call.do === "append")) return undefined;
   const known = new Set([textOf(initial), textOf(null)]);
   for (const operation of part) known.add(textOf(writtenBy(operation) ?? null));

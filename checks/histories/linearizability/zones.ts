@@ -5,7 +5,7 @@
  * conflict only if real time rules out both of their orders.
  */
 import type { Json } from "../../results/trace.ts";
-import { isRead } from "./calls.ts";
+import { isRead } from "./validate.ts";
 import type { Operation } from "./history.ts";
 import { textOf } from "./values.ts";
 
@@ -19,7 +19,7 @@ interface Zone {
 }
 
 /** Whether a history of reads and writes is linearizable; null if it needs the general search. */
-export const isOrderedByZones = (
+export const isRegisterLinearizable = (
   operations: readonly Operation[],
   initial: Json,
 ): boolean | null => {
@@ -44,7 +44,7 @@ export const isOrderedByZones = (
     zone.end = Math.min(zone.end, end!);
     zone.start = Math.max(zone.start, start);
   }
-  return areApart([...zones.values()]);
+  return areCompatible([...zones.values()]);
 };
 
 /**
@@ -52,17 +52,17 @@ export const isOrderedByZones = (
  * hold that value throughout. No two forward zones may overlap, and none may contain a backward
  * zone.
  */
-const areApart = (zones: readonly Zone[]): boolean => {
-  const holding = zones
+const areCompatible = (zones: readonly Zone[]): boolean => {
+  const forward = zones
     .filter(({ end, start }) => end < start)
     .toSorted((one, other) => one.end - other.end);
-  if (holding.some(({ end }, index) => index > 0 && end < holding[index - 1]!.start)) return false;
+  if (forward.some(({ end }, index) => index > 0 && end < forward[index - 1]!.start)) return false;
   let last = 0;
   return zones
     .filter(({ end, start }) => end >= start)
     .toSorted((one, other) => one.start - other.start)
     .every(({ end, start }) => {
-      while (last < holding.length && holding[last]!.end < start) last++;
-      return last === 0 || end >= holding[last - 1]!.start;
+      while (last < forward.length && forward[last]!.end < start) last++;
+      return last === 0 || end >= forward[last - 1]!.start;
     });
 };

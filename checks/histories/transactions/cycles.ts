@@ -34,7 +34,7 @@ export const shortestCycle = (
   pattern: Pattern,
   isWanted: (edges: readonly Edge[]) => boolean = () => true,
 ): Cycle | null => {
-  const search = new Search(dependencies, pattern);
+  const search = new CycleSearch(dependencies, pattern);
   let shortest: readonly Edge[] | null = null;
   for (const start of search.starts()) {
     if (shortest?.length === 2 || search.followed > MAX_FOLLOWED) break;
@@ -50,7 +50,7 @@ const isSimple = (edges: readonly Edge[]): boolean =>
   new Set(edges.map(({ from }) => from)).size === edges.length;
 
 /** BFS from a vertex back to itself, within its strongly connected component. */
-class Search {
+class CycleSearch {
   followed = 0;
   readonly #dependencies: Dependencies;
   readonly #layers: Layers;

@@ -45,7 +45,7 @@ export const dependenciesOf = (
   const isCommitted = (by: number): boolean =>
     transactions[by]!.outcome === "committed" || observed.has(by);
   for (const list of lists) addList(graph, list, isCommitted);
-  addTimes(graph, transactions, isCommitted);
+  addRealTimeEdges(graph, transactions, isCommitted);
   return graph;
 };
 
@@ -69,7 +69,7 @@ class Graph implements Dependencies {
 }
 
 const addList = (graph: Graph, list: List, isCommitted: (by: number) => boolean): void => {
-  const { versions, placeOf, reads, appenders, lastOf } = list;
+  const { versions, positionOf: placeOf, reads, appenders, lastOf } = list;
   const unseen = new Set<number>();
   for (const [element, by] of appenders)
     if (!placeOf.has(element) && isCommitted(by)) unseen.add(by);
@@ -80,46 +80,49 @@ const addList = (graph: Graph, list: List, isCommitted: (by: number) => boolean)
     else graph.add(from, next.by, kind, list, seen);
   };
   for (const [at, { by }] of versions.entries()) addNext(by, "ww", at + 1);
-  for (const { by, elements, isBeginning, isOwn } of reads) {
+  for (const { by, elements, isPrefix: isBeginning, isOwn } of reads) {
     const last = elements.at(-1);
-    const place = last === undefined ? -1 : placeOf.get(last);
-    if (place === undefined || !isBeginning || isOwn) continue;
-    if (place >= 0) graph.add(versions[place]!.by, by, "wr", list, place + 1);
-    addNext(by, "rw", place + 1);
-    const isLatest = place + 1 === versions.length;
-    if (isLatest && lastOf.has(by)) addNext(by, "update", place + 1);
+    const position = last === undefined ? -1 : placeOf.get(last);
+    if (position === undefined || !isBeginning || isOwn) continue;
+    if (position >= 0) graph.add(versions[position]!.by, by, "wr", list, position + 1);
+    addNext(by, "rw", position + 1);
+    const isLatest = position + 1 === versions.length;
+    if (isLatest && lastOf.has(by)) addNext(by, "update", position + 1);
   }
 };
 
 /** Transactions whose appends follow a list's last observed version, in unknown order. */
 class Group {
   readonly #graph: Graph;
-  readonly #places: ReadonlyMap<number, number>;
+  readonly #positions: ReadonlyMap<number, number>;
   /** Auxiliary vertices that reach each suffix (`#after`) and prefix (`#before`) of the members. */
   readonly #after: readonly number[];
   readonly #before: readonly number[];
 
   constructor(graph: Graph, members: readonly number[]) {
     this.#graph = graph;
-    this.#places = new Map(members.map((member, place) => [member, place]));
+    this.#positions = new Map(members.map((member, position) => [member, position]));
     this.#after = this.#chain(members.toReversed()).toReversed();
     this.#before = this.#chain(members);
   }
 
   /** Adds a dependency from a transaction to every member of the group except itself. */
   addEdges(from: number, kind: Kind, list: List, seen: number): void {
-    const place = this.#places.get(from);
-    const ways =
-      place === undefined ? [this.#after[0]] : [this.#before[place - 1], this.#after[place + 1]];
-    for (const way of ways) if (way !== undefined) this.#graph.add(from, way, kind, list, seen);
+    const position = this.#positions.get(from);
+    const junctions =
+      position === undefined
+        ? [this.#after[0]]
+        : [this.#before[position - 1], this.#after[position + 1]];
+    for (const junction of junctions)
+      if (junction !== undefined) this.#graph.add(from, junction, kind, list, seen);
   }
 
   /** Builds a chain of auxiliary vertices, each with an edge to one member and its predecessor. */
   #chain(members: readonly number[]): readonly number[] {
-    return members.map((member, place) => {
+    return members.map((member, position) => {
       const junction = this.#graph.junction();
       this.#graph.add(junction, member, "junction");
-      if (place > 0) this.#graph.add(junction, junction - 1, "junction");
+      if (position > 0) this.#graph.add(junction, junction - 1, "junction");
       return junction;
     });
   }
@@ -129,7 +132,7 @@ class Group {
  * Adds real-time edges in linear size: one auxiliary vertex per commit, with edges to the next such
  * vertex and to the transactions invoked in between.
  */
-const addTimes = (
+const addRealTimeEdges = (
   graph: Graph,
   transactions: readonly Transaction[],
   isCommitted: (by: number) => boolean,

@@ -20,7 +20,7 @@ export interface Transaction {
   readonly start: number | null;
 }
 
-interface Call {
+interface Invocation {
   readonly at: number;
   readonly value: unknown;
 }
@@ -33,30 +33,30 @@ interface Call {
  */
 export const transactionsOf = (operations: readonly unknown[]): readonly Transaction[] => {
   const transactions: Transaction[] = [];
-  const calls = new Map<unknown, Call>();
-  const endUnknown = ({ at, value }: Call): void => {
+  const pending = new Map<unknown, Invocation>();
+  const endUnknown = ({ at, value }: Invocation): void => {
     const steps = stepsOf(value, at, false);
     transactions.push({ operation: at, outcome: "unknown", steps, start: at });
   };
   for (const [at, operation] of operations.entries()) {
-    if (!isRecord(operation)) throw wrong(at, "a map", operation);
+    if (!isRecord(operation)) throw syntaxError(at, "a map", operation);
     const { type, process, f, value } = operation;
-    const call = calls.get(process);
+    const invocation = pending.get(process);
     if ((f ?? "txn") !== "txn") continue;
     if (type === "invoke") {
       // If a process invokes again without a completion, its previous outcome is unknown.
-      if (call !== undefined) endUnknown(call);
-      calls.set(process, { at, value });
+      if (invocation !== undefined) endUnknown(invocation);
+      pending.set(process, { at, value });
     } else {
       const outcome = OUTCOMES.get(type);
-      if (outcome === undefined) throw wrong(at, "type invoke, ok, fail or info", type);
+      if (outcome === undefined) throw syntaxError(at, "type invoke, ok, fail or info", type);
       const isCommitted = outcome === "committed";
-      const steps = stepsOf(isCommitted ? value : (value ?? call?.value), at, isCommitted);
-      transactions.push({ operation: at, outcome, steps, start: call?.at ?? null });
-      calls.delete(process);
+      const steps = stepsOf(isCommitted ? value : (value ?? invocation?.value), at, isCommitted);
+      transactions.push({ operation: at, outcome, steps, start: invocation?.at ?? null });
+      pending.delete(process);
     }
   }
-  for (const call of calls.values()) endUnknown(call);
+  for (const invocation of pending.values()) endUnknown(invocation);
   return transactions;
 };
 
@@ -67,14 +67,14 @@ const OUTCOMES: ReadonlyMap<unknown, Transaction["outcome"]> = new Map([
 ]);
 
 const stepsOf = (value: unknown, at: number, isCommitted: boolean): readonly Step[] => {
-  if (!Array.isArray(value)) throw wrong(at, "a list of appends and reads", value);
+  if (!Array.isArray(value)) throw syntaxError(at, "a list of appends and reads", value);
   return value.flatMap((step: unknown): readonly Step[] => {
     const [name, list, written] = Array.isArray(step) ? (step as readonly unknown[]) : [];
     if (name === "append") return [{ do: "append", list: nameOf(list), element: nameOf(written) }];
     // Databases return null for an empty list that has no row yet.
     const elements = written ?? [];
     if ((name !== "r" && name !== "read") || !Array.isArray(elements))
-      throw wrong(at, `["append", LIST, ELEMENT] or ["r", LIST, ELEMENTS]`, step);
+      throw syntaxError(at, `["append", LIST, ELEMENT] or ["r", LIST, ELEMENTS]`, step);
     return isCommitted ? [{ do: "read", list: nameOf(list), elements: elements.map(nameOf) }] : [];
   });
 };
@@ -86,5 +86,5 @@ const textOf = (value: unknown): string =>
   JSON.stringify(value, (_, part: unknown) => (typeof part === "bigint" ? String(part) : part)) ??
   "nothing";
 
-const wrong = (at: number, expected: string, actual: unknown): UsageError =>
+const syntaxError = (at: number, expected: string, actual: unknown): UsageError =>
   new UsageError(`operation ${at}: expected ${expected}; actual ${textOf(actual)}`);

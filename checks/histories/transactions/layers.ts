@@ -54,20 +54,20 @@ export const componentsOf = ({ size, starts, targets }: Layers): Int32Array => {
   const components = new Int32Array(size).fill(-1);
   // Tarjan's discovery index (from 1) and low-link of each vertex.
   const found = new Int32Array(size);
-  const least = new Int32Array(size);
+  const lowLink = new Int32Array(size);
   const next = starts.slice();
   const [path, open]: [number[], number[]] = [[], []];
   let count = 0;
   const enter = (vertex: number): void => {
-    found[vertex] = least[vertex] = ++count;
+    found[vertex] = lowLink[vertex] = ++count;
     path.push(vertex);
     open.push(vertex);
   };
   const leave = (vertex: number): void => {
     path.pop();
     const parent = path.at(-1);
-    if (parent !== undefined) least[parent] = Math.min(least[parent]!, least[vertex]!);
-    if (least[vertex] !== found[vertex]) return;
+    if (parent !== undefined) lowLink[parent] = Math.min(lowLink[parent]!, lowLink[vertex]!);
+    if (lowLink[vertex] !== found[vertex]) return;
     for (let member = -1; member !== vertex;) {
       member = open.pop()!;
       components[member] = vertex;
@@ -82,7 +82,7 @@ export const componentsOf = ({ size, starts, targets }: Layers): Int32Array => {
         const target = targets[next[vertex]!++]!;
         if (found[target] === 0) enter(target);
         else if (components[target] === -1)
-          least[vertex] = Math.min(least[vertex]!, found[target]!);
+          lowLink[vertex] = Math.min(lowLink[vertex]!, found[target]!);
       }
     }
   }

@@ -17,14 +17,14 @@ export interface List {
   /** The version order: the longest read, without garbage, aborted or duplicate elements. */
   readonly versions: readonly Version[];
   /** The position in `versions` of each element. */
-  readonly placeOf: ReadonlyMap<Name, number>;
+  readonly positionOf: ReadonlyMap<Name, number>;
 }
 
 export interface Read {
   readonly by: number;
   readonly elements: readonly Name[];
   /** Whether this read is a prefix of the longest read of the list. */
-  readonly isBeginning: boolean;
+  readonly isPrefix: boolean;
   /** Whether the reader itself appended the last element; such a read implies no dependency. */
   readonly isOwn: boolean;
 }
@@ -67,7 +67,7 @@ export const listsOf = (transactions: readonly Transaction[]): readonly List[] =
     const reads = list.reads.map(({ by, elements }) => ({
       by,
       elements,
-      isBeginning: elements.every((element, at) => element === order.longest[at]),
+      isPrefix: elements.every((element, at) => element === order.longest[at]),
       isOwn: elements.length > 0 && list.appenders.get(elements.at(-1)!) === by,
     }));
     return { name, ...list, ...order, reads };
@@ -77,18 +77,18 @@ export const listsOf = (transactions: readonly Transaction[]): readonly List[] =
 const orderOf = (
   { appenders, reads }: Collected,
   transactions: readonly Transaction[],
-): Pick<List, "longest" | "longestBy" | "versions" | "placeOf"> => {
+): Pick<List, "longest" | "longestBy" | "versions" | "positionOf"> => {
   let [longest, longestBy]: readonly [readonly Name[], number] = [[], -1];
   for (const { by, elements } of reads)
     if (elements.length > longest.length) [longest, longestBy] = [elements, by];
   const versions: Version[] = [];
-  const placeOf = new Map<Name, number>();
+  const positionOf = new Map<Name, number>();
   for (const element of longest) {
     const by = appenders.get(element);
-    const isWrong = by === undefined || transactions[by]!.outcome === "aborted";
-    if (isWrong || placeOf.has(element)) continue;
-    placeOf.set(element, versions.length);
+    const isInvalid = by === undefined || transactions[by]!.outcome === "aborted";
+    if (isInvalid || positionOf.has(element)) continue;
+    positionOf.set(element, versions.length);
     versions.push({ element, by });
   }
-  return { longest, longestBy, versions, placeOf };
+  return { longest, longestBy, versions, positionOf };
 };

@@ -8,16 +8,16 @@ export const findingsInReads = (
   list: List,
   transactions: readonly Transaction[],
 ): readonly Finding[] => {
-  const inLongest = wrongElements(list.longest, list, transactions);
+  const inLongest = invalidElements(list.longest, list, transactions);
   return [
     ...list.reads.flatMap((read) => {
-      const wrong = read.isBeginning
+      const invalid = read.isPrefix
         ? inLongest.filter(({ at }) => at < read.elements.length)
-        : wrongElements(read.elements, list, transactions);
+        : invalidElements(read.elements, list, transactions);
       return [
-        ...wrong.map((element) => toldOf(element, read, list)),
+        ...invalid.map((element) => findingOf(element, read, list)),
         ...intermediate(read, list),
-        ...(read.isBeginning ? [] : [incompatible(read, list)]),
+        ...(read.isPrefix ? [] : [incompatible(read, list)]),
       ];
     }),
     ...disordered(list),
@@ -25,7 +25,7 @@ export const findingsInReads = (
   ];
 };
 
-interface WrongElement {
+interface InvalidElement {
   readonly name: "garbage-read" | "repeated-element" | "G1a";
   readonly at: number;
   readonly element: Name;
@@ -35,25 +35,29 @@ interface WrongElement {
  * Finds the first garbage element (never appended), the first duplicate, and the first element
  * appended by an aborted transaction.
  */
-const wrongElements = (
+const invalidElements = (
   elements: readonly Name[],
   { appenders }: List,
   transactions: readonly Transaction[],
-): readonly WrongElement[] => {
-  const found = new Map<WrongElement["name"], WrongElement>();
+): readonly InvalidElement[] => {
+  const found = new Map<InvalidElement["name"], InvalidElement>();
   const seen = new Set<Name>();
   for (const [at, element] of elements.entries()) {
     const by = appenders.get(element);
     const isAborted = by !== undefined && transactions[by]!.outcome === "aborted";
-    const wrong = seen.has(element) ? "repeated-element" : isAborted ? "G1a" : null;
-    const name = by === undefined ? "garbage-read" : wrong;
+    const invalid = seen.has(element) ? "repeated-element" : isAborted ? "G1a" : null;
+    const name = by === undefined ? "garbage-read" : invalid;
     if (name !== null && !found.has(name)) found.set(name, { name, at, element });
     seen.add(element);
   }
   return [...found.values()];
 };
 
-const toldOf = ({ name, element }: WrongElement, { by, elements }: Read, list: List): Finding => {
+const findingOf = (
+  { name, element }: InvalidElement,
+  { by, elements }: Read,
+  list: List,
+): Finding => {
   const read = `T1 read ${listText(elements)} in ${list.name}`;
   if (name === "garbage-read")
     return { name, transactions: [by], why: [`${read}, but ${element} was never appended`] };
@@ -86,7 +90,12 @@ const incompatible = ({ by, elements }: Read, { name, longest, longestBy }: List
 };
 
 /** Finds appends of one transaction that were read out of order, or with an earlier one missing. */
-const disordered = ({ name, appenders, placeOf, longest }: List): readonly Finding[] => {
+const disordered = ({
+  name,
+  appenders,
+  positionOf: placeOf,
+  longest,
+}: List): readonly Finding[] => {
   const before = new Map<number, { readonly element: Name; readonly place: number }>();
   return [...appenders].flatMap(([element, by]): readonly Finding[] => {
     const place = placeOf.get(element) ?? Infinity;
@@ -104,7 +113,7 @@ const disordered = ({ name, appenders, placeOf, longest }: List): readonly Findi
 const lostUpdates = (list: List): readonly Finding[] => {
   const updaters = new Map<number, number>();
   return list.reads.flatMap((read): readonly Finding[] => {
-    const { by, elements, isOwn, isBeginning } = read;
+    const { by, elements, isOwn, isPrefix: isBeginning } = read;
     if (!list.lastOf.has(by) || isOwn || !isBeginning) return [];
     const other = updaters.get(elements.length);
     updaters.set(elements.length, other ?? by);

@@ -1,11 +1,11 @@
 /** Evaluates properties directly on decoded states, without memoization, for trace replay. */
 import type { Observation, Observed } from "../../../models/language/protocol.ts";
-import { guardedContext } from "../guarded.ts";
+import { guardedContext } from "../misspelt-reads.ts";
 import { firstDifference } from "../difference.ts";
 import type { Instance, Node } from "../instance.ts";
-import { KINDS, type Asked } from "../kinds.ts";
-import { askPredicate, type Look } from "../ask.ts";
-import type { Claim } from "./claims.ts";
+import { KINDS, type PropertyScope } from "../kinds.ts";
+import { evaluatePredicate, type ObserveFunction } from "../predicate.ts";
+import type { CheckedProperty } from "./checked-property.ts";
 import { observedBy } from "../observed.ts";
 
 /** A decoded global state, with the queries needed to evaluate properties on it. */
@@ -19,7 +19,7 @@ export interface Snapshot {
   readonly isInboxEmpty: (node: number) => boolean;
   readonly isQuiescent: () => boolean;
   /** Whether the state is a deadlock: no action is enabled, except faults. */
-  readonly isStuck: () => boolean;
+  readonly isDeadlocked: () => boolean;
 }
 
 /**
@@ -27,47 +27,55 @@ export interface Snapshot {
  * property of whole runs, returns true wherever its goal does not hold.
  * @param before the previous state, if there is one.
  */
-export const settles = (snapshot: Snapshot, claim: Claim, before?: Snapshot): boolean => {
-  const { property } = claim;
-  const { asked, isWitness } = KINDS[property.kind];
-  const of = `property ${claim.name}`;
-  const seen = observe(snapshot, claim);
-  if (asked === "step") {
+export const settles = (
+  snapshot: Snapshot,
+  checked: CheckedProperty,
+  before?: Snapshot,
+): boolean => {
+  const { definition: property } = checked;
+  const { scope, isWitness } = KINDS[property.kind];
+  const of = `property ${checked.name}`;
+  const seen = observe(snapshot, checked);
+  if (scope === "step") {
     if (before === undefined) return false;
-    const earlier = observe(before, claim);
+    const earlier = observe(before, checked);
     return (
       firstDifference(earlier, seen) !== null &&
-      !askPredicate((...both) => property.holds(...both), [earlier, seen], of)
+      !evaluatePredicate((...both) => property.holds(...both), [earlier, seen], of)
     );
   }
-  if (!isAsked(snapshot, asked)) return false;
-  const holds = askPredicate((...it) => property.holds(...it), [seen], of);
+  if (!isInScope(snapshot, scope)) return false;
+  const holds = evaluatePredicate((...it) => property.holds(...it), [seen], of);
   return holds === isWitness;
 };
 
 /** Whether a state triggers a liveness obligation. `isFirst` marks the initial state. */
-export const isDue = (snapshot: Snapshot, claim: Claim, isFirst: boolean): boolean => {
-  const { property, name } = claim;
+export const isTriggered = (
+  snapshot: Snapshot,
+  checked: CheckedProperty,
+  isFirst: boolean,
+): boolean => {
+  const { definition: property, name } = checked;
   if (property.kind !== "leadsTo") return property.kind !== "eventually" || isFirst;
-  const seen = observe(snapshot, claim);
-  return askPredicate((...it) => property.due(...it), [seen], `property ${name}`);
+  const seen = observe(snapshot, checked);
+  return evaluatePredicate((...it) => property.due(...it), [seen], `property ${name}`);
 };
 
 /** Whether the predicate applies to this state: one for quiescent states may throw in others. */
-const isAsked = (snapshot: Snapshot, asked: Asked): boolean => {
-  switch (asked) {
+const isInScope = (snapshot: Snapshot, scope: PropertyScope): boolean => {
+  switch (scope) {
     case "state":
     case "step":
     case "run":
       return true;
     case "deadlock":
-      return snapshot.isStuck();
+      return snapshot.isDeadlocked();
     case "final":
       return snapshot.isQuiescent();
   }
 };
 
-const observe = (snapshot: Snapshot, { property }: Claim): object =>
+const observe = (snapshot: Snapshot, { definition: property }: CheckedProperty): object =>
   predicateInput(property.observation, observedValues(snapshot, property.observation));
 
 /** The value that a property observes of one node, or of the history variable. */
@@ -93,7 +101,7 @@ export const observedValues = (
   const ofNodes = seen.map((node): ObservedValue => {
     const { index, role, context } = node;
     let looksAtInbox = false;
-    const standing = guardedContext({
+    const nodeContext = guardedContext({
       ...context,
       up: snapshot.isUp(index),
       get inboxEmpty(): boolean {
@@ -101,12 +109,12 @@ export const observedValues = (
         return snapshot.isInboxEmpty(index);
       },
     });
-    const look = observation[role] as Look;
+    const look = observation[role] as ObserveFunction;
     const place = { rule: `observation of ${role}` };
-    const value = observedBy(() => look(states[index]!, standing), place);
+    const value = observedBy(() => look(states[index]!, nodeContext), place);
     return { name: role, node, value, looksAtInbox };
   });
-  const look = observation["history"] as Look | undefined;
+  const look = observation["history"] as ObserveFunction | undefined;
   if (look === undefined) return ofNodes;
   const value = observedBy(() => look(history ?? {}, instance.setting), {
     rule: "observation of history",

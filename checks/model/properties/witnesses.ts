@@ -5,26 +5,26 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { CheckOptions } from "../../results/report.ts";
 import { named } from "../named.ts";
-import { asksForWitness } from "../kinds.ts";
+import { isWitnessKind } from "../kinds.ts";
 
 /** Whether a property is a witness (reachability goal) that the scenario must reach. */
 export const isWitnessIn = (model: Model, property: string, scenario: string): boolean =>
-  asksForWitness(model.properties[property]?.kind ?? "") &&
+  isWitnessKind(model.properties[property]?.kind ?? "") &&
   model.scenarios[scenario]?.outOfReach?.includes(property) !== true;
 
 /** @throws UsageError unless the name is that of a witness (a `sometimes` property). */
-export const refuseOthers = (model: Model, property: string): void => {
+export const assertWitness = (model: Model, property: string): void => {
   const { kind } = named("property", model.properties, property, model);
-  if (asksForWitness(kind)) return;
+  if (isWitnessKind(kind)) return;
   const witnesses = Object.entries(model.properties).flatMap(([name, other]) =>
-    asksForWitness(other.kind) ? [name] : [],
+    isWitnessKind(other.kind) ? [name] : [],
   );
   const known = witnesses.length === 0 ? "it has none" : `known: ${witnesses.join(", ")}`;
   throw new UsageError(`${property} of ${model.name} is ${kind}, not a witness (${known})`);
 };
 
 /** @throws UsageError for a witness (`sometimes`), unless the scenario declares it unreachable. */
-export const refuseWitness = (
+export const assertNotWitness = (
   model: Model,
   property: string,
   { scenario, bug }: Pick<CheckOptions, "scenario" | "bug">,

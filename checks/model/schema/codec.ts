@@ -5,7 +5,7 @@
 import { Input, Output } from "./bytes.ts";
 import { decoderOf } from "./decoder.ts";
 import { encoderOf } from "./encoder.ts";
-import { assertInside } from "./explain.ts";
+import { assertMatches } from "./explain.ts";
 import type { Shape } from "./shape.ts";
 
 export interface Codec {
@@ -27,7 +27,7 @@ export const codecOf = (shape: Shape, nodes: readonly string[]): Codec => {
     encode(value) {
       out.at = 0;
       if (!write(value, out)) {
-        assertInside(shape, nodes, value);
+        assertMatches(shape, nodes, value);
         throw new Error("the encoder rejects a value that the validator accepts");
       }
       return out.bytes.subarray(0, out.at);

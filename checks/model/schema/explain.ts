@@ -22,49 +22,55 @@ import {
 type Nodes = readonly string[] | null;
 
 /** The first schema violation in a value, in declaration order; null if the value is valid. */
-export const faultOf = (
+export const schemaErrorOf = (
   shape: Shape,
   nodes: Nodes,
   value: unknown,
   path = "",
 ): OutsideSchema | null => {
   const within = (inner: Shape, item: unknown, at: string): OutsideSchema | null =>
-    faultOf(inner, nodes, item, at);
+    schemaErrorOf(inner, nodes, item, at);
   switch (shape.kind) {
     case "literal":
-      return shape.values.some((one) => one === value) ? null : wrong(shape, nodes, value, path);
+      return shape.values.some((one) => one === value) ? null : mismatch(shape, nodes, value, path);
     case "node":
       return typeof value === "string" && (nodes === null || nodes.includes(value))
         ? null
-        : wrong(shape, nodes, value, path);
+        : mismatch(shape, nodes, value, path);
     case "int":
       return Number.isSafeInteger(value) && Number(value) >= shape.min && Number(value) <= shape.max
         ? null
-        : wrong(shape, nodes, value, path);
+        : mismatch(shape, nodes, value, path);
     case "string":
-      return typeof value === "string" ? null : wrong(shape, nodes, value, path);
+      return typeof value === "string" ? null : mismatch(shape, nodes, value, path);
     case "struct":
       return isPlainObject(value)
-        ? faultOfFields(shape.fields, value, path, within)
-        : wrong(shape, nodes, value, path);
+        ? errorInFields(shape.fields, value, path, within)
+        : mismatch(shape, nodes, value, path);
     case "tuple":
       return Array.isArray(value) && value.length === shape.items.length
-        ? firstFault(shape.items, (item, i) => within(item, value[i], itemPath(path, i)))
-        : wrong(shape, nodes, value, path, Array.isArray(value) ? items(value.length) : undefined);
+        ? firstError(shape.items, (item, i) => within(item, value[i], itemPath(path, i)))
+        : mismatch(
+            shape,
+            nodes,
+            value,
+            path,
+            Array.isArray(value) ? items(value.length) : undefined,
+          );
     case "list":
       return Array.isArray(value)
-        ? faultOfItems(shape, value, path, within)
-        : wrong(shape, nodes, value, path);
+        ? errorInItems(shape, value, path, within)
+        : mismatch(shape, nodes, value, path);
     case "set":
       return value instanceof Set
-        ? firstFault([...value], (item, i) => within(shape.item, item, itemPath(path, i)))
-        : wrong(shape, nodes, value, path);
+        ? firstError([...value], (item, i) => within(shape.item, item, itemPath(path, i)))
+        : mismatch(shape, nodes, value, path);
     case "map":
       return value instanceof Map !== shape.record && (value instanceof Map || isPlainObject(value))
-        ? faultOfEntries(shape, value, path, within)
-        : wrong(shape, nodes, value, path);
+        ? errorInEntries(shape, value, path, within)
+        : mismatch(shape, nodes, value, path);
     case "union":
-      return faultOfUnion(shape.members, nodes, value, path);
+      return errorInUnion(shape.members, nodes, value, path);
     case "refined":
       return (
         within(shape.of, value, path) ??
@@ -80,17 +86,17 @@ export const faultOf = (
  * members that no cheaper test distinguishes.
  */
 export const accepts = (shape: Shape, value: unknown): boolean =>
-  faultOf(shape, null, value) === null;
+  schemaErrorOf(shape, null, value) === null;
 
 /** @throws OutsideSchema */
-export const assertInside = (shape: Shape, nodes: readonly string[], value: unknown): void => {
-  const fault = faultOf(shape, nodes, value);
-  if (fault !== null) throw fault;
+export const assertMatches = (shape: Shape, nodes: readonly string[], value: unknown): void => {
+  const error = schemaErrorOf(shape, nodes, value);
+  if (error !== null) throw error;
 };
 
 type Within = (inner: Shape, item: unknown, at: string) => OutsideSchema | null;
 
-const wrong = (
+const mismatch = (
   shape: Shape,
   nodes: Nodes,
   value: unknown,
@@ -103,7 +109,7 @@ const refinedText = (value: unknown): string =>
   typeof value === "string" ? literalText(value) : print(value);
 
 /** Unknown fields are reported before missing ones: a misspelt name explains both. */
-const faultOfFields = (
+const errorInFields = (
   fields: readonly Field[],
   value: Record<string, unknown>,
   path: string,
@@ -115,14 +121,14 @@ const faultOfFields = (
     const known = names.length === 0 ? "no field" : `no field but ${names.join(", ")}`;
     return new OutsideSchema(fieldPath(path, extra), known, actualOf(value[extra]));
   }
-  return firstFault(fields, ({ name, shape, optional }) =>
+  return firstError(fields, ({ name, shape, optional }) =>
     optional && value[name] === undefined
       ? null
       : within(shape, value[name], fieldPath(path, name)),
   );
 };
 
-const faultOfItems = (
+const errorInItems = (
   { item, min, max }: Shape & { kind: "list" },
   value: readonly unknown[],
   path: string,
@@ -132,10 +138,10 @@ const faultOfItems = (
   if (count > max) return new OutsideSchema(path, `at most ${items(max)}`, items(count));
   if (count < min) return new OutsideSchema(path, `at least ${items(min)}`, items(count));
   // `Array.from` turns holes into undefined, so that they are checked too.
-  return firstFault(Array.from(value), (one, i) => within(item, one, itemPath(path, i)));
+  return firstError(Array.from(value), (one, i) => within(item, one, itemPath(path, i)));
 };
 
-const faultOfEntries = (
+const errorInEntries = (
   shape: Shape & { kind: "map" },
   value: object,
   path: string,
@@ -143,9 +149,9 @@ const faultOfEntries = (
 ): OutsideSchema | null => {
   const entries: readonly (readonly [unknown, unknown])[] =
     value instanceof Map ? [...value] : Object.entries(value);
-  return firstFault(entries, ([key, item], i) => {
-    const fault = within(shape.key, key, shape.record ? fieldPath(path, String(key)) : path);
-    if (fault !== null) return fault;
+  return firstError(entries, ([key, item], i) => {
+    const error = within(shape.key, key, shape.record ? fieldPath(path, String(key)) : path);
+    if (error !== null) return error;
     if (entries.slice(0, i).some(([other]) => sameJson(toJson(other), toJson(key))))
       return new OutsideSchema(path, "keys that differ", `${shortened(print(key))} twice`);
     const at = shape.record ? fieldPath(path, String(key)) : itemPath(path, shortened(print(key)));
@@ -153,7 +159,7 @@ const faultOfEntries = (
   });
 };
 
-const faultOfUnion = (
+const errorInUnion = (
   members: readonly Shape[],
   nodes: Nodes,
   value: unknown,
@@ -161,28 +167,28 @@ const faultOfUnion = (
 ): OutsideSchema | null => {
   const chosen = members[chooserOf(members, accepts)(value)];
   if (chosen !== undefined) {
-    const fault = faultOf(chosen, nodes, value, path);
+    const error = schemaErrorOf(chosen, nodes, value, path);
     // An invalid scalar could be meant for any union member, so the message lists them all.
-    return fault?.path === path && typeof value !== "object"
-      ? wrong({ kind: "union", members }, nodes, value, path)
-      : fault;
+    return error?.path === path && typeof value !== "object"
+      ? mismatch({ kind: "union", members }, nodes, value, path)
+      : error;
   }
-  const alike = members.filter((member) =>
+  const sameType = members.filter((member) =>
     classesOfValues(member).some((c) => c === classOf(value)),
   );
-  const tag = tagOf(alike);
+  const tag = tagOf(sameType);
   if (tag === null || !isPlainObject(value))
-    return wrong({ kind: "union", members }, nodes, value, path);
-  const values = alike.flatMap((member) => literalsOf(member, tag) ?? []);
-  return wrong({ kind: "literal", values }, nodes, value[tag], fieldPath(path, tag));
+    return mismatch({ kind: "union", members }, nodes, value, path);
+  const values = sameType.flatMap((member) => literalsOf(member, tag) ?? []);
+  return mismatch({ kind: "literal", values }, nodes, value[tag], fieldPath(path, tag));
 };
 
-const firstFault = <T>(
+const firstError = <T>(
   all: readonly T[],
-  fault: (one: T, index: number) => OutsideSchema | null,
+  error: (one: T, index: number) => OutsideSchema | null,
 ): OutsideSchema | null => {
   for (const [index, one] of all.entries()) {
-    const found = fault(one, index);
+    const found = error(one, index);
     if (found !== null) return found;
   }
   return null;

@@ -1,6 +1,6 @@
 /** Decodes the output of `toJson`, using the schema to restore sets and maps. */
 import type { Json } from "../../results/report.ts";
-import { accepts, assertInside } from "./explain.ts";
+import { accepts, assertMatches } from "./explain.ts";
 import { chooserOf, type Class, classesOfValues } from "./members.ts";
 import { isPlainObject } from "./plain.ts";
 import type { Shape } from "./shape.ts";
@@ -10,7 +10,7 @@ export { toJson } from "./to-json.ts";
 /** @throws OutsideSchema */
 export const fromJson = (shape: Shape, nodes: readonly string[], json: Json): unknown => {
   const value = revived(shape, json);
-  assertInside(shape, nodes, value);
+  assertMatches(shape, nodes, value);
   return value;
 };
 

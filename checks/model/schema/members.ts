@@ -24,7 +24,8 @@ export const chooserOf = (
     for (const one of new Set(classesOf(member)))
       indices.set(one, [...(indices.get(one) ?? []), index]);
   const choosers = new Map<Class | null, Choose>();
-  for (const [one, candidates] of indices) choosers.set(one, amongAlike(members, candidates, fits));
+  for (const [one, candidates] of indices)
+    choosers.set(one, chooserWithinType(members, candidates, fits));
   return (value) => choosers.get(classOf(value))?.(value) ?? -1;
 };
 
@@ -73,20 +74,20 @@ export const bareShapes = (shape: Shape): readonly Shape[] => {
   return shape.kind === "union" ? shape.members.flatMap(bareShapes) : [shape];
 };
 
-const amongAlike = (
+const chooserWithinType = (
   members: readonly Shape[],
   candidates: readonly number[],
   fits: Fits,
 ): Choose => {
   const [only] = candidates;
   if (candidates.length === 1 && only !== undefined) return () => only;
-  const alike = candidates.map((index) => members[index]!);
-  const tag = tagOf(alike);
-  if (tag !== null) return byTag(tag, alike, candidates);
-  const structs = alike.map(structOf);
+  const sameType = candidates.map((index) => members[index]!);
+  const tag = tagOf(sameType);
+  if (tag !== null) return byTag(tag, sameType, candidates);
+  const structs = sameType.map(structOf);
   if (structs.every((fields) => fields !== null) && differInNames(structs))
     return firstOf(candidates, (index, value) => namesFit(structs[index]!, value));
-  return firstOf(candidates, (index, value) => fits(alike[index]!, value));
+  return firstOf(candidates, (index, value) => fits(sameType[index]!, value));
 };
 
 const firstOf =
@@ -94,9 +95,9 @@ const firstOf =
   (value) =>
     candidates.find((_, index) => fits(index, value)) ?? -1;
 
-const byTag = (tag: string, alike: readonly Shape[], candidates: readonly number[]): Choose => {
+const byTag = (tag: string, sameType: readonly Shape[], candidates: readonly number[]): Choose => {
   const indices = new Map<unknown, number>();
-  for (const [index, member] of alike.entries())
+  for (const [index, member] of sameType.entries())
     for (const value of literalsOf(member, tag) ?? []) indices.set(value, candidates[index]!);
   return (value) => (isPlainObject(value) ? (indices.get(value[tag]) ?? -1) : -1);
 };
@@ -106,12 +107,12 @@ const byTag = (tag: string, alike: readonly Shape[], candidates: readonly number
  */
 export const tagOf = (members: readonly Shape[]): string | null => {
   const names = (members[0] && structOf(members[0]))?.map(({ name }) => name) ?? [];
-  const tells = (name: string): boolean => {
+  const discriminates = (name: string): boolean => {
     const literals = members.map((member) => literalsOf(member, name));
     if (!literals.every((values) => values !== null)) return false;
     return new Set(literals.flat()).size === literals.flat().length;
   };
-  return names.find(tells) ?? null;
+  return names.find(discriminates) ?? null;
 };
 
 export const literalsOf = (member: Shape, name: string): readonly Literal[] | null => {

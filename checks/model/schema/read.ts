@@ -175,8 +175,10 @@ const tuple = (ast: AST.TupleType, place: ReadContext): Shape => ({
 /** Converts a list schema to a shape. Also accepts non-empty lists written as `[T, ...T[]]`. */
 const list = (ast: AST.TupleType, place: ReadContext): Shape => {
   const [rest, another] = ast.rest;
-  const alike = ast.elements.every(({ type, isOptional }) => type === rest?.type && !isOptional);
-  if (rest === undefined || another !== undefined || !alike)
+  const isUniform = ast.elements.every(
+    ({ type, isOptional }) => type === rest?.type && !isOptional,
+  );
+  if (rest === undefined || another !== undefined || !isUniform)
     return refuse("a variable-length tuple; use a list", place);
   const item = read(rest.type, at(place, itemPath(place.path, "")));
   const shape = { kind: "list", item, min: ast.elements.length, max: ANY.max } as const;

@@ -3,7 +3,14 @@
  */
 import { Schema as S } from "@effect/schema";
 import { Problem, stopFields } from "./documents.ts";
-import { count, ApartAtFirst, DownAtFirst, JsonValue, Step, Text } from "./trace-document.ts";
+import {
+  count,
+  InitiallyPartitioned,
+  InitiallyDown,
+  JsonValue,
+  Step,
+  Text,
+} from "./trace-document.ts";
 
 const Sends = S.Array(S.Struct({ to: S.String, tag: S.String, payload: JsonValue }));
 
@@ -47,8 +54,8 @@ const Difference = S.Struct({
   }),
   traitors: S.Array(S.String),
   initial: S.Record({ key: S.String, value: JsonValue }),
-  down: DownAtFirst,
-  apart: ApartAtFirst,
+  down: InitiallyDown,
+  apart: InitiallyPartitioned,
   sent: S.Array(S.Struct({ from: S.String, to: S.String, tag: S.String, payload: JsonValue })),
   path: S.Array(Step).annotations({
     description: "The steps that lead to the difference, as in a counterexample.",

@@ -4,7 +4,7 @@
  */
 import { Schema as S } from "@effect/schema";
 import { STATUSES, type CheckReport } from "../../results/report.ts";
-import { count, Counterexample, JsonValue, Said, Text } from "./trace-document.ts";
+import { count, Counterexample, JsonValue, MessageOrNull, Text } from "./trace-document.ts";
 import { caveatFields } from "./caveat-fields.ts";
 
 export const Verdict = S.Literal(
@@ -69,7 +69,7 @@ const Coverage = S.Struct({
 }).annotations({ identifier: "Coverage" });
 
 /** Fields that identify what was checked; part of every document about one scenario. */
-export const askedFields = {
+export const subjectFields = {
   version: S.Literal(1),
   model: S.String,
   digest: S.String,
@@ -95,7 +95,7 @@ export const stopFields = {
 };
 
 export const reportFields = {
-  ...askedFields,
+  ...subjectFields,
   method: Method,
   adversary: S.NullOr(Adversary),
   verdict: Verdict,
@@ -160,7 +160,7 @@ export type CheckDocument = CheckReport;
 /** JSON output of `witness`, and the file that its `--out` writes. */
 export const WitnessDocument = S.Struct({
   ...schemaField,
-  ...askedFields,
+  ...subjectFields,
   property: S.String,
   status: S.Literal("met", "not-met", "unknown"),
   states: count,
@@ -181,7 +181,13 @@ const Scene = S.Struct({
   }),
   lies: count,
   told: S.Array(
-    S.Struct({ round: count, from: S.String, to: S.String, message: Said, truth: Said }),
+    S.Struct({
+      round: count,
+      from: S.String,
+      to: S.String,
+      message: MessageOrNull,
+      truth: MessageOrNull,
+    }),
   ).annotations({
     description: "The lies; `truth` is the message that a loyal node would have sent.",
   }),
@@ -274,7 +280,7 @@ export const ReplayDocument = S.Struct({
 /** JSON output of `replay --path`, and the file that its `--out` writes. */
 export const PathDocument = S.Struct({
   ...fileFields,
-  ...askedFields,
+  ...subjectFields,
   outcome: S.Literal("violates", "meets", "holds"),
   property: Text,
   trace: Counterexample,

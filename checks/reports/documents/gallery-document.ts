@@ -5,7 +5,7 @@ import { count, Counterexample, Text } from "./trace-document.ts";
 const Passage = S.Struct({ source: Text, text: S.String }).annotations({ identifier: "Passage" });
 
 /** A bug's counterexample and the model parts that it changes; set only if one bug is selected. */
-const Told = S.Struct({
+const BugDetails = S.Struct({
   property: S.String,
   changes: S.Array(S.Struct({ part: S.String, faulty: Passage, mended: Passage })).annotations({
     description: "The parts of the model that the bug replaces, or the two scenarios that differ.",
@@ -35,7 +35,7 @@ export const FamousBug = S.Struct({
       description: "For a flaw of the protocol itself: one scenario that fails and one that holds.",
     }),
   ),
-  told: S.optionalWith(Told, { exact: true }),
+  told: S.optionalWith(BugDetails, { exact: true }),
 });
 
 /** JSON output of `gallery`. */

@@ -1,7 +1,7 @@
 /** Schema of the JSON document of `simulate`. */
 import { Schema as S } from "@effect/schema";
 import { NOT_CHECKED_REASONS } from "../../results/simulate-report.ts";
-import { askedFields, fileFields, Problem } from "./documents.ts";
+import { subjectFields, fileFields, Problem } from "./documents.ts";
 import { count, Counterexample, Text } from "./trace-document.ts";
 import { caveatFields } from "./caveat-fields.ts";
 
@@ -9,7 +9,7 @@ const Names = S.Array(S.Struct({ name: S.String }));
 
 export const SimulateDocument = S.Struct({
   ...fileFields,
-  ...askedFields,
+  ...subjectFields,
   verdict: S.Literal("nothing-found", "violated", "budget-exceeded", "invalid-model"),
   properties: S.optionalWith(Names, { default: () => [] }),
   partlyChecked: S.optionalWith(

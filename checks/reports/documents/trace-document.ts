@@ -14,18 +14,18 @@ export const JsonValue: S.Schema<Json> = S.Union(
   S.Record({ key: S.String, value: S.suspend((): S.Schema<Json> => JsonValue) }),
 ).annotations({ identifier: "Json", description: "Sets are sorted arrays, maps arrays of pairs." });
 
-export const Said = S.NullOr(S.Struct({ tag: S.String, payload: JsonValue }));
+export const MessageOrNull = S.NullOr(S.Struct({ tag: S.String, payload: JsonValue }));
 
 const Read = S.Struct({
   from: S.String,
-  message: Said.annotations({
+  message: MessageOrNull.annotations({
     description: "Null if the node detected that an expected message is missing.",
   }),
   rule: Text,
   section: Text,
   source: Text,
   lie: S.Boolean,
-  truth: Said.annotations({
+  truth: MessageOrNull.annotations({
     description: "For a lie: the message that a loyal node would have sent.",
   }),
 }).annotations({ identifier: "Read" });
@@ -44,7 +44,7 @@ export const Step = S.Struct({
     description: "The node that acts or is affected; null for partitions and heals.",
   }),
   from: Text,
-  message: Said,
+  message: MessageOrNull,
   rule: Text,
   section: Text,
   source: Text,
@@ -112,14 +112,14 @@ const Message = S.Struct({
   payload: JsonValue,
 }).annotations({ identifier: "Message" });
 
-export const DownAtFirst = S.optionalWith(
+export const InitiallyDown = S.optionalWith(
   S.Array(S.String).annotations({
     description: "The nodes that are down before the first step; absent if none.",
   }),
   { exact: true },
 );
 
-const Trap = S.Struct({
+const UnreachableGoal = S.Struct({
   goesOn: S.Array(S.String).annotations({
     description: "Rules that can still fire infinitely often.",
   }),
@@ -135,7 +135,7 @@ const Trap = S.Struct({
   ),
 }).annotations({ identifier: "Trap" });
 
-export const ApartAtFirst = S.optionalWith(
+export const InitiallyPartitioned = S.optionalWith(
   S.Array(S.String).annotations({
     description:
       "The nodes that are partitioned from all others before the first step; absent if none.",
@@ -159,8 +159,8 @@ export const Counterexample = S.Struct({
     }),
     { exact: true },
   ),
-  down: DownAtFirst,
-  apart: ApartAtFirst,
+  down: InitiallyDown,
+  apart: InitiallyPartitioned,
   without: S.optionalWith(
     S.Array(S.Literal(...REDUCTIONS)).annotations({
       description: "Reductions of the scenario that are disabled for this trace.",
@@ -199,5 +199,5 @@ export const Counterexample = S.Struct({
     }),
     { exact: true },
   ),
-  trap: S.optionalWith(Trap, { exact: true }),
+  trap: S.optionalWith(UnreachableGoal, { exact: true }),
 }).annotations({ identifier: "Counterexample" });

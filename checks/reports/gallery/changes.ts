@@ -58,12 +58,12 @@ const changesOfBug = (model: Model, bug: Bug): readonly Change[] => {
     faulty: passageOf(faulty[part]),
     mended: passageOf(mended[part]),
   }));
-  const forgotten = Object.entries(bug.durable ?? {}).map(([role, fields]) => ({
+  const durableChanges = Object.entries(bug.durable ?? {}).map(([role, fields]) => ({
     part: `${role}.durable`,
     faulty: plain(print(fields)),
     mended: plain(print(model.vocabulary.roles[role]?.durable ?? [])),
   }));
-  return [...replaced, ...forgotten];
+  return [...replaced, ...durableChanges];
 };
 
 type Functions = Readonly<Record<string, object | undefined>>;

@@ -12,7 +12,7 @@ export interface FoundBug {
   readonly instance: Instance;
   readonly property: string;
   /** The comment above the property in its model; null if it has none. */
-  readonly claim: string | null;
+  readonly propertyDoc: string | null;
   readonly changes: readonly Change[];
   readonly counterexample: Counterexample;
   /** The command line that repeats the check. */
@@ -24,7 +24,7 @@ export const choiceOf = ({ shown }: FamousBug): Pick<CheckOptions, "bug" | "scen
   "bug" in shown ? shown : { scenario: shown.fails };
 
 /** Returns the name of the bug-free model to compare with, which is usually the same model. */
-export const soundModelOf = ({ model, shown }: FamousBug): string =>
+export const fixedModelOf = ({ model, shown }: FamousBug): string =>
   "bug" in shown ? model : (shown.of ?? model);
 
 /**
@@ -43,7 +43,7 @@ export const foundBug = (
     famous,
     instance: instanceOf(model, { ...choice, without: counterexample.without }),
     property,
-    claim: propertyComment(counterexample.why?.source ?? "", property),
+    propertyDoc: propertyComment(counterexample.why?.source ?? "", property),
     changes: changesOf(model, famous.shown, sound),
     counterexample,
     command: commandLine("check", model.name, ...choiceWords(choice)),

@@ -29,9 +29,9 @@ const partsOf = (grid: GridTexts, sentence: string): readonly string[] => {
     grid.legend.map((line) => `- ${escaped(line)}`),
     [escaped(sentence)],
     grid.differing.map(({ place, difference }) => `- ${escaped(`${place}: ${difference}`)}`),
-    ...grid.figures.flatMap((figure) => [
-      [escaped(`${capitalised(figure.title)}:`)],
-      tableOf(figure, (value) => value),
+    ...grid.figures.flatMap((metric) => [
+      [escaped(`${capitalised(metric.title)}:`)],
+      tableOf(metric, (value) => value),
     ]),
     failuresOf(grid),
   ];

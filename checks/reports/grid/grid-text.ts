@@ -17,9 +17,9 @@ export const gridText = (drawn: Grid): string => {
     grid.resilience === null ? [] : [paint("strong", wrapped("", grid.resilience, 2))],
     grid.legend.map((line) => wrapped("", line, 2)),
     [grid.time, ...agreementLines(grid)],
-    ...grid.figures.map((figure) => [
-      paint("strong", figure.title),
-      ...tableOf(figure, (value) => value),
+    ...grid.figures.map((metric) => [
+      paint("strong", metric.title),
+      ...tableOf(metric, (value) => value),
     ]),
     failureLines(grid),
   ];
@@ -31,13 +31,13 @@ const tableOf = <C>(
   { rowAxes, columnAxis, columns, rows }: Layout<C>,
   textOf: (cell: C) => string,
 ): readonly string[] => {
-  const told = rows.map(({ values, cells }) => [...values.map(String), ...cells.map(textOf)]);
+  const body = rows.map(({ values, cells }) => [...values.map(String), ...cells.map(textOf)]);
   const heads = [
     [...rowAxes.map(() => ""), columnAxis],
     [...rowAxes, ...columns.map(String)],
   ];
   const faint = heads.map((row) => row.map((cell) => paint("faint", cell)));
-  return aligned([...faint, ...told]).map((line) => `  ${line}`);
+  return aligned([...faint, ...body]).map((line) => `  ${line}`);
 };
 
 const styleOf: Readonly<Record<Cell["verdict"], Style>> = {

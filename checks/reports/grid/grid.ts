@@ -8,10 +8,10 @@ import { print } from "../../model/schema/print.ts";
 import { defaultTimeout, type BoundsOptions } from "../../analyses/bounds/bounds.ts";
 import { listed } from "../text/listed.ts";
 import { boundsOf } from "../text/bounds-text.ts";
-import { liesText, secondsText } from "../text/figures.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
-import { harmless } from "../text/terminal.ts";
-import { type FigureTable, figureTables } from "./figure-tables.ts";
+import { liesText, secondsText } from "../text/numbers.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
+import { sanitize } from "../text/terminal.ts";
+import { type MetricTable, metricTables } from "./metric-tables.ts";
 import { type Layout, layoutOf, valueOn } from "./layout.ts";
 import { resilienceText } from "./resilience.ts";
 
@@ -107,11 +107,11 @@ interface GridTexts extends TableTexts<CellTexts> {
   /** All cells, row by row. */
   readonly cells: readonly CellTexts[];
   readonly failures: readonly FailureTexts[];
-  readonly figures: readonly FigureTable[];
+  readonly figures: readonly MetricTable[];
 }
 
 export const gridTexts = (drawn: Grid): GridTexts => {
-  const grid = harmlessReport(drawn);
+  const grid = sanitizeReport(drawn);
   const { model, bug } = grid;
   const cells = grid.cells.map((cell) => cellTexts(grid, cell));
   const names = Object.keys(cells[0]?.parameters ?? {});
@@ -128,7 +128,7 @@ export const gridTexts = (drawn: Grid): GridTexts => {
     resilience: resilienceText(cells, grid.axes),
     cells,
     failures: table.rows.flatMap((row) => failuresIn(row.cells, table.columnAxis)),
-    figures: figureTables(grid.cells, grid.axes),
+    figures: metricTables(grid.cells, grid.axes),
   };
 };
 
@@ -138,13 +138,13 @@ const cellTexts = (grid: Grid, cell: Cell): CellTexts => ({
   word: wordOf(cell),
   failure: cell.verdict === "violated" ? failureText(grid, cell) : null,
   difference: differs(cell) ? `expected ${cell.expected}, actual ${cell.verdict}` : null,
-  command: harmless(grid.commandOf(cell)),
+  command: sanitize(grid.commandOf(cell)),
 });
 
 const failuresIn = (row: readonly CellTexts[], columnAxis: string): readonly FailureTexts[] => {
   const failing = row.filter(({ verdict }) => verdict === "violated");
-  return [...groupedBy(failing, ({ failure }) => String(failure)).values()].map((alike) => {
-    const [first, ...others] = alike;
+  return [...groupedBy(failing, ({ failure }) => String(failure)).values()].map((group) => {
+    const [first, ...others] = group;
     const values = others.map((cell) => String(valueOn(columnAxis, cell)));
     return { ...first!, place: listed([first!.place, ...values]) };
   });
@@ -201,7 +201,7 @@ const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly str
     ...(has("holds-within-bounds")
       ? ["holds: no violation at this size; larger sizes are not covered"]
       : []),
-    ...(has("n/a") ? [axes.join() === "nodes,traitors" ? NOBODY : NOT_ALLOWED] : []),
+    ...(has("n/a") ? [axes.join() === "nodes,traitors" ? TOO_FEW_LOYAL : NOT_ALLOWED] : []),
     ...(has("vacuous")
       ? ["vacuous: no property is violated, but only because too little happens in the model"]
       : []),
@@ -215,7 +215,7 @@ const assumedIn = (mark: string, cells: readonly Cell[]): readonly string[] =>
     (assumption) => `${mark} assuming that ${assumption}`,
   );
 
-const NOBODY = "n/a: fewer than two loyal nodes, so agreement is trivial";
+const TOO_FEW_LOYAL = "n/a: fewer than two loyal nodes, so agreement is trivial";
 const NOT_ALLOWED = "n/a: the model does not allow these values together";
 const INTERRUPTED = "interrupted: not started or not finished; a counterexample may not be minimal";
 const UNKNOWN =
@@ -223,12 +223,16 @@ const UNKNOWN =
 
 const agreementOf = (cells: readonly Cell[], differing: number, bug: string | null): string => {
   // A prediction of "n/a" predicts nothing, so a checked cell neither confirms nor refutes it.
-  const open = cells.filter(({ expected, verdict }) => expected === "n/a" && verdict !== "n/a");
-  const predicted = cells.filter((cell) => cell.expected !== null && !open.includes(cell));
-  const violated = open.filter(({ verdict }) => verdict === "violated").length;
+  const unpredictedCells = cells.filter(
+    ({ expected, verdict }) => expected === "n/a" && verdict !== "n/a",
+  );
+  const predicted = cells.filter(
+    (cell) => cell.expected !== null && !unpredictedCells.includes(cell),
+  );
+  const violated = unpredictedCells.filter(({ verdict }) => verdict === "violated").length;
   const some = violated === 0 ? "" : ` (${grouped(violated)} violated)`;
-  const unpredicted = `no prediction for ${counted(open.length, "cell")}${some}`;
-  if (open.length === 0) return comparisonOf(predicted, differing, bug);
+  const unpredicted = `no prediction for ${counted(unpredictedCells.length, "cell")}${some}`;
+  if (unpredictedCells.length === 0) return comparisonOf(predicted, differing, bug);
   if (predicted.length === 0) return unpredicted;
   return `${unpredicted}; ${comparisonOf(predicted, differing, bug)}`;
 };

@@ -1,6 +1,6 @@
 /** Renders the results of `linearize` for a terminal. */
 import { counted } from "../../base/counted.ts";
-import { aligned, harmless, paint, widthMax, wrapped, type Style } from "../text/terminal.ts";
+import { aligned, sanitize, paint, widthMax, wrapped, type Style } from "../text/terminal.ts";
 import {
   drawingText,
   hintText,
@@ -27,14 +27,14 @@ export const historiesText = (reports: readonly HistoryReport[], unreadable: num
 
 const linesOf = (report: HistoryReport): readonly string[] => {
   const { file, verdict, conflict, reason } = report;
-  const start = `${harmless(file)}: ${paint(STYLES[verdict], verdictText(report))}`;
+  const start = `${sanitize(file)}: ${paint(STYLES[verdict], verdictText(report))}`;
   const why = reason === null ? "" : `; ${reason}`;
   const heading = wrapped("", `${start} (${subjectText(report)})${why}`, INDENT.length);
   const hint = hintText(report);
   const hints = hint === null ? [] : [wrapped(INDENT, hint)];
   if (conflict === null) return [heading, ...hints];
   const axis = timeAxisOf(conflict);
-  const rows = axis.calls.map(({ line, client, text, isAnswered }, at) => [
+  const rows = axis.calls.map(({ line, client, text, hasResponse: isAnswered }, at) => [
     String(at + 1),
     String(line),
     client,

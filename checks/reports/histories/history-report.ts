@@ -1,15 +1,15 @@
 /** The result of checking a client history for consistency, and the wording of its verdict. */
 import type {
   Guarantee,
-  JudgeOptions,
-  Judgement,
+  CheckHistoryOptions,
+  CheckHistoryResult,
 } from "../../histories/linearizability/history.ts";
 import { observedBy } from "../../histories/linearizability/values.ts";
 import { print } from "../../model/schema/print.ts";
 import { counted } from "../../base/counted.ts";
-import { MOST_DRAWN } from "./time-axis.ts";
+import { MAX_DRAWN_CALLS } from "./time-axis.ts";
 
-export interface HistoryReport extends Judgement, Pick<JudgeOptions, "object"> {
+export interface HistoryReport extends CheckHistoryResult, Pick<CheckHistoryOptions, "object"> {
   readonly file: string;
   readonly guarantee: Guarantee;
   /** Number of calls that were checked; failed calls that did not take effect are excluded. */
@@ -23,39 +23,40 @@ interface Words {
   readonly yes: string;
   readonly no: string;
   /** The guarantee's ordering requirement, worded to follow "cannot be ordered so that". */
-  readonly demand: string;
+  readonly requirement: string;
 }
 
 const WORDS: Readonly<Record<Guarantee, Words>> = {
   linearizable: {
     yes: "linearizable",
     no: "not linearizable",
-    demand: "each takes effect between its invocation and its response",
+    requirement: "each takes effect between its invocation and its response",
   },
   sequential: {
     yes: "sequentially consistent",
     no: "not sequentially consistent",
-    demand: "each client's program order is preserved",
+    requirement: "each client's program order is preserved",
   },
   "read-your-writes": {
     yes: "satisfies read-your-writes",
     no: "violates read-your-writes",
-    demand: "each client sees its own writes",
+    requirement: "each client sees its own writes",
   },
   "monotonic-reads": {
     yes: "satisfies monotonic-reads",
     no: "violates monotonic-reads",
-    demand: "no client reads an older value than it has read before",
+    requirement: "no client reads an older value than it has read before",
   },
   "monotonic-writes": {
     yes: "satisfies monotonic-writes",
     no: "violates monotonic-writes",
-    demand: "each client's writes become visible in order, and stay visible",
+    requirement: "each client's writes become visible in order, and stay visible",
   },
   "writes-follow-reads": {
     yes: "satisfies writes-follow-reads",
     no: "violates writes-follow-reads",
-    demand: "each write becomes visible after those that its client had read, and all stay visible",
+    requirement:
+      "each write becomes visible after those that its client had read, and all stay visible",
   },
 };
 
@@ -88,8 +89,8 @@ export const hintText = ({ verdict, skipped, conflict, initial }: HistoryReport)
 
 /** Returns the sentence above the timeline of conflicting calls. */
 export const drawingText = (report: HistoryReport): string =>
-  (report.conflict ?? []).length > MOST_DRAWN
-    ? `${conflictText(report)}. Here are ${MOST_DRAWN} of them; --json lists all:`
+  (report.conflict ?? []).length > MAX_DRAWN_CALLS
+    ? `${conflictText(report)}. Here are ${MAX_DRAWN_CALLS} of them; --json lists all:`
     : `${conflictText(report)}:`;
 
 /** Describes the ordering requirement that a set of conflicting calls cannot meet. */
@@ -99,6 +100,6 @@ export const conflictText = ({ guarantee, conflict, isFewest }: HistoryReport): 
   const [key = null] = keys;
   const where = key === null || keys.size > 1 ? "" : ` on the key ${print(key)}`;
   const these = calls.length === 1 ? "this call" : `these ${counted(calls.length, "call")}`;
-  const doubt = isFewest === false ? "; this set may not be minimal" : "";
-  return `${these}${where} cannot be ordered so that ${WORDS[guarantee].demand}${doubt}`;
+  const caveat = isFewest === false ? "; this set may not be minimal" : "";
+  return `${these}${where} cannot be ordered so that ${WORDS[guarantee].requirement}${caveat}`;
 };

@@ -2,9 +2,9 @@
 import type { PlacedCall, TimeAxis } from "./time-axis.ts";
 
 /** Minimum columns between two events on the time axis, so that adjacent calls do not touch. */
-const APART = 2;
+const MIN_GAP = 2;
 /** Client names longer than this are truncated. */
-const LONGEST_NAME = 16;
+const MAX_NAME_LENGTH = 16;
 
 /**
  * Draws a timeline of calls. If their labels do not fit `width`, call numbers replace them. A
@@ -13,18 +13,21 @@ const LONGEST_NAME = 16;
 export const timeAxisText = (axis: TimeAxis, width: number): readonly string[] => {
   const clients = axis.clients.map(widened);
   const { calls } = axis;
-  const nameWidth = Math.min(LONGEST_NAME, Math.max(...clients.map(({ length }) => length)));
-  const room = width - nameWidth - APART;
+  const nameWidth = Math.min(MAX_NAME_LENGTH, Math.max(...clients.map(({ length }) => length)));
+  const available = width - nameWidth - MIN_GAP;
   const drawings = [
     drawingOf(axis, ({ text }) => widened(text)),
     drawingOf(axis, (call) => String(calls.indexOf(call) + 1)),
   ] as const;
-  const { lanes, columns } = drawings.find((drawing) => drawing.columns <= room) ?? drawings[1];
-  const names = clients.map((client) => shortened(client, nameWidth).padEnd(nameWidth + APART));
-  return Array.from({ length: Math.ceil(columns / room) }, (_, part) => [
+  const { lanes, columns } =
+    drawings.find((drawing) => drawing.columns <= available) ?? drawings[1];
+  const names = clients.map((client) => shortened(client, nameWidth).padEnd(nameWidth + MIN_GAP));
+  return Array.from({ length: Math.ceil(columns / available) }, (_, part) => [
     ...(part === 0 ? [] : [""]),
     ...lanes.map((lane, at) =>
-      `${names[at]}${lane.slice(part * room, (part + 1) * room)}`.replaceAll(FILLER, "").trimEnd(),
+      `${names[at]}${lane.slice(part * available, (part + 1) * available)}`
+        .replaceAll(FILLER, "")
+        .trimEnd(),
     ),
   ]).flat();
 };
@@ -70,7 +73,7 @@ const columnsOf = (
     const ends = calls
       .filter(({ to }) => to === moment)
       .map((call) => columns[call.from]! + `├ ${labelOf(call)} ┤`.length - 1);
-    columns.push(Math.max(columns.at(-1)! + APART, ...ends));
+    columns.push(Math.max(columns.at(-1)! + MIN_GAP, ...ends));
   }
   return columns;
 };
@@ -82,7 +85,7 @@ const laneText = (
 ): string => {
   let line = "";
   for (const call of calls) {
-    const { from, to, isAnswered } = call;
+    const { from, to, hasResponse: isAnswered } = call;
     const [fill, end] = isAnswered ? ["─", "┤"] : ["╌", " "];
     const label = `├ ${labelOf(call)} `;
     line = line.padEnd(columns[from]!) + label;

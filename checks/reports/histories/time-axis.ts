@@ -1,7 +1,7 @@
 /** Places calls on a time axis, for the terminal and for pages. */
 import type { Operation } from "../../histories/linearizability/history.ts";
 import { print } from "../../model/schema/print.ts";
-import { harmless } from "../text/terminal.ts";
+import { sanitize } from "../text/terminal.ts";
 
 export interface TimeAxis {
   /** Client names, in the order of their first calls. */
@@ -23,13 +23,13 @@ export interface PlacedCall {
    */
   readonly from: number;
   readonly to: number;
-  readonly isAnswered: boolean;
+  readonly hasResponse: boolean;
 }
 
 /**
  * Maximum number of calls to draw. A conflict may have thousands, such as all adds to a counter.
  */
-export const MOST_DRAWN = 40;
+export const MAX_DRAWN_CALLS = 40;
 
 /** @param conflict the calls that cannot be ordered, in invocation order. */
 export const timeAxisOf = (conflict: readonly Operation[]): TimeAxis => {
@@ -42,12 +42,12 @@ export const timeAxisOf = (conflict: readonly Operation[]): TimeAxis => {
     const next = operations.slice(at + 1).find((later) => later.client === client);
     const until = end ?? next?.start;
     return {
-      client: harmless(client),
+      client: sanitize(client),
       text: hasKeys ? `[${print(key)}] ${callText(operation)}` : callText(operation),
       line,
       from: moments.indexOf(start),
       to: until === undefined ? moments.length : moments.indexOf(until),
-      isAnswered: end !== null,
+      hasResponse: end !== null,
     };
   });
   const clients = [...new Set(calls.map(({ client }) => client))];
@@ -59,9 +59,10 @@ export const timeAxisOf = (conflict: readonly Operation[]): TimeAxis => {
  * for reads, however early.
  */
 const drawnOf = (conflict: readonly Operation[]): readonly Operation[] => {
-  const asking = conflict.filter(({ call }) => ASKING.has(call.do));
-  const drawn = new Set(asking.slice(-MOST_DRAWN / 2));
-  for (const operation of conflict.toReversed()) if (drawn.size < MOST_DRAWN) drawn.add(operation);
+  const reads = conflict.filter(({ call }) => READ_OPERATIONS.has(call.do));
+  const drawn = new Set(reads.slice(-MAX_DRAWN_CALLS / 2));
+  for (const operation of conflict.toReversed())
+    if (drawn.size < MAX_DRAWN_CALLS) drawn.add(operation);
   return conflict.filter((operation) => drawn.has(operation));
 };
 
@@ -69,10 +70,10 @@ const drawnOf = (conflict: readonly Operation[]): readonly Operation[] => {
 const callText = ({ call: { do: name, ...fields }, answer }: Operation): string => {
   const values = Object.values(fields).map(print);
   const call =
-    `${harmless(name)} ${values.join(name === "compare-and-set" ? " -> " : " ")}`.trimEnd();
-  const isMute = answer === undefined || (answer === null && !ASKING.has(name));
-  return isMute ? call : `${call}: ${print(answer)}`;
+    `${sanitize(name)} ${values.join(name === "compare-and-set" ? " -> " : " ")}`.trimEnd();
+  const isBareAck = answer === undefined || (answer === null && !READ_OPERATIONS.has(name));
+  return isBareAck ? call : `${call}: ${print(answer)}`;
 };
 
 /** Operations that return a value, so that a null response is meaningful. */
-const ASKING: ReadonlySet<string> = new Set(["read", "get", "dequeue"]);
+const READ_OPERATIONS: ReadonlySet<string> = new Set(["read", "get", "dequeue"]);

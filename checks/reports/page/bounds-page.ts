@@ -6,7 +6,7 @@ import type { Instance } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { gridTexts, type Grid } from "../grid/grid.ts";
 import { strategiesText } from "../text/adversary-text.ts";
-import { secondsText, statesText } from "../text/figures.ts";
+import { secondsText, statesText } from "../text/numbers.ts";
 import type { BoundsPage, CellView, ScenesPage, TraceView } from "./document.ts";
 import { excerptsIn } from "./trace-page.ts";
 import { traceView } from "./trace-view.ts";
@@ -31,7 +31,7 @@ export const pageOfGrid = (
 ): BoundsPage => {
   const grid = gridTexts(drawn);
   const traces = new Map(grid.cells.map((cell, at) => [cell, traceOf(cell, failures[at] ?? null)]));
-  const told = new Map(grid.cells.map((cell, at) => [cell, cases[at] ?? null]));
+  const casesByCell = new Map(grid.cells.map((cell, at) => [cell, cases[at] ?? null]));
   const differing = grid.differing.map(({ place, difference }) => `${place}: ${difference}`);
   return {
     kind: "bounds",
@@ -45,7 +45,7 @@ export const pageOfGrid = (
       cells: cells.map((cell) => ({
         ...cellView(cell),
         counterexample: traces.get(cell) ?? null,
-        cases: told.get(cell) ?? null,
+        cases: casesByCell.get(cell) ?? null,
       })),
     })),
     resilience: grid.resilience,

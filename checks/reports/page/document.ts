@@ -6,7 +6,7 @@ import type { Flight } from "../../semantics/explanation/flight.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import type { Scene } from "../../results/scenes-report.ts";
 import type { Cell } from "../../results/bounds-report.ts";
-import type { FigureTable } from "../grid/figure-tables.ts";
+import type { MetricTable } from "../grid/metric-tables.ts";
 import type { Layout } from "../grid/layout.ts";
 import type { TimeAxis } from "../histories/time-axis.ts";
 
@@ -40,7 +40,7 @@ export interface BoundsPage extends Page, Layout<CellView> {
   /** Summary lines: number of cells and run time, then the comparison with predicted verdicts. */
   readonly summary: readonly string[];
   /** Tables of the metrics that the model computes from its parameters. */
-  readonly figures: readonly FigureTable[];
+  readonly figures: readonly MetricTable[];
   /** Source excerpts for all counterexamples of the grid. */
   readonly excerpts: Excerpts;
 }
@@ -60,7 +60,7 @@ export interface CellView extends Pick<Cell, "verdict"> {
 }
 
 /** Data of the HTML report of `scenes`: an indistinguishability proof, or a case analysis. */
-export interface ScenesPage extends Page, ScenesAnswer {
+export interface ScenesPage extends Page, ScenesResult {
   readonly kind: "scenes";
   /** Search statistics, and a sentence that defines the counted terms. */
   readonly looked: readonly string[];
@@ -71,7 +71,7 @@ export interface ScenesPage extends Page, ScenesAnswer {
   readonly chain: readonly SceneView[];
   /** A remark that the number of lies is not proved minimal; null if it is. */
   readonly doubt: string | null;
-  readonly duties: readonly Duty[];
+  readonly duties: readonly Condition[];
   readonly argument: readonly ArgumentStep[];
   readonly conclusion: string | null;
   /** The case analysis; empty unless the model's decision rule is correct and has few cases. */
@@ -102,7 +102,7 @@ export interface CaseView {
   }[];
 }
 
-export interface ScenesAnswer {
+export interface ScenesResult {
   readonly tone: "good" | "bad" | "doubtful";
   readonly headline: string;
   /** One or more sentences that explain the headline of the result. */
@@ -134,7 +134,7 @@ export interface ReadingView {
 }
 
 /** An interactive consistency condition (IC1 or IC2) that every decision rule must meet. */
-export interface Duty {
+export interface Condition {
   readonly name: "IC1" | "IC2";
   readonly text: string;
 }
@@ -179,7 +179,7 @@ export interface HistoriesPage extends Page {
 
 export interface HistoryView {
   readonly file: string;
-  readonly tone: ScenesAnswer["tone"];
+  readonly tone: ScenesResult["tone"];
   /** The formatted verdict, such as `not linearizable`. */
   readonly verdict: string;
   /** Summary such as `register, 85 calls of 5 clients`, and the reason for an unknown verdict. */
@@ -209,11 +209,11 @@ export interface TraceView {
   /** One sentence on why the trace ends as it does; null if the trace has no explanation. */
   readonly why: string | null;
   /** The comment above the property in its model; null if it has none. */
-  readonly claim: string | null;
+  readonly propertyDoc: string | null;
   /**
    * For each checked property, its truth over time: `holds until step 6, and step 7 violates it`.
    */
-  readonly courses: Readonly<Record<string, string>>;
+  readonly timelines: Readonly<Record<string, string>>;
   readonly faults: readonly string[];
   readonly lies: readonly string[];
   readonly heard: readonly string[];

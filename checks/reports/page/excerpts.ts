@@ -1,8 +1,8 @@
 /** Reads source excerpts for HTML reports: the code of a rule, with the comment above it. */
 import { readFileSync } from "node:fs";
-import { fileShownAs } from "../../base/host/places.ts";
-import { commentAbove } from "../protocol-page/source-comments.ts";
-import { harmless } from "../text/terminal.ts";
+import { fileShownAs } from "../../base/host/paths.ts";
+import { commentAbove } from "../text/source-comments.ts";
+import { sanitize } from "../text/terminal.ts";
 import type { Excerpt, Excerpts } from "./document.ts";
 
 /** Maximum number of lines in the source excerpt of a rule; the rest is truncated. */
@@ -17,7 +17,7 @@ export const excerptsOf = (places: Iterable<string>): Excerpts => {
     const { path, line } = placeOf(place);
     if (!texts.has(path)) texts.set(path, linesOf(path));
     const excerpt = excerptFrom(texts.get(path) ?? [], line);
-    return excerpt === null ? [] : [[harmless(place), excerpt] as const];
+    return excerpt === null ? [] : [[sanitize(place), excerpt] as const];
   });
   return Object.fromEntries(excerpts);
 };
@@ -29,7 +29,7 @@ export const excerptsOf = (places: Iterable<string>): Excerpts => {
 export const propertyComment = (place: string, property: string): string | null => {
   const text = textOf(placeOf(place).path);
   const comment = text === null ? null : commentAbove(text, "properties", property);
-  return comment === null ? null : harmless(comment);
+  return comment === null ? null : sanitize(comment);
 };
 
 const placeOf = (place: string): { readonly path: string; readonly line: number } => {
@@ -74,7 +74,7 @@ export const excerptFrom = (lines: readonly string[], line: number): Excerpt | n
   const margin = Math.min(
     ...shown.filter((text) => text.trim() !== "").map((text) => indentOf(text)),
   );
-  const text = shown.map((shownLine) => harmless(shownLine.slice(margin))).join("\n");
+  const text = shown.map((shownLine) => sanitize(shownLine.slice(margin))).join("\n");
   const isCut = isOpen && end - line === MAX_LINES && end < lines.length;
   return { line: start, text: `${text.trimEnd()}${isCut ? "\n…" : ""}` };
 };

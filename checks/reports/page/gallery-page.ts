@@ -33,10 +33,10 @@ const viewOf = ({
     report,
     because: "bug" in shown ? null : shown.because,
     changes: changes.map((change) => {
-      const [faulty, mended] = titlesOf(change, famous);
+      const [faulty, fixed] = titlesOf(change, famous);
       return [
         { title: faulty, ...change.faulty },
-        { title: mended, ...change.mended },
+        { title: fixed, ...change.mended },
       ];
     }),
     counterexample: traceView(counterexample, instance, {

@@ -8,7 +8,7 @@ import {
 } from "../histories/history-report.ts";
 import { print } from "../../model/schema/print.ts";
 import { timeAxisOf } from "../histories/time-axis.ts";
-import { harmless } from "../text/terminal.ts";
+import { sanitize } from "../text/terminal.ts";
 import type { HistoriesPage, HistoryView } from "./document.ts";
 
 const TONES = { yes: "good", no: "bad", unknown: "doubtful" } as const;
@@ -19,16 +19,16 @@ export const pageOfHistories = (
   command: string,
 ): HistoriesPage => ({
   kind: "linearize",
-  title: reports.length === 1 ? harmless(reports[0]!.file) : counted(reports.length, "history"),
+  title: reports.length === 1 ? sanitize(reports[0]!.file) : counted(reports.length, "history"),
   bounds: [],
   histories: reports.map(viewOf),
-  command: harmless(command),
+  command: sanitize(command),
 });
 
 const viewOf = (report: HistoryReport): HistoryView => {
   const { file, verdict, conflict, initial, reason } = report;
   return {
-    file: harmless(file),
+    file: sanitize(file),
     tone: TONES[verdict],
     verdict: verdictText(report),
     details: [

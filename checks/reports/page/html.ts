@@ -4,7 +4,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { deflateRawSync } from "node:zlib";
-import { packageRoot } from "../../base/host/places.ts";
+import { packageRoot } from "../../base/host/paths.ts";
 import { jsonText } from "../text/terminal.ts";
 import type { PageDocument } from "./document.ts";
 
@@ -12,7 +12,7 @@ import type { PageDocument } from "./document.ts";
 export const htmlOf = (document: PageDocument): string => {
   const template = readFileSync(join(packageRoot, "dist", "pages", "index.html"), "utf8");
   const title = `${escaped(document.title)} · Strategos`;
-  return put(put(template, TITLE, title), DATA, inert(document));
+  return put(put(template, TITLE, title), DATA, embeddedJson(document));
 };
 
 /** Placeholders in the built HTML template. The groups capture the opening and closing tags. */
@@ -31,7 +31,7 @@ const COMPRESS_ABOVE = 60_000;
  * Serialises a document so that it can neither end its script element nor begin a comment. Long
  * documents become one compressed string.
  */
-const inert = (document: PageDocument): string => {
+const embeddedJson = (document: PageDocument): string => {
   const json = jsonText(document).trim();
   return json.length > COMPRESS_ABOVE
     ? JSON.stringify(deflateRawSync(json, { level: 9 }).toString("base64"))

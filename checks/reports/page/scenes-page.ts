@@ -3,44 +3,44 @@
  * decision rule, and the impossibility proof.
  */
 import type { Scene, ScenesReport } from "../../results/scenes-report.ts";
-import { liesText } from "../text/figures.ts";
-import { harmlessScenes } from "../scenes/harmless-scenes.ts";
+import { liesText } from "../text/numbers.ts";
+import { sanitizeScenes } from "../scenes/sanitize-scenes.ts";
 import { casesViews } from "../scenes/cases-sentences.ts";
 import {
-  answerOf,
+  resultOf,
   argumentOf,
   boundsOf,
   conclusionOf,
-  DOUBT,
-  dutiesOf,
-  searchFigures,
+  NOT_MINIMAL,
+  conditionsOf,
+  searchStatistics,
   subjectOf,
   titlesOf,
   lieText,
   twinOf,
   viewTexts,
 } from "../scenes/scenes-sentences.ts";
-import { type AskedLimits } from "../../results/report.ts";
-import { harmless } from "../text/terminal.ts";
+import { type LimitOptions } from "../../results/report.ts";
+import { sanitize } from "../text/terminal.ts";
 import type { ReadingView, ScenesPage, SceneView } from "./document.ts";
 
 /** @param command the command line that reproduces the report. */
 export const pageOfScenes = (
   reported: ScenesReport,
-  limits: AskedLimits,
+  limits: LimitOptions,
   command: string,
 ): ScenesPage => {
-  const report = harmlessScenes(reported);
+  const report = sanitizeScenes(reported);
   const { model, chain, cases } = report;
   return {
     kind: "scenes",
     title: `${model}: ${subjectOf(report)}`,
     bounds: boundsOf(report),
-    ...answerOf(report, limits),
-    looked: searchFigures(report),
+    ...resultOf(report, limits),
+    looked: searchStatistics(report),
     ...(chain === null ? NO_CHAIN : chainOf(report, chain)),
     cases: cases === null ? [] : casesViews(report, cases),
-    command: harmless(command),
+    command: sanitize(command),
   };
 };
 
@@ -50,8 +50,8 @@ const NO_CHAIN: Chain = { chain: [], doubt: null, duties: [], argument: [], conc
 
 const chainOf = (report: ScenesReport, chain: readonly Scene[]): Chain => ({
   chain: chain.map((_, at) => sceneView(report, chain, at)),
-  doubt: report.minimal ? null : DOUBT,
-  duties: dutiesOf(report),
+  doubt: report.minimal ? null : NOT_MINIMAL,
+  duties: conditionsOf(report),
   argument: argumentOf(report, chain),
   conclusion: conclusionOf(report),
 });

@@ -4,7 +4,7 @@ import type { Instance } from "../../model/instance.ts";
 import type { CheckReport, Counterexample, Json } from "../../results/report.ts";
 import { print } from "../../model/schema/print.ts";
 import { boundsOf } from "../text/bounds-text.ts";
-import { harmless } from "../text/terminal.ts";
+import { sanitize } from "../text/terminal.ts";
 import { titleOf } from "../text/titles.ts";
 import type { Excerpts, TracePage, TraceView } from "./document.ts";
 import { excerptsOf } from "./excerpts.ts";
@@ -12,14 +12,14 @@ import { traceView } from "./trace-view.ts";
 import { assumingText, caveatNotes, type Caveats } from "../text/caveats.ts";
 
 /** Returns the command lines that reproduce a trace. */
-export type Again = (trace: Counterexample) => readonly string[];
+export type ReplayCommands = (trace: Counterexample) => readonly string[];
 
 /** Builds the page of a violation: its counterexample, and others if the report has any. */
 export const pageOfCheck = (
   report: Violation,
   counterexample: Counterexample,
   instance: Instance,
-  again: Again,
+  again: ReplayCommands,
 ): TracePage => {
   const { others = [], property } = report;
   const view = (trace: Counterexample, title: string): TraceView =>
@@ -37,35 +37,35 @@ export const pageOfCheck = (
 
 /** Builds the page of a trace that violates nothing, such as a witness. */
 export const pageOfTrace = (
-  asked: Asked,
+  subject: TraceSubject,
   trace: Counterexample,
   instance: Instance,
   words: { readonly title: string; readonly end: string; readonly commands: readonly string[] },
-): TracePage => pageOf(asked, instance, [traceView(trace, instance, { ...words, isBad: false })]);
+): TracePage => pageOf(subject, instance, [traceView(trace, instance, { ...words, isBad: false })]);
 
 const pageOf = (
-  asked: Asked,
+  subject: TraceSubject,
   instance: Instance,
   traces: readonly [TraceView, ...TraceView[]],
 ): TracePage => ({
   kind: "trace",
-  title: harmless(titleOf(instance)),
-  bounds: boundsTexts(asked.parameters, [
-    ...boundsOf(instance.model, asked.scenario, asked.fallbacks),
-    ...caveatNotes(asked),
+  title: sanitize(titleOf(instance)),
+  bounds: boundsTexts(subject.parameters, [
+    ...boundsOf(instance.model, subject.scenario, subject.fallbacks),
+    ...caveatNotes(subject),
   ]),
   excerpts: excerptsIn(traces),
   traces,
 });
 
-export type Asked = Pick<CheckReport, "model" | "scenario" | "bug" | "parameters"> & Caveats;
+export type TraceSubject = Pick<CheckReport, "model" | "scenario" | "bug" | "parameters"> & Caveats;
 
 const boundsTexts = (
   parameters: Readonly<Record<string, Json>>,
   bounds: readonly string[],
 ): readonly string[] => [
-  ...Object.entries(parameters).map(([name, value]) => `${harmless(name)} = ${print(value)}`),
-  ...bounds.map(harmless),
+  ...Object.entries(parameters).map(([name, value]) => `${sanitize(name)} = ${print(value)}`),
+  ...bounds.map(sanitize),
 ];
 
 /**

@@ -1,19 +1,19 @@
 /** Builds the data from which an HTML report renders one trace. */
-import { asksForWitness } from "../../model/kinds.ts";
+import { isWitnessKind } from "../../model/kinds.ts";
 import { flightsOf } from "../../semantics/explanation/flights.ts";
 import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Counterexample, Json, Why } from "../../results/report.ts";
-import { endlessTexts } from "../trace/endless-text.ts";
+import { livenessTexts } from "../trace/liveness-text.ts";
 import { headlineOf } from "../trace/counterexample-text.ts";
-import { changedBy } from "../../semantics/explanation/endings.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
+import { changedBy } from "../../semantics/explanation/step-effects.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
 import { changesText, placesOfRules } from "../trace/phrases.ts";
 import { describeAction } from "../trace/steps-text.ts";
-import { harmless, plain, untied } from "../text/terminal.ts";
+import { sanitize, plain, breakable } from "../text/terminal.ts";
 import { turnDescriber } from "../trace/turns-text.ts";
 import { listed } from "../text/listed.ts";
-import { courseText, faultTexts, heardTexts, lieTexts } from "../trace/why-sentences.ts";
+import { timelineText, faultTexts, causalPastTexts, lieTexts } from "../trace/why-sentences.ts";
 import { propertyComment } from "./excerpts.ts";
 import type { StepView, TraceView } from "./document.ts";
 
@@ -33,36 +33,37 @@ export const traceView = (
 ): TraceView => {
   // Use the original node names: the displayed ones are escaped, and may not match the model.
   const circumstances = circumstancesOf(instance, found.steps);
-  const trace = harmlessReport(found);
+  const trace = sanitizeReport(found);
   const { why } = trace;
   const { inRounds } = instance;
   return {
     heading: `${title}: ${headlineOf(trace, inRounds)}`,
-    end: harmless(end),
+    end: sanitize(end),
     isBad,
     trace,
     flights: flightsOf(found, circumstances).map((flight) => ({
       ...flight,
-      from: harmless(flight.from),
-      to: harmless(flight.to),
-      tag: harmless(flight.tag),
+      from: sanitize(flight.from),
+      to: sanitize(flight.to),
+      tag: sanitize(flight.tag),
     })),
     steps: stepsOf(trace, inRounds),
-    why: why === null ? null : bare([whyText(why, trace), ...endlessOf(trace)].join(" ")),
-    claim: found.why === null ? null : propertyComment(found.why.source ?? "", found.why.property),
-    courses: Object.fromEntries(
-      (why?.truths ?? []).map(({ property, holds, kind }) => [property, courseText(holds, kind)]),
+    why: why === null ? null : bare([whyText(why, trace), ...livenessSentences(trace)].join(" ")),
+    propertyDoc:
+      found.why === null ? null : propertyComment(found.why.source ?? "", found.why.property),
+    timelines: Object.fromEntries(
+      (why?.truths ?? []).map(({ property, holds, kind }) => [property, timelineText(holds, kind)]),
     ),
     faults: faultTexts(trace.steps).map(bare),
     lies: inRounds ? lieTexts(trace.steps).map(bare) : [],
-    heard: why === null ? [] : heardTexts(trace, why).map(bare),
-    commands: commands.map(harmless),
+    heard: why === null ? [] : causalPastTexts(trace, why).map(bare),
+    commands: commands.map(sanitize),
   };
 };
 
 /** Returns the explanation of a lasso or an unreachable goal as capitalised sentences. */
-const endlessOf = (trace: Counterexample): readonly string[] =>
-  endlessTexts(trace).map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
+const livenessSentences = (trace: Counterexample): readonly string[] =>
+  livenessTexts(trace).map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
 
 const stepsOf = (
   { initial, arrays, steps }: Counterexample,
@@ -96,22 +97,18 @@ const stepsOf = (
  */
 const whyText = ({ property, kind, truths, nodes }: Why, { steps, traitors }: Counterexample) => {
   const truth = truths.find((truth) => truth.property === property);
-  const course = truth === undefined ? "ends the trace" : courseText(truth.holds, kind);
+  const timeline = truth === undefined ? "ends the trace" : timelineText(truth.holds, kind);
   // An `atQuiescence` property is checked only in quiescent states, so the last step need not be
   // the cause.
-  const fails = kind === "atQuiescence" ? quietText(steps.length) : course;
+  const fails = kind === "atQuiescence" ? quiescenceText(steps.length) : timeline;
   // With traitors, the loyal nodes do not cause the violation; it is only observed at them.
-  const verb = asksForWitness(kind)
-    ? "met by"
-    : traitors.length > 0
-      ? "observed at"
-      : "violated by";
+  const verb = isWitnessKind(kind) ? "met by" : traitors.length > 0 ? "observed at" : "violated by";
   const who = nodes.length === 0 ? "" : `; ${verb} ${listed(nodes)}`;
   return `${property} ${fails}${who}.`;
 };
 
-const quietText = (steps: number): string =>
+const quiescenceText = (steps: number): string =>
   `fails ${steps === 0 ? "from the start" : `after step ${steps}`}, in a quiescent state`;
 
 /** Strips colours and no-break spaces from text that was made for a terminal. */
-const bare = (text: string): string => untied(plain(text));
+const bare = (text: string): string => breakable(plain(text));

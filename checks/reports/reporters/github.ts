@@ -2,53 +2,50 @@
  * Reporter for GitHub Actions. Prints the lines of the text reporter, and below each failure the
  * workflow command that annotates the line of the model at fault.
  */
-import { harmless, plain } from "../text/terminal.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
-import type { Again, Reporter } from "./reporter.ts";
+import { sanitize, plain } from "../text/terminal.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
+import type { RerunCommand, Reporter } from "./reporter.ts";
 import type { CheckResult, SilentRule } from "../../results/check-all-report.ts";
 import { textReporter } from "./text.ts";
 import {
-  faultsOf,
+  failureReasonsOf,
   INTERRUPTED,
   placeFrom,
   sourceOf,
   RUN_NAME,
   type SourceLine,
 } from "./wording.ts";
-import { silentRulesText } from "../../analyses/suite/silence.ts";
+import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
 import { nameOf } from "../../analyses/suite/names.ts";
 
 /** @param folder the working directory relative to the repository root; empty for the root. */
-export const githubReporter = (again: Again, folder: string): Reporter => {
+export const githubReporter = (again: RerunCommand, folder: string): Reporter => {
   const text = textReporter(again);
   return {
-    answer: (result, status) =>
-      inert(text.answer(result, status)) +
-      (result.ok ? "" : failureCommand(harmlessReport(result), harmless(again(result)), folder)),
+    onResult: (result, status) =>
+      escapeCommands(text.onResult(result, status)) +
+      (result.ok ? "" : failureCommand(sanitizeReport(result), sanitize(again(result)), folder)),
     silentRules: (model, rules) =>
-      inert(text.silentRules(model, rules)) +
-      rules.map((rule) => silenceCommand(harmless(model), rule, folder)).join(""),
+      escapeCommands(text.silentRules(model, rules)) +
+      rules.map((rule) => unfiredRuleCommand(sanitize(model), rule, folder)).join(""),
     end: (run) =>
-      inert(text.end(run)) + (run.interrupted ? errorCommand(RUN_NAME, INTERRUPTED, null) : ""),
+      escapeCommands(text.end(run)) +
+      (run.interrupted ? errorCommand(RUN_NAME, INTERRUPTED, null) : ""),
   };
 };
 
-const silenceCommand = (model: string, { rule, source }: SilentRule, folder: string): string =>
-  errorCommand(
-    model,
-    silentRulesText(harmless(rule)),
-    placeFrom(source && harmless(source), folder),
-  );
+const unfiredRuleCommand = (model: string, { rule, source }: SilentRule, folder: string): string =>
+  errorCommand(model, deadRulesText(sanitize(rule)), placeFrom(source && sanitize(source), folder));
 
 const failureCommand = (result: CheckResult, again: string, folder: string): string => {
-  const message = [...faultsOf(result), `try ${again}`].join("\n");
+  const message = [...failureReasonsOf(result), `try ${again}`].join("\n");
   return errorCommand(nameOf(result), message, placeFrom(sourceOf(result), folder));
 };
 
 const errorCommand = (title: string, message: string, place: SourceLine | null): string => {
   const properties = Object.entries({ ...place, title });
-  const told = properties.map(([name, value]) => `${name}=${propertyOf(String(value))}`);
-  return `::error ${told.join(",")}::${dataOf(message)}\n`;
+  const pairs = properties.map(([name, value]) => `${name}=${propertyOf(String(value))}`);
+  return `::error ${pairs.join(",")}::${dataOf(message)}\n`;
 };
 
 const dataOf = (text: string): string =>
@@ -61,7 +58,7 @@ const propertyOf = (text: string): string =>
  * Escapes workflow commands: the runner executes every line that begins with two colons, even after
  * white space.
  */
-const inert = (text: string): string =>
+const escapeCommands = (text: string): string =>
   withoutOldCommands(plain(text)).replaceAll(/^(\s*):(?=:)/gm, "$1\\u{3a}");
 
 /** Escapes GitHub's legacy `##[command]` syntax, which the runner executes even mid-line. */

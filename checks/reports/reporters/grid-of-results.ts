@@ -1,7 +1,7 @@
 /** Renders existing scenario results of a Byzantine model as a grid of nodes by traitors. */
 import type { Cell } from "../../results/bounds-report.ts";
 import { tableTexts, wordOf } from "../grid/grid.ts";
-import { answerOf } from "../../analyses/bounds/cells.ts";
+import { cellFieldsOf } from "../../analyses/bounds/cells.ts";
 import { cellCode, code, escaped } from "../text/markdown.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
 
@@ -21,10 +21,10 @@ export const gridOfResults = (results: readonly CheckResult[]): readonly string[
     `| nodes |${columns.map((traitors) => ` traitors ${traitors} |`).join("")}`,
     `| ---: |${columns.map(() => " --- |").join("")}`,
     ...grid.rows.map((row) => {
-      const told = columns.map((traitors) =>
+      const texts = columns.map((traitors) =>
         cellText(row.cells.filter((cell) => cell.traitors === traitors)),
       );
-      return `| ${row.values.join()} | ${told.join(" | ")} |`;
+      return `| ${row.values.join()} | ${texts.join(" | ")} |`;
     }),
     "",
     ...grid.legend.map((line) => `- ${escaped(line)}`),
@@ -41,8 +41,8 @@ const cellsOf = (result: CheckResult): readonly ResultCell[] => {
   const { nodes, traitors } = parameters;
   if (predicted === undefined || bug !== null || verdict === "invalid-model") return [];
   if (typeof nodes !== "number" || typeof traitors !== "number") return [];
-  const answer = answerOf(result);
-  return [{ scenario, nodes, traitors, parameters, verdict, expected: predicted, ...answer }];
+  const cellResult = cellFieldsOf(result);
+  return [{ scenario, nodes, traitors, parameters, verdict, expected: predicted, ...cellResult }];
 };
 
 /**

@@ -1,16 +1,16 @@
 /** Reporter that prints JUnit's XML, for build servers. */
 import { groupedBy } from "../../base/grouped.ts";
-import { harmless } from "../text/terminal.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
-import { documentReporter, type Again, type Reporter } from "./reporter.ts";
+import { sanitize } from "../text/terminal.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
+import { documentReporter, type RerunCommand, type Reporter } from "./reporter.ts";
 import type { CheckAllReport, CheckResult, NightlyCheck } from "../../results/check-all-report.ts";
 import {
-  answerOf,
-  faultsOf,
+  verdictTextOf,
+  failureReasonsOf,
   INTERRUPTED,
   isInterrupted,
-  isUnjudged,
-  pictureOf,
+  hasNoVerdict,
+  counterexampleLines,
   placeFrom,
   sourceOf,
   RUN_NAME,
@@ -23,7 +23,7 @@ import { qualifiersOf } from "../text/caveats.ts";
  * @param folder the working directory relative to the repository root. Null omits source locations,
  * because the schema of Jenkins' xUnit plugin has no `file` attribute on test cases.
  */
-export const junitReporter = (again: Again, folder: string | null): Reporter =>
+export const junitReporter = (again: RerunCommand, folder: string | null): Reporter =>
   documentReporter(({ results, nightly = [], interrupted }) => {
     const suites = groupedBy([...results, ...nightly], ({ model }) => model);
     const counts = countsOf(results, { errors: interrupted ? 1 : 0, skipped: nightly.length });
@@ -33,7 +33,7 @@ export const junitReporter = (again: Again, folder: string | null): Reporter =>
       ...[...suites.keys()].flatMap((model) => {
         const isOwn = (check: NightlyCheck): boolean => check.model === model;
         const own = { results: results.filter(isOwn), nightly: nightly.filter(isOwn) };
-        return suiteOf(harmless(model), own, again, folder);
+        return suiteOf(sanitize(model), own, again, folder);
       }),
       ...(interrupted ? interruptedSuite() : []),
       "</testsuites>",
@@ -44,7 +44,7 @@ export const junitReporter = (again: Again, folder: string | null): Reporter =>
 const suiteOf = (
   name: string,
   { results, nightly = [] }: Pick<CheckAllReport, "results" | "nightly">,
-  again: Again,
+  again: RerunCommand,
   folder: string | null,
 ): readonly string[] => [
   `  <testsuite${attributes({
@@ -52,8 +52,8 @@ const suiteOf = (
     ...countsOf(results, { skipped: nightly.length }),
     skipped: nightly.length,
   })}>`,
-  ...results.flatMap((result) => caseOf(harmlessReport(result), harmless(again(result)), folder)),
-  ...nightly.flatMap((check) => skippedCase(harmlessReport(check), harmless(again(check)))),
+  ...results.flatMap((result) => caseOf(sanitizeReport(result), sanitize(again(result)), folder)),
+  ...nightly.flatMap((check) => skippedCase(sanitizeReport(check), sanitize(again(check)))),
   "  </testsuite>",
 ];
 
@@ -82,12 +82,12 @@ const countsOf = (
   more: { readonly errors?: number; readonly skipped?: number } = {},
 ): Readonly<Record<string, string | number>> => {
   const { errors: others = 0, skipped = 0 } = more;
-  const wrong = results.filter(({ ok }) => !ok);
-  const errors = wrong.filter(isUnjudged).length;
+  const failed = results.filter(({ ok }) => !ok);
+  const errors = failed.filter(hasNoVerdict).length;
   const seconds = results.reduce((sum, result) => sum + result.seconds, 0);
   const time = seconds.toFixed(3);
   const tests = results.length + others + skipped;
-  return { tests, failures: wrong.length - errors, errors: errors + others, time };
+  return { tests, failures: failed.length - errors, errors: errors + others, time };
 };
 
 const caseOf = (result: CheckResult, again: string, folder: string | null): readonly string[] => {
@@ -99,24 +99,24 @@ const caseOf = (result: CheckResult, again: string, folder: string | null): read
   if (ok)
     return [
       `    <testcase${names}>`,
-      `      <system-out>${escaped(answerOf(result))}</system-out>`,
+      `      <system-out>${escaped(verdictTextOf(result))}</system-out>`,
       "    </testcase>",
     ];
-  const faults = faultsOf(result);
-  const picture = pictureOf(result);
-  const said = [
+  const faults = failureReasonsOf(result);
+  const picture = counterexampleLines(result);
+  const body = [
     ...faults,
     ...(picture.length === 0 ? [] : ["", ...picture, ""]),
     `try ${again}`,
   ].join("\n");
-  const kind = isUnjudged(result) ? "error" : "failure";
+  const kind = hasNoVerdict(result) ? "error" : "failure";
   const about = attributes({
     message: faults.join("; "),
     type: isInterrupted(result) ? "interrupted" : verdict,
   });
   return [
     `    <testcase${names}>`,
-    `      <${kind}${about}>${escaped(said)}</${kind}>`,
+    `      <${kind}${about}>${escaped(body)}</${kind}>`,
     "    </testcase>",
   ];
 };

@@ -1,15 +1,22 @@
 /** Reporter that prints a job summary for GitHub Actions, in Markdown. */
 import { groupedBy } from "../../base/grouped.ts";
-import { longestWithin } from "../../model/schema/cut.ts";
-import { memoryText, secondsText, statesText } from "../text/figures.ts";
+import { longestWithin } from "../../model/schema/truncate.ts";
+import { memoryText, secondsText, statesText } from "../text/numbers.ts";
 import { grouped } from "../../base/counted.ts";
 import { cellCode, block, code, escaped } from "../text/markdown.ts";
-import { harmless } from "../text/terminal.ts";
+import { sanitize } from "../text/terminal.ts";
 import { gridOfResults } from "./grid-of-results.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
-import { documentReporter, type Again, type Reporter } from "./reporter.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
+import { documentReporter, type RerunCommand, type Reporter } from "./reporter.ts";
 import { type CheckResult } from "../../results/check-all-report.ts";
-import { faultsOf, hasFailed, isInterrupted, pictureOf, summaryOf, warningsOf } from "./wording.ts";
+import {
+  failureReasonsOf,
+  hasFailed,
+  isInterrupted,
+  counterexampleLines,
+  summaryOf,
+  warningsOf,
+} from "./wording.ts";
 import { labelOf } from "../../analyses/suite/names.ts";
 import { qualifiersOf } from "../text/caveats.ts";
 
@@ -19,21 +26,21 @@ const LEFT_OUT = "left out, since GitHub drops a summary above 1 MiB.";
 
 type Block = readonly string[];
 
-export const markdownReporter = (again: Again): Reporter =>
+export const markdownReporter = (again: RerunCommand): Reporter =>
   documentReporter((run) => {
-    const models = groupedBy(run.results.map(harmlessReport), ({ model }) => model);
+    const models = groupedBy(run.results.map(sanitizeReport), ({ model }) => model);
     const head = [`## ${summaryOf(run)}`];
-    const nightly = (run.nightly ?? []).map((check) => harmless(again(check)));
+    const nightly = (run.nightly ?? []).map((check) => sanitize(again(check)));
     const left =
       nightly.length === 0 ? [] : [["Skipped nightly checks:"], block("sh", nightly.join("\n"))];
     const failures = run.results
       .filter(hasFailed)
-      .map((result) => failureOf(harmlessReport(result), harmless(again(result))));
+      .map((result) => failureOf(sanitizeReport(result), sanitize(again(result))));
     const tables = [...models].flatMap(([model, results]) => modelBlocks(model, results));
     const blocksWith = (pictures: number): readonly Block[] => [
       head,
-      ...failures.flatMap(({ told, picture, command }, at) => [
-        ...told,
+      ...failures.flatMap(({ description, picture, command }, at) => [
+        ...description,
         ...(at < pictures || picture.length === 0
           ? picture
           : [[`The counterexample is ${LEFT_OUT}`]]),
@@ -59,18 +66,18 @@ const textOf = (blocks: readonly Block[]): string => {
 };
 
 interface Failure {
-  readonly told: readonly Block[];
+  readonly description: readonly Block[];
   /** The rendered counterexample; empty if there is none. */
   readonly picture: readonly Block[];
   readonly command: Block;
 }
 
 const failureOf = (result: CheckResult, again: string): Failure => {
-  const picture = pictureOf(result);
+  const picture = counterexampleLines(result);
   return {
-    told: [
+    description: [
       [`### Not as expected: ${code(`${result.model} ${labelOf(result)}`)}`],
-      faultsOf(result).map((fault) => `- ${code(fault)}`),
+      failureReasonsOf(result).map((fault) => `- ${code(fault)}`),
     ],
     picture:
       picture.length === 0

@@ -13,12 +13,12 @@ import type {
 export type UpdateStatus = "new" | "refused" | null;
 
 /** Returns the command line that repeats a check, or runs a skipped one. */
-export type Again = (check: Omit<NightlyCheck, "command">) => string;
+export type RerunCommand = (check: Omit<NightlyCheck, "command">) => string;
 
 /** Renders the results of a run: line by line as they arrive, or as one document in `end`. */
 export interface Reporter {
   /** Called after each check; returns the text to print. */
-  readonly answer: (result: CheckResult, status: UpdateStatus) => string;
+  readonly onResult: (result: CheckResult, status: UpdateStatus) => string;
   /** Called after all checks of a model, with the rules that no scenario fires. */
   readonly silentRules: (model: string, rules: readonly SilentRule[]) => string;
   readonly end: (run: CheckAllReport) => string;
@@ -26,7 +26,7 @@ export interface Reporter {
 
 /** Returns a reporter that prints nothing before the end of the run. */
 export const documentReporter = (end: Reporter["end"]): Reporter => ({
-  answer: () => "",
+  onResult: () => "",
   silentRules: () => "",
   end,
 });

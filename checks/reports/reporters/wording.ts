@@ -1,31 +1,31 @@
 /** Texts about one check that several reporters share: verdict, failure reasons, counterexample. */
 import { posix } from "node:path";
 import { traceText } from "../trace/counterexample-text.ts";
-import { memoryText, secondsText, statesText } from "../text/figures.ts";
+import { memoryText, secondsText, statesText } from "../text/numbers.ts";
 import { counted, grouped } from "../../base/counted.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import { nameOf } from "../../analyses/suite/names.ts";
-import { harmless, plain } from "../text/terminal.ts";
+import { sanitize, plain } from "../text/terminal.ts";
 import type { CheckResult, CheckAllReport } from "../../results/check-all-report.ts";
 import { caveatNotes, qualifiersOf } from "../text/caveats.ts";
 
 /** Line width of counterexamples in report files, where there is no terminal width. */
 const WIDTH = 100;
 
-export const answerOf = (result: CheckResult): string => {
+export const verdictTextOf = (result: CheckResult): string => {
   const { verdict, property } = result;
   return (property === null ? verdict : `${verdict}: ${property}`) + qualifiersOf(result);
 };
 
-export const figuresOf = ({ states, method, seconds, memory }: CheckResult): string => {
-  const figures = `${statesText(states, method)}, ${secondsText(seconds)}`;
-  return memory === undefined ? figures : `${figures}, ${memoryText(memory)}`;
+export const statisticsOf = ({ states, method, seconds, memory }: CheckResult): string => {
+  const statistics = `${statesText(states, method)}, ${secondsText(seconds)}`;
+  return memory === undefined ? statistics : `${statistics}, ${memoryText(memory)}`;
 };
 
 /** Returns one line for each reason why a check failed: mismatch, violation, vacuity or error. */
-export const faultsOf = (result: CheckResult): readonly string[] => {
+export const failureReasonsOf = (result: CheckResult): readonly string[] => {
   const { differences, vacuity, problem } = result;
-  if (isInterrupted(result)) return [`${INTERRUPTED}, after ${figuresOf(result)}`];
+  if (isInterrupted(result)) return [`${INTERRUPTED}, after ${statisticsOf(result)}`];
   const violation = violationOf(result);
   return [
     ...differences,
@@ -44,8 +44,10 @@ export const warningsOf = ({ results }: CheckAllReport): readonly string[] => {
     const fallbacks = result.fallbacks?.filter(({ property }) => property === null) ?? [];
     return [...result.warnings, ...caveatNotes({ fallbacks })].map((text) => ({ result, text }));
   });
-  const alike = groupedBy(all, ({ result, text }) => `${result.model} ${text}`);
-  return [...alike.values()].map(([first]) => harmless(`${nameOf(first!.result)}  ${first!.text}`));
+  const groups = groupedBy(all, ({ result, text }) => `${result.model} ${text}`);
+  return [...groups.values()].map(([first]) =>
+    sanitize(`${nameOf(first!.result)}  ${first!.text}`),
+  );
 };
 
 /** Name of the whole run, for formats in which only checks have names. */
@@ -53,7 +55,7 @@ export const RUN_NAME = "strategos check";
 export const INTERRUPTED = "interrupted before the end";
 
 /** Renders the counterexample without colours; returns no lines if there is none. */
-export const pictureOf = (result: CheckResult): readonly string[] => {
+export const counterexampleLines = (result: CheckResult): readonly string[] => {
   const { counterexample, property } = result;
   if (counterexample === null) return [];
   const words = { title: "counterexample", end: `violates ${property ?? "nothing"}` };
@@ -101,7 +103,7 @@ export const isInterrupted = ({ stopped, verdict }: CheckResult): boolean =>
 export const hasFailed = (result: CheckResult): boolean => !result.ok && !isInterrupted(result);
 
 /** Whether the check gave no verdict: the model is invalid, or a limit ended the search. */
-export const isUnjudged = ({ verdict }: CheckResult): boolean =>
+export const hasNoVerdict = ({ verdict }: CheckResult): boolean =>
   verdict === "invalid-model" || verdict === "budget-exceeded";
 
 export const summaryOf = (run: CheckAllReport): string => {

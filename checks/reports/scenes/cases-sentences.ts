@@ -16,7 +16,7 @@ export const casesViews = (report: ScenesReport, cases: readonly Case[]): readon
     const senders = sendersIn(report, group);
     return {
       title: titlesOf(report, { order, traitors }).join("; "),
-      why: order === null ? whyAlike(group) : whyObeyed(group, order),
+      why: order === null ? whyAgreed(group) : whyObeyed(group, order),
       senders,
       cases: group.map((one) => caseView(one, numbers.get(one)!, senders)),
     };
@@ -28,8 +28,8 @@ const sendersIn = (
   { givers, readers }: ScenesReport,
   cases: readonly Case[],
 ): readonly string[] => {
-  const ballots = cases.flatMap(({ votes }) => Object.values(votes));
-  const senders = new Set(ballots.flatMap(({ counts }) => Object.keys(counts)));
+  const tallies = cases.flatMap(({ votes }) => Object.values(votes));
+  const senders = new Set(tallies.flatMap(({ counts }) => Object.keys(counts)));
   return [...new Set([...givers, ...readers, ...senders])].filter((node) => senders.has(node));
 };
 
@@ -43,7 +43,7 @@ const caseView = ({ runs, votes }: Case, number: number, senders: readonly strin
 });
 
 /** Returns, for each case, every loyal node's counted votes and decision as strings. */
-const ballotsIn = (cases: readonly Case[]) =>
+const talliesIn = (cases: readonly Case[]) =>
   cases.map(({ votes }) =>
     Object.values(votes).map(({ counts, decides }) => ({
       votes: Object.values(counts).map(valueText),
@@ -56,17 +56,17 @@ const ballotsIn = (cases: readonly Case[]) =>
  * has a majority and is always obeyed.
  */
 const whyObeyed = (cases: readonly Case[], order: string): string | null => {
-  const ballots = ballotsIn(cases).flat();
-  const [all = 0, ...others] = new Set(ballots.map(({ votes }) => votes.length));
-  const least = Math.min(
-    ...ballots.map(({ votes }) => votes.filter((vote) => vote === order).length),
+  const tallies = talliesIn(cases).flat();
+  const [all = 0, ...others] = new Set(tallies.map(({ votes }) => votes.length));
+  const minVotes = Math.min(
+    ...tallies.map(({ votes }) => votes.filter((vote) => vote === order).length),
   );
-  if (others.length > 0 || 2 * least <= all) return null;
-  if (ballots.some(({ decides }) => decides !== order)) return null;
+  if (others.length > 0 || 2 * minVotes <= all) return null;
+  if (tallies.some(({ decides }) => decides !== order)) return null;
   const [{ traitors }] = cases as readonly [Case, ...Case[]];
-  return least === all
+  return minVotes === all
     ? `Every vote that a loyal node counts is for ${order}.`
-    : `${whateverSaid(traitors)}, each loyal node counts at least ${least} of ${all} votes for ` +
+    : `${whateverSaid(traitors)}, each loyal node counts at least ${minVotes} of ${all} votes for ` +
         `${order}: a majority.`;
 };
 
@@ -74,17 +74,17 @@ const whyObeyed = (cases: readonly Case[], order: string): string | null => {
  * Explains why loyal nodes agree under a traitorous commander. Returns null unless they always have
  * the same vote counts and the same decision.
  */
-const whyAlike = (cases: readonly Case[]): string | null => {
-  const all = ballotsIn(cases);
-  const areAlike = all.every((ballots) => {
-    const texts = ballots.map(({ votes, decides }) => JSON.stringify([votes.toSorted(), decides]));
+const whyAgreed = (cases: readonly Case[]): string | null => {
+  const all = talliesIn(cases);
+  const areEqual = all.every((tallies) => {
+    const texts = tallies.map(({ votes, decides }) => JSON.stringify([votes.toSorted(), decides]));
     return new Set(texts).size === 1;
   });
   const [{ traitors }] = cases as readonly [Case, ...Case[]];
   const isOneVote = all.flat().every(({ votes }) => votes.length === 1);
-  if (areAlike && isOneVote)
+  if (areEqual && isOneVote)
     return `${whateverSaid(traitors)}, all loyal nodes end with the same information, and agree.`;
-  return areAlike
+  return areEqual
     ? `${whateverSaid(traitors)}, loyal nodes count equally many votes for each order, and ` +
         "therefore agree."
     : null;

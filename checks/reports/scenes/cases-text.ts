@@ -21,8 +21,8 @@ const NONE = "-";
 const tableOf = ({ senders, cases }: CasesView): readonly string[] | null => {
   const rows = [
     ["  votes from", ...senders, "decides"],
-    ...cases.flatMap(({ rows: ballots }) =>
-      ballots.map(({ node, votes, decides }) => [
+    ...cases.flatMap(({ rows: tallies }) =>
+      tallies.map(({ node, votes, decides }) => [
         `    ${node}`,
         ...votes.map((vote) =>
           vote === null || vote === decides ? (vote ?? NONE) : paint("strong", vote),
@@ -35,9 +35,9 @@ const tableOf = ({ senders, cases }: CasesView): readonly string[] | null => {
   if ([head, ...lines].some((line) => lengthOf(line) > widthMax)) return null;
   return [
     paint("faint", head),
-    ...cases.flatMap(({ title, rows: ballots }) => [
+    ...cases.flatMap(({ title, rows: tallies }) => [
       `  ${title}`,
-      ...lines.splice(0, ballots.length),
+      ...lines.splice(0, tallies.length),
     ]),
   ];
 };

@@ -3,22 +3,22 @@
  * no decision rule works, or the finding that some rule does.
  */
 import { match } from "ts-pattern";
-import { MAX_SEARCHED } from "../../analyses/check/plan.ts";
-import type { AskedLimits, Json } from "../../results/report.ts";
-import type { Case, Scene, ScenesReport, Told } from "../../results/scenes-report.ts";
+import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
+import type { LimitOptions, Json } from "../../results/report.ts";
+import type { Case, Scene, ScenesReport, ReportedLie } from "../../results/scenes-report.ts";
 import { print } from "../../model/schema/print.ts";
 import { strategiesText } from "../text/adversary-text.ts";
 import { isRecord } from "../../base/records.ts";
-import { secondsText } from "../text/figures.ts";
+import { secondsText } from "../text/numbers.ts";
 import { stopText } from "../text/limits.ts";
 import { counted, grouped } from "../../base/counted.ts";
-import type { ArgumentStep, Duty, ScenesAnswer } from "../page/document.ts";
+import type { ArgumentStep, Condition, ScenesResult } from "../page/document.ts";
 import { messageText } from "../trace/message-text.ts";
 
 export const subjectOf = ({ cases }: ScenesReport): string =>
   cases === null ? "runs (scenes) that nodes cannot distinguish" : "all traitor behaviours";
 
-export const DOUBT = "the number of lies may not be minimal";
+export const NOT_MINIMAL = "the number of lies may not be minimal";
 
 export const boundsOf = ({ parameters }: ScenesReport): readonly string[] => [
   ...Object.entries(parameters).map(([name, value]) => `${name} = ${print(value)}`),
@@ -29,21 +29,21 @@ export const boundsOf = ({ parameters }: ScenesReport): readonly string[] => [
  * Returns the search statistics, and a sentence that defines the counted terms; empty if the search
  * did not start.
  */
-export const searchFigures = (report: ScenesReport): readonly string[] => {
+export const searchStatistics = (report: ScenesReport): readonly string[] => {
   const { scenes, views, states, cut, seconds, cases } = report;
   if (states === 0) return [];
   const beyond = cut === 0 ? "" : `, ${grouped(cut)} pruned by the scenario's state constraint`;
   const effort = `${counted(states, "state")}${beyond}, ${secondsText(seconds)}`;
   if (cases !== null)
     return [`${counted(runsIn(cases), "run")} that end differently, in ${effort}`];
-  const figures = `${counted(scenes, "scene")} and ${counted(views, "view")}`;
+  const counts = `${counted(scenes, "scene")} and ${counted(views, "view")}`;
   return [
-    `${figures}, in ${effort}`,
+    `${counts}, in ${effort}`,
     "a scene is the outcome of a run; a view is all messages that one loyal node has read in it",
   ];
 };
 
-export const answerOf = (report: ScenesReport, limits: AskedLimits): ScenesAnswer =>
+export const resultOf = (report: ScenesReport, limits: LimitOptions): ScenesResult =>
   match(report.outcome)
     .with("chain", () => ({
       tone: "bad" as const,
@@ -63,7 +63,7 @@ export const answerOf = (report: ScenesReport, limits: AskedLimits): ScenesAnswe
     }))
     .exhaustive();
 
-const noChain = (report: ScenesReport): Pick<ScenesAnswer, "headline" | "meaning"> => {
+const noChain = (report: ScenesReport): Pick<ScenesResult, "headline" | "meaning"> => {
   const { model, cases, adversary } = report;
   // The traitors' menu (a fixed set of forgeable messages) is null only if messages are signed.
   const signed =
@@ -104,10 +104,10 @@ const someRule = (report: ScenesReport): string => {
   ].join(" ");
 };
 
-const stopOf = (report: ScenesReport, limits: AskedLimits): string => {
+const stopOf = (report: ScenesReport, limits: LimitOptions): string => {
   if (report.stopped !== "strategies") return `Stopped by ${stopText(report, limits)}.`;
   const many = strategiesText(report.adversary?.strategies ?? null);
-  return `There are ${many} of the traitors, and up to ${grouped(MAX_SEARCHED)} are searched.`;
+  return `There are ${many} of the traitors, and up to ${grouped(MAX_SEARCHED_STRATEGIES)} are searched.`;
 };
 
 /** Returns the heading lines of a scene: `loyal commander, order attack`, `traitor lieutenant2`. */
@@ -145,19 +145,22 @@ export const viewTexts = (view: Json): readonly string[] => {
 export const valueText = (value: Json): string =>
   typeof value === "string" ? value : print(value);
 
-export const lieText = ({ from, to, message, truth }: Told): string => {
+export const lieText = ({ from, to, message, truth }: ReportedLie): string => {
   const said = message === null ? "nothing" : messageText(message);
   const loyal = truth === null ? "nothing" : truthText(truth, message);
   return `${from} tells ${to} ${said}; a loyal node would say ${loyal}`;
 };
 
 /** Renders the message that a loyal node would send; omits its tag if the lie has the same tag. */
-const truthText = (truth: NonNullable<Told["truth"]>, said: Told["message"]): string => {
+const truthText = (
+  truth: NonNullable<ReportedLie["truth"]>,
+  said: ReportedLie["message"],
+): string => {
   const text = messageText(truth);
   return truth.tag === said?.tag && text !== truth.tag ? text.slice(truth.tag.length + 1) : text;
 };
 
-export const dutiesOf = ({ givers, readers }: ScenesReport): readonly Duty[] => {
+export const conditionsOf = ({ givers, readers }: ScenesReport): readonly Condition[] => {
   const what = `${givers.join(" and ")} ${ordersOf(givers)}`;
   return [
     { name: "IC1", text: `the loyal nodes among ${readers.join(", ")} agree` },
@@ -201,7 +204,7 @@ export const argumentOf = (
             decides: { scene: here, node, order },
             scenes: [here],
           };
-    const cannotTell: ArgumentStep = {
+    const indistinguishable: ArgumentStep = {
       sentence:
         `${node} reads the same in scene ${next}, and cannot distinguish it from scene ${here}: ` +
         `it decides ${order} there too.`,
@@ -209,10 +212,10 @@ export const argumentOf = (
       decides: { scene: next, node, order },
       scenes: [here, next],
     };
-    return [must, cannotTell];
+    return [must, indistinguishable];
   });
   const node = chain.at(-2)?.shared ?? "";
-  const clash: ArgumentStep = {
+  const contradiction: ArgumentStep = {
     sentence:
       `${ordered(chain.length, last)}, so ${node} must decide ${last} (IC2). ` +
       "That is a contradiction.",
@@ -220,7 +223,7 @@ export const argumentOf = (
     decides: { scene: chain.length, node, order: last },
     scenes: [chain.length],
   };
-  return [...steps, clash];
+  return [...steps, contradiction];
 };
 
 export const conclusionOf = ({ model }: ScenesReport): string =>

@@ -3,41 +3,41 @@
  * decision rule, and the proof that no rule meets them.
  */
 import type { Scene, ScenesReport } from "../../results/scenes-report.ts";
-import { liesText } from "../text/figures.ts";
+import { liesText } from "../text/numbers.ts";
 import { casesShown } from "./cases-text.ts";
-import { harmlessScenes } from "./harmless-scenes.ts";
+import { sanitizeScenes } from "./sanitize-scenes.ts";
 import { scenesShown } from "./scene-columns.ts";
 import {
-  answerOf,
+  resultOf,
   argumentOf,
   boundsOf,
   conclusionOf,
-  DOUBT,
-  dutiesOf,
-  searchFigures,
+  NOT_MINIMAL,
+  conditionsOf,
+  searchStatistics,
   subjectOf,
   lieText,
 } from "./scenes-sentences.ts";
-import { type AskedLimits } from "../../results/report.ts";
+import { type LimitOptions } from "../../results/report.ts";
 import { paint, wrapped } from "../text/terminal.ts";
 
-export const scenesText = (reported: ScenesReport, limits: AskedLimits): string => {
-  const report = harmlessScenes(reported);
+export const scenesText = (reported: ScenesReport, limits: LimitOptions): string => {
+  const report = sanitizeScenes(reported);
   const head = [
     `${paint("strong", report.model)}: ${subjectOf(report)}`,
     wrapped("bounds     ", boundsOf(report).join("; ")),
-    ...searchFigures(report).map((line, at) => wrapped(at === 0 ? LOOKED : BELOW, line)),
+    ...searchStatistics(report).map((line, at) => wrapped(at === 0 ? EXPLORED : BELOW, line)),
   ];
-  return `${head.join("\n")}\n\n${answerText(report, limits)}\n`;
+  return `${head.join("\n")}\n\n${resultText(report, limits)}\n`;
 };
 
 /** Renders the result of `scenes` without header and run time, so that it is deterministic. */
-export const scenesAnswer = (reported: ScenesReport): string =>
-  answerText(harmlessScenes(reported), {});
+export const scenesResultText = (reported: ScenesReport): string =>
+  resultText(sanitizeScenes(reported), {});
 
-const answerText = (report: ScenesReport, limits: AskedLimits): string => {
+const resultText = (report: ScenesReport, limits: LimitOptions): string => {
   const { chain, cases } = report;
-  const { tone, headline, meaning } = answerOf(report, limits);
+  const { tone, headline, meaning } = resultOf(report, limits);
   const parts = [
     [paint(tone, headline), wrapped("  ", meaning)],
     ...(chain === null
@@ -45,7 +45,7 @@ const answerText = (report: ScenesReport, limits: AskedLimits): string => {
       : [
           scenesShown(report, chain),
           liesOf(report, chain),
-          duties(report),
+          conditionLines(report),
           reasonOf(report, chain),
           [wrapped("", conclusionOf(report))],
         ]),
@@ -54,20 +54,23 @@ const answerText = (report: ScenesReport, limits: AskedLimits): string => {
   return parts.map((lines) => lines.join("\n")).join("\n\n");
 };
 
-const LOOKED = "explored   ";
-const BELOW = " ".repeat(LOOKED.length);
+const EXPLORED = "explored   ";
+const BELOW = " ".repeat(EXPLORED.length);
 
 const liesOf = ({ minimal }: ScenesReport, chain: readonly Scene[]): readonly string[] => {
   const lines = chain.flatMap(({ lies, told }, at) => [
     `  scene ${at + 1}: ${liesText(lies)}`,
     ...told.map((one) => wrapped("    ", lieText(one), 6)),
   ]);
-  return [`${paint("strong", "lies of the traitors")}${minimal ? "" : `; ${DOUBT}`}`, ...lines];
+  return [
+    `${paint("strong", "lies of the traitors")}${minimal ? "" : `; ${NOT_MINIMAL}`}`,
+    ...lines,
+  ];
 };
 
-const duties = (report: ScenesReport): readonly string[] => [
+const conditionLines = (report: ScenesReport): readonly string[] => [
   paint("strong", "conditions on a decision rule"),
-  ...dutiesOf(report).map(({ name, text }) => wrapped(`  ${name}  `, text)),
+  ...conditionsOf(report).map(({ name, text }) => wrapped(`  ${name}  `, text)),
 ];
 
 const reasonOf = (report: ScenesReport, chain: readonly Scene[]): readonly string[] => [

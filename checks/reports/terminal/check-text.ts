@@ -1,16 +1,16 @@
 /** Renders the report of `check` for a terminal. */
 import { match } from "ts-pattern";
-import { asksForWitness, isLiveness } from "../../model/kinds.ts";
-import type { AskedLimits, CheckReport, PropertyReport } from "../../results/report.ts";
+import { isWitnessKind, isLiveness } from "../../model/kinds.ts";
+import type { LimitOptions, CheckReport, PropertyReport } from "../../results/report.ts";
 import { print } from "../../model/schema/print.ts";
 import { adversaryText, hasTooFewLoyal } from "../text/adversary-text.ts";
 import { tracesText } from "../trace/counterexample-text.ts";
 import { coverageText } from "./coverage-text.ts";
-import { liesText, statesText } from "../text/figures.ts";
+import { liesText, statesText } from "../text/numbers.ts";
 import { stopText } from "../text/limits.ts";
 import { counted } from "../../base/counted.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
-import { aligned, harmlessly, paint, wrapped, type Style } from "../text/terminal.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
+import { aligned, sanitizeDeep, paint, wrapped, type Style } from "../text/terminal.ts";
 import { missingTracesText, type RequestedTraces } from "./missing-traces.ts";
 import { caveatNotes, qualifiersOf } from "../text/caveats.ts";
 
@@ -26,7 +26,7 @@ export interface CheckTextOptions {
   /** Whether parameters of the scenario were overridden. */
   readonly hasOtherParameters: boolean;
   /** Whether the search continued from the end of a trace. */
-  readonly goesOn: boolean;
+  readonly continuesTrace: boolean;
   /** The number of counterexamples requested, and whether sample traces were. */
   readonly wanted: RequestedTraces;
   /** Whether to print the full coverage tables, not only a summary. */
@@ -38,26 +38,26 @@ export interface CheckTextOptions {
   /** Lines that point to other scenarios, and to famous bugs of the model. */
   readonly hints: readonly string[];
   /** Limits that were set for the search. */
-  readonly limits: AskedLimits;
+  readonly limits: LimitOptions;
   /** Command lines that reproduce the traces. */
   readonly again: readonly string[];
 }
 
 export const checkText = (reported: CheckReport, surroundings: CheckTextOptions): string => {
-  const report = harmlessReport(reported);
-  const around = harmlessly(surroundings);
+  const report = sanitizeReport(reported);
+  const options = sanitizeDeep(surroundings);
   const parts = [
-    [titleOf(report, around), ...boundsOf(report, around)],
+    [titleOf(report, options), ...boundsOf(report, options)],
     [
-      ...verdictOf(report, around),
+      ...verdictOf(report, options),
       ...caveatNotes(report).map((text) => wrapped("  note: ", text, 4)),
       ...report.warnings.map((text) => wrapped("  warning: ", text, 4)),
     ],
-    report.problem === null ? coverageText(report, around.hasAllCoverage) : problemOf(report),
-    report.problem === null ? propertiesOf(report, around) : [],
-    ...tracesText(report, around.inRounds),
-    missingTracesText(report, around.wanted),
-    endOf(report, around),
+    report.problem === null ? coverageText(report, options.hasAllCoverage) : problemOf(report),
+    report.problem === null ? propertiesOf(report, options) : [],
+    ...tracesText(report, options.inRounds),
+    missingTracesText(report, options.wanted),
+    endOf(report, options),
   ];
   const filled = parts.filter((lines) => lines.length > 0).map((lines) => lines.join("\n"));
   return `${filled.join("\n\n")}\n`;
@@ -81,16 +81,16 @@ const boundsOf = (report: CheckReport, { bounds }: CheckTextOptions): readonly s
   return [wrapped(label, [...given, ...bounds].join("; ")), ...adversary];
 };
 
-const verdictOf = (report: CheckReport, around: CheckTextOptions): readonly string[] => {
+const verdictOf = (report: CheckReport, options: CheckTextOptions): readonly string[] => {
   const say = (style: Style, headline: string, sentence: string): readonly string[] => [
     paint(style, wrapped("", headline + qualifiersOf(report), 2)),
     wrapped("  ", sentence),
   ];
-  const witnessed = report.properties.some(({ kind }) => asksForWitness(kind));
+  const witnessed = report.properties.some(({ kind }) => isWitnessKind(kind));
   const [visited, computed] = [
     report.cut > 0
       ? "Every state within the scenario's bound was visited."
-      : around.goesOn
+      : options.continuesTrace
         ? "Every state that can be reached from there was visited."
         : "Every reachable state was visited.",
     "Every outcome of every sub-instance was computed.",
@@ -114,9 +114,11 @@ const verdictOf = (report: CheckReport, around: CheckTextOptions): readonly stri
             ],
       ),
     )
-    .with("violated", () => say("bad", `violated: ${report.property}`, violationOf(report, around)))
+    .with("violated", () =>
+      say("bad", `violated: ${report.property}`, violationOf(report, options)),
+    )
     .with("budget-exceeded", () =>
-      say("doubtful", "budget exceeded", stopOf(report, around.limits)),
+      say("doubtful", "budget exceeded", stopOf(report, options.limits)),
     )
     .with("vacuous", () =>
       hasTooFewLoyal(report)
@@ -140,7 +142,10 @@ const kindText = (kind: string): string => {
   return isLiveness(kind) ? "liveness property" : `${kind} property`;
 };
 
-const violationOf = (report: CheckReport, { inRounds, goesOn }: CheckTextOptions): string => {
+const violationOf = (
+  report: CheckReport,
+  { inRounds, continuesTrace: goesOn }: CheckTextOptions,
+): string => {
   const { property, counterexample, properties } = report;
   const kind = properties.find(({ name }) => name === property)?.kind ?? "property";
   const fails = `The ${kindText(kind)} ${property} fails`;
@@ -156,7 +161,7 @@ const violationOf = (report: CheckReport, { inRounds, goesOn }: CheckTextOptions
     return `${fails} after ${steps}: its goal is then unreachable. The trace is minimal.`;
   const how = lies === 0 ? `after ${steps}` : `with ${liesText(lies)}, after ${steps}`;
   if (!minimal) return `${fails} ${how}; the counterexample may not be minimal.`;
-  const rest = report.notLeast === null ? "" : NOT_LEAST[report.notLeast];
+  const rest = report.notLeast === null ? "" : NOT_MINIMAL[report.notLeast];
   return lies === 0
     ? `${fails} ${how}; no shorter counterexample exists${rest}.`
     : `${fails} ${how}; the counterexample is minimal in lies, then in length.`;
@@ -171,7 +176,7 @@ const loopText = (length: number, loop: number): string => {
   return loop === 0 ? ", all in a loop" : `, the last ${length - loop} in a loop`;
 };
 
-const NOT_LEAST = {
+const NOT_MINIMAL = {
   size: ", but there are too many of this length to minimise the faults",
   limit: ", but a limit was reached before the faults were minimised",
 };
@@ -190,7 +195,7 @@ const stopOf = (report: CheckReport, limits: CheckTextOptions["limits"]): string
 
 const propertiesOf = (
   { properties, property, method, verdict }: CheckReport,
-  { inRounds, goesOn }: CheckTextOptions,
+  { inRounds, continuesTrace: goesOn }: CheckTextOptions,
 ): readonly string[] => {
   const unit = inRounds ? "turn" : goesOn ? "more action" : "action";
   const rows = properties.map(({ name, kind, status, depth, lasso }) => {
@@ -207,7 +212,11 @@ const propertiesOf = (
     ({ status, name }) => status === "violated" && name !== property,
   );
   const more = others.slice(0, 1).map(({ name }) => moreText(name, property !== null));
-  return [...aligned([heads, ...rows]), ...(isCutShort && !inRounds ? [GOES_ON] : []), ...more];
+  return [
+    ...aligned([heads, ...rows]),
+    ...(isCutShort && !inRounds ? [CONTINUE_HINT] : []),
+    ...more,
+  ];
 };
 
 /**
@@ -222,7 +231,7 @@ const moreText = (name: string, isOneShown: boolean): string =>
       : `only the bug's target property sets the verdict; --property ${name} shows that violation`,
   );
 
-const GOES_ON = paint(
+const CONTINUE_HINT = paint(
   "faint",
   "the search stopped at the violation; --continue checks the other properties",
 );
@@ -255,8 +264,8 @@ const problemOf = ({ problem }: CheckReport): readonly string[] => {
 /** Overridden parameters have no pinned result, so all properties are expected to hold. */
 const NOT_PINNED = "exit status 1, since a property is violated (0 with --expect violated)";
 
-const endOf = (report: CheckReport, around: CheckTextOptions): readonly string[] => {
-  const { differences, asExpected, hints, again, hasOtherParameters } = around;
+const endOf = (report: CheckReport, options: CheckTextOptions): readonly string[] => {
+  const { differences, asExpected, hints, again, hasOtherParameters } = options;
   const isShown = report.counterexample !== null || report.samples.length > 0;
   const shows = !isShown ? [] : again.map((line) => `  ${line}`);
   const reproduction = shows.length === 0 ? [] : ["to see it again:", ...shows];

@@ -2,7 +2,7 @@
 import { commandLine } from "../../base/command-line.ts";
 import { counted } from "../../base/counted.ts";
 import type { ComparedProtocol, Loss, Remaining } from "../../analyses/compare/compare.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
 import { aligned, paint, wrapped } from "../text/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
 import { assumingText } from "../text/caveats.ts";
@@ -119,11 +119,11 @@ export const evidenceOf = ({
     betrayal && { ...betrayal, cause: `${counted(betrayal.traitors, "server")} lie` },
   ].filter((one) => one !== null);
   return [
-    briefText(harmlessReport(run), { title, end: paint("good", "decides") }, false),
+    briefText(sanitizeReport(run), { title, end: paint("good", "decides") }, false),
     remainingText(remaining),
     ...lost.map(({ run, cause }) =>
       briefText(
-        harmlessReport(run),
+        sanitizeReport(run),
         { title: `agreement is lost if ${cause}`, end: "two nodes decide differently" },
         false,
       ),

@@ -2,23 +2,23 @@
  * Renders a difference between an implementation and its model, in the form of a counterexample.
  */
 import { match } from "ts-pattern";
-import type { Difference, Reaction, ToldEvent } from "../../results/conform-report.ts";
+import type { Difference, Reaction, DeliveredEvent } from "../../results/conform-report.ts";
 import type { Json } from "../../results/report.ts";
-import { printShort } from "../../model/schema/cut.ts";
+import { printShort } from "../../model/schema/truncate.ts";
 import { counted } from "../../base/counted.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
 import { messageText } from "../trace/message-text.ts";
 import { placesOf, sendsOf } from "../trace/phrases.ts";
 import { openingText, describeAction } from "../trace/steps-text.ts";
 import { swimlane } from "../trace/swimlane/swimlane.ts";
 import { turnDescriber } from "../trace/turns-text.ts";
-import { harmless, paint, tied, wrapped } from "../text/terminal.ts";
+import { sanitize, paint, nonBreaking, wrapped } from "../text/terminal.ts";
 
 /** Maximum printed length of a node's state; the JSON output has it in full. */
 const MAX_STATE = 400;
 
 export const differenceText = (difference: Difference, inRounds: boolean): readonly string[] => {
-  const trace = harmlessReport({
+  const trace = sanitizeReport({
     ...difference,
     steps: difference.path,
     length: 0,
@@ -41,7 +41,7 @@ export const differenceText = (difference: Difference, inRounds: boolean): reado
 const headlineOf = (difference: Difference, inRounds: boolean): string => {
   const { traitors } = difference;
   const who = traitors.length === 1 ? "traitor" : "traitors";
-  const named = traitors.length === 0 ? "" : `; ${who}: ${harmless(traitors.join(", "))}`;
+  const named = traitors.length === 0 ? "" : `; ${who}: ${sanitize(traitors.join(", "))}`;
   return `difference: ${whenOf(difference, inRounds)}${named}`;
 };
 
@@ -56,14 +56,14 @@ const divergenceText = (difference: Difference): readonly string[] => {
   const { node, event, told, before, expected, actual, durable, fields, enabled } = difference;
   const happens = event === null ? "starts" : doingOf(event);
   const also = told.map((one) => `after receiving ${eventText(one)}`).join(", ");
-  const sentence = [`${harmless(node)} ${happens}`, also].filter((part) => part !== "").join(", ");
+  const sentence = [`${sanitize(node)} ${happens}`, also].filter((part) => part !== "").join(", ");
   const place = placesOf([difference])
-    .map((one) => paint("faint", tied(one)))
+    .map((one) => paint("faint", nonBreaking(one)))
     .join(", ");
   const rows: readonly (readonly [string, string])[] = [
     ["before", stateText(before)],
     ["model", `${enabled || event === null ? "" : "ignores it: "}${reactionText(expected)}`],
-    ["implementation", "error" in actual ? harmless(actual.error) : reactionText(actual)],
+    ["implementation", "error" in actual ? sanitize(actual.error) : reactionText(actual)],
     ...(durable === null
       ? []
       : ([
@@ -72,7 +72,7 @@ const divergenceText = (difference: Difference): readonly string[] => {
         ] as const)),
     [
       "differs in",
-      fields.length === 0 ? "whether the event is handled" : harmless(fields.join(", ")),
+      fields.length === 0 ? "whether the event is handled" : sanitize(fields.join(", ")),
     ],
   ];
   return [
@@ -82,7 +82,7 @@ const divergenceText = (difference: Difference): readonly string[] => {
   ];
 };
 
-const doingOf = (event: ToldEvent): string =>
+const doingOf = (event: DeliveredEvent): string =>
   match(event.kind)
     .with("message", () => `receives ${eventText(event)}`)
     .with("timer", () => `handles the expiry of ${eventText(event)}`)
@@ -91,16 +91,16 @@ const doingOf = (event: ToldEvent): string =>
     .with("restart", () => "restarts")
     .exhaustive();
 
-const eventText = ({ tag, payload, from, kind, round }: ToldEvent): string => {
+const eventText = ({ tag, payload, from, kind, round }: DeliveredEvent): string => {
   if (kind === "round") return `the end of round ${round}`;
-  const text = messageText({ tag: harmless(tag), payload });
-  return from === null ? text : `${text} from ${harmless(from)}`;
+  const text = messageText({ tag: sanitize(tag), payload });
+  return from === null ? text : `${text} from ${sanitize(from)}`;
 };
 
 const reactionText = ({ state, sends }: Reaction): string => {
   const sent = sends.map(({ to, tag, payload }) => ({
-    to: harmless(to),
-    tag: harmless(tag),
+    to: sanitize(to),
+    tag: sanitize(tag),
     payload,
   }));
   const said = sent.length === 0 ? ["sends nothing"] : sendsOf(sent);

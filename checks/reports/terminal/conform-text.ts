@@ -1,22 +1,22 @@
 /** Renders the results of `conform` for a terminal. */
-import type { AskedLimits } from "../../results/report.ts";
+import type { LimitOptions } from "../../results/report.ts";
 import { match } from "ts-pattern";
 import type { ConformResult, Random } from "../../results/conform-report.ts";
 import { print } from "../../model/schema/print.ts";
 import { differenceText } from "./conform-difference.ts";
-import { secondsText } from "../text/figures.ts";
+import { secondsText } from "../text/numbers.ts";
 import { stopText } from "../text/limits.ts";
 import { counted } from "../../base/counted.ts";
-import { harmless, harmlessly, paint, wrapped } from "../text/terminal.ts";
+import { sanitize, sanitizeDeep, paint, wrapped } from "../text/terminal.ts";
 
 /** Rendering options, and context that the conformance result does not contain. */
-export interface ConformSurroundings {
+export interface ConformTextOptions {
   /** Network and faults of the scenario. */
   readonly bounds: readonly string[];
   readonly inRounds: boolean;
   /** Length of the longest scenario name, to align the rows. */
   readonly width: number;
-  readonly limits: AskedLimits;
+  readonly limits: LimitOptions;
   /** The command line that reproduces the result. */
   readonly again: string;
 }
@@ -31,52 +31,52 @@ export const conformHead = (
   given: readonly (readonly [name: string, value: string])[] = [],
 ): string => {
   const values = given.map(([name, value]) => `${name} = ${value}`).join(", ");
-  const name = paint("strong", harmless(model));
-  const parameters = values === "" ? "" : ` with ${harmless(values)}`;
-  return `${name}${parameters}, compared with ${harmless(impl ?? "its implementation")}\n`;
+  const name = paint("strong", sanitize(model));
+  const parameters = values === "" ? "" : ` with ${sanitize(values)}`;
+  return `${name}${parameters}, compared with ${sanitize(impl ?? "its implementation")}\n`;
 };
 
-export const conformText = (result: ConformResult, surroundings: ConformSurroundings): string => {
-  const around = harmlessly(surroundings);
-  const name = harmlessly(result.scenario);
-  const row = wrapped(`  ${name.padEnd(around.width)}  `, rowOf(result, around));
+export const conformText = (result: ConformResult, surroundings: ConformTextOptions): string => {
+  const options = sanitizeDeep(surroundings);
+  const name = sanitizeDeep(result.scenario);
+  const row = wrapped(`  ${name.padEnd(options.width)}  `, rowOf(result, options));
   if (result.difference === null) return `${row}\n`;
   const given = Object.entries(result.parameters).map(
-    ([parameter, value]) => `${harmlessly(parameter)} = ${print(value)}`,
+    ([parameter, value]) => `${sanitizeDeep(parameter)} = ${print(value)}`,
   );
   const lines = [
     row,
     "",
-    wrapped("bounds  ", [...given, ...around.bounds].join("; ")),
-    ...differenceText(result.difference, around.inRounds),
+    wrapped("bounds  ", [...given, ...options.bounds].join("; ")),
+    ...differenceText(result.difference, options.inRounds),
     "",
     "to see it again:",
-    `  ${around.again}`,
+    `  ${options.again}`,
     "",
   ];
   return `${lines.join("\n")}\n`;
 };
 
 /** Renders the row of a skipped nightly scenario, with the command that runs it. */
-export const leftText = (scenario: string, again: string): string =>
-  `  ${harmless(`${scenario}  skipped, since it is nightly: ${again}`)}\n`;
+export const skippedText = (scenario: string, again: string): string =>
+  `  ${sanitize(`${scenario}  skipped, since it is nightly: ${again}`)}\n`;
 
-const rowOf = (result: ConformResult, { limits }: ConformSurroundings): string => {
+const rowOf = (result: ConformResult, { limits }: ConformTextOptions): string => {
   const { pairs, nodes, states, seconds, difference, random } = result;
   const what = random === null ? counted(pairs, "pair") : runsText(random, pairs);
   const compared = `${what} at ${counted(nodes.length, "node")}`;
   const of = states === null ? "" : `, ${counted(states, "state")}`;
-  const figures = `${compared}${of}, ${secondsText(seconds)}`;
+  const counts = `${compared}${of}, ${secondsText(seconds)}`;
   return match(result.verdict)
     .with(
       "conforms-within-bounds",
-      () => `${paint("good", "conforms within these bounds")}: ${figures}`,
+      () => `${paint("good", "conforms within these bounds")}: ${counts}`,
     )
-    .with("no-difference-found", () => `${paint("good", "no difference found")}: ${figures}`)
-    .with("differs", () => `${paint("bad", `differs at ${difference?.node}`)}: ${figures}`)
+    .with("no-difference-found", () => `${paint("good", "no difference found")}: ${counts}`)
+    .with("differs", () => `${paint("bad", `differs at ${difference?.node}`)}: ${counts}`)
     .with("budget-exceeded", () => {
       const limit = stopText(result, limits);
-      const sentence = `stopped by ${limit}; no difference in ${figures}; the rest is unknown`;
+      const sentence = `stopped by ${limit}; no difference in ${counts}; the rest is unknown`;
       return `${paint("doubtful", "budget exceeded")}: ${sentence}`;
     })
     .with("invalid-model", () => paint("bad", "invalid model"))

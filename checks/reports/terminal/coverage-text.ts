@@ -4,8 +4,8 @@
  */
 import type { CheckReport, Coverage, RuleReport } from "../../results/report.ts";
 import { hasTooFewLoyal } from "../text/adversary-text.ts";
-import { pileText } from "../text/pile-text.ts";
-import { rateText, secondsText, statesText } from "../text/figures.ts";
+import { unboundedChannelText } from "../text/unbounded-channel-text.ts";
+import { rateText, secondsText, statesText } from "../text/numbers.ts";
 import { counted, grouped } from "../../base/counted.ts";
 import { aligned, paint, wrapped } from "../text/terminal.ts";
 
@@ -18,13 +18,13 @@ const MAX_FIELDS = 3;
  */
 const WIDE = 10;
 
-export const coverageText = (report: CheckReport, tellsAll: boolean): readonly string[] => {
+export const coverageText = (report: CheckReport, showsAll: boolean): readonly string[] => {
   const { states, generated, cut, depth, seconds, rules, method } = report;
   if (hasTooFewLoyal(report) && states === 0) return ["explored  nothing"];
   const composed = wrapped("computed  ", `${statesText(states, method)}, ${secondsText(seconds)}`);
   if (method === "composition") return [composed];
   const rate = rateText(states, seconds);
-  const figures = [
+  const counts = [
     statesText(states, method),
     `${grouped(generated)} generated transitions`,
     ...(cut > 0 ? [`${grouped(cut)} pruned`] : []),
@@ -32,12 +32,12 @@ export const coverageText = (report: CheckReport, tellsAll: boolean): readonly s
     secondsText(seconds) + (rate === "" ? "" : ` (${rate})`),
   ];
   return [
-    wrapped("explored  ", figures.join(", ")),
+    wrapped("explored  ", counts.join(", ")),
     wrapped("rules     ", rulesText(rules)),
     ...(report.coverage === null || report.verdict !== "budget-exceeded"
       ? []
       : [wrapped("growth    ", growthText(report.coverage))]),
-    ...(tellsAll && report.coverage !== null ? allText(rules, report.coverage) : []),
+    ...(showsAll && report.coverage !== null ? allText(rules, report.coverage) : []),
   ];
 };
 
@@ -45,8 +45,9 @@ const rulesText = (rules: readonly RuleReport[]): string => {
   const silent = rules.filter(({ fired }) => !fired).map(({ rule }) => rule);
   const never = silent.length === 0 ? "" : `; never fired: ${silent.join(", ")}`;
   const rarest = rules.filter(({ times }) => times > 0).toSorted((a, b) => a.times - b.times)[0];
-  const least = rarest === undefined ? "" : `; rarest: ${rarest.rule}, ${timesText(rarest.times)}`;
-  return `${rules.length - silent.length} of ${rules.length} fired${least}${never}`;
+  const rarestText =
+    rarest === undefined ? "" : `; rarest: ${rarest.rule}, ${timesText(rarest.times)}`;
+  return `${rules.length - silent.length} of ${rules.length} fired${rarestText}${never}`;
 };
 
 const timesText = (times: number): string => (times === 1 ? "once" : `${grouped(times)} times`);
@@ -60,7 +61,7 @@ const growthText = ({ levels, fields, pile, widest }: Coverage): string => {
   const isWide = widest !== undefined && widest.values > WIDE * (fields[0]?.values ?? 1);
   const causes = [
     ...(isWide ? [widestText(widest)] : []),
-    ...(pile === null ? [] : [pileText(pile)]),
+    ...(pile === null ? [] : [unboundedChannelText(pile)]),
   ];
   const why = causes.join("; ") || `fields with most values: ${most.join(", ")}`;
   return `the last BFS levels have ${last} states; ${why}`;

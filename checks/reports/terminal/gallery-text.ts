@@ -1,7 +1,7 @@
 /** Renders the gallery of published bugs as a table, or one bug with its counterexample. */
 import { type Change, type FamousBug, titlesOf } from "../gallery/changes.ts";
 import type { FoundBug } from "../gallery/found-bug.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
 import { aligned, folded, paint, widthMax, wrapped } from "../text/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
 
@@ -14,7 +14,7 @@ export const famousBugText = ({
   famous,
   instance,
   property,
-  claim,
+  propertyDoc,
   changes,
   counterexample,
   command,
@@ -26,9 +26,9 @@ export const famousBugText = ({
       `${paint("strong", name)}, ${year}, ${where}`,
       wrapped("", sentence),
       wrapped("report    ", `${report.title}: ${report.url}`),
-      ...(claim === null ? [] : [wrapped("property  ", `${property}: ${claim}`)]),
+      ...(propertyDoc === null ? [] : [wrapped("property  ", `${property}: ${propertyDoc}`)]),
     ],
-    briefText(harmlessReport(counterexample), words, instance.inRounds),
+    briefText(sanitizeReport(counterexample), words, instance.inRounds),
     ...("bug" in shown ? [] : [[wrapped("", shown.because)]]),
     ...changes.map((change) => changeText(change, titlesOf(change, famous))),
     ["to see it again, with the final states:", `  ${command}`],

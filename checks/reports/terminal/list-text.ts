@@ -3,7 +3,7 @@ import type { Scenario } from "../../../models/language/protocol.ts";
 import { boundsText, parametersText, type Network } from "../text/bounds-text.ts";
 import { counted, grouped } from "../../base/counted.ts";
 import { groupedBy } from "../../base/grouped.ts";
-import { aligned, harmlessly, paint, wrapped } from "../text/terminal.ts";
+import { aligned, sanitizeDeep, paint, wrapped } from "../text/terminal.ts";
 
 export interface ModelEntry {
   readonly name: string;
@@ -55,7 +55,7 @@ export interface ModelEntry {
 }
 
 export const listText = (entries: readonly ModelEntry[]): string => {
-  const listed = harmlessly(entries);
+  const listed = sanitizeDeep(entries);
   const rows = aligned(
     listed.map((entry) => [
       paint("strong", entry.name),
@@ -72,7 +72,7 @@ export const listText = (entries: readonly ModelEntry[]): string => {
 };
 
 export const modelText = (listed: ModelEntry): string => {
-  const entry = harmlessly(listed);
+  const entry = sanitizeDeep(listed);
   const parts = [
     [paint("strong", entry.name), `  ${entry.source}`],
     section("parameters", entry.parameters.map(parameterRow)),
@@ -117,8 +117,8 @@ const parameterRow = ({
 const scenarioRow = (scenario: ModelEntry["scenarios"][number]): readonly string[] => {
   const given = parametersText(scenario.parameters);
   const { resetsLinks, ...others } = scenario;
-  const told = boundsText({ ...others, ...(resetsLinks && { resetsLinks: true as const }) });
-  const bounds = [...given, ...told].join("; ");
+  const clauses = boundsText({ ...others, ...(resetsLinks && { resetsLinks: true as const }) });
+  const bounds = [...given, ...clauses].join("; ");
   return [scenario.name, `${bounds}: ${expectText(scenario)}${nightlyText(scenario)}`];
 };
 
@@ -130,18 +130,18 @@ const expectText = ({ expect, pinned, network }: ModelEntry["scenarios"][number]
     return `violates ${expect.property}${length}`;
   }
   const { states, generated, depth } = expect;
-  const figures = [
+  const counts = [
     ...(states === undefined ? [] : [counted(states, "state")]),
     ...(generated === undefined ? [] : [`${grouped(generated)} generated`]),
     ...(depth === undefined ? [] : [`depth ${depth}`]),
   ];
-  return `holds${figures.length === 0 ? "" : ` (${figures.join(", ")})`}`;
+  return `holds${counts.length === 0 ? "" : ` (${counts.join(", ")})`}`;
 };
 
 const bugRow = (bug: ModelEntry["bugs"][number], { scenarios }: ModelEntry): readonly string[] => {
   const unit = unitOf(scenarios[0]?.network);
-  const broken = `violates ${bug.breaks} of ${bug.in} in ${counted(bug.length, unit)}`;
-  return [bug.name, `${broken}${nightlyText(bug)}`];
+  const violation = `violates ${bug.breaks} of ${bug.in} in ${counted(bug.length, unit)}`;
+  return [bug.name, `${violation}${nightlyText(bug)}`];
 };
 
 const nightlyText = ({ nightly }: { readonly nightly?: true }): string =>

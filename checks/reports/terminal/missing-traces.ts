@@ -23,8 +23,11 @@ export const missingTracesText = (
 
 const NO_SAMPLES = "no sample traces: they are taken only if all properties hold";
 
-const fewerText = ({ others, method, generated, notLeast }: CheckReport, asked: number): string => {
-  const found = `${grouped(1 + others.length)} of ${counted(asked, "counterexample")}`;
+const fewerText = (
+  { others, method, generated, notLeast }: CheckReport,
+  requested: number,
+): string => {
+  const found = `${grouped(1 + others.length)} of ${counted(requested, "counterexample")}`;
   if (method === "composition") return `${found}: a compositional check finds only one`;
   if (generated > MAX_COMPARED)
     return `${found}: the state space is too large to search for others`;

@@ -2,8 +2,8 @@
 import { print } from "../../model/schema/print.ts";
 import type { Followed } from "../../analyses/simulate/follow.ts";
 import { traceText } from "../trace/counterexample-text.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
-import { harmless, paint, wrapped } from "../text/terminal.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
+import { sanitize, paint, wrapped } from "../text/terminal.ts";
 
 interface PathTextOptions {
   readonly inRounds: boolean;
@@ -19,17 +19,17 @@ export const pathText = (
   const variant = bug === null ? "" : `, with the bug ${bug}`;
   const name = property ?? "";
   const words = {
-    violates: { title: "counterexample", end: paint("bad", `violates ${harmless(name)}`) },
-    meets: { title: "witness", end: paint("good", `meets ${harmless(name)}`) },
+    violates: { title: "counterexample", end: paint("bad", `violates ${sanitize(name)}`) },
+    meets: { title: "witness", end: paint("good", `meets ${sanitize(name)}`) },
     holds: { title: "trace", end: "violates nothing" },
   }[outcome];
   const parts = [
     [
-      `${paint("strong", harmless(model))}, scenario ${harmless(scenario + variant)}`,
-      wrapped("bounds  ", harmless([...given, ...bounds].join("; "))),
+      `${paint("strong", sanitize(model))}, scenario ${sanitize(scenario + variant)}`,
+      wrapped("bounds  ", sanitize([...given, ...bounds].join("; "))),
     ],
-    traceText(harmlessReport(trace), words, inRounds),
-    ...(notChecked.length > 0 ? [[wrapped("not checked  ", harmless(notChecked.join(", ")))]] : []),
+    traceText(sanitizeReport(trace), words, inRounds),
+    ...(notChecked.length > 0 ? [[wrapped("not checked  ", sanitize(notChecked.join(", ")))]] : []),
   ];
   return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
 };

@@ -1,8 +1,8 @@
 /** Progress line on a terminal, which is overwritten while a search runs. */
 import type { Progress } from "../../results/report.ts";
-import { memoryText, rateText, secondsText } from "../text/figures.ts";
+import { memoryText, rateText, secondsText } from "../text/numbers.ts";
 import { counted, grouped } from "../../base/counted.ts";
-import { harmless } from "../text/terminal.ts";
+import { sanitize } from "../text/terminal.ts";
 
 export interface ProgressLine {
   /**
@@ -11,7 +11,7 @@ export interface ProgressLine {
    */
   readonly show?: (progress: Progress) => void;
   /** Shows the progress of other work, as a text and the seconds since its start. */
-  readonly tell?: (text: string, seconds: number) => void;
+  readonly showText?: (text: string, seconds: number) => void;
   readonly clear: () => void;
 }
 
@@ -26,16 +26,16 @@ export const progressLine = (
 ): ProgressLine => {
   if (!to.isTTY) return { clear: () => {} };
   let next = PERIOD;
-  const tell = (far: string, seconds: number): void => {
+  const showText = (status: string, seconds: number): void => {
     if (seconds < next) return;
     next = seconds + PERIOD;
-    const text = `${harmless(what)}: ${far}`;
+    const text = `${sanitize(what)}: ${status}`;
     // A longer line would wrap, and the next update could not overwrite all of it.
     to.write(wipe + text.slice(0, Math.max(20, to.columns - 1)));
   };
   return {
-    show: (progress) => tell(progressText(progress), progress.seconds),
-    tell,
+    show: (progress) => showText(progressText(progress), progress.seconds),
+    showText,
     clear: () => void to.write(wipe),
   };
 };

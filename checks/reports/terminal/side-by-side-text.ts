@@ -1,7 +1,7 @@
 /** Renders scenarios of one model side by side: each property's status, and the counterexamples. */
 import { commandLine } from "../../base/command-line.ts";
 import type { SideBySide } from "../../analyses/compare/side-by-side.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
 import { aligned, paint, wrapped } from "../text/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
 
@@ -13,7 +13,7 @@ export const sideBySideText = ({ model, about, properties, sides }: SideBySide):
   const runs = sides.flatMap(({ title, violated, run }) =>
     run === null
       ? []
-      : [briefText(harmlessReport(run), { title, end: `violates ${violated}` }, false)],
+      : [briefText(sanitizeReport(run), { title, end: `violates ${violated}` }, false)],
   );
   const parts = [
     [paint("strong", model), wrapped("", about)],

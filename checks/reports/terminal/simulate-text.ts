@@ -8,10 +8,10 @@ import {
   type SimulateReport,
 } from "../../results/simulate-report.ts";
 import { traceText } from "../trace/counterexample-text.ts";
-import { secondsText } from "../text/figures.ts";
+import { secondsText } from "../text/numbers.ts";
 import { counted, grouped } from "../../base/counted.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
-import { harmless, harmlessly, paint, wrapped } from "../text/terminal.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
+import { sanitize, sanitizeDeep, paint, wrapped } from "../text/terminal.ts";
 import { assumingText } from "../text/caveats.ts";
 
 /** Rendering options, and context that the simulation report does not contain. */
@@ -29,22 +29,22 @@ interface SimulateTextOptions {
   readonly again: readonly string[];
 }
 
-export const simulateText = (report: SimulateReport, around: SimulateTextOptions): string => {
+export const simulateText = (report: SimulateReport, options: SimulateTextOptions): string => {
   const { counterexample, property } = report;
-  const end = paint("bad", `violates ${harmless(property ?? "")}`);
+  const end = paint("bad", `violates ${sanitize(property ?? "")}`);
   const trace =
     counterexample === null
       ? []
-      : traceText(harmlessReport(counterexample), { title: "found", end }, around.inRounds);
+      : traceText(sanitizeReport(counterexample), { title: "found", end }, options.inRounds);
   const parts = [
-    headOf(report, around),
-    [...verdictOf(report, around), ...gapsOf(report)],
-    coverageOf(report, around),
+    headOf(report, options),
+    [...verdictOf(report, options), ...gapsOf(report)],
+    coverageOf(report, options),
     trace,
     [
-      ...expectationOf(report, around),
+      ...expectationOf(report, options),
       "to see it again:",
-      ...around.again.map((line) => `  ${harmless(line)}`),
+      ...options.again.map((line) => `  ${sanitize(line)}`),
     ],
   ];
   const filled = parts.filter((lines) => lines.length > 0).map((lines) => lines.join("\n"));
@@ -57,10 +57,10 @@ const expectationOf = (
   { expected }: SimulateTextOptions,
 ): readonly string[] => {
   if (expected === null && property === null) return [];
-  const asked = bug === null ? `scenario ${scenario}` : `the bug ${bug}`;
-  if (expected === property) return [paint("good", harmless(`as expected of ${asked}`))];
+  const subject = bug === null ? `scenario ${scenario}` : `the bug ${bug}`;
+  if (expected === property) return [paint("good", sanitize(`as expected of ${subject}`))];
   const reason = `property: expected ${expected ?? "none"}, actual ${property ?? "none"}`;
-  return [paint("bad", "not as expected"), wrapped("  ", harmless(reason))];
+  return [paint("bad", "not as expected"), wrapped("  ", sanitize(reason))];
 };
 
 const headOf = (
@@ -72,8 +72,8 @@ const headOf = (
   const variant = `${other}${bug === null ? "" : `, with the bug ${bug}`}`;
   const { seed, runs, steps } = random;
   return [
-    `${paint("strong", harmless(model))}, scenario ${harmless(scenario + variant)}`,
-    wrapped("bounds  ", harmless([...given, ...bounds].join("; "))),
+    `${paint("strong", sanitize(model))}, scenario ${sanitize(scenario + variant)}`,
+    wrapped("bounds  ", sanitize([...given, ...bounds].join("; "))),
     wrapped(
       "budget  ",
       `${counted(runs, "schedule")} of at most ${grouped(steps)} steps, seed ${seed}`,
@@ -81,14 +81,15 @@ const headOf = (
   ];
 };
 
-const DOUBT = "A simulation can show that there are violations, and never that there are none.";
+const NOT_EXHAUSTIVE =
+  "A simulation can show that there are violations, and never that there are none.";
 
 const verdictOf = (
   report: SimulateReport,
   { expected }: SimulateTextOptions,
 ): readonly string[] => {
   const { verdict, property, random, stopped } = report;
-  const headline = (text: string): string => wrapped("", harmless(text + assumingText(report)), 2);
+  const headline = (text: string): string => wrapped("", sanitize(text + assumingText(report)), 2);
   const isComplete = gapsOf(report).length === 0;
   const checked = isComplete ? "anything" : "a checked property";
   const found = `Schedule ${grouped(random.done)} violates the property; the shrunk trace follows.`;
@@ -100,7 +101,7 @@ const verdictOf = (
     .with("nothing-found", () => [
       paint(expected === null && isComplete ? "good" : "doubtful", headline("nothing found")),
       wrapped("  ", `No sampled schedule violates ${checked}; other schedules were not checked.`),
-      wrapped("  ", DOUBT),
+      wrapped("  ", NOT_EXHAUSTIVE),
     ])
     .with("budget-exceeded", () => [
       paint("doubtful", "budget exceeded"),
@@ -109,7 +110,7 @@ const verdictOf = (
         `Stopped by ${stopped === "time" ? "--timeout" : "an interrupt"} after ` +
           `${counted(random.done, "schedule")}; nothing was found in them.`,
       ),
-      wrapped("  ", DOUBT),
+      wrapped("  ", NOT_EXHAUSTIVE),
     ])
     .with("invalid-model", () => [paint("bad", "invalid model")])
     .exhaustive();
@@ -126,7 +127,7 @@ const gapsOf = ({ partlyChecked, notChecked, property }: SimulateReport): readon
   const line = (what: string, some: readonly { readonly name: string }[]): readonly string[] =>
     some.length === 0
       ? []
-      : [wrapped("  ", harmless(`${what}: ${some.map(({ name }) => name).join(", ")}.`))];
+      : [wrapped("  ", sanitize(`${what}: ${some.map(({ name }) => name).join(", ")}.`))];
   return [
     ...line(
       "Checked only in quiescent states, not on cycles",
@@ -141,15 +142,15 @@ const gapsOf = ({ partlyChecked, notChecked, property }: SimulateReport): readon
   ];
 };
 
-const coverageOf = (report: SimulateReport, around: SimulateTextOptions): readonly string[] => {
+const coverageOf = (report: SimulateReport, options: SimulateTextOptions): readonly string[] => {
   const { coverage, random, seconds } = report;
-  const { steps, states, wrongs, rules, witnesses } = harmlessly(coverage);
+  const { steps, states, wrongs, rules, witnesses } = sanitizeDeep(coverage);
   const [shortest, median] = [coverage.shortest, coverage.median].map(grouped);
   const silent = rules.filter(({ times }) => times === 0).map(({ rule }) => rule);
   const never = silent.length === 0 ? "" : `; never fired: ${silent.join(", ")}`;
   const known =
     states >= MAX_STATES ? `at least ${counted(states, "state")}` : counted(states, "state");
-  const figures = [
+  const counts = [
     counted(random.done, "schedule"),
     counted(steps, "step"),
     known,
@@ -160,12 +161,12 @@ const coverageOf = (report: SimulateReport, around: SimulateTextOptions): readon
   ];
   const met = witnesses.map(({ property, runs }) => `${property} in ${counted(runs, "schedule")}`);
   return [
-    wrapped("ran     ", figures.join(", ")),
+    wrapped("ran     ", counts.join(", ")),
     wrapped(
       "length  ",
       `shortest ${shortest}, median ${median}, longest ${counted(coverage.longest, "step")}`,
     ),
-    wrapped("ended   ", endsOf(report, around)),
+    wrapped("ended   ", endsOf(report, options)),
     wrapped("rules   ", `${rules.length - silent.length} of ${rules.length} fired${never}`),
     ...(met.length === 0 ? [] : [wrapped("met     ", met.join(", "))]),
   ];
@@ -180,13 +181,13 @@ const endsOf = (
   { isBounded }: SimulateTextOptions,
 ): string => {
   const { ended, longest } = coverage;
-  const rested = `${grouped(ended)} quiescent`;
-  if (ended === random.done) return rested;
+  const quiescent = `${grouped(ended)} quiescent`;
+  if (ended === random.done) return quiescent;
   const others = [
     ...(isBounded ? ["at a bound of the scenario"] : []),
     ...(verdict === "violated" ? ["with the violation"] : []),
   ];
   const hasAll = longest >= random.steps || others.length === 0;
   const ends = [...(hasAll ? [`after ${counted(random.steps, "step")}`] : []), ...others];
-  return `${rested}, the others ${ends.join(" or ")}`;
+  return `${quiescent}, the others ${ends.join(" or ")}`;
 };

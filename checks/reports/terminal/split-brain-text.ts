@@ -1,21 +1,21 @@
 /** Renders the report of `split-brain`: how many leaders are elected under a network partition. */
-import type { Divided, DividedElection } from "../../analyses/compare/split-brain.ts";
+import type { PartitionResult, PartitionedElection } from "../../analyses/compare/split-brain.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { counted } from "../../base/counted.ts";
 import { limitsText, parametersText } from "../text/bounds-text.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
 import { aligned, paint, wrapped, type Style } from "../text/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
 
-export const leadersText = ({ leaders }: Divided): string =>
+export const leadersText = ({ leaders }: PartitionResult): string =>
   leaders === null ? "unknown" : (["none", "one", "two"] as const)[leaders];
 
-const styleOf = ({ leaders }: Divided): Style => (leaders === 2 ? "bad" : "good");
+const styleOf = ({ leaders }: PartitionResult): Style => (leaders === 2 ? "bad" : "good");
 
 /** Formats the sizes of the two sides of a partition, such as `3 | 1`. */
-const sidesText = ({ sides }: Divided): string => sides.join(" | ");
+const sidesText = ({ sides }: PartitionResult): string => sides.join(" | ");
 
-export const splitBrainText = (elections: readonly DividedElection[]): string => {
+export const splitBrainText = (elections: readonly PartitionedElection[]): string => {
   const [first] = elections;
   const rows = elections.map(({ model, divisions }) => [
     paint("strong", model),
@@ -37,12 +37,12 @@ export const splitBrainText = (elections: readonly DividedElection[]): string =>
 };
 
 /** Renders one election protocol in detail, with a shortest run for each partition. */
-export const dividedElectionText = ({ model, because, divisions }: DividedElection): string => {
+export const dividedElectionText = ({ model, because, divisions }: PartitionedElection): string => {
   const parts = [[paint("strong", model), wrapped("", because)], ...divisions.map(runText)];
   return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
 };
 
-export const runText = (division: Divided): readonly string[] => {
+export const runText = (division: PartitionResult): readonly string[] => {
   const { leaders, run, states, parameters, limits } = division;
   const bounds = wrapped(
     "bounds  ",
@@ -52,7 +52,7 @@ export const runText = (division: Divided): readonly string[] => {
   if (run !== null) {
     const end =
       leaders === 2 ? paint("bad", "two leaders") : paint("good", "one leader, and never two");
-    return [...briefText(harmlessReport(run), { title, end }, false), bounds];
+    return [...briefText(sanitizeReport(run), { title, end }, false), bounds];
   }
   const text =
     leaders === null

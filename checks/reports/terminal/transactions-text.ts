@@ -1,15 +1,18 @@
 /** Renders which isolation levels a history excludes, and the anomalies that exclude them. */
 import { counted } from "../../base/counted.ts";
-import type { Anomaly, TransactionsReport } from "../../histories/transactions/judge.ts";
-import { aligned, harmlessly, paint, wrapped } from "../text/terminal.ts";
+import type {
+  Anomaly,
+  TransactionsReport,
+} from "../../histories/transactions/check-transactions.ts";
+import { aligned, sanitizeDeep, paint, wrapped } from "../text/terminal.ts";
 
 interface History extends TransactionsReport {
   readonly file: string;
 }
 
 export const transactionsText = (history: History): string => {
-  const { file, level, isExcluded, possible, excluded, anomalies } = harmlessly(history);
-  const answer = isExcluded
+  const { file, level, isExcluded, possible, excluded, anomalies } = sanitizeDeep(history);
+  const verdict = isExcluded
     ? paint("bad", `${level} is excluded`)
     : paint("good", `${level} is possible`);
   const levels = [
@@ -21,7 +24,7 @@ export const transactionsText = (history: History): string => {
     ...anomalies.flatMap((anomaly) => ["", ...anomalyText(anomaly)]),
     "",
     ...aligned(levels),
-    answer,
+    verdict,
   ].join("\n")}\n`;
 };
 

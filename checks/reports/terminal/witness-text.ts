@@ -1,13 +1,13 @@
 /** Renders the report of `witness` for a terminal. */
-import type { AskedLimits } from "../../results/report.ts";
+import type { LimitOptions } from "../../results/report.ts";
 import { match } from "ts-pattern";
 import { print } from "../../model/schema/print.ts";
 import { traceText } from "../trace/counterexample-text.ts";
-import { secondsText } from "../text/figures.ts";
+import { secondsText } from "../text/numbers.ts";
 import { stopText } from "../text/limits.ts";
 import { counted, grouped } from "../../base/counted.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
-import { harmless, harmlessly, paint, wrapped } from "../text/terminal.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
+import { sanitize, sanitizeDeep, paint, wrapped } from "../text/terminal.ts";
 import type { WitnessReport } from "../../results/witness-report.ts";
 import { assumingText, caveatNotes } from "../text/caveats.ts";
 
@@ -17,7 +17,7 @@ interface WitnessTextOptions {
   /** Network, faults and limits of the scenario. */
   readonly bounds: readonly string[];
   /** Limits that were set for the search. */
-  readonly limits: AskedLimits;
+  readonly limits: LimitOptions;
   /** Command lines that reproduce the witness. */
   readonly again: readonly string[];
 }
@@ -26,43 +26,43 @@ export const witnessText = (
   found: WitnessReport,
   { inRounds, bounds, limits, again }: WitnessTextOptions,
 ): string => {
-  const { model, scenario, bug, property, states, depth, seconds } = harmlessly({
+  const { model, scenario, bug, property, states, depth, seconds } = sanitizeDeep({
     ...found,
     witness: null,
     parameters: {},
   });
   const given = Object.entries(found.parameters).map(
-    ([name, value]) => `${harmless(name)} = ${print(value)}`,
+    ([name, value]) => `${sanitize(name)} = ${print(value)}`,
   );
   const variant = bug === null ? "" : `, with the bug ${bug}`;
-  const witness = found.witness && harmlessReport(found.witness);
-  const figures = `${grouped(states)} states, depth ${depth}, ${secondsText(seconds)}`;
+  const witness = found.witness && sanitizeReport(found.witness);
+  const counts = `${grouped(states)} states, depth ${depth}, ${secondsText(seconds)}`;
   const words = { title: "witness", end: paint("good", `meets ${property}`) };
   const parts = [
     [
       `${paint("strong", model)}, scenario ${scenario}${variant}`,
-      wrapped("bounds  ", [...given, ...bounds.map(harmless)].join("; ")),
+      wrapped("bounds  ", [...given, ...bounds.map(sanitize)].join("; ")),
     ],
     [
-      ...answerOf(found, inRounds, limits),
-      ...caveatNotes(found).map((text) => wrapped("  note: ", harmless(text), 4)),
+      ...resultOf(found, inRounds, limits),
+      ...caveatNotes(found).map((text) => wrapped("  note: ", sanitize(text), 4)),
     ],
-    [wrapped("explored  ", figures)],
+    [wrapped("explored  ", counts)],
     ...(witness === null ? [] : [traceText(witness, words, inRounds)]),
     ...(witness === null
       ? []
-      : [["to see it again:", ...again.map((line) => `  ${harmless(line)}`)]]),
+      : [["to see it again:", ...again.map((line) => `  ${sanitize(line)}`)]]),
   ];
   return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
 };
 
-const answerOf = (
+const resultOf = (
   found: WitnessReport,
   inRounds: boolean,
-  limits: AskedLimits,
+  limits: LimitOptions,
 ): readonly string[] => {
-  const property = harmless(found.property);
-  const assuming = harmless(assumingText(found));
+  const property = sanitize(found.property);
+  const assuming = sanitize(assumingText(found));
   const unit = inRounds ? "message" : "action";
   return match(found.status)
     .with("met", () => [

@@ -114,14 +114,14 @@ const WORDS: Readonly<Record<keyof Faults, readonly [string, string]>> = {
 };
 
 const faultsText = (faults: Faults): readonly string[] => {
-  const told = (Object.keys(WORDS) as (keyof Faults)[]).flatMap((fault) =>
+  const clauses = (Object.keys(WORDS) as (keyof Faults)[]).flatMap((fault) =>
     amountsOf(faults[fault]).map(([most, of]) => {
       const [one, many] = WORDS[fault];
       const number = most === Infinity ? "any number of" : `at most ${most}`;
       return `${number} ${most === 1 ? one : many}${of === null ? "" : ` of ${of}`}`;
     }),
   );
-  return told.length === 0 ? ["no faults"] : told;
+  return clauses.length === 0 ? ["no faults"] : clauses;
 };
 
 /**

@@ -1,7 +1,7 @@
 /** Formats the caveats of a verdict: assumptions, disabled reductions and sampled checks. */
 import type { CheckReport } from "../../results/report.ts";
 import { listed } from "./listed.ts";
-import { harmless } from "./terminal.ts";
+import { sanitize } from "./terminal.ts";
 
 export type Caveats = Pick<CheckReport, "assumptions" | "fallbacks" | "sampled">;
 
@@ -29,7 +29,7 @@ export const qualifiersOf = (
 export const warnOfAssumptions = (report: CheckReport): void => {
   const { model, scenario, verdict, assumptions } = report;
   if (assumptions === undefined) return;
-  process.stderr.write(`${harmless(`${model}, ${scenario}: ${verdict}${assumingText(report)}`)}\n`);
+  process.stderr.write(`${sanitize(`${model}, ${scenario}: ${verdict}${assumingText(report)}`)}\n`);
 };
 
 const NOT_USED = {

@@ -1,18 +1,18 @@
 /** Describes the limits of a search: as command-line options, and as the reason why it stopped. */
 import { match } from "ts-pattern";
 import { grouped } from "../../base/counted.ts";
-import type { AskedLimits, CheckReport } from "../../results/report.ts";
+import type { LimitOptions, CheckReport } from "../../results/report.ts";
 
 const OPTIONS = {
   maxStates: "--max-states",
   maxDepth: "--max-depth",
   maxMemory: "--max-memory",
   timeout: "--timeout",
-} as const satisfies Record<keyof AskedLimits, string>;
+} as const satisfies Record<keyof LimitOptions, string>;
 
 /** Returns the limits that are set, as options with their values. */
-export const limitWords = (limits: AskedLimits): readonly string[] =>
-  (Object.keys(OPTIONS) as (keyof AskedLimits)[]).flatMap((name) =>
+export const limitWords = (limits: LimitOptions): readonly string[] =>
+  (Object.keys(OPTIONS) as (keyof LimitOptions)[]).flatMap((name) =>
     limits[name] === undefined ? [] : [OPTIONS[name], String(limits[name])],
   );
 
@@ -22,7 +22,7 @@ export const HEAP = "Node's heap limit (NODE_OPTIONS=--max-old-space-size=8000 a
 /** Names the limit or event that ended a search. The second argument has the configured limits. */
 export const stopText = (
   report: Pick<CheckReport, "stopped" | "memoryLimit">,
-  { maxStates, maxDepth, maxMemory, timeout }: AskedLimits,
+  { maxStates, maxDepth, maxMemory, timeout }: LimitOptions,
 ): string =>
   match(report.stopped)
     .with("states", () => optionText("maxStates", maxStates))
@@ -37,7 +37,7 @@ export const stopText = (
     .with(null, () => "a limit")
     .exhaustive();
 
-const optionText = (name: keyof AskedLimits, value: number | undefined): string =>
+const optionText = (name: keyof LimitOptions, value: number | undefined): string =>
   value === undefined ? OPTIONS[name] : `${OPTIONS[name]} ${value}`;
 
 /** Describes the default memory limit, which depends on the memory that was free at the start. */

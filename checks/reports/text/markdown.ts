@@ -1,7 +1,7 @@
 /**
  * Builds Markdown for GitHub. Text that comes from a model is escaped, and never acts as markup.
  */
-import { harmless } from "./terminal.ts";
+import { sanitize } from "./terminal.ts";
 
 /** Escapes all markup, except for a heading mark at the start of the text. */
 export const escaped = (text: string): string =>
@@ -19,11 +19,11 @@ export const code = (text: string): string => {
 export const cellCode = (text: string): string => code(text).replaceAll("|", "\\|");
 
 /** Makes a code span of a name from a model, with control characters escaped. */
-export const named = (name: string): string => code(harmless(name));
+export const named = (name: string): string => code(sanitize(name));
 
 /** Escapes Markdown in prose, but keeps its code spans in backticks. */
 export const prose = (text: string): string =>
-  harmless(text)
+  sanitize(text)
     .split(/(`[^`]+`)/)
     .map((part, at) => (at % 2 === 1 ? part : escaped(part)))
     .join("");

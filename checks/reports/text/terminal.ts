@@ -24,22 +24,22 @@ const isColoured = ((): boolean => {
 export const paint = (style: Style, text: string): string =>
   isColoured ? styleText([...styles[style]], text, { validateStream: false }) : text;
 
-const unseen = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
+const INVISIBLE = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 
 /**
  * Escapes every character that could move the cursor, change the text direction or be invisible.
  */
-export const harmless = (text: string): string =>
-  text.replace(unseen, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
+export const sanitize = (text: string): string =>
+  text.replace(INVISIBLE, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
 
 /** Escapes every string in a value, keys included: models choose their names freely. */
-export const harmlessly = <T>(value: T): T => {
+export const sanitizeDeep = <T>(value: T): T => {
   const walk = (part: unknown): unknown => {
-    if (typeof part === "string") return harmless(part);
+    if (typeof part === "string") return sanitize(part);
     if (Array.isArray(part)) return part.map(walk);
     if (typeof part !== "object" || part === null) return part;
     return Object.fromEntries(
-      Object.entries(part).map(([name, item]) => [harmless(name), walk(item)]),
+      Object.entries(part).map(([name, item]) => [sanitize(name), walk(item)]),
     );
   };
   return walk(value) as T;
@@ -90,9 +90,9 @@ export const aligned = (rows: readonly (readonly string[])[], gap = "  "): reado
 };
 
 /** No-break space: `wrapped` breaks no line here, and turns it into a plain space. */
-export const TIED = "\u00a0";
+export const NO_BREAK_SPACE = "\u00a0";
 
-export const tied = (text: string): string => text.replaceAll(" ", TIED);
+export const nonBreaking = (text: string): string => text.replaceAll(" ", NO_BREAK_SPACE);
 /**
  * Maximum length of a phrase that line wrapping keeps unbroken. Longer phrases would leave large
  * gaps at the ends of lines.
@@ -100,9 +100,10 @@ export const tied = (text: string): string => text.replaceAll(" ", TIED);
 const SHORT = 56;
 
 /** Replaces the spaces in a short text by no-break spaces, so that it is not wrapped. */
-export const together = (text: string): string => (text.length <= SHORT ? tied(text) : text);
+export const unbrokenIfShort = (text: string): string =>
+  text.length <= SHORT ? nonBreaking(text) : text;
 
-export const untied = (text: string): string => text.replaceAll(TIED, " ");
+export const breakable = (text: string): string => text.replaceAll(NO_BREAK_SPACE, " ");
 
 /**
  * Wraps a text at spaces. Continuation lines are indented by `hang`, by default to the end of
@@ -127,7 +128,7 @@ export const wrapped = (
     line += empty ? word : ` ${word}`;
     empty = false;
   }
-  return untied([...lines, line].join("\n"));
+  return breakable([...lines, line].join("\n"));
 };
 
 /** Wraps a text into lines of at most `width` columns, and also breaks words that are too long. */
@@ -135,7 +136,7 @@ export const folded = (text: string, hang: number, width: number): readonly stri
   const most = width - hang;
   const words = text.split(" ").flatMap((word) => {
     if (lengthOf(word) <= most) return [word];
-    const loose = untied(plain(word)).split(" ");
+    const loose = breakable(plain(word)).split(" ");
     return loose.flatMap((part) => chunksOf(part, most));
   });
   return wrapped("", words.join(" "), hang, width).split("\n");

@@ -1,10 +1,10 @@
 /** Renders a trace for a terminal: headline, swimlane diagram, and the states at its end. */
 import type { CheckReport, Counterexample } from "../../results/report.ts";
-import { liesText } from "../text/figures.ts";
+import { liesText } from "../text/numbers.ts";
 import { counted } from "../../base/counted.ts";
 import { openingText, describeAction } from "./steps-text.ts";
 import { swimlane } from "./swimlane/swimlane.ts";
-import { endlessTexts } from "./endless-text.ts";
+import { livenessTexts } from "./liveness-text.ts";
 import { paint, widthMax, wrapped } from "../text/terminal.ts";
 import { turnDescriber } from "./turns-text.ts";
 import { endText, outcomeText } from "./why-text.ts";
@@ -39,7 +39,7 @@ export const traceText = (
   inRounds: boolean,
   width: number = widthMax,
 ): readonly string[] => [
-  ...courseText(trace, title, inRounds, width),
+  ...stepLines(trace, title, inRounds, width),
   "",
   ...endText(trace, end, inRounds, width),
 ];
@@ -50,13 +50,13 @@ export const briefText = (
   { title, end }: TraceCaptions,
   inRounds: boolean,
 ): readonly string[] => [
-  ...courseText(trace, title, inRounds, widthMax),
+  ...stepLines(trace, title, inRounds, widthMax),
   "",
   ...(trace.why === null ? [end] : outcomeText(trace.why, end, widthMax)),
-  ...endlessTexts(trace).map((text) => wrapped("  ", text)),
+  ...livenessTexts(trace).map((text) => wrapped("  ", text)),
 ];
 
-const courseText = (
+const stepLines = (
   trace: Counterexample,
   title: string,
   inRounds: boolean,

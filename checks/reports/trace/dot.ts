@@ -2,7 +2,7 @@
 import type { GraphState, StateGraph } from "../../results/state-graph.ts";
 import { print } from "../../model/schema/print.ts";
 import { messageText } from "./message-text.ts";
-import { harmless } from "../text/terminal.ts";
+import { sanitize } from "../text/terminal.ts";
 
 export const dotText = (title: string, { states, transitions }: StateGraph): string => {
   const lines = [
@@ -45,7 +45,7 @@ const styleOf = ({ isInitial, isOutside, settles }: GraphState): string => {
 /** Quotes lines of text, left-aligned. Markup and character entities are escaped. */
 const quoted = (lines: readonly string[]): string => {
   const escaped = lines.map((line) =>
-    harmless(line)
+    sanitize(line)
       .replaceAll("\\", "\\\\")
       .replaceAll('"', '\\"')
       .replaceAll(/&(?=#?\w+;)/g, "&amp;"),

@@ -3,10 +3,10 @@ import { groupedBy } from "../../base/grouped.ts";
 import type { Message, Vanished } from "../../results/trace.ts";
 import { messageText } from "./message-text.ts";
 import { MAX_NAMED, rangesOf } from "./swimlane/lanes.ts";
-import { together } from "../text/terminal.ts";
+import { unbrokenIfShort } from "../text/terminal.ts";
 
 /** Maximum number of messages to list for one receiver; the others are counted. */
-const MAX_TOLD = 6;
+const MAX_LISTED = 6;
 
 /**
  * Formats messages in flight, one text for each group of receivers: `to node1, node2: Hello from
@@ -19,8 +19,8 @@ export const inFlightTexts = (
   textOf: (message: Message) => string = messageText,
 ): readonly string[] => {
   const boxes = groupedBy(messages, ({ to }) => to);
-  const alike = groupedBy([...boxes], ([, box]) => inboxText(box, nodes, textOf));
-  return [...alike].map(([text, some]) => `to ${rangesOf(some.map(([to]) => to))}: ${text}`);
+  const groups = groupedBy([...boxes], ([, box]) => inboxText(box, nodes, textOf));
+  return [...groups].map(([text, some]) => `to ${rangesOf(some.map(([to]) => to))}: ${text}`);
 };
 
 const REASONS = {
@@ -48,15 +48,15 @@ const inboxText = (
   nodes: number,
   textOf: (message: Message) => string,
 ): string => {
-  const told = [...groupedBy(box, textOf)].flatMap(([text, copies]) => {
+  const texts = [...groupedBy(box, textOf)].flatMap(([text, copies]) => {
     const senders = [...groupedBy(copies, ({ from }) => from)];
     const byCount = groupedBy(senders, ([, sent]) => String(sent.length));
     return [...byCount].map(([count, some]) => {
       const isAll = some.length > MAX_NAMED && some.length === nodes - 1;
       const who = isAll ? "all others" : rangesOf(some.map(([from]) => from));
-      return together(`${text} from ${who}${count === "1" ? "" : ` (${count} times)`}`);
+      return unbrokenIfShort(`${text} from ${who}${count === "1" ? "" : ` (${count} times)`}`);
     });
   });
-  const left = told.length - MAX_TOLD;
-  return [...told.slice(0, MAX_TOLD), ...(left > 0 ? [`… ${left} more`] : [])].join("; ");
+  const left = texts.length - MAX_LISTED;
+  return [...texts.slice(0, MAX_LISTED), ...(left > 0 ? [`… ${left} more`] : [])].join("; ");
 };

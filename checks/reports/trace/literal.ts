@@ -1,5 +1,5 @@
 /** Generates TypeScript source for test files: literals and comments. */
-import { harmless, wrapped } from "../text/terminal.ts";
+import { sanitize, wrapped } from "../text/terminal.ts";
 
 /** Maximum width of a line. A value that does not fit gets a line for each item. */
 const WIDTH = 100;
@@ -35,7 +35,7 @@ export const quoted = (text: string): string =>
 
 /** Renders a sentence as lines of a comment. */
 export const comment = (sentence: string): readonly string[] =>
-  wrapped("// ", harmless(sentence), 0, 96)
+  wrapped("// ", sanitize(sentence), 0, 96)
     .split("\n")
     .map((line, at) => (at === 0 ? line : `// ${line}`));
 

@@ -4,13 +4,13 @@
 import { match } from "ts-pattern";
 import { groupedBy } from "../../base/grouped.ts";
 import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
-import { longestWithin, printShort } from "../../model/schema/cut.ts";
+import { longestWithin, printShort } from "../../model/schema/truncate.ts";
 import { counted, grouped } from "../../base/counted.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
-import { changesText, besidesOf, partnersText } from "./phrases.ts";
+import { changesText, sideEffectsOf, partnersText } from "./phrases.ts";
 import { chosenTexts } from "./steps-text.ts";
-import { harmless, untied } from "../text/terminal.ts";
+import { sanitize, breakable } from "../text/terminal.ts";
 
 /** Maximum length of a message or of a changed value, to keep the diagram readable. */
 const MAX_TEXT = 80;
@@ -32,18 +32,18 @@ export const mermaidText = (trace: Counterexample, title: string | null, end: st
     arrays: trace.arrays,
   };
   const head = [
-    ...(title === null ? [] : [`title ${inert(title)}`]),
+    ...(title === null ? [] : [`title ${escapeMermaid(title)}`]),
     ...nodes.map((node, at) => {
       const isTraitor = trace.traitors.includes(node);
-      return `participant p${at} as ${inert(node)}${isTraitor ? " (traitor)" : ""}`;
+      return `participant p${at} as ${escapeMermaid(node)}${isTraitor ? " (traitor)" : ""}`;
     }),
-    ...chosenTexts(trace.chosen).map((text) => over(chart.all, untied(text))),
+    ...chosenTexts(trace.chosen).map((text) => over(chart.all, breakable(text))),
     ...(trace.down ?? []).map((node) => over(chart.id(node), "initially down")),
     ...(trace.apart === undefined
       ? []
       : [over(chart.all, `${trace.apart.join(", ")} initially partitioned from all others`)]),
-    ...inFlightTexts(trace.sent, nodes.length, saidText).map((mail) =>
-      over(chart.all, `initially in flight ${untied(mail)}`),
+    ...inFlightTexts(trace.sent, nodes.length, shortMessageText).map((mail) =>
+      over(chart.all, `initially in flight ${breakable(mail)}`),
     ),
   ];
   const steps = stepsOf(trace, chart);
@@ -51,7 +51,7 @@ export const mermaidText = (trace: Counterexample, title: string | null, end: st
     // If the diagram is too long, omit steps from the middle: start and end are more informative.
     const half = Math.floor(count / 2);
     const left = steps.length - count;
-    const told =
+    const body =
       left === 0
         ? loopedFrom(trace.loop ?? Infinity, steps, chart.all)
         : [
@@ -59,7 +59,7 @@ export const mermaidText = (trace: Counterexample, title: string | null, end: st
             over(chart.all, leftOutText(left)),
             ...boxedByRound(steps.slice(half + left), chart.all),
           ];
-    const lines = [...head, ...told, over(chart.all, end)];
+    const lines = [...head, ...body, over(chart.all, end)];
     return ["sequenceDiagram", ...lines.map((line) => `  ${line}`), ""].join("\n");
   };
   return longestWithin(steps.length, ({ length }) => length <= MAX_DIAGRAM, textWith);
@@ -116,7 +116,7 @@ const boxedByRound = (steps: readonly StepLines[], all: string): readonly string
 
 const actionOf = (step: Step, number: number, chart: Chart): readonly string[] => {
   const { action, node, from, message, side, partners } = step;
-  const what = message === null ? "something" : saidText(message);
+  const what = message === null ? "something" : shortMessageText(message);
   const clauses = changesOf(step, chart);
   const says = (doing: string): string => `${number}. ${doing}`;
   const note = (doing: string): readonly string[] => [
@@ -124,12 +124,12 @@ const actionOf = (step: Step, number: number, chart: Chart): readonly string[] =
   ];
   const everywhere = (doing: string): readonly string[] => [over(chart.all, says(doing))];
   const lost = (how: string): readonly string[] => [
-    `${chart.id(from)}-x${chart.id(node)}: ${inert(says(`${what} (${how})`))}`,
+    `${chart.id(from)}-x${chart.id(node)}: ${escapeMermaid(says(`${what} (${how})`))}`,
   ];
-  const loudly = step.lie ? " (LIE)" : "";
+  const lieMark = step.lie ? " (LIE)" : "";
   return match(action)
     .with("deliver", () => [
-      `${chart.id(from)}->>${chart.id(node)}: ${inert(says(what + loudly))}`,
+      `${chart.id(from)}->>${chart.id(node)}: ${escapeMermaid(says(what + lieMark))}`,
       ...(clauses.length === 0 ? [] : [over(chart.id(node), ...clauses)]),
     ])
     .with("discard", () => lost("discarded"))
@@ -156,16 +156,16 @@ const turnOf = (step: Step, chart: Chart): readonly string[] => {
   return [
     ...step.reads.map((read) => {
       const arrow = read.message === null ? "-x" : "->>";
-      return `${chart.id(read.from)}${arrow}${id}: ${inert(readText(read))}`;
+      return `${chart.id(read.from)}${arrow}${id}: ${escapeMermaid(readText(read))}`;
     }),
     ...(clauses.length === 0 ? [] : [over(id, ...clauses)]),
   ];
 };
 
 const readText = ({ message, lie, truth }: Read): string => {
-  const said = message === null ? "nothing" : saidText(message);
+  const said = message === null ? "nothing" : shortMessageText(message);
   if (!lie) return said;
-  return `${said} (LIE: a loyal node would say ${truth === null ? "nothing" : saidText(truth)})`;
+  return `${said} (LIE: a loyal node would say ${truth === null ? "nothing" : shortMessageText(truth)})`;
 };
 
 const changesOf = (step: Step, { before, arrays }: Chart): readonly string[] => {
@@ -179,34 +179,34 @@ const changesOf = (step: Step, { before, arrays }: Chart): readonly string[] => 
       arrays?.[partner.node],
       MAX_TEXT,
     );
-    return change === null ? [] : [untied(`${partner.node}: ${change}`)];
+    return change === null ? [] : [breakable(`${partner.node}: ${change}`)];
   });
-  const lost = (unsent ?? []).map((one) => `${saidText(one)} to ${one.to}`);
+  const lost = (unsent ?? []).map((one) => `${shortMessageText(one)} to ${one.to}`);
   const crash = lost.length === 0 ? "crashes" : `crashes before it sends ${lost.join(", ")}`;
   return [
-    ...besidesOf(step).map(untied),
-    ...(changed === null ? [] : [untied(changed)]),
+    ...sideEffectsOf(step).map(breakable),
+    ...(changed === null ? [] : [breakable(changed)]),
     ...others,
     ...(unsent === null ? [] : [crash]),
-    ...vanishedTexts(vanished, Object.keys(before).length, saidText).map(untied),
+    ...vanishedTexts(vanished, Object.keys(before).length, shortMessageText).map(breakable),
   ];
 };
 
-const saidText = (said: { readonly tag: string; readonly payload: Json }): string => {
+const shortMessageText = (said: { readonly tag: string; readonly payload: Json }): string => {
   const whole = messageText(said);
   return whole.length <= MAX_TEXT ? whole : `${said.tag} ${printShort(said.payload, MAX_TEXT)}`;
 };
 
 /** Renders a Mermaid note over one participant, or over a range of participants. */
 const over = (ids: string, ...lines: readonly string[]): string =>
-  `Note over ${ids}: ${lines.map(inert).join("<br/>")}`;
+  `Note over ${ids}: ${lines.map(escapeMermaid).join("<br/>")}`;
 
 /**
  * Escapes text for Mermaid: characters that could end a statement, or begin a comment, a directive
  * or markup, are replaced by their character codes.
  */
-const inert = (text: string): string =>
-  harmless(text)
+const escapeMermaid = (text: string): string =>
+  sanitize(text)
     .replace(
       /[^\p{L}\p{M}\p{N} .,:…()[\]{}'_=/!?-]/gu,
       (character) => `#${character.codePointAt(0)!};`,

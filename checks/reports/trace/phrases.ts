@@ -1,10 +1,10 @@
 /** Clauses about a step that several renderers share: sends, state changes and source locations. */
 import type { Json, Step } from "../../results/report.ts";
 import type { ArrayKinds } from "../../results/trace.ts";
-import { printShort } from "../../model/schema/cut.ts";
+import { printShort } from "../../model/schema/truncate.ts";
 import { differencesOf, type ValueDifference } from "./differences.ts";
 import { messageText } from "./message-text.ts";
-import { harmless, together } from "../text/terminal.ts";
+import { sanitize, unbrokenIfShort } from "../text/terminal.ts";
 
 /** Groups sends by message, so that a broadcast is shown once with all its receivers. */
 export const broadcastsOf = (
@@ -19,17 +19,17 @@ export const broadcastsOf = (
 };
 
 export const sendsOf = (sends: Step["sends"]): readonly string[] =>
-  broadcastsOf(sends).map(([message, to]) => together(`sends ${message} to ${to}`));
+  broadcastsOf(sends).map(([message, to]) => unbrokenIfShort(`sends ${message} to ${to}`));
 
 /**
  * Describes the side effects of a delivery: earlier messages that it skips (`after the loss of
  * Entry {n: 1}`), and votes counted along with it (`with the votes of node2, node3`).
  */
-export const besidesOf = ({ lost = [], counted = [] }: Step): readonly string[] =>
+export const sideEffectsOf = ({ lost = [], counted = [] }: Step): readonly string[] =>
   [
     ...(lost.length === 0 ? [] : [`after the loss of ${lost.map(messageText).join(", ")}`]),
     ...(counted.length === 0 ? [] : [`with the votes of ${counted.join(", ")}`]),
-  ].map(together);
+  ].map(unbrokenIfShort);
 
 /** Names the other nodes of a joint (multi-node atomic) step: `with node2, node3`. */
 export const partnersText = (partners: Step["partners"]): string =>
@@ -52,7 +52,7 @@ export const changesText = (
   most: number = MAX_VALUE,
 ): string | null => {
   const changes = differencesOf(before, after, kinds).map((change) =>
-    together(changeText(change, most)),
+    unbrokenIfShort(changeText(change, most)),
   );
   return changes.length === 0 ? null : changes.join("; ");
 };
@@ -61,10 +61,10 @@ const changeText = (
   { path, before, after, added, removed }: ValueDifference,
   most: number,
 ): string => {
-  const name = path === "" ? "state" : harmless(path);
+  const name = path === "" ? "state" : sanitize(path);
   const members = [
-    ...added.map((member) => together(`+ ${printShort(member, most)}`)),
-    ...removed.map((member) => together(`- ${printShort(member, most)}`)),
+    ...added.map((member) => unbrokenIfShort(`+ ${printShort(member, most)}`)),
+    ...removed.map((member) => unbrokenIfShort(`- ${printShort(member, most)}`)),
   ];
   if (members.length === 0)
     return `${name}: ${valueText(before, most)} -> ${valueText(after, most)}`;

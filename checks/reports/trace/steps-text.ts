@@ -1,21 +1,21 @@
 /** Describes a trace step in a sentence: the acting node, its action, and its state changes. */
 import { match } from "ts-pattern";
 import { groupedBy } from "../../base/grouped.ts";
-import { printShort } from "../../model/schema/cut.ts";
+import { printShort } from "../../model/schema/truncate.ts";
 import type { Counterexample, Json, Sent, Step } from "../../results/report.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
 import {
   broadcastsOf,
   changesText,
-  besidesOf,
+  sideEffectsOf,
   partnersText,
   placesOf,
   sendsOf,
 } from "./phrases.ts";
 import { rangesOf } from "./swimlane/lanes.ts";
 import type { StepDescription } from "./swimlane/swimlane.ts";
-import { TIED, widthMax, wrapped } from "../text/terminal.ts";
+import { NO_BREAK_SPACE, widthMax, wrapped } from "../text/terminal.ts";
 
 type States = Readonly<Record<string, Json>>;
 
@@ -69,8 +69,8 @@ export const describeAction = (
     return [step.partners.length === 0 ? changes : `${node} ${changes}`];
   });
   const clauses = [
-    `${sentenceOf(step)}${step.lie ? ` (a${TIED}lie)` : ""}`,
-    ...besidesOf(step),
+    `${sentenceOf(step)}${step.lie ? ` (a${NO_BREAK_SPACE}lie)` : ""}`,
+    ...sideEffectsOf(step),
     ...sendsOf(step.sends),
     ...(step.unsent === null ? [] : [crashText(step.unsent)]),
   ];
@@ -95,7 +95,7 @@ const crashText = (unsent: readonly Sent[]): string => {
 
 const doingOf = ({ action, message, from, side, partners }: Step): string => {
   const what = message === null ? "something" : messageText(message);
-  const whose = `${what} from${TIED}${from ?? "nobody"}`;
+  const whose = `${what} from${NO_BREAK_SPACE}${from ?? "nobody"}`;
   return match(action)
     .with("deliver", () => `receives ${whose}`)
     .with("discard", () => `discards ${whose}`)

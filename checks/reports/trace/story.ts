@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from "node:util";
 import type { Counterexample } from "../../results/report.ts";
 import { traceText, type TraceCaptions } from "./counterexample-text.ts";
-import { harmlessReport } from "../text/harmless-report.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
 
 export const storyOf = (trace: Counterexample, words: TraceCaptions, inRounds: boolean): string =>
-  stripVTControlCharacters(traceText(harmlessReport(trace), words, inRounds).join("\n"));
+  stripVTControlCharacters(traceText(sanitizeReport(trace), words, inRounds).join("\n"));

@@ -7,7 +7,7 @@ import { grouped } from "../../base/counted.ts";
 import { messageText } from "./message-text.ts";
 import { broadcastsOf, changesText, placesOf, sendsOf } from "./phrases.ts";
 import type { StepDescriber } from "./swimlane/swimlane.ts";
-import { paint, TIED, tied, together } from "../text/terminal.ts";
+import { paint, NO_BREAK_SPACE, nonBreaking, unbrokenIfShort } from "../text/terminal.ts";
 
 /** Maximum number of messages to list in a turn. Above that, only the lies are listed. */
 const MAX_LISTED = 6;
@@ -24,8 +24,8 @@ export const turnDescriber = (
   return (step, before, arrays) => {
     const node = step.node ?? "";
     const changes = changesText(before[node] ?? null, step.state, arrays?.[node]);
-    const told = marks === "with-lies" ? readsOf(step.reads) : readsWithoutMarks(step.reads);
-    const clauses = clausesOf(step, changes, told);
+    const readClauses = marks === "with-lies" ? readsOf(step.reads) : readsWithoutMarks(step.reads);
+    const clauses = clausesOf(step, changes, readClauses);
     const [first, ...details] = clauses;
     if (first === undefined) return null;
     const places = placesOf([...step.reads, step]);
@@ -42,12 +42,13 @@ export const turnDescriber = (
 const clausesOf = (
   step: Step,
   changes: string | null,
-  told: readonly string[],
+  readClauses: readonly string[],
 ): readonly string[] => {
   const done = [...(changes === null ? [] : [changes]), ...sentOf(step.sends)];
-  if (done.length + told.length === 0) return [];
-  if (told.length === 0) return [...sentOf(step.sends), ...(changes === null ? [] : [changes])];
-  return [...told, ...(done.length === 0 ? ["changes nothing"] : done)];
+  if (done.length + readClauses.length === 0) return [];
+  if (readClauses.length === 0)
+    return [...sentOf(step.sends), ...(changes === null ? [] : [changes])];
+  return [...readClauses, ...(done.length === 0 ? ["changes nothing"] : done)];
 };
 
 const sentOf = (sends: Step["sends"]): readonly string[] => {
@@ -80,16 +81,16 @@ const countText = (reads: readonly Read[]): string => {
 
 const readText = (read: Read): string => {
   const { from, message, rule } = read;
-  if (message === null) return `receives nothing from${TIED}${from}${lieText(read)}`;
+  if (message === null) return `receives nothing from${NO_BREAK_SPACE}${from}${lieText(read)}`;
   const ignored = rule === null ? ", and ignores it" : "";
-  return `reads ${messageText(message)} from${TIED}${from}${ignored}${lieText(read)}`;
+  return `reads ${messageText(message)} from${NO_BREAK_SPACE}${from}${ignored}${lieText(read)}`;
 };
 
 /** Marks a traitor's lie in words, not only in colour, so that it survives printing and grep. */
 const lieText = ({ lie, message, truth }: Read): string => {
   if (!lie) return "";
-  const loyal = `${tied("a loyal node would say")} ${together(truthText(truth, message))}`;
-  return `  ${paint("bad", tied("<< LIE:"))} ${loyal}`;
+  const loyal = `${nonBreaking("a loyal node would say")} ${unbrokenIfShort(truthText(truth, message))}`;
+  return `  ${paint("bad", nonBreaking("<< LIE:"))} ${loyal}`;
 };
 
 export const truthText = (truth: Read["truth"], said: Read["message"]): string => {

@@ -1,5 +1,5 @@
 /** Sentences that explain the outcome of a trace, shared by terminal and HTML reports. */
-import { asksForWitness, isLiveness } from "../../model/kinds.ts";
+import { isWitnessKind, isLiveness } from "../../model/kinds.ts";
 import { actorsOf } from "../../semantics/explanation/causality.ts";
 import { FAULTS } from "../../semantics/actions.ts";
 import type { Counterexample, Step, Why } from "../../results/report.ts";
@@ -14,9 +14,9 @@ import { truthText } from "./turns-text.ts";
 const MAX_CHANGES = 5;
 
 /** Describes a property's truth over a trace: `holds until step 4, and step 5 violates it`. */
-export const courseText = (holds: readonly boolean[], kind: string): string => {
+export const timelineText = (holds: readonly boolean[], kind: string): string => {
   const unmet = isLiveness(kind) ? "is pending" : "fails";
-  const [yes, no] = asksForWitness(kind) ? ["met", "not met"] : ["holds", unmet];
+  const [yes, no] = isWitnessKind(kind) ? ["met", "not met"] : ["holds", unmet];
   const say = (is: boolean): string => (is ? yes : no);
   const changes = holds.flatMap((is, at) => (at > 0 && is !== holds[at - 1] ? [at] : []));
   const [only, ...others] = changes;
@@ -28,10 +28,12 @@ export const courseText = (holds: readonly boolean[], kind: string): string => {
       ? "holds initially, and step 1 violates it"
       : `holds until step ${only - 1}, and step ${only} violates it`;
   if (others.length === 0 && !isFirst) return `${yes} from step ${only} on`;
-  const told = changes.map((at) => `${say(holds[at] ?? false)} from step ${at}`);
-  const left = told.length - MAX_CHANGES;
+  const clauses = changes.map((at) => `${say(holds[at] ?? false)} from step ${at}`);
+  const left = clauses.length - MAX_CHANGES;
   const short =
-    left > 0 ? [...told.slice(0, MAX_CHANGES - 1), `… ${left} more`, ...told.slice(-1)] : told;
+    left > 0
+      ? [...clauses.slice(0, MAX_CHANGES - 1), `… ${left} more`, ...clauses.slice(-1)]
+      : clauses;
   return `${[`${say(isFirst)} initially`, ...short].join(", ")} on`;
 };
 
@@ -56,7 +58,7 @@ export const lieTexts = (steps: readonly Step[]): readonly string[] =>
   );
 
 /** Maximum number of nodes whose causal past is described. */
-const MAX_ASKED = 6;
+const MAX_DESCRIBED = 6;
 
 /** Maximum number of similar nodes to list; more are counted or grouped. */
 export const MAX_LISTED = 4;
@@ -65,15 +67,16 @@ export const MAX_LISTED = 4;
  * Describes the causal past (vector clock) of the nodes involved in the violation, or of all nodes
  * that acted if none is singled out.
  */
-export const heardTexts = (
+export const causalPastTexts = (
   { steps, initial, traitors }: Counterexample,
   { nodes, heard }: Why,
 ): readonly string[] => {
   const acted = new Set(steps.flatMap(({ node }) => (node === null ? [] : [node])));
-  const asked = nodes.length > 0 ? nodes : Object.keys(initial).filter((node) => acted.has(node));
-  return asked
+  const described =
+    nodes.length > 0 ? nodes : Object.keys(initial).filter((node) => acted.has(node));
+  return described
     .filter((node) => !traitors.includes(node))
-    .slice(0, MAX_ASKED)
+    .slice(0, MAX_DESCRIBED)
     .flatMap((node) => {
       // Traitors take no steps, so they have no clock entry. Their messages are listed as lies.
       const clock = Object.entries(heard[node] ?? {}).filter(
@@ -81,7 +84,7 @@ export const heardTexts = (
       );
       const senders = sendersBefore(steps, { ...heard[node], [node]: steps.length });
       const unheard = clock.flatMap(([other, step]) => (step === 0 ? [other] : []));
-      const told = [
+      const clauses = [
         ...clock.flatMap(([other, step]) => (step === 0 ? [] : [`${other} up to step ${step}`])),
         ...ofAll(
           unheard.filter((other) => senders.has(other)),
@@ -92,7 +95,7 @@ export const heardTexts = (
           "nothing",
         ),
       ];
-      return told.length === 0 ? [] : [`causal past of ${node}: ${told.join(", ")}`];
+      return clauses.length === 0 ? [] : [`causal past of ${node}: ${clauses.join(", ")}`];
     });
 };
 

@@ -2,18 +2,28 @@
  * Renders the summary below a trace: the violated property and since which step, faults, lies,
  * final states, and each node's causal past.
  */
-import { asksForWitness } from "../../model/kinds.ts";
+import { isWitnessKind } from "../../model/kinds.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import type { Counterexample, Why } from "../../results/report.ts";
 import { print } from "../../model/schema/print.ts";
-import { printShort } from "../../model/schema/cut.ts";
-import { downAfter, finalStates, isPartedAfter } from "../../semantics/explanation/endings.ts";
-import { endlessTexts } from "./endless-text.ts";
+import { printShort } from "../../model/schema/truncate.ts";
+import {
+  downAfter,
+  finalStates,
+  isPartitionedAfter,
+} from "../../semantics/explanation/step-effects.ts";
+import { livenessTexts } from "./liveness-text.ts";
 import { inFlightTexts } from "./in-flight-text.ts";
-import { folded, TIED } from "../text/terminal.ts";
+import { folded, NO_BREAK_SPACE } from "../text/terminal.ts";
 import { rangesOf } from "./swimlane/lanes.ts";
 import { listed } from "../text/listed.ts";
-import { courseText, faultTexts, heardTexts, lieTexts, MAX_LISTED } from "./why-sentences.ts";
+import {
+  timelineText,
+  faultTexts,
+  causalPastTexts,
+  lieTexts,
+  MAX_LISTED,
+} from "./why-sentences.ts";
 
 /**
  * Maximum printed length of a value that the property observes, and of a final state in a
@@ -31,13 +41,13 @@ export const endText = (
   const { why } = trace;
   const loyal = trace.traitors.length === 0 ? "the nodes" : "the loyal nodes";
   const states = statesText(trace, inRounds, width);
-  const wrong = wrongText(trace, inRounds, width);
-  if (why === null) return [`${end}, with ${loyal} in these states:`, ...states, ...wrong];
+  const faultsAndLies = faultsAndLiesText(trace, inRounds, width);
+  if (why === null) return [`${end}, with ${loyal} in these states:`, ...states, ...faultsAndLies];
   return [
     ...outcomeText(why, end, width),
-    ...endlessTexts(trace).flatMap((one) => below(one, width)),
+    ...livenessTexts(trace).flatMap((one) => below(one, width)),
     ...truthsText(why, width),
-    ...wrong,
+    ...faultsAndLies,
     "",
     `final states of ${loyal}:`,
     ...states,
@@ -48,14 +58,14 @@ export const endText = (
  * Renders the property that a trace violates or satisfies, and the final values that it observes.
  */
 export const outcomeText = (why: Why, end: string, width: number): readonly string[] => [
-  ...folded(`${end}${sourceText(why)}${brokenText(why)}`, 2, width),
+  ...folded(`${end}${sourceText(why)}${involvedText(why)}`, 2, width),
   ...seenText(why, width),
 ];
 
 const sourceText = ({ source }: Why): string => (source === null ? "" : ` (${source})`);
 
-const brokenText = ({ nodes, kind, seen }: Why): string => {
-  const verb = asksForWitness(kind) ? "met by" : "involving";
+const involvedText = ({ nodes, kind, seen }: Why): string => {
+  const verb = isWitnessKind(kind) ? "met by" : "involving";
   const who = nodes.length === 0 ? "" : `, ${verb} ${listed(nodes)}`;
   return `${who}${seen.length === 0 ? "" : ":"}`;
 };
@@ -67,36 +77,36 @@ const seenText = ({ seen }: Why, width: number): readonly string[] =>
   );
 
 const truthsText = ({ truths, property }: Why, width: number): readonly string[] => {
-  const told = truths.filter(
+  const items = truths.filter(
     (truth) => truth.property === property || truth.holds.includes(!truth.holds[0]),
   );
-  if (told.length === 0) return [];
+  if (items.length === 0) return [];
   return [
     "",
     "properties, step by step:",
     ...table(
-      told.map((truth) => [truth.property, courseText(truth.holds, truth.kind)]),
+      items.map((truth) => [truth.property, timelineText(truth.holds, truth.kind)]),
       width,
     ),
   ];
 };
 
 /** Maximum number of faults, and of lies, to list; the swimlane diagram shows all. */
-const MAX_TOLD = 12;
+const MAX_FAULTS = 12;
 
-const wrongText = (
+const faultsAndLiesText = (
   { steps }: Counterexample,
   inRounds: boolean,
   width: number,
 ): readonly string[] => {
-  const block = (title: string, told: readonly string[]): readonly string[] =>
-    told.length === 0
+  const block = (title: string, items: readonly string[]): readonly string[] =>
+    items.length === 0
       ? []
       : [
           "",
           title,
-          ...told.slice(0, MAX_TOLD).flatMap((one) => below(one, width)),
-          ...(told.length > MAX_TOLD ? [`  … ${told.length - MAX_TOLD} more`] : []),
+          ...items.slice(0, MAX_FAULTS).flatMap((one) => below(one, width)),
+          ...(items.length > MAX_FAULTS ? [`  … ${items.length - MAX_FAULTS} more`] : []),
         ];
   return [
     ...block("faults:", faultTexts(steps)),
@@ -112,23 +122,23 @@ const statesText = (trace: Counterexample, inRounds: boolean, width: number): re
     const text = isTraitor ? "(traitor)" : inRounds ? printShort(state, MAX_STATE) : print(state);
     return [node, `${text}${down.has(node) ? " (down)" : ""}`] as const;
   });
-  const alike = [...groupedBy(states, ([, text]) => text).values()].filter(
+  const groups = [...groupedBy(states, ([, text]) => text).values()].filter(
     (rows) => rows.length > MAX_LISTED,
   );
-  const isAlike = new Set(alike.flat());
+  const inGroups = new Set(groups.flat());
   return [
     ...table(
-      states.filter((row) => !isAlike.has(row)),
+      states.filter((row) => !inGroups.has(row)),
       width,
     ),
-    ...alike.flatMap((rows) =>
+    ...groups.flatMap((rows) =>
       below(`${rangesOf(rows.map(([node]) => node))}: ${rows[0]![1]}`, width),
     ),
-    ...(isPartedAfter(trace) ? ["  (the network is partitioned)"] : []),
+    ...(isPartitionedAfter(trace) ? ["  (the network is partitioned)"] : []),
     ...inFlightTexts(trace.pending, states.length).flatMap((one) =>
       below(`in flight ${one}`, width),
     ),
-    ...(why === null ? [] : heardTexts(trace, why).flatMap((one) => below(one, width))),
+    ...(why === null ? [] : causalPastTexts(trace, why).flatMap((one) => below(one, width))),
   ];
 };
 
@@ -144,8 +154,8 @@ const table = (
   const column = Math.min(widest, Math.floor(width / 2));
   const hang = column + 4;
   return rows.flatMap(([name, text]) => {
-    const told = folded(text.replaceAll(": ", `:${TIED}`), 0, width - hang);
-    const [first = "", ...others] = told.map((line) => " ".repeat(hang) + line);
+    const items = folded(text.replaceAll(": ", `:${NO_BREAK_SPACE}`), 0, width - hang);
+    const [first = "", ...others] = items.map((line) => " ".repeat(hang) + line);
     return name.length > column
       ? [`  ${name}`, first, ...others]
       : [`  ${name.padEnd(column)}${first.slice(hang - 2)}`, ...others];

@@ -44,7 +44,7 @@ export const forgeriesIn = (
   receives.flatMap((message, tag) =>
     only !== undefined && only !== tag
       ? []
-      : (finite(message, payloadsOf) as readonly object[]).map((payload) => ({
+      : (enumeratePayloads(message, payloadsOf) as readonly object[]).map((payload) => ({
           tag,
           payload,
           slot: `${tag} ${message.slot.of(payload)}`,
@@ -64,7 +64,7 @@ export const largestMenu = (instance: Instance): number | null =>
  * Enumerates the payloads of a message type.
  * @throws InvalidModel naming the message, if its domain is infinite.
  */
-export const finite = <T>(message: Message, enumerate: (message: Message) => T): T => {
+export const enumeratePayloads = <T>(message: Message, enumerate: (message: Message) => T): T => {
   try {
     return enumerate(message);
   } catch (error) {

@@ -63,7 +63,7 @@ export class Menus implements Adversary {
    * Deduplicates menus: keyed by the list of forgeable messages, then by sender, receiver, tag and
    * round.
    */
-  readonly #alike = new Map<readonly Forgery[], Map<string, Menu>>();
+  readonly #menusByForgeries = new Map<readonly Forgery[], Map<string, Menu>>();
   /** Per message type, the schemas of the signed values that it can contain. */
   readonly #schemas = new Map<Message, ReadonlySet<number>>();
 
@@ -96,17 +96,17 @@ export class Menus implements Adversary {
   #menuOf(reader: Node, speaker: Speaker, place: string, tag?: number): Menu {
     const { sender, round } = speaker;
     const forgeries = this.#forgeriesFor(reader, speaker, tag);
-    const alike = this.#alike.get(forgeries) ?? new Map<string, Menu>();
-    this.#alike.set(forgeries, alike);
-    const found = alike.get(place);
+    const byLink = this.#menusByForgeries.get(forgeries) ?? new Map<string, Menu>();
+    this.#menusByForgeries.set(forgeries, byLink);
+    const found = byLink.get(place);
     if (found !== undefined) return found;
-    if (alike.size === 0) this.#noteWidths(reader, forgeries);
+    if (byLink.size === 0) this.#noteWidths(reader, forgeries);
     const offers = forgeries.map((forgery) => ({
       envelope: this.#envelopes.intern(sender, reader.index, forgery.tag, forgery.payload, round),
       slot: forgery.slot,
     }));
     const menu = { key: this.#size++, offers };
-    alike.set(place, menu);
+    byLink.set(place, menu);
     return menu;
   }
 

@@ -2,7 +2,11 @@
  * All contents that can be signed under one schema, with their available signers: traitors can sign
  * anything, and have collected some signatures of loyal nodes.
  */
-import { haveOneEach, type Signatures, type SignedValue } from "../../model/signatures.ts";
+import {
+  hasDistinctRepresentatives,
+  type Signatures,
+  type SignedValue,
+} from "../../model/signatures.ts";
 
 /** A value signed by loyal nodes that traitors have collected, and its key. */
 export interface KnownValue {
@@ -19,7 +23,7 @@ interface Sources {
 }
 
 /** Ascending indices into the list of signable contents. */
-type Places = readonly number[];
+type Indices = readonly number[];
 
 export class Signable {
   readonly #contents: readonly object[];
@@ -55,7 +59,7 @@ export class Signable {
     needed: number,
   ): readonly object[] {
     const signers = this.#signers(votes);
-    const known = new Set(this.#placesIn(shown).flat());
+    const known = new Set(this.#indicesIn(shown).flat());
     return this.#contents.filter((_, at) => signers[at]!.length >= needed || known.has(at));
   }
 
@@ -70,14 +74,14 @@ export class Signable {
     needed: number,
   ): readonly ReadonlySet<object>[] {
     const signers = this.#signers(votes);
-    const known = this.#placesIn(shown);
+    const known = this.#indicesIn(shown);
     const { traitors } = this.#sources;
     const isOwn = (at: number): boolean => signers[at] === traitors;
-    const isIn = (chosen: Places, one: Places): boolean => chosen.every((at) => one.includes(at));
+    const isIn = (chosen: Indices, one: Indices): boolean => chosen.every((at) => one.includes(at));
     const all = [...this.#contents.keys()];
     const ofOthers = all.filter((at) => !isOwn(at) || known.some((one) => one.includes(at)));
-    const found: Places[] = [];
-    let chosen: readonly Places[] = [[]];
+    const found: Indices[] = [];
+    let chosen: readonly Indices[] = [[]];
     for (let size = 1; size <= needed; size++) {
       const larger = chosen.flatMap((before) => {
         // A traitor signs at most one member of the set.
@@ -88,7 +92,7 @@ export class Signable {
       });
       chosen = larger.filter((places) => {
         const each = places.map((at) => signers[at]!);
-        const isSigned = haveOneEach(each);
+        const isSigned = hasDistinctRepresentatives(each);
         const isShown = known.some((one) => one.length === size && isIn(places, one));
         if (isShown || (isSigned && new Set(each.flat()).size >= needed)) found.push(places);
         return isSigned || known.some((one) => isIn(places, one));
@@ -113,7 +117,7 @@ export class Signable {
    * Returns the indices of each certificate's contents, skipping certificates with contents that
    * traitors cannot construct.
    */
-  #placesIn(shown: readonly KnownValue[]): readonly Places[] {
+  #indicesIn(shown: readonly KnownValue[]): readonly Indices[] {
     const [anybody] = this.#sources.ids;
     return shown.flatMap(({ signed: { value } }) => {
       const contents = value instanceof Set ? [...value] : [value];
@@ -122,7 +126,7 @@ export class Signable {
     });
   }
 
-  readonly #setOf = (places: Places): ReadonlySet<object> => {
+  readonly #setOf = (places: Indices): ReadonlySet<object> => {
     const name = places.join();
     const known = this.#sets.get(name) ?? new Set(places.map((at) => this.#contents[at]!));
     this.#sets.set(name, known);

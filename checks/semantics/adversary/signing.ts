@@ -16,10 +16,10 @@ import {
   type Shape,
   type SignedShape,
 } from "../../model/schema/shape.ts";
-import { finite, type Forgery, forgeriesFor, forgeriesIn } from "./forgeries.ts";
+import { enumeratePayloads, type Forgery, forgeriesFor, forgeriesIn } from "./forgeries.ts";
 import { type KnownValue, Signable } from "./signable.ts";
 
-const MAKERS = new WeakMap<Instance, Map<string, Maker>>();
+const FORGERS = new WeakMap<Instance, Map<string, Forger>>();
 
 /**
  * Lists the messages that traitors can forge for a node. Equal lists are the same object.
@@ -34,16 +34,16 @@ export const forgeriesBy = (
   tag?: number,
 ): readonly Forgery[] => {
   if (instance.signatures.isEmpty) return forgeriesFor(instance, node, tag);
-  const makers = MAKERS.get(instance) ?? new Map<string, Maker>();
-  MAKERS.set(instance, makers);
+  const forgers = FORGERS.get(instance) ?? new Map<string, Forger>();
+  FORGERS.set(instance, forgers);
   const name = [...traitors].join(" ");
-  const maker = makers.get(name) ?? new Maker(instance, traitors);
-  makers.set(name, maker);
-  return maker.forgeriesFor(node, new Known(instance, has), tag);
+  const forger = forgers.get(name) ?? new Forger(instance, traitors);
+  forgers.set(name, forger);
+  return forger.forgeriesFor(node, new CollectedSignatures(instance, has), tag);
 };
 
 /** The signed values that traitors have collected, grouped by schema. */
-class Known {
+class CollectedSignatures {
   readonly #under = new Map<number, KnownValue[]>();
 
   constructor({ signatures }: Instance, values: readonly SignedValue[]) {
@@ -65,20 +65,20 @@ class Known {
 }
 
 /** All forgeable values of a schema, interned: equal lists have the same number. */
-interface Made {
+interface ForgeableValues {
   readonly number: number;
   readonly values: readonly unknown[];
 }
 
 /** Enumerates the messages that one set of traitors can forge. */
-class Maker {
+class Forger {
   readonly #instance: Instance;
   readonly #own: readonly string[];
   /**
    * Memo of forgeable values per schema, keyed by the relevant signatures and the value lists of
    * its parts.
    */
-  readonly #made = new Map<Shape, Map<string, Made>>();
+  readonly #made = new Map<Shape, Map<string, ForgeableValues>>();
   readonly #numbers = new Map<string, number>();
   readonly #forgeries = new Map<string, readonly Forgery[]>();
   /** Memo of signable contents per schema, keyed by the value lists of its parts. */
@@ -91,9 +91,11 @@ class Maker {
     this.#own = [...traitors].map((index) => instance.nodes[index]!.id);
   }
 
-  forgeriesFor(node: Node, known: Known, tag?: number): readonly Forgery[] {
-    const asked = tag === undefined ? node.receives : [node.receives[tag]!];
-    const all = asked.map((one) => finite(one, ({ shape }) => this.#all(shape, known).number));
+  forgeriesFor(node: Node, known: CollectedSignatures, tag?: number): readonly Forgery[] {
+    const messages = tag === undefined ? node.receives : [node.receives[tag]!];
+    const all = messages.map((one) =>
+      enumeratePayloads(one, ({ shape }) => this.#all(shape, known).number),
+    );
     const name = [node.role, tag, ...all].join(" ");
     const forgeries =
       this.#forgeries.get(name) ??
@@ -102,9 +104,9 @@ class Maker {
     return forgeries;
   }
 
-  #all(shape: Shape, known: Known): Made {
+  #all(shape: Shape, known: CollectedSignatures): ForgeableValues {
     const { signatures } = this.#instance;
-    const made = this.#made.get(shape) ?? new Map<string, Made>();
+    const made = this.#made.get(shape) ?? new Map<string, ForgeableValues>();
     this.#made.set(shape, made);
     const own = hasSignatures(shape) ? known.under(signatures.schemasOf(shape)) : "";
     const parts = signedWithin(shape).map((inner) => this.#all(inner, known).number);
@@ -118,7 +120,7 @@ class Maker {
    * @param parts a key for the value lists of the shape's signed parts, which determine its
    * contents.
    */
-  #list(shape: Shape, known: Known, parts: string): Made {
+  #list(shape: Shape, known: CollectedSignatures, parts: string): ForgeableValues {
     const { everyone } = this.#instance.setting;
     const values = signedDomainOf(shape, everyone, (inner, contentsOf) => {
       if (inner !== shape) return this.#all(inner, known).values;
@@ -154,7 +156,7 @@ class Maker {
     });
   }
 
-  #sign(shape: SignedShape, signable: Signable, known: Known): readonly unknown[] {
+  #sign(shape: SignedShape, signable: Signable, known: CollectedSignatures): readonly unknown[] {
     const [certificates, votes] = this.#instance.signatures.schemasOf(shape).map(known.of);
     if (shape.kind === "set") return signable.provedSets(votes!, certificates!, shape.needed!);
     if (shape.needed !== undefined) return signable.proved(votes!, certificates!, shape.needed);

@@ -24,7 +24,7 @@ import { isInOrder } from "../../model/network-kinds.ts";
 import type { Counterexample, Read, Step } from "../../results/trace.ts";
 import { NO_ORIGIN, PLAIN, type Flight } from "./flight.ts";
 import { Links } from "./links.ts";
-import { PassedOn } from "./passed-on.ts";
+import { SignatureSources } from "./signature-sources.ts";
 import { InFlightMessages, type Ended, type InFlightMessage } from "./in-flight.ts";
 
 /** Facts about the model and its scenario that the steps of a trace do not contain. */
@@ -41,13 +41,13 @@ export interface Circumstances {
    */
   readonly areSigned?: boolean;
   /** Per step, the peer that its failure detector timer suspects; null for other steps. */
-  readonly waits: readonly (Wait | null)[];
+  readonly waits: readonly (DetectedPeer | null)[];
 }
 
-export interface Wait {
+export interface DetectedPeer {
   readonly peer: string;
   /** Whether the failure detector treats a partitioned link as a crash. */
-  readonly seesCuts: boolean;
+  readonly detectsPartitions: boolean;
 }
 
 /**
@@ -98,14 +98,14 @@ export const replaySteps = (
     restarted: new Map(),
     lost: new Map(),
     flights: [],
-    passedOn: new PassedOn((circumstances.areSigned && trace.traitors) || []),
+    signatureSources: new SignatureSources((circumstances.areSigned && trace.traitors) || []),
   };
   for (const { from, ...message } of trace.sent) now.inFlight.send(0, [from], message);
   const predecessors = trace.steps.map((step, index) => {
     const number = index + 1;
     const followed = [
       ...actorsOf(step).flatMap((node) => now.last.get(node) ?? []),
-      ...followedByKind(now, step, number),
+      ...remotePredecessors(now, step, number),
     ];
     applyStep(now, step, number);
     return [...new Set(followed)].toSorted((a, b) => a - b);
@@ -130,21 +130,23 @@ export interface TraceState {
   readonly lost: Map<string, { readonly step: number; readonly from: string }[]>;
   /** Messages that are no longer in flight. */
   readonly flights: Flight[];
-  readonly passedOn: PassedOn;
+  readonly signatureSources: SignatureSources;
 }
 
 /** Actions that happen to a message in flight. They belong to no node. */
-const ON_THE_WAY: ReadonlySet<Step["action"]> = new Set(["drop", "duplicate"]);
+const MESSAGE_FAULTS: ReadonlySet<Step["action"]> = new Set(["drop", "duplicate"]);
 
 /** The nodes that take part in a step. */
 export const actorsOf = ({ action, node, partners }: Step): readonly string[] =>
-  node === null || ON_THE_WAY.has(action) ? [] : [node, ...partners.map((partner) => partner.node)];
+  node === null || MESSAGE_FAULTS.has(action)
+    ? []
+    : [node, ...partners.map((partner) => partner.node)];
 
 /**
  * Returns a step's causal predecessors at other nodes. Also updates the messages in flight and the
  * links.
  */
-const followedByKind = (now: TraceState, step: Step, number: number): readonly number[] => {
+const remotePredecessors = (now: TraceState, step: Step, number: number): readonly number[] => {
   const { inFlight, links } = now;
   const node = step.node ?? "";
   const from = step.from ?? "";
@@ -158,19 +160,19 @@ const followedByKind = (now: TraceState, step: Step, number: number): readonly n
         lie: step.lie,
       });
       return [
-        ...now.passedOn.by(from, step),
+        ...now.signatureSources.by(from, step),
         ...links.healedBetween(from, node),
         ...unblockedBy(now, from, message),
         ...[from, ...(step.counted ?? [])].flatMap((one) => inFlight.deliver(one, message)),
       ];
     case "drop":
     case "duplicate":
-      return followedByFault(now, step.action, from, message, number);
+      return faultPredecessors(now, step.action, from, message, number);
     case "timer":
-      return followedBySilence(now, node, number);
+      return timeoutPredecessors(now, node, number);
     case "turn":
       return step.reads.flatMap((read) => [
-        ...now.passedOn.by(read.from, step),
+        ...now.signatureSources.by(read.from, step),
         ...readAt(now, node, read, number),
       ]);
     case "joint":
@@ -193,7 +195,7 @@ const followedByKind = (now: TraceState, step: Step, number: number): readonly n
 };
 
 /** Returns the causal predecessors of a message loss or duplication. */
-const followedByFault = (
+const faultPredecessors = (
   now: TraceState,
   action: "drop" | "duplicate",
   from: string,
@@ -252,7 +254,7 @@ const endFlight = (
   end: Pick<Flight, "ended" | "lie">,
 ): void => {
   const origin = inFlight.earliest(from, message) ?? NO_ORIGIN;
-  const again = fate !== "lost" && inFlight.isKnown(from, message);
+  const again = fate !== "lost" && inFlight.wasDelivered(from, message);
   flights.push({ from, ...message, ...origin, fate, again, ...end });
 };
 
@@ -273,7 +275,7 @@ const endFlights = (
   all: readonly Ended[],
 ): void => void now.flights.push(...all.map((one) => ({ ...one, ...PLAIN, ended, fate })));
 
-const followedBySilence = (
+const timeoutPredecessors = (
   { circumstances, down, links, lost }: TraceState,
   node: string,
   number: number,
@@ -286,7 +288,7 @@ const followedBySilence = (
     // causes.
     ...(lost.get(node)?.filter(({ from }) => from === wait.peer) ?? []).map(({ step }) => step),
     ...(crash === null ? [] : [crash]),
-    ...(wait.seesCuts ? links.cutBetween(wait.peer, node) : []),
+    ...(wait.detectsPartitions ? links.cutBetween(wait.peer, node) : []),
   ];
 };
 
@@ -296,7 +298,7 @@ const applyStep = (now: TraceState, step: Step, number: number): void => {
   const { node, action, sends, unsent } = step;
   const actors = actorsOf(step);
   for (const actor of actors) last.set(actor, number);
-  now.passedOn.note(step, number);
+  now.signatureSources.note(step, number);
   if (node === null) return;
   if (action === "restart") {
     down.delete(node);

@@ -5,7 +5,7 @@
 import type { Instance } from "../../model/instance.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Step } from "../../results/trace.ts";
-import type { Circumstances, Wait } from "./causality.ts";
+import type { Circumstances, DetectedPeer } from "./causality.ts";
 
 export const circumstancesOf = (instance: Instance, steps: readonly Step[]): Circumstances => {
   const kinds = new Map(
@@ -27,7 +27,7 @@ export const circumstancesOf = (instance: Instance, steps: readonly Step[]): Cir
 };
 
 /** Returns the failure detector timers, keyed by node, tag and fields. */
-const reasonsIn = ({ nodes }: Instance): ReadonlyMap<string, Wait> =>
+const reasonsIn = ({ nodes }: Instance): ReadonlyMap<string, DetectedPeer> =>
   new Map(
     nodes.flatMap(({ id, inputs }) =>
       inputs.flatMap(({ tag, payload, detects }) =>

@@ -122,7 +122,7 @@ export class InFlightMessages {
   /**
    * Whether the message was already delivered by a `set` network, which keeps delivered messages.
    */
-  isKnown(from: string, message: InFlightMessage): boolean {
+  wasDelivered(from: string, message: InFlightMessage): boolean {
     return copiesIn(this.#channelOf(from, message))[0]?.isDelivered ?? false;
   }
 

@@ -1,7 +1,7 @@
 /** Tracks which steps of a trace partitioned and healed each link. */
 
 /** Sentinel step number for links that are partitioned in the initial state. */
-const AT_FIRST = 0;
+const INITIALLY = 0;
 
 export class Links {
   readonly #nodes: readonly string[];
@@ -13,7 +13,7 @@ export class Links {
   /** @param apart the nodes that are initially partitioned from all others. */
   constructor(nodes: readonly string[], apart: readonly string[] = []) {
     this.#nodes = nodes;
-    this.cut(apart, true, AT_FIRST);
+    this.cut(apart, true, INITIALLY);
   }
 
   cutBetween(from: string, to: string): readonly number[] {
@@ -27,12 +27,12 @@ export class Links {
   /**
    * Partitions `side` from the other nodes. Returns the steps that last healed the affected links.
    */
-  cut(side: readonly string[], bothWays: boolean, step: number): readonly number[] {
+  cut(side: readonly string[], isSymmetric: boolean, step: number): readonly number[] {
     const others = this.#nodes.filter((node) => !side.includes(node));
     const links = side.flatMap((inside) =>
       others.flatMap((outside) => [
         linkOf(inside, outside),
-        ...(bothWays ? [linkOf(outside, inside)] : []),
+        ...(isSymmetric ? [linkOf(outside, inside)] : []),
       ]),
     );
     const whole = links.filter((link) => !this.#cut.has(link));
@@ -42,7 +42,7 @@ export class Links {
 
   /** Heals all links. Returns the steps that had partitioned them. */
   heal(step: number): readonly number[] {
-    const steps = [...this.#cut.values()].filter((one) => one !== AT_FIRST);
+    const steps = [...this.#cut.values()].filter((one) => one !== INITIALLY);
     for (const link of this.#cut.keys()) this.#healed.set(link, step);
     this.#cut.clear();
     return steps;
@@ -52,6 +52,6 @@ export class Links {
 const linkOf = (from: string, to: string): string => JSON.stringify([from, to]);
 
 const stepsIn = (steps: ReadonlyMap<string, number>, link: string): readonly number[] => {
-  const step = steps.get(link) ?? AT_FIRST;
-  return step === AT_FIRST ? [] : [step];
+  const step = steps.get(link) ?? INITIALLY;
+  return step === INITIALLY ? [] : [step];
 };

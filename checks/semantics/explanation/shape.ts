@@ -64,9 +64,9 @@ export const shapeOf = (
       counts.set(key, [...(counts.get(key) ?? []), at]);
     }
     for (const key of [...counts.keys()].toSorted()) {
-      const alike = counts.get(key)!;
-      for (const at of alike) numbers[at] = lines.length;
-      lines.push(`${alike.length} ${key}`);
+      const group = counts.get(key)!;
+      for (const at of group) numbers[at] = lines.length;
+      lines.push(`${group.length} ${key}`);
     }
   }
   return lines.join("\n");

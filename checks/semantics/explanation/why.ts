@@ -3,42 +3,42 @@
  * violation.
  */
 import type { Instance } from "../../model/instance.ts";
-import type { Asked } from "../../model/kinds.ts";
-import { askedOf, type Claim } from "../../model/properties/claims.ts";
+import type { PropertyScope } from "../../model/kinds.ts";
+import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { ObservedValue, Snapshot } from "../../model/properties/evaluate.ts";
-import { locateProperty } from "../../base/host/property.ts";
+import { locateProperty } from "../../base/host/host.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Counterexample, Why } from "../../results/trace.ts";
-import { breakersOf } from "./breakers.ts";
+import { culpritsOf } from "./culprits.ts";
 import { causesOf, type Causes } from "./causality.ts";
 import { circumstancesOf } from "./circumstances.ts";
-import { heardIn, lastStepsOf, pastOf } from "./past.ts";
-import { truthsOf, type OutOfReach } from "./truths.ts";
+import { finalClocks, lastStepsOf, pastOf } from "./causal-past.ts";
+import { truthsOf, type UnreachableGoal } from "./truths.ts";
 
 export interface Ending {
   /** All checked properties, and the property that the trace violates or witnesses. */
-  readonly claims: readonly Claim[];
-  readonly claim: Claim;
+  readonly properties: readonly CheckedProperty[];
+  readonly property: CheckedProperty;
   readonly trace: Pick<Counterexample, "initial" | "sent" | "steps" | "traitors">;
   /** The states that properties observe after 0, 1, 2, ... steps. */
   readonly snapshots: readonly Snapshot[];
-  readonly outOfReach?: OutOfReach;
+  readonly outOfReach?: UnreachableGoal;
 }
 
 export const whyOf = (ending: Ending): Why => {
-  const { claims, claim, trace, snapshots } = ending;
+  const { properties, property, trace, snapshots } = ending;
   const { instance } = snapshots[0]!;
-  const { nodes: breakers, needed } = breakersOf(claim, snapshots);
+  const { nodes: culprits, needed } = culpritsOf(property, snapshots);
   const causes = causesOf(trace, circumstancesOf(instance, trace.steps));
   return {
-    property: claim.name,
-    kind: claim.property.kind,
-    source: locateProperty(instance.model, claim.name),
-    nodes: breakers.flatMap(({ node }) => (node === null ? [] : [node.id])),
-    seen: breakers.map(({ node, value }) => ({ node: node?.id ?? null, value: toJson(value) })),
-    truths: truthsOf(claims, snapshots, ending.outOfReach),
+    property: property.name,
+    kind: property.definition.kind,
+    source: locateProperty(instance.model, property.name),
+    nodes: culprits.flatMap(({ node }) => (node === null ? [] : [node.id])),
+    seen: culprits.map(({ node, value }) => ({ node: node?.id ?? null, value: toJson(value) })),
+    truths: truthsOf(properties, snapshots, ending.outOfReach),
     past: pastOf(targetsOf(ending, needed, causes), causes.predecessors),
-    heard: heardIn(trace, causes.predecessors),
+    heard: finalClocks(trace, causes.predecessors),
   };
 };
 
@@ -46,7 +46,7 @@ export const whyOf = (ending: Ending): Why => {
  * Per evaluation point of a property, whether every step counts as a cause. It does for quiescence,
  * deadlock and liveness, where all steps contribute to the lack of progress.
  */
-const RESTS_ON_ALL: Readonly<Record<Asked, boolean>> = {
+const DEPENDS_ON_ALL_STEPS: Readonly<Record<PropertyScope, boolean>> = {
   state: false,
   final: true,
   deadlock: true,
@@ -56,12 +56,12 @@ const RESTS_ON_ALL: Readonly<Record<Asked, boolean>> = {
 
 /** Returns the steps that directly cause the violation: the roots of its causal past. */
 const targetsOf = (
-  { claim, trace, snapshots }: Ending,
+  { property, trace, snapshots }: Ending,
   needed: readonly ObservedValue[],
   { waitingFor }: Causes,
 ): readonly number[] => {
   const { steps } = trace;
-  if (RESTS_ON_ALL[askedOf(claim)]) return [...steps.keys()].map((at) => at + 1);
+  if (DEPENDS_ON_ALL_STEPS[propertyScope(property)]) return [...steps.keys()].map((at) => at + 1);
   const last = lastStepsOf(steps);
   const ofNeeded = needed.flatMap(({ node, looksAtInbox }) => {
     if (node === null) return changesOfHistory(snapshots);

@@ -4,11 +4,11 @@
  * report relies on memos and packed states alone.
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
-import { isFault, isLeftToChance, type Action } from "../actions.ts";
+import { isFault, isOptionalAction, type Action } from "../actions.ts";
 import { EnvelopeTable } from "../network/envelopes.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
-import { askJointly, isWilling } from "../../model/joint-rule.ts";
+import { applyJointRule, mayInitiate } from "../../model/joint-rule.ts";
 import { deliverable, leave } from "../network/inbox.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { RuleRunner, type Fired } from "./rule-runner.ts";
@@ -20,13 +20,13 @@ import {
   isSameWorld,
   isSilent,
   isSilentByChoice,
-  needActing,
-  needLinks,
-  needSignatures,
+  requireActive,
+  requireLinks,
+  requireSignatures,
   NotEnabled,
   partitioned,
   spend,
-  still,
+  withoutSends,
   withNodeDown,
   withMessageFault,
   withoutObsolete,
@@ -101,17 +101,18 @@ export class Interpreter {
     const { kind, subject } = action;
     if (kind === "turn") throw new Impossible("turns belong to rounds, and are run by strategies");
     if (kind === "joint") return this.#join(world, subject);
-    if (kind === "heal") return still(healed(world, this.instance));
+    if (kind === "heal") return withoutSends(healed(world, this.instance));
     if (kind === "partition" || kind === "one-way")
-      return still(partitioned(world, this.instance, subject));
+      return withoutSends(partitioned(world, this.instance, subject));
     const node = this.instance.nodes[action.node]!;
     if (kind === "restart") return this.#restart(world, node, subject);
-    needActing(world, [node]);
-    if (kind === "crash" || kind === "power-loss") return still(this.#crash(world, node, kind));
+    requireActive(world, [node]);
+    if (kind === "crash" || kind === "power-loss")
+      return withoutSends(this.#crash(world, node, kind));
     if (kind === "drop" || kind === "duplicate") {
       const place = this.#placeOf(world, node, subject);
       const tag = this.envelopes.tag(subject);
-      return still(withMessageFault(world, kind, node, place, tag));
+      return withoutSends(withMessageFault(world, kind, node, place, tag));
     }
     const fired =
       kind === "deliver" || kind === "discard"
@@ -160,7 +161,7 @@ export class Interpreter {
       isInboxEmpty: (node) =>
         inFlight(world, this.envelopes).every((sent) => this.envelopes.receiver(sent) !== node),
       isQuiescent: () => this.isQuiescent(world),
-      isStuck: () => this.#lastingMoves(world).next().done === true,
+      isDeadlocked: () => this.#requiredMoves(world).next().done === true,
     };
   }
 
@@ -168,9 +169,9 @@ export class Interpreter {
    * Yields the enabled actions that prevent a run from ending: all but faults, traitors' choices
    * and lossy deliveries.
    */
-  *#lastingMoves(world: World): Generator<Action> {
+  *#requiredMoves(world: World): Generator<Action> {
     for (const action of this.moves(world))
-      if (!isLeftToChance(action, this.envelopes.isLossy)) yield action;
+      if (!isOptionalAction(action, this.envelopes.isLossy)) yield action;
   }
 
   /**
@@ -178,7 +179,7 @@ export class Interpreter {
    * deliveries) can change it.
    */
   isQuiescent(world: World): boolean {
-    for (const action of this.#lastingMoves(world))
+    for (const action of this.#requiredMoves(world))
       if (this.transition(world, action).changesState) return false;
     return !(
       this.envelopes.isLossy &&
@@ -237,7 +238,7 @@ export class Interpreter {
   #receive(world: World, node: Node, { kind, subject }: Action): Fired {
     const message = node.receives[this.envelopes.tag(subject)]!;
     const link = this.envelopes.sender(subject) * this.instance.nodes.length + node.index;
-    needLinks(world, this.instance, [link]);
+    requireLinks(world, this.instance, [link]);
     if (message.votes !== null) return this.#rules.count(world, node, subject, message.votes);
     const without = this.#withoutMessage(world, node, subject);
     const fired = this.#rules.fire(without, node, message, this.envelopes.event(subject));
@@ -253,7 +254,7 @@ export class Interpreter {
    */
   #withoutMessage(world: World, node: Node, envelope: number): World {
     if (world.traitors.includes(this.envelopes.sender(envelope))) {
-      needSignatures(world, this.instance, envelope, this.envelopes);
+      requireSignatures(world, this.instance, envelope, this.envelopes);
       return world;
     }
     const place = this.#placeOf(world, node, envelope);
@@ -265,7 +266,7 @@ export class Interpreter {
    * Whether an input can fire without a false suspicion: a perfect failure detector fires only if
    * its peer is silent.
    */
-  isDue(world: World, node: Node, subject: number): boolean {
+  mayFire(world: World, node: Node, subject: number): boolean {
     const { detects } = node.inputs[subject]!;
     return detects === null || isSilent(world, this.instance, node, detects, this.envelopes);
   }
@@ -277,17 +278,19 @@ export class Interpreter {
     const input = node.inputs[subject]!;
     const { budget, detects, tag } = input;
     const spent = budget < 0 ? world : spend(world, budget, tag);
-    const isErring = kind === "suspect";
+    const isFalseSuspicion = kind === "suspect";
     if (
       detects !== null &&
-      isSilent(world, this.instance, node, detects, this.envelopes) === isErring
+      isSilent(world, this.instance, node, detects, this.envelopes) === isFalseSuspicion
     )
       throw new Impossible(
-        isErring
+        isFalseSuspicion
           ? `${detects.peer} is really silent: ${tag} is not a false suspicion`
           : `there is no reason to suspect ${detects.peer}: ${tag} does not expire`,
       );
-    const charged = isErring ? spend(spent, detects?.suspect ?? -1, `suspect of ${tag}`) : spent;
+    const charged = isFalseSuspicion
+      ? spend(spent, detects?.suspect ?? -1, `suspect of ${tag}`)
+      : spent;
     const fired = this.#rules.fire(charged, node, input, input.payload);
     if (fired === null) throw new NotEnabled(input.name, "not enabled");
     return fired;
@@ -298,12 +301,12 @@ export class Interpreter {
     if (step === undefined) throw new Impossible("there is no such joint step");
     const { node, partners, links, budget, tag, name } = step;
     const nodes = [node, ...partners].map((index) => this.instance.nodes[index]!);
-    needActing(world, nodes);
-    needLinks(world, this.instance, links);
+    requireActive(world, nodes);
+    requireLinks(world, this.instance, links);
     const spent = budget < 0 ? world : spend(world, budget, tag);
     const states = nodes.map(({ index }) => world.states[index]!);
-    const outcomes = isWilling(this.instance, step, states[0]!)
-      ? askJointly(this.instance, step, states)
+    const outcomes = mayInitiate(this.instance, step, states[0]!)
+      ? applyJointRule(this.instance, step, states)
       : null;
     if (outcomes === null) throw new NotEnabled(name, "not enabled");
     const place = { rule: name };

@@ -1,6 +1,6 @@
 /** Calls rules on plain values, and validates and canonicalises what they return. */
 import type { Outcome } from "../../../models/language/protocol.ts";
-import type { FaultPlace } from "../../base/errors.ts";
+import type { DefectLocation } from "../../base/errors.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import { applyRule, callModel } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
@@ -8,15 +8,15 @@ import type { AnyRule } from "../../model/apply.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
 import {
-  isRecordedTogether,
+  isJointStepRecorded,
   recorded,
-  recordedTogether,
+  recordJointStep,
   recorderOf,
-  type RecordedTogether,
+  type RecordedJointStep,
 } from "../../model/recorders.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import { withoutVotes, withVotes, type Votes } from "../../model/votes.ts";
-import { Ballots } from "../network/votes.ts";
+import { VoteGroups } from "../network/votes.ts";
 import { Impossible, NotEnabled, type World } from "./world.ts";
 import { equal } from "../../../models/language/protocol.ts";
 
@@ -35,12 +35,12 @@ interface Named {
 export class RuleRunner {
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
-  readonly #ballots: Ballots;
+  readonly #voteGroups: VoteGroups;
 
   constructor(instance: Instance, envelopes: EnvelopeTable) {
     this.#instance = instance;
     this.#envelopes = envelopes;
-    this.#ballots = new Ballots(instance, envelopes);
+    this.#voteGroups = new VoteGroups(instance, envelopes);
   }
 
   /** Runs a rule and updates the history variable. Returns null if the rule is not enabled. */
@@ -68,9 +68,9 @@ export class RuleRunner {
   count(world: World, node: Node, envelope: number, votes: Votes): Fired {
     const { index } = node;
     const message = node.receives[this.#envelopes.tag(envelope)]!;
-    const all = this.#ballots.like(envelope, world.inboxes[index]!, world.traitors);
+    const all = this.#voteGroups.matching(envelope, world.inboxes[index]!, world.traitors);
     if (!all.includes(envelope)) throw new Impossible(`no node has sent this ${message.tag}`);
-    const heard = this.#ballots.before(all, envelope);
+    const heard = this.#voteGroups.before(all, envelope);
     const before = this.canonical(node, withVotes(world.states[index]!, votes, heard));
     const hearing = { ...world, states: world.states.with(index, before) };
     const fired = this.fire(hearing, node, message, this.#envelopes.event(envelope));
@@ -83,11 +83,11 @@ export class RuleRunner {
   }
 
   /** Returns the history variable after a joint (multi-node) step. */
-  historyTogether(history: World["history"], taken: RecordedTogether): World["history"] {
-    return history === undefined || !isRecordedTogether(this.#instance, taken.step)
+  historyTogether(history: World["history"], taken: RecordedJointStep): World["history"] {
+    return history === undefined || !isJointStepRecorded(this.#instance, taken.step)
       ? history
       : this.canonicalHistory(`history.${taken.step.name}`, () =>
-          recordedTogether(this.#instance, history, taken),
+          recordJointStep(this.#instance, history, taken),
         );
   }
 
@@ -111,7 +111,7 @@ export class RuleRunner {
     return deepFreeze(codec.decode(bytes) as object);
   }
 
-  sends(sender: number, outcome: Outcome<object>, place: FaultPlace): readonly number[] {
+  sends(sender: number, outcome: Outcome<object>, place: DefectLocation): readonly number[] {
     return envelopesOf(this.#instance, this.#envelopes.intern, sender, outcome, place);
   }
 }

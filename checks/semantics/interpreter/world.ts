@@ -33,7 +33,7 @@ export interface ActionResult {
 }
 
 /** The result of an action that sends nothing. */
-export const still = (world: World): ActionResult => ({ world, sends: [], unsent: [] });
+export const withoutSends = (world: World): ActionResult => ({ world, sends: [], unsent: [] });
 
 /**
  * Thrown for an action that is not enabled, with the reason as its message. It has no stack trace,
@@ -53,8 +53,8 @@ export class Impossible extends Error {
 export class NotEnabled extends Impossible {
   override readonly name = "NotEnabled";
   readonly rule: string;
-  constructor(rule: string, answer: string) {
-    super(`${rule} is ${answer}`);
+  constructor(rule: string, reason: string) {
+    super(`${rule} is ${reason}`);
     this.rule = rule;
   }
 }
@@ -109,7 +109,7 @@ export const inFlight = ({ inboxes, traitors }: World, { sender }: Envelopes): r
   inboxes.flatMap((inbox) => [...inbox].filter((envelope) => !traitors.includes(sender(envelope))));
 
 /** @throws Impossible if forging the message needs a signature that traitors do not have. */
-export const needSignatures = (
+export const requireSignatures = (
   { traitors, known }: World,
   instance: Instance,
   sent: number,
@@ -156,7 +156,7 @@ export const withMessageFault = (
 };
 
 /** @throws Impossible if one of the nodes is down, or a traitor. */
-export const needActing = ({ up, traitors }: World, nodes: readonly Node[]): void => {
+export const requireActive = ({ up, traitors }: World, nodes: readonly Node[]): void => {
   for (const { id, index } of nodes)
     if (!up[index] || traitors.includes(index))
       throw new Impossible(`${id} is ${up[index] ? "a traitor" : "down"}`);
@@ -171,12 +171,15 @@ export const isSilent = (
   { up, inboxes, cut, traitors }: World,
   { indexOf, nodes }: Instance,
   { index }: Node,
-  { peer: id, seesCuts }: NonNullable<Node["inputs"][number]["detects"]>,
+  {
+    peer: id,
+    detectsPartitions: detectsPartitions,
+  }: NonNullable<Node["inputs"][number]["detects"]>,
   { sender }: Envelopes,
 ): boolean => {
   const peer = indexOf.get(id)!;
   if (traitors.includes(peer)) return true;
-  if (seesCuts && cut.has(peer * nodes.length + index)) return true;
+  if (detectsPartitions && cut.has(peer * nodes.length + index)) return true;
   return !up[peer] && ![...inboxes[index]!].some((envelope) => sender(envelope) === peer);
 };
 
@@ -185,14 +188,21 @@ export const isSilentByChoice = (
   { cut, traitors }: World,
   { indexOf, nodes }: Instance,
   { index }: Node,
-  { peer: id, seesCuts }: NonNullable<Node["inputs"][number]["detects"]>,
+  {
+    peer: id,
+    detectsPartitions: detectsPartitions,
+  }: NonNullable<Node["inputs"][number]["detects"]>,
 ): boolean => {
   const peer = indexOf.get(id)!;
-  return traitors.includes(peer) && !(seesCuts && cut.has(peer * nodes.length + index));
+  return traitors.includes(peer) && !(detectsPartitions && cut.has(peer * nodes.length + index));
 };
 
 /** @throws Impossible if one of the links is partitioned. */
-export const needLinks = ({ cut }: World, { nodes }: Instance, links: readonly number[]): void => {
+export const requireLinks = (
+  { cut }: World,
+  { nodes }: Instance,
+  links: readonly number[],
+): void => {
   const missing = links.find((link) => cut.has(link));
   if (missing === undefined) return;
   const [from, to] = [Math.floor(missing / nodes.length), missing % nodes.length];

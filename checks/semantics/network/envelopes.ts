@@ -67,7 +67,7 @@ export class EnvelopeTable implements Envelopes {
     a === b ? 0 : compareBytes(this.key(a), this.key(b));
 
   /** Whether two messages to one node have the same tag and payload, regardless of sender. */
-  saysLike = (a: number, b: number): boolean =>
+  hasSameContent = (a: number, b: number): boolean =>
     this.tag(a) === this.tag(b) &&
     compareBytes(this.key(a).subarray(HEADER), this.key(b).subarray(HEADER)) === 0;
 

@@ -14,11 +14,11 @@ import type { Inbox } from "./inbox.ts";
  */
 export class RelayedVote extends InvalidModel {}
 
-export class Ballots {
+export class VoteGroups {
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
   /** Memo from a vote to its group id: the same vote as if cast by its receiver. */
-  readonly #alike: number[] = [];
+  readonly #groupIds: number[] = [];
   readonly #direct: number[] = [];
   /** Memo of forwarded votes, by traitor and vote. */
   readonly #forwarded: number[][] = [];
@@ -35,10 +35,10 @@ export class Ballots {
    * vote.
    */
   of(envelope: number): number | null {
-    const known = this.#alike[envelope];
+    const known = this.#groupIds[envelope];
     if (known !== undefined) return known;
     if (this.#messageOf(envelope).votes === null) return null;
-    return (this.#alike[envelope] = this.#castBy(this.#envelopes.receiver(envelope), envelope));
+    return (this.#groupIds[envelope] = this.#castBy(this.#envelopes.receiver(envelope), envelope));
   }
 
   /**
@@ -78,26 +78,26 @@ export class Ballots {
   /** Returns the votes in an inbox as groups of matching votes, each group in counting order. */
   sorted(inbox: Inbox, traitors: readonly number[]): readonly (readonly number[])[] {
     const [sent, forwarded] = this.#split(inbox, traitors);
-    const ballots = new Set([...sent, ...forwarded].map((vote) => this.of(vote)!));
-    return [...ballots].map((ballot) => this.#inOrder(ballot, sent, forwarded, traitors));
+    const groups = new Set([...sent, ...forwarded].map((vote) => this.of(vote)!));
+    return [...groups].map((group) => this.#inOrder(group, sent, forwarded, traitors));
   }
 
   /**
    * Returns the votes that match this vote, in counting order: those of loyal nodes, by sender;
    * those of traitors, who vote for everything; then those that traitors forward.
    */
-  like(vote: number, inbox: Inbox, traitors: readonly number[]): readonly number[] {
+  matching(vote: number, inbox: Inbox, traitors: readonly number[]): readonly number[] {
     return this.#inOrder(this.of(vote)!, ...this.#split(inbox, traitors), traitors);
   }
 
   #inOrder(
-    ballot: number,
+    group: number,
     sent: readonly number[],
     forwarded: readonly number[],
     traitors: readonly number[],
   ): readonly number[] {
-    const isFor = (vote: number): boolean => this.of(vote) === ballot;
-    const votes = [...sent.filter(isFor), ...this.castByAll(traitors, ballot)];
+    const isFor = (vote: number): boolean => this.of(vote) === group;
+    const votes = [...sent.filter(isFor), ...this.castByAll(traitors, group)];
     for (const copy of forwarded.filter(isFor))
       if (votes.every((vote) => this.direct(vote) !== this.direct(copy))) votes.push(copy);
     return votes;

@@ -39,7 +39,7 @@ export class HeardSignatures {
   }
 
   /** @throws CannotHappen if the message needs a signature that traitors have not collected yet. */
-  expectFor(said: number): void {
+  assertForgeable(said: number): void {
     const round = this.#sources.envelopes.round(said);
     const has = (key: string): boolean => (this.#heard.get(key)?.since ?? Infinity) <= round;
     const missing = missingFor(this.#sources, this.#traitors, said, has);

@@ -14,7 +14,7 @@ import { insideSchema } from "../../model/inside-schema.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { HeardSignatures } from "./heard-signatures.ts";
-import type { Heard, NamedRule, Turn } from "./turn.ts";
+import type { Received, NamedRule, Turn } from "./turn.ts";
 
 export class RoundRun {
   readonly instance: Instance;
@@ -61,7 +61,7 @@ export class RoundRun {
   }
 
   /** The messages that loyal nodes send on startup. Throws once a turn has been taken. */
-  get sentAtFirst(): readonly number[] {
+  get initialMessages(): readonly number[] {
     if (this.turns.length > 0) throw new Error("the initial messages have already been delivered");
     const sent = this.#inboxes.flatMap((inbox) => this.#inOrder(inbox));
     return sent.filter((envelope) => !this.#traitors.has(this.envelopes.sender(envelope)));
@@ -94,7 +94,7 @@ export class RoundRun {
       isUp: () => true,
       isLoyal: (node) => !this.#traitors.has(node),
       isInboxEmpty: (node) => isEmpty[node]!,
-      isStuck: () => false,
+      isDeadlocked: () => false,
       isQuiescent: () => hasEnded,
     };
   }
@@ -118,7 +118,7 @@ export class RoundRun {
    * may still send in the next, up to the length of a run without traitors.
    */
   #mayEnd(): boolean {
-    return this.#traitors.size === 0 || this.#round + 1 >= leastRounds(this.instance);
+    return this.#traitors.size === 0 || this.#round + 1 >= minRounds(this.instance);
   }
 
   #shadow(node: Node): void {
@@ -132,10 +132,10 @@ export class RoundRun {
     const sends: number[] = [];
     const heard = this.instance.nodes.flatMap(({ index: from }) => {
       const truths = inbox.filter((envelope) => this.envelopes.sender(envelope) === from);
-      const told = this.#traitors.has(from)
+      const delivered = this.#traitors.has(from)
         ? this.#saidBy(from, node, truths)
         : truths.map((envelope) => ({ envelope, lie: false, truth: null }));
-      return told.map(({ envelope, lie, truth }): Heard => {
+      return delivered.map(({ envelope, lie, truth }): Received => {
         const taken = envelope === null ? null : this.#receive(node, envelope);
         if (taken !== null) {
           sends.push(...taken.sends);
@@ -169,7 +169,7 @@ export class RoundRun {
         envelopes.intern(from, node.index, tag, payload, this.#round),
       ),
     );
-    for (const one of said) this.#signatures.expectFor(one);
+    for (const one of said) this.#signatures.assertForgeable(one);
     const all = [...new Set([...said, ...truths])];
     const slots = groupedBy(all, (one) => this.#slotOf(node, one));
     const lying = new Map<string, number | null>();
@@ -177,7 +177,7 @@ export class RoundRun {
       if (members.some((one) => said.includes(one) !== truths.includes(one)))
         lying.set(slot, members.find((one) => truths.includes(one)) ?? null);
     this.lies += lying.size;
-    const told: { envelope: number | null; lie: boolean; truth: number | null }[] = said.map(
+    const delivered: { envelope: number | null; lie: boolean; truth: number | null }[] = said.map(
       (envelope) => {
         const slot = this.#slotOf(node, envelope);
         const isLie = lying.has(slot) && !truths.includes(envelope);
@@ -186,8 +186,8 @@ export class RoundRun {
     );
     const heardSlots = new Set(said.map((one) => this.#slotOf(node, one)));
     for (const [slot, truth] of lying)
-      if (!heardSlots.has(slot)) told.push({ envelope: null, lie: true, truth });
-    return told;
+      if (!heardSlots.has(slot)) delivered.push({ envelope: null, lie: true, truth });
+    return delivered;
   }
 
   #slotOf(node: Node, envelope: number): string {
@@ -246,7 +246,7 @@ const MIN_ROUNDS = new WeakMap<Instance, number>();
  * Returns the number of rounds in the longest run without traitors. Every run with traitors lasts
  * at least as long, since a traitor may delay a message to a later round.
  */
-export const leastRounds = (instance: Instance): number => {
+export const minRounds = (instance: Instance): number => {
   const known = MIN_ROUNDS.get(instance);
   if (known !== undefined) return known;
   const choices = initialOutcomes(instance);

@@ -2,7 +2,7 @@
 import type { AnyRule } from "../../model/apply.ts";
 
 /** A message that a node received, or an expected message that a traitor omitted. */
-export interface Heard {
+export interface Received {
   readonly from: number;
   readonly envelope: number | null;
   /** The rule that handled the message, if one was enabled. */
@@ -27,7 +27,7 @@ export interface NamedRule {
 export interface Turn {
   readonly round: number;
   readonly node: number;
-  readonly heard: readonly Heard[];
+  readonly heard: readonly Received[];
   /** The node's end-of-round rule (`Round`), if it fired. */
   readonly ended: NamedRule | null;
   readonly before: object;

@@ -2,15 +2,15 @@
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { Instance } from "../../model/instance.ts";
-import { locateRules } from "../../base/host/locate.ts";
+import { locateRules } from "../../base/host/host.ts";
 import type { Counterexample, Message, Step } from "../../results/report.ts";
 import { arrayKindsOf } from "../../model/schema/arrays.ts";
 import { toJson } from "../../model/schema/to-json.ts";
-import { chosenIn } from "./chosen.ts";
+import { chosenIn } from "./initial-choices.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
 import { inFlight, NotEnabled, type ActionResult, type World } from "../interpreter/world.ts";
 import { isFault, type Action } from "../actions.ts";
-import { Ballots } from "../network/votes.ts";
+import { VoteGroups } from "../network/votes.ts";
 import { earlierInQueue } from "../network/inbox.ts";
 import type { Replayer } from "./replayer.ts";
 import { vanishedIn } from "./vanished.ts";
@@ -221,7 +221,7 @@ const stepOf = (
   const { kind, node, subject, leaving } = action;
   const event = eventOf(interpreter, action);
   const idOf = (index: number): string => nodes[index]!.id;
-  const isParting = kind === "partition" || kind === "one-way";
+  const isPartition = kind === "partition" || kind === "one-way";
   const partners = kind === "joint" ? instance.joint[subject]!.partners : [];
   return {
     action: kind,
@@ -234,7 +234,7 @@ const stepOf = (
     state: node < 0 ? null : toJson(world.states[node]),
     sends: sends.map((envelope) => sentAs(interpreter, envelope)),
     unsent: leaving === undefined ? null : unsent.map((envelope) => sentAs(interpreter, envelope)),
-    side: isParting ? instance.partitions[subject]!.side.map(idOf) : [],
+    side: isPartition ? instance.partitions[subject]!.side.map(idOf) : [],
     partners: partners.map((at) => ({ node: idOf(at), state: toJson(world.states[at]) })),
   };
 };
@@ -265,9 +265,9 @@ const countedBefore = (
 ): Pick<Step, "counted"> => {
   if (kind !== "deliver" || instance.nodes[node]!.receives[envelopes.tag(subject)]!.votes === null)
     return {};
-  const ballots = new Ballots(instance, envelopes);
-  const votes = ballots.like(subject, inboxes[node]!, traitors);
-  const counted = ballots.before(votes, subject).map(({ by }) => by);
+  const voteGroups = new VoteGroups(instance, envelopes);
+  const votes = voteGroups.matching(subject, inboxes[node]!, traitors);
+  const counted = voteGroups.before(votes, subject).map(({ by }) => by);
   return counted.length === 0 ? {} : { counted };
 };
 

@@ -3,11 +3,11 @@
  * violates the property.
  */
 import { InvalidModel } from "../../base/errors.ts";
-import { isUpToTraitors, type Action } from "../actions.ts";
+import { isTraitorControlled, type Action } from "../actions.ts";
 import { type Classes, Fairness, Starvation } from "../fairness.ts";
 import { whyOf } from "../explanation/why.ts";
-import type { Claim } from "../../model/properties/claims.ts";
-import { isDue, settles } from "../../model/properties/evaluate.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { isTriggered, settles } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import { actionReplayer, follow, traceOf, type PlainPath } from "./counterexample.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
@@ -23,13 +23,13 @@ export const MAX_FOLLOWING = 20_000;
  */
 export const endingOf = (
   interpreter: Interpreter,
-  claim: Claim,
+  property: CheckedProperty,
   path: PlainPath,
   loop?: number,
 ): Ending | null | undefined => {
   const worlds = follow(interpreter, path).map(({ world }) => world);
-  if (claim.property.kind === "alwaysPossible") {
-    const isPossible = canReach(interpreter, claim, worlds.at(-1)!, MAX_FOLLOWING);
+  if (property.definition.kind === "alwaysPossible") {
+    const isPossible = canReach(interpreter, property, worlds.at(-1)!, MAX_FOLLOWING);
     if (isPossible === null) return undefined;
     return isPossible ? null : { trap: { goesOn: [], wayOut: null } };
   }
@@ -37,7 +37,7 @@ export const endingOf = (
   const begins = loop === undefined ? [...worlds.keys()].toReversed() : [loop];
   const { actions } = path;
   const found = begins.find((at) =>
-    breaksPromise(interpreter, claim, { worlds, actions, loop: at }),
+    violatesLiveness(interpreter, property, { worlds, actions, loop: at }),
   );
   return found === undefined ? null : { loop: found };
 };
@@ -48,27 +48,38 @@ type Ending = Pick<Counterexample, "loop" | "trap">;
  * Returns the counterexample for a violated liveness property, with an explanation.
  * @param isShortest whether the goal is known to become unreachable only at the last step.
  */
-export const endlessTrace = (
+export const livenessTrace = (
   interpreter: Interpreter,
   path: PlainPath,
-  { claim, claims }: { readonly claim: Claim; readonly claims: readonly Claim[] },
+  {
+    property,
+    properties,
+  }: { readonly property: CheckedProperty; readonly properties: readonly CheckedProperty[] },
   ending: Ending,
   isShortest = false,
 ): Counterexample => {
   const trace = { ...traceOf(interpreter, path), minimal: false };
   const { snapshots } = actionReplayer(interpreter);
   const outOfReach = ending.trap && {
-    outOfReach: { claim, since: isShortest ? trace.length : trapEntry(interpreter, claim, path) },
+    outOfReach: {
+      property,
+      since: isShortest ? trace.length : stepsUntilUnreachable(interpreter, property, path),
+    },
   };
-  const why = whyOf({ claim, claims, trace, snapshots: snapshots(path), ...outOfReach });
+  const why = whyOf({ property, properties, trace, snapshots: snapshots(path), ...outOfReach });
   return { ...trace, why, ...ending };
 };
 
 /** Returns the number of steps after which the goal stays unreachable for the rest of the path. */
-const trapEntry = (interpreter: Interpreter, claim: Claim, path: PlainPath): number =>
+const stepsUntilUnreachable = (
+  interpreter: Interpreter,
+  property: CheckedProperty,
+  path: PlainPath,
+): number =>
   follow(interpreter, path)
     .slice(0, -1)
-    .findLastIndex(({ world }) => canReach(interpreter, claim, world, MAX_FOLLOWING) !== false) + 1;
+    .findLastIndex(({ world }) => canReach(interpreter, property, world, MAX_FOLLOWING) !== false) +
+  1;
 
 /** A lasso-shaped run: its states after 0, 1, 2, ... steps, and the actions between them. */
 interface Run {
@@ -82,12 +93,16 @@ interface Run {
  * Whether a lasso violates a liveness property: the property is triggered, the goal never holds
  * afterwards, the cycle closes, and the cycle is fair.
  */
-export const breaksPromise = (interpreter: Interpreter, claim: Claim, run: Run): boolean => {
+export const violatesLiveness = (
+  interpreter: Interpreter,
+  property: CheckedProperty,
+  run: Run,
+): boolean => {
   const { worlds, loop } = run;
   const { instance } = interpreter;
-  const { kept, isOwed } = obligationAfter(interpreter, claim, worlds);
+  const { kept: lastGoal, isOwed: isPending } = obligationAfter(interpreter, property, worlds);
   const closes = worlds[loop] !== undefined && isSameWorld(instance, worlds[loop], worlds.at(-1)!);
-  return isOwed && kept < loop && closes && isFair(interpreter, run);
+  return isPending && lastGoal < loop && closes && isFair(interpreter, run);
 };
 
 /**
@@ -96,13 +111,15 @@ export const breaksPromise = (interpreter: Interpreter, claim: Claim, run: Run):
  */
 export const obligationAfter = (
   interpreter: Interpreter,
-  claim: Claim,
+  property: CheckedProperty,
   worlds: readonly World[],
 ) => {
   const seen = worlds.map((world) => interpreter.snapshot(world));
-  const kept = seen.findLastIndex((snapshot) => !settles(snapshot, claim));
-  const isOwed = seen.some((snapshot, at) => at > kept && isDue(snapshot, claim, at === 0));
-  return { kept, isOwed };
+  const lastGoal = seen.findLastIndex((snapshot) => !settles(snapshot, property));
+  const isPending = seen.some(
+    (snapshot, at) => at > lastGoal && isTriggered(snapshot, property, at === 0),
+  );
+  return { kept: lastGoal, isOwed: isPending };
 };
 
 /**
@@ -158,17 +175,17 @@ const limitedIn = (interpreter: Interpreter, world: World, mayLose: boolean): re
  */
 export const canReach = (
   interpreter: Interpreter,
-  claim: Claim,
+  property: CheckedProperty,
   from: World,
   most: number,
 ): boolean | null => {
   const worlds = new Map([[keyOf(interpreter.instance, from), from]]);
   for (const world of worlds.values()) {
-    if (!settles(interpreter.snapshot(world), claim)) return true;
+    if (!settles(interpreter.snapshot(world), property)) return true;
     if (limitedIn(interpreter, world, false).length > 0) return true;
     if (worlds.size > most) return null;
     for (const action of interpreter.moves(world)) {
-      if (isUpToTraitors(action)) continue;
+      if (isTraitorControlled(action)) continue;
       const next = interpreter.take(world, action).world;
       const key = keyOf(interpreter.instance, next);
       if (!worlds.has(key)) worlds.set(key, next);

@@ -86,13 +86,13 @@ export const recordedOf = (
   const { scenario, bug, parameters, property, properties, counterexample } = report;
   if (counterexample === null || property === null) return null;
   const { traitors, without, initial, sent, steps, loop } = counterexample;
-  const judged = new Set(properties.map(({ name }) => name));
+  const checked = new Set(properties.map(({ name }) => name));
   return {
     scenario,
     ...(bug !== null && { bug }),
     parameters,
     property,
-    ...(!declared.every((name) => judged.has(name)) && {
+    ...(!declared.every((name) => checked.has(name)) && {
       properties: properties.map(({ name }) => ({ name })),
     }),
     counterexample: {

@@ -6,7 +6,7 @@ import type { Said, Strategy, StrategyPrefix } from "../adversary/strategy.ts";
 import { CannotHappen, MalformedStep } from "../../base/errors.ts";
 import { combinations } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { Claim } from "../../model/properties/claims.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import { print } from "../../model/schema/print.ts";
 import { messageOf } from "./counterexample.ts";
@@ -21,14 +21,14 @@ import {
   nodeNamed,
   traitorsIn,
   readMessage,
-  type Followed,
+  type ReplayedRun,
 } from "./trace-parts.ts";
 
 export const followRounds = (
   instance: Instance,
-  claim: Claim,
+  property: CheckedProperty,
   { steps, initial, sent = [], traitors: named = [] }: Recorded,
-): Followed<StrategyPrefix> => {
+): ReplayedRun<StrategyPrefix> => {
   const traitors = traitorsIn(instance, named);
   const said = steps.flatMap((step, index) =>
     atStep(index + 1, () => saidIn(instance, traitors, step)),
@@ -42,11 +42,11 @@ export const followRounds = (
   const strategies = starts.map((outcomes) => ({ traitors, outcomes, said }));
   for (const strategy of matchingFirst(strategies, sent, (one) => sentAt(instance, one)))
     try {
-      const run = follow(instance, strategy, steps, (snapshot) => settles(snapshot, claim));
+      const run = follow(instance, strategy, steps, (snapshot) => settles(snapshot, property));
       return {
         run: { strategy, turns: run.turns.length },
         length: readsIn(run.turns),
-        isViolated: settles(run.snapshot, claim),
+        isViolated: settles(run.snapshot, property),
       };
     } catch (error) {
       refusal ??= error;
@@ -56,7 +56,7 @@ export const followRounds = (
 
 const sentAt = (instance: Instance, strategy: Strategy): readonly Message[] => {
   const run = new RoundRun(instance, strategy);
-  return run.sentAtFirst.map((envelope) => messageOf(run, envelope));
+  return run.initialMessages.map((envelope) => messageOf(run, envelope));
 };
 
 const saidIn = (

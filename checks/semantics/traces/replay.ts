@@ -4,12 +4,17 @@ import { grouped } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
 import { combinations, mayStart } from "../../model/initial.ts";
 import { instanceOf } from "../../model/instance.ts";
-import { askedOf, claimsOf, readsHistory, type Claim } from "../../model/properties/claims.ts";
+import {
+  propertyScope,
+  propertiesOf,
+  readsHistory,
+  type CheckedProperty,
+} from "../../model/properties/checked-property.ts";
 import { settles } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { parametersFromJson } from "../../model/parameters.ts";
 import { actionReplayer, sentIn, traceOf, type PlainPath } from "./counterexample.ts";
-import { endingOf, endlessTrace, MAX_FOLLOWING } from "./lasso-check.ts";
+import { endingOf, livenessTrace, MAX_FOLLOWING } from "./lasso-check.ts";
 import { followRounds } from "./replay-rounds.ts";
 import { counterexampleOf, type Replayer } from "./replayer.ts";
 import { strategyReplayer } from "./round-counterexample.ts";
@@ -18,7 +23,7 @@ import {
   matchingFirst,
   matchingOutcomes,
   traitorsIn,
-  type Followed,
+  type ReplayedRun,
 } from "./trace-parts.ts";
 import { Interpreter } from "../interpreter/interpreter.ts";
 import type { Recorded, RecordedStep, Trace } from "./recorded.ts";
@@ -47,27 +52,39 @@ export const replayTrace = (model: Model, trace: Trace): ReplayOutcome => {
     without: counterexample.without,
     ...(bug !== null && { bug }),
   });
-  const judged = properties?.map(({ name }) => name) ?? Object.keys(model.properties);
-  const claims = claimsOf(instance, [...judged, ...(property ? [property] : [])], false);
-  const claim = claims.find(({ name }) => name === property);
+  const checked = properties?.map(({ name }) => name) ?? Object.keys(model.properties);
+  const checkedProperties = propertiesOf(
+    instance,
+    [...checked, ...(property ? [property] : [])],
+    false,
+  );
+  const claim = checkedProperties.find(({ name }) => name === property);
   if (claim === undefined) throw new UsageError("the trace names no property that it violates");
   const ended = <T>(
     replayer: Replayer<T>,
-    { run, length, isViolated }: Followed<T>,
+    { run, length, isViolated }: ReplayedRun<T>,
   ): ReplayOutcome => ({
     outcome: isViolated ? "violates" : "holds",
     property: claim.name,
     length,
     show: () =>
       isViolated
-        ? counterexampleOf(replayer, run, { claim, claims, minimal: false })
+        ? counterexampleOf(replayer, run, {
+            property: claim,
+            properties: checkedProperties,
+            minimal: false,
+          })
         : replayer.traceOf(run),
   });
   if (instance.inRounds)
     return ended(strategyReplayer(instance), followRounds(instance, claim, counterexample));
-  const interpreter = new Interpreter(instance, readsHistory(instance, claims));
-  if (askedOf(claim) === "run")
-    return replayPromise(interpreter, { claim, claims }, counterexample);
+  const interpreter = new Interpreter(instance, readsHistory(instance, checkedProperties));
+  if (propertyScope(claim) === "run")
+    return replayLiveness(
+      interpreter,
+      { property: claim, properties: checkedProperties },
+      counterexample,
+    );
   return ended(actionReplayer(interpreter), followActions(interpreter, claim, counterexample));
 };
 
@@ -75,15 +92,18 @@ export const replayTrace = (model: Model, trace: Trace): ReplayOutcome => {
  * Replays a liveness counterexample (a lasso, or a path to an unreachable goal). It can be checked
  * only after the last step.
  */
-const replayPromise = (
+const replayLiveness = (
   interpreter: Interpreter,
-  asked: { readonly claim: Claim; readonly claims: readonly Claim[] },
+  selection: {
+    readonly property: CheckedProperty;
+    readonly properties: readonly CheckedProperty[];
+  },
   recorded: Recorded,
 ): ReplayOutcome => {
   const run = endOf(interpreter, recorded);
   const { length } = run.actions;
-  const { name } = asked.claim;
-  const ending = endingOf(interpreter, asked.claim, run, recorded.loop ?? length);
+  const { name } = selection.property;
+  const ending = endingOf(interpreter, selection.property, run, recorded.loop ?? length);
   if (ending === undefined)
     throw new UsageError(
       `${name}: more than ${grouped(MAX_FOLLOWING)} states follow the end of the trace; ` +
@@ -91,20 +111,20 @@ const replayPromise = (
     );
   if (ending === null)
     return { outcome: "holds", property: name, length, show: () => traceOf(interpreter, run) };
-  const show = (): Counterexample => endlessTrace(interpreter, run, asked, ending);
+  const show = (): Counterexample => livenessTrace(interpreter, run, selection, ending);
   return { outcome: "violates", property: name, length, show };
 };
 
 const followActions = (
   interpreter: Interpreter,
-  claim: Claim,
+  property: CheckedProperty,
   recorded: Recorded,
-): Followed<PlainPath> => {
+): ReplayedRun<PlainPath> => {
   // A changed model may violate the property earlier, and not allow the remaining steps.
   const isSettled = ({ world, previous }: Pick<TraceEnd, "world" | "previous">): boolean =>
     settles(
       interpreter.snapshot(world),
-      claim,
+      property,
       previous === null ? undefined : interpreter.snapshot(previous),
     );
   const end = endOf(interpreter, recorded, isSettled);

@@ -3,7 +3,7 @@
  * packed states alone.
  */
 import { whyOf } from "../explanation/why.ts";
-import type { Claim } from "../../model/properties/claims.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/report.ts";
 
@@ -24,9 +24,9 @@ export interface Replayer<T> {
 }
 
 export interface CounterexampleOptions {
-  readonly claim: Claim;
+  readonly property: CheckedProperty;
   /** All properties being checked. */
-  readonly claims: readonly Claim[];
+  readonly properties: readonly CheckedProperty[];
   /** Whether the run is known to be minimal: first in lies, then in steps. */
   readonly minimal: boolean;
 }
@@ -39,12 +39,14 @@ export interface CounterexampleOptions {
 export const counterexampleOf = <T>(
   replayer: Replayer<T>,
   found: T,
-  { claim, claims, minimal }: CounterexampleOptions,
+  { property, properties, minimal }: CounterexampleOptions,
 ): Counterexample => {
   const run = minimal ? found : (replayer.withFewestLies?.(found) ?? found);
   const snapshots = replayer.snapshots(run);
-  if (!settles(snapshots.at(-1)!, claim, snapshots.at(-2)))
-    throw new Error(`the trace found for "${claim.name}" does not reproduce the result on replay`);
+  if (!settles(snapshots.at(-1)!, property, snapshots.at(-2)))
+    throw new Error(
+      `the trace found for "${property.name}" does not reproduce the result on replay`,
+    );
   const trace = replayer.traceOf(run);
-  return { ...trace, minimal, why: whyOf({ claim, claims, trace, snapshots }) };
+  return { ...trace, minimal, why: whyOf({ property, properties, trace, snapshots }) };
 };

@@ -1,16 +1,16 @@
 /** Builds the reported trace of a synchronous run by replaying the adversary's strategy. */
 import type { Strategy, StrategyPrefix } from "../adversary/strategy.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { Claim } from "../../model/properties/claims.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { settles } from "../../model/properties/evaluate.ts";
-import { locateRules } from "../../base/host/locate.ts";
+import { locateRules } from "../../base/host/host.ts";
 import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
 import { toJson } from "../../model/schema/to-json.ts";
-import { chosenIn } from "./chosen.ts";
+import { chosenIn } from "./initial-choices.ts";
 import { arraysOf, messageOf } from "./counterexample.ts";
 import type { Replayer } from "./replayer.ts";
 import { readsIn, RoundRun } from "../rounds/run.ts";
-import type { Heard, Turn } from "../rounds/turn.ts";
+import type { Received, Turn } from "../rounds/turn.ts";
 
 /**
  * Returns a replayer for adversary strategies. Its traces are not marked `minimal`, since fewer
@@ -36,7 +36,7 @@ export const roundTraceOf = (run: RoundRun, turns: number): Counterexample => {
   const initial = Object.fromEntries(
     instance.nodes.map(({ id, index }) => [id, toJson(run.states[index])]),
   );
-  const sent = run.sentAtFirst.map((envelope) => messageOf(run, envelope));
+  const sent = run.initialMessages.map((envelope) => messageOf(run, envelope));
   run.run(turns);
   return {
     length: readsIn(run.turns),
@@ -60,12 +60,16 @@ export const roundTraceOf = (run: RoundRun, turns: number): Counterexample => {
  * property.
  * @throws Error if it never does, which is an engine bug.
  */
-export const turnsUntil = (instance: Instance, strategy: Strategy, claim: Claim): number => {
+export const turnsUntil = (
+  instance: Instance,
+  strategy: Strategy,
+  property: CheckedProperty,
+): number => {
   const run = new RoundRun(instance, strategy);
-  while (!settles(run.snapshot, claim)) {
+  while (!settles(run.snapshot, property)) {
     if (run.hasEnded)
       throw new Error(
-        `the strategy found for "${claim.name}" does not reproduce the result on replay`,
+        `the strategy found for "${property.name}" does not reproduce the result on replay`,
       );
     run.run(run.turns.length + 1);
   }
@@ -98,13 +102,13 @@ const stepsOf = (run: RoundRun): readonly Step[] => {
   });
 };
 
-type Places = ReadonlyMap<object, string | null>;
+type SourceLocations = ReadonlyMap<object, string | null>;
 
 /**
  * Finds the source location of each fired rule, once per rule: a long counterexample has thousands
  * of deliveries.
  */
-const sourcesOf = (turns: readonly Turn[]): Places => {
+const sourcesOf = (turns: readonly Turn[]): SourceLocations => {
   const fired = turns.flatMap(({ heard, ended }) => [...heard.map(({ rule }) => rule), ended]);
   const rules = [...new Set(fired.flatMap((named) => (named === null ? [] : [named.rule])))];
   const places = locateRules(rules);
@@ -112,8 +116,8 @@ const sourcesOf = (turns: readonly Turn[]): Places => {
 };
 
 const citationOf = (
-  named: Heard["rule"],
-  places: Places,
+  named: Received["rule"],
+  places: SourceLocations,
 ): Pick<Read, "rule" | "section" | "source"> =>
   named === null
     ? { rule: null, section: null, source: null }
@@ -123,7 +127,7 @@ const citationOf = (
         source: places.get(named.rule) ?? null,
       };
 
-const readOf = (run: RoundRun, heard: Heard, places: Places): Read => {
+const readOf = (run: RoundRun, heard: Received, places: SourceLocations): Read => {
   const said = (envelope: number | null): { tag: string; payload: Json } | null => {
     if (envelope === null) return null;
     const { tag, payload } = messageOf(run, envelope);

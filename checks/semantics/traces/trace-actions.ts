@@ -120,8 +120,14 @@ const textOf = ({ to, tag, payload }: Sent): string => JSON.stringify([to, tag, 
  */
 const restartOf = (interpreter: Interpreter, world: World, step: RecordedStep): Action => {
   const node = nodeNamed(interpreter.instance, step.node);
-  const ways = node.inputs.flatMap(({ kind }, subject) => (kind === "restart" ? [subject] : []));
-  const actions = ways.map((subject): Action => ({ kind: "restart", node: node.index, subject }));
+  const restarts = node.inputs.flatMap(({ kind }, subject) =>
+    kind === "restart" ? [subject] : [],
+  );
+  const actions = restarts.map((subject): Action => ({
+    kind: "restart",
+    node: node.index,
+    subject,
+  }));
   const recorded = [JSON.stringify(step.state ?? null), ...(step.sends ?? []).map(textOf)].join();
   const found = actions.find((action) => restarted(interpreter, world, action) === recorded);
   const chosen = found ?? actions[0];

@@ -18,7 +18,7 @@ import type { Recorded, RecordedMessage } from "./recorded.ts";
 import { Impossible } from "../interpreter/world.ts";
 
 /** A recorded trace that was replayed until its property was violated, or to its end. */
-export interface Followed<T> {
+export interface ReplayedRun<T> {
   readonly run: T;
   readonly length: number;
   readonly isViolated: boolean;

@@ -1,7 +1,7 @@
 /** Translates a path of the reduced model into a path of the model without reductions. */
 import type { Action } from "../actions.ts";
 import { earlierInQueue } from "../network/inbox.ts";
-import { Ballots } from "../network/votes.ts";
+import { VoteGroups } from "../network/votes.ts";
 import { follow, type PlainPath } from "./counterexample.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
 import { Impossible, type World } from "../interpreter/world.ts";
@@ -42,7 +42,7 @@ export class UnreducedRun {
    */
   advance(to: number = this.#path.actions.length): void {
     const { instance, envelopes } = this.#reduced;
-    const ballots = new Ballots(instance, envelopes);
+    const voteGroups = new VoteGroups(instance, envelopes);
     for (; this.#taken < to; this.#taken++) {
       const [action, { inboxes, traitors }] = [
         this.#path.actions[this.#taken]!,
@@ -50,8 +50,8 @@ export class UnreducedRun {
       ];
       const { kind, node, subject } = action;
       const isReceived = kind === "deliver" || kind === "discard";
-      if (isReceived && ballots.of(subject) !== null && this.#drops("countsVotes")) {
-        const votes = ballots.like(subject, inboxes[node]!, traitors);
+      if (isReceived && voteGroups.of(subject) !== null && this.#drops("countsVotes")) {
+        const votes = voteGroups.matching(subject, inboxes[node]!, traitors);
         // Votes that were already delivered are disabled now, so skip them.
         for (const vote of votes.slice(0, votes.indexOf(subject))) {
           const said = traitors.includes(envelopes.sender(vote)) && { said: "lie" as const };

@@ -29,7 +29,7 @@ const runProducer = (
   changes: readonly Change[],
 ): RunningNode => {
   const { idsOf } = sitesOf(context, "broker");
-  const most = context.parameters.orders;
+  const limit = context.parameters.orders;
   const disk = [...changes];
   const core = new Outbox(rowsOf(disk));
   // Each order commits with its outbox row, so the number of inserts is the number of orders.
@@ -41,11 +41,11 @@ const runProducer = (
     payload: { order: Number(letter.id) },
   });
   const take = ({ tag, fields }: NodeEvent): readonly Send[] => {
-    if (tag === "Relay") return carryOut(core.relay(most), disk, sendOf);
+    if (tag === "Relay") return carryOut(core.relay(limit), disk, sendOf);
     if (tag === "Commit") return carryOut(core.commit(), disk, sendOf);
     if (tag === "Stored") return carryOut(core.stored(String(fields["order"])), disk, sendOf);
     if (tag === "RollBack") core.rollBack();
-    else if (!core.hasDrafts && orders() < most) core.write(letterOf(orders() + 1));
+    else if (!core.hasDrafts && orders() < limit) core.write(letterOf(orders() + 1));
     return [];
   };
   return {

@@ -38,21 +38,21 @@ const runCoordinator = (
 ): RunningNode => {
   const { ids, siteOf, idsOf } = sites;
   const disk = [...log];
-  const answer = ({ tag, from }: NodeEvent): Output<Message, CoordinatorRecord> => {
+  const handle = ({ tag, from }: NodeEvent): Output<Message, CoordinatorRecord> => {
     if (tag === "Begin") return core.begin();
     if (tag === "VoteTimeout") return core.voteTimeout();
     return core.receive(siteOf(from), KINDS.get(tag)!);
   };
   return {
     sent: carryOut(core.wake(), disk, sendBy(sites)),
-    take: (event) => carryOut(answer(event), disk, sendBy(sites)),
+    take: (event) => carryOut(handle(event), disk, sendBy(sites)),
     state: () => {
-      const answered = new Set(idsOf(core.answered));
+      const responded = new Set(idsOf(core.responded));
       return {
         phase: core.phase,
         log: disk.at(-1) === "commit" ? "commit" : "empty",
-        yes: core.phase === "collecting" ? answered : new Set(),
-        acknowledged: core.phase === "committed" ? answered : new Set(),
+        yes: core.phase === "collecting" ? responded : new Set(),
+        acknowledged: core.phase === "committed" ? responded : new Set(),
       };
     },
     restarted: () => runCoordinator(sites, Coordinator.recover(ids.length - 1, disk), disk),
@@ -67,14 +67,14 @@ const runParticipant = (
 ): RunningNode => {
   const { ids, siteOf } = sites;
   const disk = [...log];
-  const answer = ({ tag, from }: NodeEvent): Output<Message, ParticipantRecord> => {
+  const handle = ({ tag, from }: NodeEvent): Output<Message, ParticipantRecord> => {
     if (tag === "GiveUp") return core.giveUp();
     if (tag === "DecisionTimeout") return core.wake();
     return core.receive(siteOf(from), KINDS.get(tag)!);
   };
   return {
     sent: carryOut(core.wake(), disk, sendBy(sites)),
-    take: (event) => carryOut(answer(event), disk, sendBy(sites)),
+    take: (event) => carryOut(handle(event), disk, sendBy(sites)),
     state: () => ({ phase: core.phase, log: disk.at(-1) ?? "empty" }),
     restarted: () =>
       runParticipant(sites, site, Participant.recover(site, ids.length - 1, disk), disk),

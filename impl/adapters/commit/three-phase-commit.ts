@@ -51,7 +51,7 @@ const hostOf = (context: Context) => {
     siteOf,
     untold: () => new Set(unsent.keys()),
     namesOf: (sites: readonly number[]) => new Set(idsOf(sites)),
-    tell: (receiver: unknown): readonly Send[] => {
+    sendOne: (receiver: unknown): readonly Send[] => {
       const message = unsent.get(receiver as NodeId);
       unsent.delete(receiver as NodeId);
       return message === undefined ? [] : [message];
@@ -67,31 +67,31 @@ const hostOf = (context: Context) => {
 };
 
 const coordinator: StartNode = (context): RunningNode => {
-  const { ids, untold, siteOf, namesOf, tell, perform } = hostOf(context);
+  const { ids, untold, siteOf, namesOf, sendOne, perform } = hostOf(context);
   const core = new Coordinator(ids.length - 1);
-  const answer = (event: NodeEvent): Output<Message> => {
+  const handle = (event: NodeEvent): Output<Message> => {
     if (event.tag === "Begin") return core.begin();
     if (event.tag === "ParticipantTimeout") return core.stopped(siteOf(event.fields["peer"]));
     return core.receive(siteOf(event.from), kindOf(event));
   };
   return {
     take: (event) =>
-      event.tag === "Tell" ? tell(event.fields["receiver"]) : perform(answer(event)),
+      event.tag === "Tell" ? sendOne(event.fields["receiver"]) : perform(handle(event)),
     state: () => ({ phase: core.phase, untold: untold(), heard: namesOf(core.heard) }),
   };
 };
 
 const participant: StartNode = (context): RunningNode => {
-  const { ids, untold, siteOf, namesOf, tell, perform } = hostOf(context);
+  const { ids, untold, siteOf, namesOf, sendOne, perform } = hostOf(context);
   const core = new Participant(siteOf(context.self), ids.length - 1);
-  const answer = (event: NodeEvent): Output<Message> => {
+  const handle = (event: NodeEvent): Output<Message> => {
     if (event.tag === "Refuse") return core.refuse();
     if (event.tag === "PeerTimeout") return core.stopped(siteOf(event.fields["peer"]));
     return core.receive(siteOf(event.from), kindOf(event));
   };
   return {
     take: (event) =>
-      event.tag === "Tell" ? tell(event.fields["receiver"]) : perform(answer(event)),
+      event.tag === "Tell" ? sendOne(event.fields["receiver"]) : perform(handle(event)),
     state: () => ({
       phase: core.phase,
       leader: ids[core.leader]!,

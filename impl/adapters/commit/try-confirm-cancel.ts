@@ -2,7 +2,7 @@
 import type { Context, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, RunningNode, StartNode } from "../../adapter.ts";
 import {
-  type Answer,
+  type Reply,
   Branch,
   type Call,
   Manager,
@@ -13,7 +13,7 @@ import { carryOut, sitesOf } from "../../sites.ts";
 
 const TRANSACTION = "payment";
 
-const TAGS: Readonly<Record<(Answer | Call)["kind"], string>> = {
+const TAGS: Readonly<Record<(Reply | Call)["kind"], string>> = {
   try: "Try",
   reserved: "Reserved",
   refused: "Refused",
@@ -25,7 +25,7 @@ const KINDS = new Map(Object.entries(TAGS).map(([kind, tag]) => [tag, kind]));
 
 const hostOf = (context: Context) => {
   const { ids, siteOf, idsOf } = sitesOf(context, "manager", "branch");
-  const sendOf = ({ to, kind }: Answer | Call): Send => ({
+  const sendOf = ({ to, kind }: Reply | Call): Send => ({
     to: idsOf(to),
     tag: TAGS[kind],
     payload: {},
@@ -38,16 +38,16 @@ const manager: StartNode = (context) => {
   const run = (log: readonly Phase[]): RunningNode => {
     const disk = [...log];
     const core = Manager.recover(TRANSACTION, amounts, disk);
-    const answer = (tag: string, from: number) => {
+    const handle = (tag: string, from: number) => {
       if (tag === "Begin") return core.begin();
       if (tag === "TryTimeout") return core.tryTimeout();
       if (tag === "Retry") return core.retry();
-      const kind = KINDS.get(tag) as Answer["kind"];
+      const kind = KINDS.get(tag) as Reply["kind"];
       return core.receive(from, { to: [0], kind, transaction: TRANSACTION });
     };
     return {
-      take: ({ tag, from }) => carryOut(answer(tag, siteOf(from)), disk, sendOf),
-      state: () => ({ phase: core.phase, done: new Set(idsOf(core.answered)) }),
+      take: ({ tag, from }) => carryOut(handle(tag, siteOf(from)), disk, sendOf),
+      state: () => ({ phase: core.phase, done: new Set(idsOf(core.responded)) }),
       restarted: () => run(disk),
     };
   };

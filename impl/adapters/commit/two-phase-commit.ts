@@ -49,13 +49,13 @@ const runCoordinator = (
   written: readonly CoordinatorRecord[],
 ): RunningNode => {
   const { log, participants, siteOf, namesOf, perform } = hostOf(context, written);
-  const answer = (event: NodeEvent): Output<Message, CoordinatorRecord> => {
+  const handle = (event: NodeEvent): Output<Message, CoordinatorRecord> => {
     if (event.tag === "Begin") return core.begin();
     if (event.tag === "VoteTimeout") return core.voteTimeout();
     return core.receive(siteOf(event), kindOf(event));
   };
   return {
-    take: (event) => perform(answer(event)),
+    take: (event) => perform(handle(event)),
     state: () => ({
       phase: core.phase,
       yes: namesOf(core.yes),
@@ -73,14 +73,14 @@ const runParticipant = (
   written: readonly ParticipantRecord[],
 ): RunningNode => {
   const { log, siteOf, perform } = hostOf(context, written);
-  const answer = (event: NodeEvent): Output<Message, ParticipantRecord> => {
+  const handle = (event: NodeEvent): Output<Message, ParticipantRecord> => {
     if (event.tag === "VoteYes") return core.castVote(true);
     if (event.tag === "VoteNo") return core.castVote(false);
     if (event.tag === "CoordinatorTimeout") return core.prepareTimeout();
     return core.receive(siteOf(event), kindOf(event));
   };
   return {
-    take: (event) => perform(answer(event)),
+    take: (event) => perform(handle(event)),
     state: () => ({
       phase: core.phase === "uncertain" ? "prepared" : core.phase,
       vote: core.vote === null ? "none" : core.vote ? "yes" : "no",

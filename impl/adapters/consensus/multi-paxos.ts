@@ -97,18 +97,21 @@ const run = (context: Context<string, Parameters>, written: readonly DiskRecord[
   const core = MultiPaxos.recover(self, [...ids.keys()], written, options);
   const disk = [...written];
   const applied: number[] = [];
-  const tell = (event: NodeEvent): Effects => {
+  const handle = (event: NodeEvent): Effects => {
     if (event.kind === "message") return core.receive(siteOf(event.from), fromModel(event));
     if (event.tag === "LeaderTimeout") return core.leaderTimeout();
     return core.submit(batchOf(Number(event.fields["command"])));
   };
   return {
     take: (event) => {
-      const effects = tell(event);
+      const effects = handle(event);
       disk.push(...effects.records);
       applied.push(...effects.applied.map(({ client }) => client));
       return effects.messages.flatMap((message) =>
-        toModel(message, context.parameters).map((words) => ({ to: idsOf(message.to), ...words })),
+        toModel(message, context.parameters).map((translated) => ({
+          to: idsOf(message.to),
+          ...translated,
+        })),
       );
     },
     state: () => ({

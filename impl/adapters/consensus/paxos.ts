@@ -85,7 +85,7 @@ const hostOf = (context: Context<string, Parameters>) => {
   };
   const sendsOf = (messages: readonly Message[]): readonly Send[] =>
     messages.flatMap((message) =>
-      toModel(message).map((words) => ({ to: sites.idsOf(message.to), ...words })),
+      toModel(message).map((translated) => ({ to: sites.idsOf(message.to), ...translated })),
     );
   return { ...sites, site: sites.siteOf(context.self), cluster, sendsOf };
 };
@@ -97,11 +97,11 @@ const client: StartNode<Parameters> = (context) => {
     const core = new Client(cluster);
     return {
       take: (event) => {
-        if (event.kind !== "message") return sendsOf(core.ask(value).messages);
+        if (event.kind !== "message") return sendsOf(core.request(value).messages);
         core.receive(fromModel(event));
         return [];
       },
-      state: () => ({ answer: core.answer === null ? null : Number(core.answer) }),
+      state: () => ({ answer: core.chosen === null ? null : Number(core.chosen) }),
       restarted: run,
     };
   };
@@ -112,9 +112,9 @@ const proposer: StartNode<Parameters> = (context) => {
   const { site, cluster, ids, siteOf, sendsOf } = hostOf(context);
   const run = (written: readonly number[]): RunningNode => {
     const [core, disk] = [Proposer.recover(site, cluster, written), [...written]];
-    const isAsked = context.nodes.client!.length > 0;
-    if (!isAsked) core.receive(site, { kind: "request", value: String(site + 1) });
-    const answer = (event: NodeEvent) => {
+    const hasClients = context.nodes.client!.length > 0;
+    if (!hasClients) core.receive(site, { kind: "request", value: String(site + 1) });
+    const handle = (event: NodeEvent) => {
       if (event.kind === "message") return core.receive(siteOf(event.from), fromModel(event));
       // The model bounds the number of ballots; the implementation does not.
       if (core.nextBallot > context.parameters.ballots) return NOTHING;
@@ -122,7 +122,7 @@ const proposer: StartNode<Parameters> = (context) => {
     };
     return {
       take: (event) => {
-        const { records, messages } = answer(event);
+        const { records, messages } = handle(event);
         disk.push(...records);
         return sendsOf(messages);
       },

@@ -25,13 +25,13 @@ type Numbers = "term" | "index" | "lastIndex" | "lastTerm" | "prevIndex" | "prev
 /** The union of the fields of the model's messages. Each message has a subset. */
 type Fields = Readonly<Record<Numbers, number>> & { readonly entries: readonly number[] };
 
-interface Words {
+interface ModelMessage {
   readonly tag: string;
   readonly payload: Partial<Fields>;
 }
 
 /** Translates a message for the model. Drops `newer-term` responses, which the model omits. */
-const toModel = (message: Message, { told }: Parameters): readonly Words[] => {
+const toModel = (message: Message, { told }: Parameters): readonly ModelMessage[] => {
   const { term } = message;
   switch (message.kind) {
     case "vote-request": {
@@ -67,10 +67,10 @@ const fromModel = (tag: string, fields: Fields): Content => {
   switch (tag) {
     case "RequestVote": {
       const last = { index: fields.lastIndex, term: fields.lastTerm };
-      return { kind: "vote-request", ballot: "vote", last };
+      return { kind: "vote-request", campaignType: "vote", last };
     }
     case "Vote":
-      return { kind: "vote", ballot: "vote" };
+      return { kind: "vote", campaignType: "vote" };
     case "Appended":
       return { kind: "appended", index, round };
     case "Refused":
@@ -89,7 +89,7 @@ const fromModel = (tag: string, fields: Fields): Content => {
   }
 };
 
-const tell = (core: Raft, { siteOf }: Sites, { kind, tag, from, fields }: NodeEvent): Effects => {
+const handle = (core: Raft, { siteOf }: Sites, { kind, tag, from, fields }: NodeEvent): Effects => {
   if (kind === "message") {
     const message = fields as unknown as Fields;
     return core.receive(siteOf(from), { to: [], term: message.term, ...fromModel(tag, message) });
@@ -112,10 +112,13 @@ const run = (
     new Map(core.peers.map((peer) => [ids[peer], core.progressOf(peer)?.[what]]));
   return {
     take: (event) => {
-      const { records, messages } = tell(core, sites, event);
+      const { records, messages } = handle(core, sites, event);
       disk.push(...records);
       return messages.flatMap((message) =>
-        toModel(message, context.parameters).map((words) => ({ to: idsOf(message.to), ...words })),
+        toModel(message, context.parameters).map((translated) => ({
+          to: idsOf(message.to),
+          ...translated,
+        })),
       );
     },
     state: () => ({

@@ -20,8 +20,8 @@ const zxidFrom = (number: number): Zxid => zxidOf(Math.floor(number / 10), numbe
 const numbersOf = (history: readonly Transaction[]) => history.map(({ zxid }) => numberOf(zxid));
 const transactionFrom = (number: number): Transaction => ({ zxid: zxidFrom(number), data: "" });
 
-const WAYS = { diff: "DIFF", truncation: "TRUNC", snapshot: "SNAP" } as const;
-const WAYS_BACK = { DIFF: "diff", TRUNC: "truncation", SNAP: "snapshot" } as const;
+const SYNC_MODES = { diff: "DIFF", truncation: "TRUNC", snapshot: "SNAP" } as const;
+const SYNC_MODES_FROM_MODEL = { DIFF: "diff", TRUNC: "truncation", SNAP: "snapshot" } as const;
 
 /** The union of the fields of the model's messages. Each message has a subset. */
 interface Fields {
@@ -29,7 +29,7 @@ interface Fields {
   readonly acceptedEpoch: number;
   readonly currentEpoch: number | null;
   readonly zxid: number;
-  readonly by: keyof typeof WAYS_BACK;
+  readonly by: keyof typeof SYNC_MODES_FROM_MODEL;
   readonly after: number;
   readonly entries: readonly number[];
 }
@@ -49,7 +49,7 @@ const toModel = (message: Content): readonly [tag: string, payload: Partial<Fiel
     case "difference": {
       const { epoch, by, after, missing } = message;
       const entries = numbersOf(missing);
-      return ["Sync", { epoch, by: WAYS[by], after: numberOf(after), entries }];
+      return ["Sync", { epoch, by: SYNC_MODES[by], after: numberOf(after), entries }];
     }
     case "new-leader":
       return ["NewLeader", { epoch: message.epoch }];
@@ -65,7 +65,7 @@ const toModel = (message: Content): readonly [tag: string, payload: Partial<Fiel
 };
 
 const differenceFrom = ({ by, after, entries }: Fields): Difference => ({
-  by: WAYS_BACK[by],
+  by: SYNC_MODES_FROM_MODEL[by],
   after: zxidFrom(after),
   missing: entries.map(transactionFrom),
 });
@@ -99,9 +99,9 @@ const fromModel = (tag: string, fields: Fields): Content => {
 };
 
 /** Returns the records that survive a power failure: drops transactions after the last fsync. */
-export const forcedOf = (records: readonly DiskRecord[]): readonly DiskRecord[] => {
-  const forced = records.findLastIndex(({ kind }) => kind === "force");
-  return records.filter(({ kind }, at) => kind !== "transactions" || at < forced);
+export const syncedRecords = (records: readonly DiskRecord[]): readonly DiskRecord[] => {
+  const lastSync = records.findLastIndex(({ kind }) => kind === "force");
+  return records.filter(({ kind }, at) => kind !== "transactions" || at < lastSync);
 };
 
 const start = (context: Context, written: readonly DiskRecord[]): RunningNode => {
@@ -111,7 +111,7 @@ const start = (context: Context, written: readonly DiskRecord[]): RunningNode =>
   const core = recover(written);
   const disk = [...written];
 
-  const tell = ({ tag, from, fields }: NodeEvent): Effects => {
+  const handle = ({ tag, from, fields }: NodeEvent): Effects => {
     if (tag === "Lead") return core.lead();
     if (tag === "Timeout") return core.resign();
     if (tag === "LinkBroken") return core.disconnect(siteOf(fields["peer"]));
@@ -123,16 +123,16 @@ const start = (context: Context, written: readonly DiskRecord[]): RunningNode =>
     return { to: idsOf(message.to), tag, payload };
   };
   return {
-    take: (event) => carryOut(tell(event), disk, sendOf),
+    take: (event) => carryOut(handle(event), disk, sendOf),
     state: () => ({
       ...roleOf(core, context),
       acceptedEpoch: core.ledger.acceptedEpoch,
       currentEpoch: core.ledger.currentEpoch,
       log: numbersOf(core.ledger.history),
-      onDisk: numbersOf(recover(forcedOf(disk)).ledger.history),
+      onDisk: numbersOf(recover(syncedRecords(disk)).ledger.history),
       delivered: core.ledger.delivered,
     }),
-    restarted: (loss: Loss) => start(context, loss === "unsynced" ? forcedOf(disk) : disk),
+    restarted: (loss: Loss) => start(context, loss === "unsynced" ? syncedRecords(disk) : disk),
   };
 };
 

@@ -11,20 +11,20 @@ const contenderOf = (context: Context): Contender =>
 const run = (context: Context, core: Contender, first?: Output<Message>): RunningNode => {
   const { ids, siteOf, idsOf } = sitesOf(context, "node");
   const sendOf = ({ to, kind }: Message): Send => ({ to: idsOf(to), tag: kind, payload: {} });
-  const answer = ({ tag, from, fields }: NodeEvent): Output<Message> => {
+  const handle = ({ tag, from, fields }: NodeEvent): Output<Message> => {
     const peer = siteOf(fields["peer"]);
-    if (tag === "LeaderTimeout") return core.missLeader(peer);
-    if (tag === "AliveTimeout") return core.missAnswer(peer);
-    if (tag === "VictoryTimeout") return core.missVictory(peer);
+    if (tag === "LeaderTimeout") return core.leaderTimeout(peer);
+    if (tag === "AliveTimeout") return core.aliveTimeout(peer);
+    if (tag === "VictoryTimeout") return core.victoryTimeout(peer);
     return core.receive(siteOf(from), tag as Message["kind"]);
   };
   return {
     sent: first === undefined ? [] : carryOut(first, [], sendOf),
-    take: (event) => carryOut(answer(event), [], sendOf),
+    take: (event) => carryOut(handle(event), [], sendOf),
     state: () => ({
       phase: phaseOf(core),
       leader: core.leader === null ? null : ids[core.leader]!,
-      awaited: new Set(idsOf(core.deputy === null ? core.asked : [core.deputy])),
+      awaited: new Set(idsOf(core.deputy === null ? core.pending : [core.deputy])),
     }),
     restarted: () => {
       const next = contenderOf(context);

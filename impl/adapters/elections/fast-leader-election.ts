@@ -5,7 +5,7 @@ import {
   Elector,
   type LogEnd,
   type Message,
-  NOBODY,
+  NO_VOTE,
   type Notification,
   type Vote,
 } from "../../elections/fast-leader-election.ts";
@@ -20,7 +20,7 @@ type Parameters = {
   readonly groups: readonly number[];
   readonly timely: boolean;
 };
-interface Heard {
+interface NotificationFields {
   readonly phase: Notification["state"];
   readonly clock: number;
   readonly vote: (LogEnd & { readonly leader: NodeId }) | null;
@@ -38,7 +38,7 @@ const quorumsOf = ({ nodes, parameters }: Context<string, Parameters>): Quorums 
  * The model's restrictions on timing: only the first `running` servers start, and with `timely` the
  * finalize wait ends only for the best candidate.
  */
-const permitsOf = ({ nodes, parameters }: Context<string, Parameters>, quorums: Quorums) => {
+const guardsOf = ({ nodes, parameters }: Context<string, Parameters>, quorums: Quorums) => {
   const { running, timely } = parameters;
   const logOf = (sid: number): LogEnd => ({
     epoch: parameters.epochs[sid] ?? 0,
@@ -59,24 +59,24 @@ const permitsOf = ({ nodes, parameters }: Context<string, Parameters>, quorums: 
 const start = (context: Context<string, Parameters>): RunningNode => {
   const { ids, siteOf, idsOf } = sitesOf(context, "server", "observer");
   const quorums = quorumsOf(context);
-  const { logOf, mayStart, mayEnd } = permitsOf(context, quorums);
+  const { logOf, mayStart, mayEnd } = guardsOf(context, quorums);
   const self = siteOf(context.self);
   const core = new Elector(self, quorums);
 
   const voteOf = (vote: Vote) =>
-    vote.leader === NOBODY.leader ? null : { ...vote, leader: ids[vote.leader]! };
+    vote.leader === NO_VOTE.leader ? null : { ...vote, leader: ids[vote.leader]! };
   const sendOf = ({ to, state, round, vote }: Message): Send => ({
     to: idsOf(to),
     tag: "Notification",
     payload: { phase: state, clock: round, vote: voteOf(vote) },
   });
-  const heardOf = ({ phase, clock, vote }: Heard): Notification => ({
+  const notificationOf = ({ phase, clock, vote }: NotificationFields): Notification => ({
     state: phase,
     round: clock,
-    vote: vote === null ? NOBODY : { ...vote, leader: siteOf(vote.leader) },
+    vote: vote === null ? NO_VOTE : { ...vote, leader: siteOf(vote.leader) },
   });
   const isSettled = () => core.state !== "looking" && core.state !== "stopped";
-  const isDue = ({ tag, fields }: NodeEvent): boolean => {
+  const isEnabled = ({ tag, fields }: NodeEvent): boolean => {
     switch (tag) {
       case "Start":
         return core.state === "stopped" && mayStart(self);
@@ -88,25 +88,25 @@ const start = (context: Context<string, Parameters>): RunningNode => {
         return core.state === "looking" && !core.isFinal;
     }
   };
-  const answer = (event: NodeEvent) => {
+  const handle = (event: NodeEvent) => {
     const { tag, from, fields } = event;
     if (tag === "Notification")
-      return core.receive(siteOf(from), heardOf(fields as unknown as Heard));
-    if (!isDue(event)) return null;
+      return core.receive(siteOf(from), notificationOf(fields as unknown as NotificationFields));
+    if (!isEnabled(event)) return null;
     return tag === "Start" || tag === "LeaderLost" ? core.look(logOf(self)) : core.elapse();
   };
   const leadersOf = (votes: readonly (readonly [number, Vote])[]) =>
     new Map(votes.map(([sid, { leader }]) => [ids[sid]!, ids[leader]!]));
   return {
     take: (event) => {
-      const output = answer(event);
+      const output = handle(event);
       return output === null ? [] : carryOut(output, [], sendOf);
     },
     state: () => ({
       phase: core.state === "stopped" ? "asleep" : core.state,
       clock: core.round,
       vote: voteOf(core.vote),
-      received: leadersOf([...core.ballots]),
+      received: leadersOf([...core.receivedVotes]),
       settled: leadersOf([...core.settled].map(([sid, { vote }]) => [sid, vote])),
       isDeciding: core.isFinal,
     }),

@@ -3,9 +3,9 @@ import type { Adapter, StartNode } from "../../adapter.ts";
 import { Station } from "../../elections/le-lann.ts";
 
 const node: StartNode = ({ self, everyone }) => {
-  const place = everyone.indexOf(self);
-  const to = [everyone[(place + 1) % everyone.length]!];
-  const station = new Station(place + 1);
+  const position = everyone.indexOf(self);
+  const to = [everyone[(position + 1) % everyone.length]!];
+  const station = new Station(position + 1);
   return {
     take: ({ tag, fields }) => {
       const ids = tag === "Start" ? station.start() : station.receive(fields["id"] as number);

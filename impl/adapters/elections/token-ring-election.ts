@@ -7,18 +7,18 @@ import type { Adapter, NodeEvent, StartNode } from "../../adapter.ts";
 import { type Frame, Member, type Posting } from "../../elections/token-ring-election.ts";
 
 const node: StartNode = ({ self, everyone: ids }) => {
-  const placeOf = (id: unknown): number => ids.indexOf(id as NodeId);
-  const idsOf = (places: readonly number[]) => places.map((place) => ids[place]!);
-  const member = new Member(placeOf(self), ids.length);
+  const positionOf = (id: unknown): number => ids.indexOf(id as NodeId);
+  const idsOf = (positions: readonly number[]) => positions.map((position) => ids[position]!);
+  const member = new Member(positionOf(self), ids.length);
 
-  const placesIn = (field: unknown) => (field as readonly NodeId[]).map(placeOf);
+  const positionsIn = (field: unknown) => (field as readonly NodeId[]).map(positionOf);
   const frameOf = ({ tag, fields }: NodeEvent): Frame =>
     tag === "Election"
-      ? { kind: "election", members: placesIn(fields["members"]) }
+      ? { kind: "election", members: positionsIn(fields["members"]) }
       : {
           kind: "coordinator",
-          leader: placeOf(fields["leader"]),
-          told: placesIn(fields["told"]),
+          leader: positionOf(fields["leader"]),
+          informed: positionsIn(fields["told"]),
         };
   const sendOf = ({ to, frame }: Posting): Send => ({
     to: idsOf([to]),
@@ -26,20 +26,20 @@ const node: StartNode = ({ self, everyone: ids }) => {
       ? { tag: "Election", payload: { members: idsOf(frame.members) } }
       : {
           tag: "Coordinator",
-          payload: { leader: ids[frame.leader]!, told: idsOf(frame.told) },
+          payload: { leader: ids[frame.leader]!, told: idsOf(frame.informed) },
         }),
   });
   const lapOf = (frame: Frame) =>
     frame.kind === "election"
       ? { leader: null, path: idsOf(frame.members) }
-      : { leader: ids[frame.leader]!, path: idsOf(frame.told) };
+      : { leader: ids[frame.leader]!, path: idsOf(frame.informed) };
 
   return {
     take: (event) => {
       const { tag, fields } = event;
       const posting =
         tag === "Silence"
-          ? member.reportDown(placeOf(fields["peer"]))
+          ? member.reportDown(positionOf(fields["peer"]))
           : member.receive(frameOf(event));
       return posting === null ? [] : [sendOf(posting)];
     },

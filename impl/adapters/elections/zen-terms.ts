@@ -55,7 +55,7 @@ const node: StartNode = (context) => {
     const disk = [...written];
     const saved = disk.at(-1) ?? { term: 0, state: stateOf([]) };
     const core = new Coordinator(siteOf(context.self), [...ids.keys()], saved);
-    const answer = (event: NodeEvent) => {
+    const handle = (event: NodeEvent) => {
       const { candidate, term, value } = event.fields as Record<string, number>;
       if (event.kind === "message") return core.receive(siteOf(event.from), fromModel(event));
       if (event.kind === "timer") return core.join(siteOf(candidate), term!);
@@ -63,7 +63,7 @@ const node: StartNode = (context) => {
       return core.publish([...state.contents, { term: own.term, value: value! }]);
     };
     return {
-      take: (event) => carryOut(answer(event), disk, sendOf),
+      take: (event) => carryOut(handle(event), disk, sendOf),
       state: () => ({
         phase: phaseOf(core),
         term: core.saved.term,

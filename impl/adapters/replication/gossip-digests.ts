@@ -13,29 +13,29 @@ import {
 } from "../../replication/gossip-digests.ts";
 import { carryOut, sitesOf } from "../../sites.ts";
 
-interface Told {
+interface ModelChange {
   readonly by: NodeId;
   readonly of: string;
   readonly version: number;
 }
 interface Fields {
   readonly digest: ReadonlyMap<NodeId, number>;
-  readonly changes: ReadonlySet<Told>;
+  readonly changes: ReadonlySet<ModelChange>;
 }
 
 const VALUE = "value";
 
-const wordsOf = (context: Context) => {
+const translatorOf = (context: Context) => {
   const { ids, siteOf, idsOf } = sitesOf(context, "node");
 
-  const changesOf = (told: ReadonlySet<Told>): readonly Change[] =>
-    [...told]
+  const changesOf = (modelChanges: ReadonlySet<ModelChange>): readonly Change[] =>
+    [...modelChanges]
       .toSorted((one, other) => one.version - other.version)
       .map(({ by, of, version }) => {
         const key = of === "beat" ? HEARTBEAT : VALUE;
         return { site: siteOf(by), key, value: "", version };
       });
-  const told = (changes: readonly Change[]): ReadonlySet<Told> =>
+  const modelChanges = (changes: readonly Change[]): ReadonlySet<ModelChange> =>
     new Set(
       changes.map(({ site, key, version }) => {
         const of = key === HEARTBEAT ? "beat" : "value";
@@ -56,26 +56,26 @@ const wordsOf = (context: Context) => {
     const to = idsOf(message.to);
     if (message.kind === "ask")
       return { to, tag: "Ask", payload: { digest: byId(message.digest) } };
-    const changes = told(message.changes);
+    const changes = modelChanges(message.changes);
     if (message.kind === "news") return { to, tag: "News", payload: { changes } };
     return { to, tag: "Answer", payload: { digest: byId(message.digest), changes } };
   };
-  return { ids, siteOf, told, contentOf, sendOf };
+  return { ids, siteOf, told: modelChanges, contentOf, sendOf };
 };
 
 const node: StartNode<{ room: number; patience: number }> = (context) => {
   const { self, peers, parameters } = context;
-  const { ids, siteOf, told, contentOf, sendOf } = wordsOf(context);
+  const { ids, siteOf, told: modelChanges, contentOf, sendOf } = translatorOf(context);
   const core = new Gossip(siteOf(self), ids.length, {
-    room: parameters.room,
-    patience: parameters.patience,
+    maxChanges: parameters.room,
+    suspectAfter: parameters.patience,
   });
 
   const take = (event: NodeEvent): readonly Send[] => {
     if (event.tag === "Write") core.write(VALUE, "");
     else if (event.tag === "Beat") core.beat();
     else if (event.tag === "Gossip")
-      return carryOut(core.ask(siteOf(event.fields["peer"])), [], sendOf);
+      return carryOut(core.gossipWith(siteOf(event.fields["peer"])), [], sendOf);
     else return carryOut(core.receive(siteOf(event.from), contentOf(event)), [], sendOf);
     return [];
   };
@@ -84,7 +84,7 @@ const node: StartNode<{ room: number; patience: number }> = (context) => {
   return {
     take,
     state: () => ({
-      known: told(core.changes),
+      known: modelChanges(core.changes),
       silence: new Map(peers.map((id) => [id, silenceOf(id)])),
     }),
   };

@@ -17,13 +17,13 @@ import { carryOut, sitesOf } from "../../sites.ts";
 type Parameters = Readonly<{ minInSync: number }>;
 
 /** The partition state as the model represents it: node ids, and the ISR as a set. */
-interface Decision {
+interface PartitionFields {
   readonly leader: NodeId;
   readonly epoch: number;
   readonly isr: ReadonlySet<NodeId>;
   readonly version: number;
 }
-type Answer = Omit<Fetched, "entries"> & { readonly records: readonly number[] };
+type FetchResponse = Omit<Fetched, "entries"> & { readonly records: readonly number[] };
 
 const hostOf = (context: Context) => {
   const { siteOf, idsOf } = sitesOf(context, "replica", "controller");
@@ -53,7 +53,7 @@ const hostOf = (context: Context) => {
       }
     }
   };
-  const partitionFrom = ({ leader, epoch, isr, version }: Decision): Partition => ({
+  const partitionFrom = ({ leader, epoch, isr, version }: PartitionFields): Partition => ({
     leader: siteOf(leader),
     epoch,
     isr: sitesIn(isr),
@@ -73,16 +73,16 @@ const controller: StartNode = (context, initial) => {
   const { siteOf, idsOf, setOf, sitesIn, partitionFrom, sendOf } = hostOf(context);
   const core = new Controller(
     context.nodes["replica"]!.map(siteOf),
-    partitionFrom(initial as Decision),
+    partitionFrom(initial as PartitionFields),
   );
-  const tell = ({ tag, fields }: NodeEvent) => {
+  const handle = ({ tag, fields }: NodeEvent) => {
     if (tag === "Elect") return core.elect(siteOf(fields["replica"]));
-    const { isr, version } = fields as unknown as Pick<Decision, "isr" | "version">;
+    const { isr, version } = fields as unknown as Pick<PartitionFields, "isr" | "version">;
     return core.alterIsr({ kind: "alter-isr", isr: sitesIn(isr), version });
   };
   return {
     sent: carryOut(core.announce(), [], sendOf),
-    take: (event) => carryOut(tell(event), [], sendOf),
+    take: (event) => carryOut(handle(event), [], sendOf),
     state: () => {
       const { leader, isr, ...numbers } = core.partition;
       return { ...numbers, leader: idsOf([leader])[0], isr: setOf(isr) };
@@ -97,20 +97,20 @@ const run = (
   first: Effects = NOTHING,
 ): RunningNode => {
   const { siteOf, idsOf, setOf, partitionFrom, sendOf } = hostOf(context);
-  const tell = ({ tag, from, fields }: NodeEvent): Effects => {
+  const handle = ({ tag, from, fields }: NodeEvent): Effects => {
     const site = siteOf(from);
     switch (tag) {
       case "LeaderAndIsr":
         return core.receive(site, {
           kind: "partition",
-          ...partitionFrom(fields as unknown as Decision),
+          ...partitionFrom(fields as unknown as PartitionFields),
         });
       case "Fetch":
         return core.receive(site, { ...(fields as unknown as Fetch), kind: "fetch" });
       case "Fetched": {
-        const { records, ...answer } = fields as unknown as Answer;
+        const { records, ...response } = fields as unknown as FetchResponse;
         const entries = records.map((epoch) => ({ epoch, data: "" }));
-        return core.receive(site, { ...answer, entries, kind: "fetched" });
+        return core.receive(site, { ...response, entries, kind: "fetched" });
       }
       case "Produce":
         return core.produce("");
@@ -120,7 +120,7 @@ const run = (
   };
   return {
     sent: carryOut(first, disk, sendOf),
-    take: (event) => carryOut(tell(event), disk, sendOf),
+    take: (event) => carryOut(handle(event), disk, sendOf),
     state: () => {
       const { epoch, leader, leadership, log } = core;
       return {

@@ -21,7 +21,7 @@ interface Version {
 
 const TAGS = { ask: "Ask", holds: "Holds", store: "Store", stored: "Stored" } as const;
 
-const wordsOf = (context: Context) => {
+const translatorOf = (context: Context) => {
   const { siteOf, idsOf, ids } = sitesOf(context, "coordinator", "replica");
   const versionOf = ({ number, by }: Copy): Version => ({ number, by: ids[by] ?? null });
   const copyOf = ({ number, by }: Version): Copy =>
@@ -43,28 +43,28 @@ const wordsOf = (context: Context) => {
 
 const coordinator: StartNode<Omit<Options, "replicas">> = (context) => {
   const { self, nodes, parameters } = context;
-  const { siteOf, idsOf, versionOf, contentOf, sendOf } = wordsOf(context);
+  const { siteOf, idsOf, versionOf, contentOf, sendOf } = translatorOf(context);
   const replicas = nodes["replica"]!.map(siteOf);
   const core = new Coordinator(siteOf(self), { ...parameters, replicas });
-  const answer = (event: NodeEvent) => {
+  const handle = (event: NodeEvent) => {
     if (event.tag === "Read") return core.read();
     if (event.tag === "Write") return core.write(self);
     return core.receive(siteOf(event.from), contentOf(event));
   };
   return {
-    take: (event) => carryOut(answer(event), [], sendOf),
+    take: (event) => carryOut(handle(event), [], sendOf),
     state: () => ({
       phase: core.phase,
       does: core.isWriting ? "write" : "read",
       call: core.call,
-      answers: new Set(idsOf([...core.answers])),
+      answers: new Set(idsOf([...core.responders])),
       version: versionOf(core.copy),
     }),
   };
 };
 
 const replica: StartNode = (context) => {
-  const { siteOf, versionOf, contentOf, sendOf } = wordsOf(context);
+  const { siteOf, versionOf, contentOf, sendOf } = translatorOf(context);
   const run = (written: readonly Copy[]): RunningNode => {
     const [core, log] = [Replica.recover(written), [...written]];
     return {

@@ -9,55 +9,55 @@ import { sitesOf } from "../../sites.ts";
 import { Client } from "../../traitors/pbft/client.ts";
 import type { Message } from "../../traitors/pbft/messages.ts";
 import { Replica } from "../../traitors/pbft/replica.ts";
-import { heard, said } from "./pbft/messages.ts";
+import { fromModel, toModel } from "./pbft/messages.ts";
 import {
   type Letter,
   letterService,
   NULL,
   type Order,
   type Parameters,
-  type Words,
-  wordsOf,
-} from "./pbft/words.ts";
+  type Translator,
+  translatorOf,
+} from "./pbft/translator.ts";
 
 const replica: StartNode<Parameters> = (context) => {
   const { parameters, self } = context;
   const { ids, siteOf, idsOf } = sitesOf(context, "replica", "client");
-  const words = wordsOf(parameters);
+  const translator = translatorOf(parameters);
   const service = letterService();
   const site = siteOf(self);
-  const core = new Replica(site, words.group, words.keys[site]!, service);
+  const core = new Replica(site, translator.group, translator.keys[site]!, service);
   const idOf = (one: number): NodeId => ids[one]!;
 
   /** Proposes a request, if the request and the next slot are within the model's bounds. */
   const order = (request: Letter): Output<Message> => {
     const slot = core.nextSlot;
-    const isThere = request === "a" || parameters.requests > 1;
-    if (!isThere || slot === null || slot > parameters.slots) return NOTHING;
-    return core.propose(words.batchOf({ slot, request }));
+    const isInBounds = request === "a" || parameters.requests > 1;
+    if (!isInBounds || slot === null || slot > parameters.slots) return NOTHING;
+    return core.propose(translator.batchOf({ slot, request }));
   };
   const handle = (event: NodeEvent): Output<Message> => {
     if (event.tag === "Request") return order(event.fields["request"] as Letter);
     if (event.tag === "Timeout") return core.view + 1 < parameters.views ? core.timeout() : NOTHING;
-    const content = heard(words, event, siteOf);
+    const content = fromModel(translator, event, siteOf);
     return content === null ? NOTHING : core.receive(siteOf(event.from), content);
   };
   /** Performs state transfer immediately, since a stable checkpoint in the model has its state. */
   const fetched = (): readonly Message[] =>
-    core.missing === null ? [] : core.install(words.snapshotOf(core.missing.digest)).messages;
+    core.missing === null ? [] : core.install(translator.snapshotOf(core.missing.digest)).messages;
 
   return {
     take: (event) =>
       [...handle(event).messages, ...fetched()]
         .filter(({ to }) => to.every((one) => one in ids))
-        .map((message) => ({ to: idsOf(message.to), ...said(words, message, idOf) })),
-    state: () => stateOf(core, words, service.letters, idOf),
+        .map((message) => ({ to: idsOf(message.to), ...toModel(translator, message, idOf) })),
+    state: () => stateOf(core, translator, service.letters, idOf),
   };
 };
 
 const stateOf = (
   core: Replica,
-  words: Words,
+  translator: Translator,
   letters: ReadonlyMap<number, Letter>,
   idOf: (site: number) => NodeId,
 ) => {
@@ -69,7 +69,7 @@ const stateOf = (
         by: idOf(by),
         view,
         slot,
-        request: words.letterIn(digest),
+        request: translator.letterIn(digest),
       })),
     );
   const ordered = slots.filter(([, { batch }]) => batch !== null);
@@ -77,33 +77,38 @@ const stateOf = (
     view,
     phase: core.isChanging ? "changing" : "normal",
     executed: Array.from({ length: core.state.slot }, (_, at) => letters.get(at + 1) ?? NULL),
-    stable: checkpoints.stable && words.stableIn(checkpoints.stable),
-    accepted: new Map(ordered.map(([slot, { batch }]) => [slot, words.letterIn(batch!)])),
+    stable: checkpoints.stable && translator.stableIn(checkpoints.stable),
+    accepted: new Map(ordered.map(([slot, { batch }]) => [slot, translator.letterIn(batch!)])),
     committed: new Set(slots.flatMap(([slot, { isPrepared }]) => (isPrepared ? [slot] : []))),
-    prepared: new Map(Array.from(core.certificates, ([slot, one]) => [slot, words.orderIn(one)])),
+    prepared: new Map(
+      Array.from(core.certificates, ([slot, one]) => [slot, translator.orderIn(one)]),
+    ),
     prepares: new Set(votesIn("prepares")),
     commits: new Set(votesIn("commits")),
     checkpoints: new Set(
       [...checkpoints.polls].flatMap(([slot, { votes }]) =>
         Array.from(votes, ([by, { digest }]) => ({
-          ...words.stableIn({ slot, digest }),
+          ...translator.stableIn({ slot, digest }),
           by: idOf(by),
         })),
       ),
     ),
     changes: new Set(
-      Array.from(core.changes, ([by, change]) => ({ ...words.changeIn(change), by: idOf(by) })),
+      Array.from(core.changes, ([by, change]) => ({
+        ...translator.changeIn(change),
+        by: idOf(by),
+      })),
     ),
   };
 };
 
 /** Runs one PBFT client per slot, since the model matches replies by slot, not by request. */
 const client: StartNode<Parameters> = (context) => {
-  const { group, keys } = wordsOf(context.parameters);
+  const { group, keys } = translatorOf(context.parameters);
   const { ids, siteOf } = sitesOf(context, "replica", "client");
   const cores = Array.from({ length: context.parameters.slots }, () => {
     const core = new Client(group.replicas, group, keys.at(-1)!);
-    core.ask("a");
+    core.invoke("a");
     return core;
   });
   return {

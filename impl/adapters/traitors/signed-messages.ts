@@ -12,7 +12,7 @@ import {
   Commander,
   Lieutenant,
   type Message,
-  type Orders,
+  type GeneralConfig,
 } from "../../traitors/signed-messages.ts";
 import { decode, encode, signOrder } from "../../traitors/signed-orders.ts";
 
@@ -35,7 +35,7 @@ const signatureOf = (general: number, order: Order): Uint8Array => {
 const generalOf = (context: Context) => {
   const { ids, siteOf, idsOf } = sitesOf(context, "commander", "lieutenant");
   const self = siteOf(context.self);
-  const known: Orders = {
+  const known: GeneralConfig = {
     campaign: CAMPAIGN,
     self,
     privateKey: keysOf(self).privateKey,

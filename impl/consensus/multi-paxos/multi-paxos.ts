@@ -13,7 +13,7 @@ import type { Acceptor } from "./acceptor.ts";
 import type { Campaign } from "./campaign.ts";
 import type { Leadership } from "./leadership.ts";
 import type { Log } from "./log.ts";
-import { completed, type Options } from "./options.ts";
+import { withDefaults, type Options } from "./options.ts";
 import { Server } from "./server.ts";
 import type { Content, DiskRecord, Effects, Request, Snapshot } from "./values.ts";
 
@@ -22,7 +22,7 @@ export class MultiPaxos {
 
   /** @param servers all servers of the cluster, including this one */
   constructor(self: number, servers: readonly number[], options: Partial<Options> = {}) {
-    this.#server = new Server(self, servers, completed(options));
+    this.#server = new Server(self, servers, withDefaults(options));
   }
 
   /**
@@ -43,7 +43,7 @@ export class MultiPaxos {
       if (record.kind === "snapshot") log.restore(record.snapshot);
     }
     // The server may have acknowledged a leader just before the crash: honour that leader's lease.
-    core.#server.hearsLeader = true;
+    core.#server.inLease = true;
     return core;
   }
 
@@ -98,7 +98,7 @@ export class MultiPaxos {
    * minimum leader timeout has passed since startup or the last `restartsTimer`.
    */
   leaseTimeout(): Effects {
-    this.#server.hearsLeader = false;
+    this.#server.inLease = false;
     return this.#effects();
   }
 
@@ -170,7 +170,7 @@ export class MultiPaxos {
   /** Drains all pending effects together, so that no message is sent without its disk records. */
   #effects(): Effects {
     const { acceptor, log, outbox } = this.#server;
-    this.#server.goOn();
+    this.#server.flush();
     return {
       records: acceptor.takeUnwritten(),
       messages: outbox.take(),

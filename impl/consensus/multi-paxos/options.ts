@@ -13,15 +13,15 @@ export interface Options {
   readonly batchSizeMax: number;
 }
 
-const SHIPPED: Options = { checkQuorum: true, window: 16, batchSizeMax: 256 };
+const DEFAULTS: Options = { checkQuorum: true, window: 16, batchSizeMax: 256 };
 
 /**
  * Fills in default options.
  *
  * @throws RangeError for a limit below 1, which would block all proposals
  */
-export const completed = (options: Partial<Options>): Options => {
-  const all = { ...SHIPPED, ...options };
+export const withDefaults = (options: Partial<Options>): Options => {
+  const all = { ...DEFAULTS, ...options };
   for (const name of ["window", "batchSizeMax"] as const)
     if (!(all[name] >= 1)) throw new RangeError(`${name} must be at least 1: ${all[name]}`);
   return all;

@@ -9,7 +9,7 @@ export class Rounds {
   readonly #self: number;
   readonly #servers: readonly number[];
   readonly #reads = new Reads();
-  readonly #answeredBy = new Map<number, number>();
+  readonly #ackedBy = new Map<number, number>();
   #sent = 0;
   /** The latest heartbeat round at the time of the previous quorum check. */
   #checked = 0;
@@ -26,8 +26,8 @@ export class Rounds {
   /**
    * Whether pending reads need a new heartbeat round. While one is in flight, reads are batched.
    */
-  get isDue(): boolean {
-    return this.#reads.awaited > this.#sent && this.#answered >= this.#sent;
+  get isNeeded(): boolean {
+    return this.#reads.awaited > this.#sent && this.#ackedRound >= this.#sent;
   }
 
   /** Starts a heartbeat round and returns its number. */
@@ -36,32 +36,32 @@ export class Rounds {
     return this.#sent;
   }
 
-  hear(site: number, round: number): void {
-    this.#answeredBy.set(site, Math.max(round, this.#answeredBy.get(site) ?? 0));
+  recordAck(site: number, round: number): void {
+    this.#ackedBy.set(site, Math.max(round, this.#ackedBy.get(site) ?? 0));
   }
 
   /** Quorum check: whether a majority has acknowledged a heartbeat since the previous check. */
   takeActivity(): boolean {
-    const isActive = this.#answered >= this.#checked;
+    const isActive = this.#ackedRound >= this.#checked;
     this.#checked = this.#sent;
     return isActive;
   }
 
   /** @param freshFrom the oldest heartbeat round recent enough for its acks to grant a lease */
   read(read: Read, freshFrom: number): void {
-    const answered = this.#answered;
-    const isLeased = answered > 0 && answered >= freshFrom;
-    this.#reads.add(read, isLeased ? answered : this.#reads.beginRound());
+    const ackedRound = this.#ackedRound;
+    const isLeased = ackedRound > 0 && ackedRound >= freshFrom;
+    this.#reads.add(read, isLeased ? ackedRound : this.#reads.beginRound());
   }
 
   takeReads(): readonly Read[] {
-    return this.#reads.isEmpty ? [] : this.#reads.takeConfirmed(this.#answered);
+    return this.#reads.isEmpty ? [] : this.#reads.takeConfirmed(this.#ackedRound);
   }
 
   /** The latest heartbeat round that a majority has acknowledged. */
-  get #answered(): number {
-    const answeredBy = (site: number) =>
-      site === this.#self ? this.#sent : (this.#answeredBy.get(site) ?? 0);
-    return reachedByMajority(this.#servers, answeredBy) ?? 0;
+  get #ackedRound(): number {
+    const ackedBy = (site: number) =>
+      site === this.#self ? this.#sent : (this.#ackedBy.get(site) ?? 0);
+    return reachedByMajority(this.#servers, ackedBy) ?? 0;
   }
 }

@@ -26,7 +26,7 @@ export class Server {
   #leadership: Leadership | null = null;
   #leader: number | null = null;
   /** Whether a leader may hold a lease: it made contact within the minimum leader timeout. */
-  hearsLeader = false;
+  inLease = false;
   #restartsTimer = false;
 
   constructor(self: number, servers: readonly number[], options: Options) {
@@ -67,7 +67,7 @@ export class Server {
   }
 
   receive(from: number, message: Content): void {
-    if (this.#servers.includes(from)) this.#hear(from, message);
+    if (this.#servers.includes(from)) this.#handle(from, message);
   }
 
   read(id: number, freshFrom: number): void {
@@ -85,13 +85,13 @@ export class Server {
   }
 
   /** Starts the work that the last input unblocked: queued proposals, and heartbeats for reads. */
-  goOn(): void {
+  flush(): void {
     while (this.#leadership?.hasBatch) {
       const { next: slot } = this.#leadership;
       this.#propose({ slot, batch: this.#leadership.takeBatch() });
     }
     const rounds = this.#leadership?.rounds;
-    if (rounds?.isDue) this.outbox.sendToPeers(this.#heartbeat(rounds.begin(), []));
+    if (rounds?.isNeeded) this.outbox.sendToPeers(this.#heartbeat(rounds.begin(), []));
     for (const { site, id, index } of rounds?.takeReads() ?? [])
       if (site === this.#self) this.#reads.add({ id, index });
       else this.outbox.send(site, { kind: "read-index", id, index });
@@ -108,28 +108,28 @@ export class Server {
     return restartsTimer;
   }
 
-  #hear(from: number, message: Content): void {
+  #handle(from: number, message: Content): void {
     switch (message.kind) {
       case "prepare":
         return this.#promise(from, message.ballot, message.first);
       case "promise":
         return this.#countPromise(from, message);
       case "accept":
-        if (this.#obeys(from, message.ballot) && !this.#hasAccepted(message))
+        if (this.#acceptsLeader(from, message.ballot) && !this.#hasAccepted(message))
           this.#accept(from, message);
         return;
       case "accepted":
         if (message.ballot === this.acceptor.promised) this.#countVote(from, message.slot);
         return;
       case "refused":
-        return this.#giveWay(message.promised);
+        return this.#stepDown(message.promised);
       case "chosen":
         return this.#learn(message);
       case "heartbeat":
-        return this.#keepUp(from, message);
+        return this.#handleHeartbeat(from, message);
       case "heard":
         if (message.ballot === this.acceptor.promised)
-          this.#leadership?.rounds.hear(from, message.round);
+          this.#leadership?.rounds.recordAck(from, message.round);
         return;
       case "behind":
         return this.#bringUpToDate(from, message.firstUnknown);
@@ -145,7 +145,7 @@ export class Server {
   /** Paxos phase 1a: sends a prepare request with a new ballot. */
   #prepare(): void {
     this.#follow(null);
-    this.hearsLeader = false;
+    this.inLease = false;
     this.acceptor.promise(this.acceptor.promised + 1);
     this.#campaign = new Campaign();
     const { promised: ballot } = this.acceptor;
@@ -159,8 +159,8 @@ export class Server {
   #promise(from: number, ballot: number, first: number): void {
     const { promised } = this.acceptor;
     if (ballot < promised) this.outbox.send(from, { kind: "refused", promised });
-    if (ballot <= promised || (this.#options.checkQuorum && this.hearsLeader)) return;
-    this.#giveWay(ballot);
+    if (ballot <= promised || (this.#options.checkQuorum && this.inLease)) return;
+    this.#stepDown(ballot);
     this.#restartsTimer = true;
     const snapshot = first <= this.log.snapshot.slot ? this.log.snapshot : null;
     const accepted = this.acceptor.acceptedFrom(first);
@@ -193,7 +193,7 @@ export class Server {
   }
 
   /** Follows the sender and returns true, unless a higher ballot was promised: then rejects it. */
-  #obeys(from: number, ballot: number): boolean {
+  #acceptsLeader(from: number, ballot: number): boolean {
     const { promised } = this.acceptor;
     if (ballot < promised) this.outbox.send(from, { kind: "refused", promised });
     else this.#follow(from);
@@ -233,8 +233,8 @@ export class Server {
     return { kind: "heartbeat", ballot, round, firstUnknown: this.log.firstUnknown, open };
   }
 
-  #keepUp(from: number, { ballot, round, firstUnknown: known, open }: Heartbeat): void {
-    if (!this.#obeys(from, ballot)) return;
+  #handleHeartbeat(from: number, { ballot, round, firstUnknown: known, open }: Heartbeat): void {
+    if (!this.#acceptsLeader(from, ballot)) return;
     this.outbox.send(from, { kind: "heard", ballot, round });
     for (const proposal of open) this.#accept(from, proposal);
     const { firstUnknown } = this.log;
@@ -265,7 +265,7 @@ export class Server {
   }
 
   /** Steps down on learning of a higher ballot, with which another server may be leading. */
-  #giveWay(ballot: number): void {
+  #stepDown(ballot: number): void {
     if (ballot <= this.acceptor.promised) return;
     this.acceptor.promise(ballot);
     this.#follow(null);
@@ -277,7 +277,7 @@ export class Server {
     if (leader === null) return;
     this.#restartsTimer = true;
     // Only a timeout ends the lease, since its holder may be unaware of higher ballots.
-    if (leader !== this.#self) this.hearsLeader = true;
+    if (leader !== this.#self) this.inLease = true;
   }
 
   #isMajority(count: number): boolean {

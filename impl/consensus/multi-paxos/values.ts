@@ -88,14 +88,14 @@ export interface Heartbeat {
 }
 
 /** Acknowledges a heartbeat: the sender has not promised a higher ballot. */
-interface Heard {
+interface HeartbeatAck {
   readonly kind: "heard";
   readonly ballot: number;
   readonly round: number;
 }
 
 /** A lagging server's request for the chosen values from slot `firstUnknown` onward. */
-interface Behind {
+interface CatchUpRequest {
   readonly kind: "behind";
   readonly firstUnknown: number;
 }
@@ -113,8 +113,8 @@ export type Content =
   | Refused
   | ({ readonly kind: "chosen" } & Entry)
   | Heartbeat
-  | Heard
-  | Behind
+  | HeartbeatAck
+  | CatchUpRequest
   | Install
   | ReadMessage;
 

@@ -2,7 +2,7 @@
 import type { Log } from "./log.ts";
 import type { Append, Appended, Install, Refused } from "./values.ts";
 
-export const takeEntries = (
+export const handleAppend = (
   log: Log,
   { after, entries, commit, round }: Append,
 ): Appended | Refused => {
@@ -17,7 +17,7 @@ export const takeEntries = (
 };
 
 /** Installs a snapshot. A stale one is skipped but still acknowledged, since the leader waits. */
-export const takeSnapshot = (log: Log, { snapshot, round }: Install): Appended => {
+export const handleSnapshot = (log: Log, { snapshot, round }: Install): Appended => {
   if (snapshot.index > log.commit) log.install(snapshot);
   return { kind: "appended", index: log.commit, round };
 };

@@ -1,7 +1,14 @@
 /** The volatile state and replication logic of a Raft leader. Discarded when it steps down. */
 import { type Read, Reads } from "../reads.ts";
 import type { Log } from "./log.ts";
-import { changed, isJoint, type Members, membersOf, settled, votersOf } from "./membership.ts";
+import {
+  nextMembership,
+  isJoint,
+  type Members,
+  membersOf,
+  leaveJoint,
+  votersOf,
+} from "./membership.ts";
 import type { Options } from "./options.ts";
 import { Progress } from "./progress.ts";
 import { isQuorum, reachedByQuorum } from "./quorum.ts";
@@ -27,7 +34,7 @@ export class Leadership {
   readonly #progress = new Map<number, Progress>();
   readonly #reads = new Reads();
   /** The target of the leadership transfer in progress, if any. */
-  #heir: { readonly site: number; readonly isTold: boolean } | null = null;
+  #transferee: { readonly site: number; readonly isNotified: boolean } | null = null;
   /**
    * Whether lease reads are safe. Permanently false once TimeoutNow is sent, since the transferee
    * may then be elected at any time, despite the lease.
@@ -49,7 +56,7 @@ export class Leadership {
   }
 
   /** Whether a membership change that removes this leader from the voters has been committed. */
-  get isOver(): boolean {
+  get isRemoved(): boolean {
     const { membership, isMembershipCommitted } = this.#log;
     return isMembershipCommitted && !votersOf(membership).includes(this.#self);
   }
@@ -69,7 +76,7 @@ export class Leadership {
 
   /** Appends a command. Drops it during a leadership transfer, so the transferee can catch up. */
   propose(command: Command): void {
-    if (this.#heir === null) this.#append({ kind: "command", command });
+    if (this.#transferee === null) this.#append({ kind: "command", command });
   }
 
   /**
@@ -80,41 +87,42 @@ export class Leadership {
   changeMembers(members: Members): void {
     const { membership, isMembershipCommitted, commit } = this.#log;
     const isSettled = isMembershipCommitted && !isJoint(membership);
-    if (this.#heir === null && isSettled && this.#log.termAt(commit) === this.#term)
-      this.#append({ kind: "membership", membership: changed(membership, members) });
+    if (this.#transferee === null && isSettled && this.#log.termAt(commit) === this.#term)
+      this.#append({ kind: "membership", membership: nextMembership(membership, members) });
   }
 
   /** Whether the peer lacks entries, the commit index or a read round, and may be sent them now. */
-  hasNewsFor(peer: number): boolean {
-    const { isInstalling, isPaused, next, told } = this.progressOf(peer);
+  needsAppend(peer: number): boolean {
+    const { isInstalling, isPaused, next, lastSent } = this.progressOf(peer);
     const { last, commit } = this.#log;
     // The peer's next entry has been compacted, so it needs the snapshot in any case.
-    if (this.#placeOf(peer) === undefined) return !isInstalling;
+    if (this.#prevPosition(peer) === undefined) return !isInstalling;
     return (
-      !isPaused && (next <= last.index || told.commit < commit || told.round < this.#reads.awaited)
+      !isPaused &&
+      (next <= last.index || lastSent.commit < commit || lastSent.round < this.#reads.awaited)
     );
   }
 
   /** Returns at least one message for the peer, and more while it lags and flow control allows. */
   replicate(peer: number): readonly Message[] {
     const messages = [this.#next(peer)];
-    while (this.hasNewsFor(peer)) messages.push(this.#next(peer));
+    while (this.needsAppend(peer)) messages.push(this.#next(peer));
     return messages;
   }
 
   heartbeat(peers: readonly number[]): readonly Message[] {
     this.#reads.beginRound();
-    return peers.map((peer) => this.#entries(peer, this.#placeOf(peer) ?? START, []));
+    return peers.map((peer) => this.#entries(peer, this.#prevPosition(peer) ?? START, []));
   }
 
-  hear(from: number, answer: Appended | Refused): readonly Message[] {
+  handleResponse(from: number, response: Appended | Refused): readonly Message[] {
     if (!this.peers.includes(from)) return [];
     const progress = this.progressOf(from);
-    progress.hear(answer.round);
-    if (answer.kind === "appended") progress.accepted(answer.index);
-    else progress.refused(answer.index, this.#log.lastCommon(answer.hint).index);
+    progress.recordResponse(response.round);
+    if (response.kind === "appended") progress.accepted(response.index);
+    else progress.refused(response.index, this.#log.lastCommon(response.hint).index);
     this.commit();
-    return this.#tellHeir();
+    return this.#maybeSendTimeoutNow();
   }
 
   /** CheckQuorum: whether a quorum has responded since the previous check. */
@@ -127,40 +135,41 @@ export class Leadership {
 
   /** @param freshFrom the oldest heartbeat round recent enough for its acks to grant a lease */
   read(site: number, id: number, freshFrom: number): void {
-    const answered = this.#answered;
-    const isLeased = this.#hasLease && answered > 0 && answered >= freshFrom;
+    const ackedRound = this.#ackedRound;
+    const isLeased = this.#hasLease && ackedRound > 0 && ackedRound >= freshFrom;
     const index = Math.max(this.#log.commit, this.#start);
-    this.#reads.add({ site, id, index }, isLeased ? answered : this.#reads.beginRound());
+    this.#reads.add({ site, id, index }, isLeased ? ackedRound : this.#reads.beginRound());
   }
 
   takeReads(): readonly Read[] {
-    return this.#reads.isEmpty ? [] : this.#reads.takeConfirmed(this.#answered);
+    return this.#reads.isEmpty ? [] : this.#reads.takeConfirmed(this.#ackedRound);
   }
 
-  handOver(heir: number): readonly Message[] {
-    if (heir === this.#self || !votersOf(this.#log.membership).includes(heir)) return [];
-    this.#heir = { site: heir, isTold: false };
-    return this.#tellHeir();
+  transferLeadership(transferee: number): readonly Message[] {
+    if (transferee === this.#self || !votersOf(this.#log.membership).includes(transferee))
+      return [];
+    this.#transferee = { site: transferee, isNotified: false };
+    return this.#maybeSendTimeoutNow();
   }
 
   /** Aborts a leadership transfer whose target was not elected within the election timeout. */
-  keepOffice(): void {
-    this.#heir = null;
+  abortTransfer(): void {
+    this.#transferee = null;
   }
 
   /** Sends TimeoutNow to the transferee once its log is complete; before that it could not win. */
-  #tellHeir(): readonly Message[] {
-    if (this.#heir === null || this.#heir.isTold) return [];
-    const { site } = this.#heir;
+  #maybeSendTimeoutNow(): readonly Message[] {
+    if (this.#transferee === null || this.#transferee.isNotified) return [];
+    const { site } = this.#transferee;
     if (this.progressOf(site).match < this.#log.last.index) return [];
-    this.#heir = { site, isTold: true };
+    this.#transferee = { site, isNotified: true };
     this.#hasLease = false;
     return [this.#to(site, { kind: "timeout-now" })];
   }
 
   /** The latest heartbeat round that a quorum has acknowledged. */
-  get #answered(): number {
-    return this.#reachedBy(({ answered }) => answered, this.#reads.round);
+  get #ackedRound(): number {
+    return this.#reachedBy(({ ackedRound }) => ackedRound, this.#reads.round);
   }
 
   #reachedBy(valueOf: (progress: Progress) => number, own: number): number {
@@ -184,12 +193,12 @@ export class Leadership {
     if (this.#log.termAt(index) !== this.#term || !this.#log.commitTo(index)) return;
     const { membership, isMembershipCommitted } = this.#log;
     if (isMembershipCommitted && isJoint(membership))
-      this.#append({ kind: "membership", membership: settled(membership) });
+      this.#append({ kind: "membership", membership: leaveJoint(membership) });
   }
 
   #next(peer: number): Message {
     const progress = this.progressOf(peer);
-    const after = this.#placeOf(peer);
+    const after = this.#prevPosition(peer);
     if (after === undefined) return this.#install(peer);
     const { batchLengthMax } = this.#options;
     const entries = progress.isFull ? [] : this.#log.batchAfter(after.index, batchLengthMax);
@@ -200,7 +209,7 @@ export class Leadership {
   /**
    * Returns prevLogIndex and prevLogTerm for a peer; undefined if that entry has been compacted.
    */
-  #placeOf(peer: number): Position | undefined {
+  #prevPosition(peer: number): Position | undefined {
     const index = this.progressOf(peer).next - 1;
     const term = this.#log.termAt(index);
     return term === undefined ? undefined : { index, term };
@@ -208,7 +217,7 @@ export class Leadership {
 
   #entries(peer: number, after: Position, entries: readonly Entry[]): Message {
     const { commit } = this.#log;
-    this.progressOf(peer).told = { commit, round: this.round };
+    this.progressOf(peer).lastSent = { commit, round: this.round };
     return this.#to(peer, { kind: "append", after, entries, commit, round: this.round });
   }
 

@@ -23,7 +23,7 @@ export class Log {
   /** The last log index guaranteed to be durable before the next message is sent. */
   #synced = 0;
   /** The last log index returned to the host for writing, whether fsynced yet or not. */
-  #given = 0;
+  #emitted = 0;
   #unwritten: DiskRecord[] = [];
   /** A received snapshot that the host has not yet installed in the state machine. */
   #installed: Snapshot | null = null;
@@ -116,7 +116,7 @@ export class Log {
     const after = this.#synced;
     if (after === this.last.index) return;
     this.#unwritten.push({ kind: "entries", after, entries: this.batchAfter(after, Infinity) });
-    this.#synced = this.#given = this.last.index;
+    this.#synced = this.#emitted = this.last.index;
   }
 
   /**
@@ -136,9 +136,9 @@ export class Log {
 
   /** Raises the commit index. Returns whether it advanced. */
   commitTo(index: number): boolean {
-    const isNews = index > this.#commit;
-    if (isNews) this.#commit = index;
-    return isNews;
+    const advances = index > this.#commit;
+    if (advances) this.#commit = index;
+    return advances;
   }
 
   /** @param state the state machine's state after applying the entry at `index` */
@@ -164,7 +164,7 @@ export class Log {
         throw new Error(`gap in the log records: entry ${record.after} is missing`);
       this.#replaceAfter(record.after, record.entries);
     }
-    this.#synced = this.#given = this.last.index;
+    this.#synced = this.#emitted = this.last.index;
     this.#unwritten = [];
   }
 
@@ -176,9 +176,9 @@ export class Log {
 
   /** Takes the new entries that the host may write asynchronously, in parallel with replication. */
   takeLater(): readonly DiskRecord[] {
-    const after = this.#given;
+    const after = this.#emitted;
     if (after === this.last.index) return [];
-    this.#given = this.last.index;
+    this.#emitted = this.last.index;
     return [{ kind: "entries", after, entries: this.batchAfter(after, Infinity) }];
   }
 
@@ -204,7 +204,7 @@ export class Log {
     this.#commit = Math.max(this.#commit, snapshot.index);
     this.#applied = Math.max(this.#applied, snapshot.index);
     this.#synced = isContinued ? Math.max(this.#synced, snapshot.index) : snapshot.index;
-    this.#given = Math.max(this.#synced, Math.min(this.#given, this.last.index));
+    this.#emitted = Math.max(this.#synced, Math.min(this.#emitted, this.last.index));
     this.#unwritten.push({ kind: "snapshot", snapshot });
   }
 
@@ -214,7 +214,7 @@ export class Log {
     for (const entry of entries) this.#entries.push(entry);
     this.#changes.push(...entries.filter(isChange));
     this.#synced = Math.min(this.#synced, after);
-    this.#given = Math.min(this.#given, after);
+    this.#emitted = Math.min(this.#emitted, after);
   }
 
   get #latestChange(): MembershipEntry | Snapshot {

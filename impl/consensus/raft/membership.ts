@@ -16,7 +16,7 @@ export const membersOf = (membership: Membership): readonly number[] => [
  * Returns the next membership on the way to the target. A change of one voter is applied directly,
  * since the majorities overlap. A larger change goes through joint consensus.
  */
-export const changed = ({ voters }: Membership, to: Members): Membership => {
+export const nextMembership = ({ voters }: Membership, to: Members): Membership => {
   const isNew = (site: number): boolean => !voters.includes(site);
   const isGone = (site: number): boolean => !to.voters.includes(site);
   const differences = to.voters.filter(isNew).length + voters.filter(isGone).length;
@@ -26,4 +26,4 @@ export const changed = ({ voters }: Membership, to: Members): Membership => {
 export const isJoint = ({ outgoing }: Membership): boolean => outgoing.length > 0;
 
 /** Leaves joint consensus: returns the membership without the outgoing voters. */
-export const settled = (joint: Membership): Membership => ({ ...joint, outgoing: [] });
+export const leaveJoint = (joint: Membership): Membership => ({ ...joint, outgoing: [] });

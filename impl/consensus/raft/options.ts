@@ -22,7 +22,7 @@ export interface Options {
   readonly batchLengthMax: number;
 }
 
-const SHIPPED: Options = {
+const DEFAULTS: Options = {
   preVote: true,
   checkQuorum: true,
   noOp: true,
@@ -36,8 +36,8 @@ const SHIPPED: Options = {
  *
  * @throws RangeError if a limit is negative or NaN
  */
-export const completed = (options: Partial<Options>): Options => {
-  const all = { ...SHIPPED, ...options };
+export const withDefaults = (options: Partial<Options>): Options => {
+  const all = { ...DEFAULTS, ...options };
   for (const name of ["window", "batchLengthMax"] as const)
     if (!(all[name] >= 0)) throw new RangeError(`${name} must be at least 0: ${all[name]}`);
   return all;

@@ -11,10 +11,10 @@ export class Progress {
   #inFlight: readonly number[] = [];
   readonly #window: number;
   /** The commit index and heartbeat round last sent to the peer, whether or not they arrived. */
-  told = { commit: -1, round: 0 };
+  lastSent = { commit: -1, round: 0 };
   /** Whether the peer has responded since the last quorum check. A new peer counts as active. */
   isActive = true;
-  #answered = 0;
+  #ackedRound = 0;
 
   /** @param window the maximum number of messages in flight; 0 disables pipelining */
   constructor(next: number, window: number) {
@@ -41,8 +41,8 @@ export class Progress {
   }
 
   /** The latest heartbeat round that the peer has acknowledged. */
-  get answered(): number {
-    return this.#answered;
+  get ackedRound(): number {
+    return this.#ackedRound;
   }
 
   /** Whether replication to the peer is paused by a full window, a snapshot or a pending probe. */
@@ -55,9 +55,9 @@ export class Progress {
   }
 
   /** Records any response from the peer. It unpauses probing, in case the last probe was lost. */
-  hear(round: number): void {
+  recordResponse(round: number): void {
     this.isActive = true;
-    this.#answered = Math.max(this.#answered, round);
+    this.#ackedRound = Math.max(this.#ackedRound, round);
     if (this.#phase === "probing") this.#inFlight = [];
   }
 

@@ -7,7 +7,7 @@
  */
 import { Log } from "./log.ts";
 import type { Members } from "./membership.ts";
-import { completed, type Options } from "./options.ts";
+import { withDefaults, type Options } from "./options.ts";
 import { Server } from "./server.ts";
 import type { Command, DiskRecord, Effects, Message, Position } from "./values.ts";
 import type { Voter } from "./voter.ts";
@@ -22,7 +22,7 @@ export class Raft {
    */
   constructor(self: number, voters: readonly number[], options: Partial<Options> = {}) {
     this.#log = new Log({ voters, outgoing: [], learners: [] });
-    this.#server = new Server(self, this.#log, completed(options));
+    this.#server = new Server(self, this.#log, withDefaults(options));
   }
 
   /**
@@ -42,7 +42,7 @@ export class Raft {
       raft.#log.restore(record);
     }
     // The server may have acknowledged a leader just before the crash: honour that leader's lease.
-    voter.hearsLeader = voter.term > 0;
+    voter.inLease = voter.term > 0;
     return raft;
   }
 
@@ -92,7 +92,7 @@ export class Raft {
    * election timeout has passed since startup or the last `restartsTimer`.
    */
   leaseTimeout(): Effects {
-    if (this.#server.leadership === null) this.#server.voter.hearsLeader = false;
+    if (this.#server.leadership === null) this.#server.voter.inLease = false;
     return this.#effects();
   }
 
@@ -131,9 +131,9 @@ export class Raft {
   }
 
   /** The peers for which `replicate` has something to send. The host may delay it to batch more. */
-  get awaited(): readonly number[] {
+  get peersToReplicate(): readonly number[] {
     const { leadership } = this.#server;
-    return this.peers.filter((peer) => leadership?.hasNewsFor(peer));
+    return this.peers.filter((peer) => leadership?.needsAppend(peer));
   }
 
   /** Sends a peer its pending entries, or an empty AppendEntries if there are none. */
@@ -175,8 +175,8 @@ export class Raft {
    * Transfers leadership to another voter (Raft thesis, 3.10). The transfer is aborted if the
    * transferee is not elected by the next election timeout.
    */
-  handOver(heir: number): Effects {
-    return this.#effects(this.#server.leadership?.handOver(heir));
+  transferLeadership(transferee: number): Effects {
+    return this.#effects(this.#server.leadership?.transferLeadership(transferee));
   }
 
   /**
@@ -194,11 +194,11 @@ export class Raft {
 
   /** Drains all pending effects together, so that no message is sent without its disk records. */
   #effects(messages: readonly Message[] = []): Effects {
-    const answers = this.#server.answerReads();
+    const responses = this.#server.confirmReads();
     this.#server.resignIfRemoved();
     return {
       records: [...this.#server.voter.takeUnwritten(), ...this.#log.takeUnwritten()],
-      messages: [...messages, ...answers],
+      messages: [...messages, ...responses],
       later: this.#log.takeLater(),
       installed: this.#log.takeInstalled(),
       committed: this.#log.takeCommitted(),

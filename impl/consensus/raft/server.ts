@@ -1,6 +1,6 @@
 /** The role logic of a Raft server: handles messages and timers, and tracks the leader. */
 import { ConfirmedReads } from "../reads.ts";
-import { takeEntries, takeSnapshot } from "./follower.ts";
+import { handleAppend, handleSnapshot } from "./follower.ts";
 import { Leadership } from "./leadership.ts";
 import type { Log } from "./log.ts";
 import { votersOf } from "./membership.ts";
@@ -42,24 +42,25 @@ export class Server {
   electionTimeout(): readonly Message[] {
     this.#restartsTimer = true;
     if (this.#leadership === null) {
-      this.voter.hearsLeader = false;
-      return this.#stand(this.#options.preVote ? "pre-vote" : "vote");
+      this.voter.inLease = false;
+      return this.#campaign(this.#options.preVote ? "pre-vote" : "vote");
     }
-    this.#leadership.keepOffice();
+    this.#leadership.abortTransfer();
     if (this.#options.checkQuorum && !this.#leadership.takeActivity()) this.#follow(null);
     return [];
   }
 
   receive(from: number, message: Message): readonly Message[] {
-    if (message.kind === "vote-request" && this.voter.isBound(message)) return [];
-    if (message.term > this.voter.term && !isHypothetical(message)) {
+    if (message.kind === "vote-request" && this.voter.isBlockedByLease(message)) return [];
+    if (message.term > this.voter.term && !isPreVote(message)) {
       this.voter.enter(message.term);
       this.#follow(null);
     }
     if (message.kind === "vote-request") return this.#vote(from, message);
-    if (message.kind === "append" || message.kind === "install") return this.#obey(from, message);
+    if (message.kind === "append" || message.kind === "install")
+      return this.#handleLeaderMessage(from, message);
     // Drop responses from earlier terms.
-    return message.term < this.voter.term ? [] : this.#hear(from, message);
+    return message.term < this.voter.term ? [] : this.#handle(from, message);
   }
 
   read(id: number, freshFrom: number): readonly Message[] {
@@ -70,7 +71,7 @@ export class Server {
   }
 
   /** Queues this leader's confirmed reads, and sends followers the read index of theirs. */
-  answerReads(): readonly Message[] {
+  confirmReads(): readonly Message[] {
     const confirmed = this.#leadership?.takeReads() ?? [];
     this.#reads.add(...confirmed.filter(({ site }) => site === this.#self));
     return confirmed
@@ -93,35 +94,35 @@ export class Server {
    * Steps down once the membership change that removes this leader commits (Raft thesis, 4.2.2).
    */
   resignIfRemoved(): void {
-    if (this.#leadership?.isOver) this.#follow(null);
+    if (this.#leadership?.isRemoved) this.#follow(null);
   }
 
   #vote(from: number, request: VoteRequest & Termed): readonly Message[] {
-    const { ballot, term } = request;
+    const { campaignType, term } = request;
     if (this.voter.grants(from, request)) {
       // Only a granted vote resets the election timer, so rejected candidates cannot delay an
       // election.
-      if (ballot !== "pre-vote") this.#restartsTimer = true;
-      return [{ to: [from], term, kind: "vote", ballot }];
+      if (campaignType !== "pre-vote") this.#restartsTimer = true;
+      return [{ to: [from], term, kind: "vote", campaignType }];
     }
-    return this.voter.isOld(request) ? [this.#to(from, { kind: "newer-term" })] : [];
+    return this.voter.isStale(request) ? [this.#to(from, { kind: "newer-term" })] : [];
   }
 
-  #obey(from: number, message: (Append | Install) & Termed): readonly Message[] {
+  #handleLeaderMessage(from: number, message: (Append | Install) & Termed): readonly Message[] {
     // Report the newer term to a stale leader. Otherwise this server could never rejoin: it rejects
     // that leader, and the leader's followers ignore its vote requests.
     if (message.term < this.voter.term) return [this.#to(from, { kind: "newer-term" })];
     if (this.#leadership !== null) return [];
     this.#follow(from);
     this.#restartsTimer = true;
-    const answer =
+    const response =
       message.kind === "append"
-        ? takeEntries(this.#log, message)
-        : takeSnapshot(this.#log, message);
-    return [this.#to(from, answer)];
+        ? handleAppend(this.#log, message)
+        : handleSnapshot(this.#log, message);
+    return [this.#to(from, response)];
   }
 
-  #hear(
+  #handle(
     from: number,
     message: Exclude<Message, VoteRequest | Append | Install>,
   ): readonly Message[] {
@@ -133,9 +134,9 @@ export class Server {
         return [];
       case "appended":
       case "refused":
-        return this.#leadership?.hear(from, message) ?? [];
+        return this.#leadership?.handleResponse(from, message) ?? [];
       case "timeout-now":
-        return this.#leadership === null ? this.#stand("transfer") : [];
+        return this.#leadership === null ? this.#campaign("transfer") : [];
       case "read-request":
         this.#leadership?.read(from, message.id, Infinity);
         return [];
@@ -145,18 +146,18 @@ export class Server {
     }
   }
 
-  #stand(ballot: VoteRequest["ballot"]): readonly Message[] {
-    if (!this.voter.mayStand) return [];
+  #campaign(campaignType: VoteRequest["campaignType"]): readonly Message[] {
+    if (!this.voter.mayCampaign) return [];
     this.#follow(null);
     this.#restartsTimer = true;
-    const request = this.voter.stand(ballot);
+    const request = this.voter.campaign(campaignType);
     if (this.voter.hasWon) return this.#win();
     const to = votersOf(this.#log.membership).filter((site) => site !== this.#self);
     return [{ to, ...request }];
   }
 
   #win(): readonly Message[] {
-    if (this.voter.phase === "pre-candidate") return this.#stand("vote");
+    if (this.voter.phase === "pre-candidate") return this.#campaign("vote");
     this.#follow(this.#self);
     this.#restartsTimer = true;
     this.#leadership = new Leadership(this.#self, this.voter.term, this.#log, this.#options);
@@ -169,8 +170,8 @@ export class Server {
     this.voter.withdraw();
     // On a follower only a timeout ends the lease, since its holder may be unaware of newer terms.
     // A leader gives up its own lease when it steps down.
-    if (this.#leadership !== null) this.voter.hearsLeader = false;
-    if (leader !== null) this.voter.hearsLeader = true;
+    if (this.#leadership !== null) this.voter.inLease = false;
+    if (leader !== null) this.voter.inLease = true;
     this.#leader = leader;
     this.#leadership = null;
   }
@@ -181,5 +182,6 @@ export class Server {
 }
 
 /** Whether this is a pre-vote message. Its term is hypothetical and must not be adopted. */
-const isHypothetical = (message: Message): boolean =>
-  (message.kind === "vote-request" || message.kind === "vote") && message.ballot === "pre-vote";
+const isPreVote = (message: Message): boolean =>
+  (message.kind === "vote-request" || message.kind === "vote") &&
+  message.campaignType === "pre-vote";

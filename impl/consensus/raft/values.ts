@@ -65,14 +65,14 @@ interface Round {
  */
 export interface VoteRequest {
   readonly kind: "vote-request";
-  readonly ballot: "pre-vote" | "vote" | "transfer";
+  readonly campaignType: "pre-vote" | "vote" | "transfer";
   readonly last: Position;
 }
 
 /** A granted vote. A server that denies its vote sends no such message. */
 export interface Vote {
   readonly kind: "vote";
-  readonly ballot: VoteRequest["ballot"];
+  readonly campaignType: VoteRequest["campaignType"];
 }
 
 /** Notifies the sender of a stale request that there is a newer term. */

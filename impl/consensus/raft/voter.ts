@@ -7,7 +7,7 @@ import type { DiskRecord, Termed, Vote, VoteRequest } from "./values.ts";
 
 /** An election in which this server is a candidate. */
 interface Campaign {
-  readonly ballot: VoteRequest["ballot"];
+  readonly campaignType: VoteRequest["campaignType"];
   /** The election's term; in a pre-vote, the term that the election would have. */
   readonly term: number;
   readonly votes: ReadonlySet<number>;
@@ -22,7 +22,7 @@ export class Voter {
   #isWritten = true;
   #campaign: Campaign | null = null;
   /** Whether a leader may hold a lease: it made contact within the minimum election timeout. */
-  hearsLeader = false;
+  inLease = false;
 
   constructor(self: number, log: Log, options: Options) {
     [this.#self, this.#log, this.#options] = [self, log, options];
@@ -38,7 +38,7 @@ export class Voter {
 
   get phase(): "follower" | "pre-candidate" | "candidate" {
     if (this.#campaign === null) return "follower";
-    return this.#campaign.ballot === "pre-vote" ? "pre-candidate" : "candidate";
+    return this.#campaign.campaignType === "pre-vote" ? "pre-candidate" : "candidate";
   }
 
   /** The servers that have voted for this candidate in the current election. */
@@ -50,7 +50,7 @@ export class Voter {
    * Whether this server may be a candidate. A removed voter may, until its removal is committed
    * (Raft thesis, 4.2.2).
    */
-  get mayStand(): boolean {
+  get mayCampaign(): boolean {
     return this.#log.openMemberships.some((one) => votersOf(one).includes(this.#self));
   }
 
@@ -71,16 +71,16 @@ export class Voter {
    * Starts an election. A pre-vote does not increment the term, so a server that cannot win does
    * not disrupt the cluster (Raft thesis, 9.6).
    */
-  stand(ballot: Campaign["ballot"]): VoteRequest & Termed {
+  campaign(campaignType: Campaign["campaignType"]): VoteRequest & Termed {
     const term = this.#term + 1;
-    if (ballot !== "pre-vote") this.#write(term, this.#self);
-    this.#campaign = { ballot, term, votes: new Set([this.#self]) };
-    return { kind: "vote-request", term, ballot, last: this.#log.last };
+    if (campaignType !== "pre-vote") this.#write(term, this.#self);
+    this.#campaign = { campaignType, term, votes: new Set([this.#self]) };
+    return { kind: "vote-request", term, campaignType, last: this.#log.last };
   }
 
-  count(from: number, { ballot, term }: Vote & Termed): void {
+  count(from: number, { campaignType, term }: Vote & Termed): void {
     const campaign = this.#campaign;
-    if (campaign?.ballot !== ballot || campaign.term !== term) return;
+    if (campaign?.campaignType !== campaignType || campaign.term !== term) return;
     this.#campaign = { ...campaign, votes: new Set([...campaign.votes, from]) };
   }
 
@@ -88,23 +88,24 @@ export class Voter {
    * Whether to ignore a vote request because there is a live leader. A leadership transfer
    * overrides this (Raft thesis, 4.2.3 and 9.6).
    */
-  isBound(request: VoteRequest & Termed): boolean {
-    const { ballot } = request;
-    const isConcerned = ballot === "pre-vote" || (ballot === "vote" && this.#options.checkQuorum);
-    return isConcerned && this.hearsLeader && !this.isOld(request);
+  isBlockedByLease(request: VoteRequest & Termed): boolean {
+    const { campaignType } = request;
+    const respectsLease =
+      campaignType === "pre-vote" || (campaignType === "vote" && this.#options.checkQuorum);
+    return respectsLease && this.inLease && !this.isStale(request);
   }
 
   /** Whether a vote request was sent from an earlier term than this server's. */
-  isOld({ ballot, term }: VoteRequest & Termed): boolean {
-    return (ballot === "pre-vote" ? term - 1 : term) < this.#term;
+  isStale({ campaignType, term }: VoteRequest & Termed): boolean {
+    return (campaignType === "pre-vote" ? term - 1 : term) < this.#term;
   }
 
   /** Decides whether to grant a vote, and records it. A pre-vote is granted without a record. */
-  grants(from: number, { ballot, last, term }: VoteRequest & Termed): boolean {
+  grants(from: number, { campaignType, last, term }: VoteRequest & Termed): boolean {
     const mine = this.#log.last;
     const isUpToDate =
       last.term > mine.term || (last.term === mine.term && last.index >= mine.index);
-    if (ballot === "pre-vote") return isUpToDate && term > this.#term;
+    if (campaignType === "pre-vote") return isUpToDate && term > this.#term;
     const isGranted = isUpToDate && term === this.#term && (this.#votedFor ?? from) === from;
     if (isGranted && this.#votedFor === null) this.#write(term, from);
     return isGranted;

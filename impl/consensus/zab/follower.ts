@@ -2,7 +2,7 @@
 import type { Ledger } from "./ledger.ts";
 import {
   epochOf,
-  type Lesson,
+  type LeaderMessage,
   type Message,
   type Transaction,
   zxidOf,
@@ -26,23 +26,23 @@ export class Follower {
   }
 
   /** @throws Error if the leader commits a transaction that is missing from this follower's log */
-  learn(lesson: Lesson): readonly Message[] {
-    switch (lesson.kind) {
+  learn(message: LeaderMessage): readonly Message[] {
+    switch (message.kind) {
       case "leader-info":
-        return this.#accept(lesson.epoch);
+        return this.#accept(message.epoch);
       case "difference":
-        if (this.#awaitsHistory(lesson.epoch)) this.#ledger.learn(lesson);
+        if (this.#awaitsHistory(message.epoch)) this.#ledger.learn(message);
         return [];
       case "new-leader":
-        return this.#awaitsHistory(lesson.epoch) ? this.#enter(lesson.epoch) : [];
+        return this.#awaitsHistory(message.epoch) ? this.#enter(message.epoch) : [];
       case "up-to-date":
-        if (this.#isIn(lesson.epoch)) this.#activate(lesson.committed);
+        if (this.#isIn(message.epoch)) this.#activate(message.committed);
         return [];
       case "proposal":
-        return this.#isIn(epochOf(lesson.transaction.zxid)) ? this.#log(lesson.transaction) : [];
+        return this.#isIn(epochOf(message.transaction.zxid)) ? this.#log(message.transaction) : [];
       case "commit":
-        if (this.#stage === "broadcast" && this.#isIn(epochOf(lesson.zxid)))
-          this.#deliver(lesson.zxid);
+        if (this.#stage === "broadcast" && this.#isIn(epochOf(message.zxid)))
+          this.#deliver(message.zxid);
         return [];
     }
   }
@@ -62,8 +62,8 @@ export class Follower {
     if (epoch < acceptedEpoch || (isRepeated && this.#stage !== "discovery")) return [];
     if (!isRepeated) this.#ledger.accept(epoch);
     this.#stage = "synchronization";
-    const answer = { epoch, currentEpoch: isRepeated ? null : currentEpoch, last };
-    return [{ to: [this.leader], kind: "epoch-accepted", ...answer }];
+    const ack = { epoch, currentEpoch: isRepeated ? null : currentEpoch, last };
+    return [{ to: [this.leader], kind: "epoch-accepted", ...ack }];
   }
 
   /**
@@ -71,7 +71,7 @@ export class Follower {
    * server could be elected over servers that have the history.
    */
   #enter(epoch: number): readonly Message[] {
-    this.#ledger.force();
+    this.#ledger.fsync();
     this.#ledger.enter(epoch);
     this.#stage = "activation";
     return this.#acknowledge(zxidOf(epoch, 0));

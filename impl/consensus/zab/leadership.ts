@@ -2,7 +2,7 @@
 import { reachedByMajority } from "../majority.ts";
 import type { Ledger } from "./ledger.ts";
 import {
-  type Answer,
+  type LearnerMessage,
   epochOf,
   type Message,
   type Transaction,
@@ -22,7 +22,7 @@ export interface Learner {
 }
 
 type Stage = "discovery" | "synchronization" | "broadcast";
-type Agreement = Extract<Answer, { readonly kind: "epoch-accepted" }>;
+type AckEpoch = Extract<LearnerMessage, { readonly kind: "epoch-accepted" }>;
 
 export class Leadership {
   readonly #self: number;
@@ -54,8 +54,8 @@ export class Leadership {
     if (this.#epoch !== null) return [{ to: [from], kind: "leader-info", epoch: this.#epoch }];
     if (!this.#isQuorum(() => true)) return [];
     const learners = [...this.#learners.values()];
-    const over = learners.map((learner) => learner.acceptedEpoch);
-    this.#epoch = Math.max(this.#ledger.acceptedEpoch, ...over) + 1;
+    const acceptedEpochs = learners.map((learner) => learner.acceptedEpoch);
+    this.#epoch = Math.max(this.#ledger.acceptedEpoch, ...acceptedEpochs) + 1;
     this.#ledger.accept(this.#epoch);
     return [{ to: [...this.#learners.keys()], kind: "leader-info", epoch: this.#epoch }];
   }
@@ -72,24 +72,24 @@ export class Leadership {
   /**
    * Whether a learner's ACKEPOCH shows a newer history, in which case this server must not lead.
    */
-  isBehind({ epoch, currentEpoch, last }: Agreement): boolean {
+  isBehind({ epoch, currentEpoch, last }: AckEpoch): boolean {
     if (this.#stage !== "discovery" || epoch !== this.#epoch || currentEpoch === null) return false;
     const lead = currentEpoch - this.#ledger.currentEpoch;
     return lead > 0 || (lead === 0 && last > this.#ledger.last);
   }
 
-  agree(from: number, { epoch, currentEpoch, last }: Agreement): readonly Message[] {
+  agree(from: number, { epoch, currentEpoch, last }: AckEpoch): readonly Message[] {
     const learner = this.#learners.get(from);
     if (learner === undefined || epoch !== this.#epoch) return [];
     const isCounted = currentEpoch !== null;
     this.#learners.set(from, { ...learner, last, isCounted, isReady: false });
-    if (this.#stage !== "discovery") return this.#teach(from, epoch, last);
+    if (this.#stage !== "discovery") return this.#synchronize(from, epoch, last);
     if (!this.#isQuorum((one) => one.isCounted)) return [];
     this.#stage = "synchronization";
-    this.#ledger.force();
+    this.#ledger.fsync();
     this.#ledger.enter(epoch);
     return [...this.#learners].flatMap(([site, one]) =>
-      one.last === null ? [] : this.#teach(site, epoch, one.last),
+      one.last === null ? [] : this.#synchronize(site, epoch, one.last),
     );
   }
 
@@ -101,11 +101,11 @@ export class Leadership {
     const last = zxid > learner.last ? zxid : learner.last;
     this.#learners.set(from, { ...learner, last, isReady: learner.isReady || hasHistory });
     if (this.#stage === "broadcast")
-      return [...(hasHistory ? [this.#release([from], epoch)] : []), ...this.#commit()];
+      return [...(hasHistory ? [this.#upToDate([from], epoch)] : []), ...this.#commit()];
     if (!this.#isQuorum((one) => one.isReady)) return [];
     this.#stage = "broadcast";
     this.#ledger.deliver(this.#ledger.history.length);
-    return [this.#release(this.#ready, epoch)];
+    return [this.#upToDate(this.#ready, epoch)];
   }
 
   propose(data: Transaction["data"]): readonly Message[] {
@@ -124,15 +124,15 @@ export class Leadership {
   }
 
   /** Whether this leader and the learners that match the predicate form a majority. */
-  #isQuorum(isOne: (learner: Learner) => boolean): boolean {
-    return 2 * (1 + [...this.#learners.values()].filter(isOne).length) > this.#servers.length;
+  #isQuorum(predicate: (learner: Learner) => boolean): boolean {
+    return 2 * (1 + [...this.#learners.values()].filter(predicate).length) > this.#servers.length;
   }
 
   /**
    * Synchronizes a learner: sends the earlier epochs' history, NEWLEADER, then this epoch's
    * proposals.
    */
-  #teach(site: number, epoch: number, last: Zxid): readonly Message[] {
+  #synchronize(site: number, epoch: number, last: Zxid): readonly Message[] {
     const to = [site];
     const { missing, ...difference } = this.#ledger.differenceFrom(last);
     const start = missing.findIndex(({ zxid }) => epochOf(zxid) === epoch);
@@ -144,7 +144,7 @@ export class Leadership {
     ];
   }
 
-  #release(to: readonly number[], epoch: number): Message {
+  #upToDate(to: readonly number[], epoch: number): Message {
     return { to, kind: "up-to-date", epoch, committed: this.#ledger.lastDelivered };
   }
 

@@ -13,7 +13,7 @@ export class Ledger {
   readonly #history: Transaction[] = [];
   #delivered = 0;
   /** The number of delivered transactions already returned to the host. */
-  #given = 0;
+  #emitted = 0;
   #records: DiskRecord[] = [];
 
   get acceptedEpoch(): number {
@@ -65,11 +65,11 @@ export class Ledger {
   }
 
   accept(epoch: number): void {
-    this.#do({ kind: "accepted-epoch", epoch });
+    this.#write({ kind: "accepted-epoch", epoch });
   }
 
   enter(epoch: number): void {
-    this.#do({ kind: "current-epoch", epoch });
+    this.#write({ kind: "current-epoch", epoch });
   }
 
   /** Adopts the leader's history. A power failure can undo this until the next fsync. */
@@ -77,16 +77,16 @@ export class Ledger {
     // A delayed DIFF must not remove transactions that this server has received since.
     const keep = { diff: this.last, truncation: after, snapshot: 0n }[by];
     const written = missing.filter(({ zxid }) => zxid > keep);
-    this.#do({ kind: "transactions", after: keep, written });
+    this.#write({ kind: "transactions", after: keep, written });
   }
 
-  force(): void {
-    this.#do({ kind: "force" });
+  fsync(): void {
+    this.#write({ kind: "force" });
   }
 
   append(transaction: Transaction): void {
-    this.#do({ kind: "transactions", after: this.last, written: [transaction] });
-    this.force();
+    this.#write({ kind: "transactions", after: this.last, written: [transaction] });
+    this.fsync();
   }
 
   /** Marks the first `count` transactions as delivered, and returns the newly delivered ones. */
@@ -103,12 +103,12 @@ export class Ledger {
   }
 
   takeDelivered(): readonly Transaction[] {
-    const delivered = this.#history.slice(this.#given, this.#delivered);
-    this.#given = this.#delivered;
+    const delivered = this.#history.slice(this.#emitted, this.#delivered);
+    this.#emitted = this.#delivered;
     return delivered;
   }
 
-  #do(record: DiskRecord): void {
+  #write(record: DiskRecord): void {
     this.restore(record);
     this.#records.push(record);
   }

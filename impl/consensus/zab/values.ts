@@ -42,7 +42,7 @@ export interface Difference {
 }
 
 /** A ZAB message from the leader to a learner. */
-export type Lesson =
+export type LeaderMessage =
   | { readonly kind: "leader-info"; readonly epoch: number }
   | ({ readonly kind: "difference"; readonly epoch: number } & Difference)
   /** NEWLEADER: marks the end of the epoch's initial history. */
@@ -53,7 +53,7 @@ export type Lesson =
   | { readonly kind: "commit"; readonly zxid: Zxid };
 
 /** A ZAB message from a learner to the leader. */
-export type Answer =
+export type LearnerMessage =
   | { readonly kind: "follower-info"; readonly acceptedEpoch: number }
   | {
       readonly kind: "epoch-accepted";
@@ -68,7 +68,7 @@ export type Answer =
   | { readonly kind: "ack"; readonly zxid: Zxid };
 
 /** Any ZAB message. A prospective leader sends `leading` to make the other servers connect. */
-export type Content = { readonly kind: "leading" } | Lesson | Answer;
+export type Content = { readonly kind: "leading" } | LeaderMessage | LearnerMessage;
 
 export type Message = Addressed & Content;
 

@@ -72,10 +72,10 @@ export class Zab {
    * @throws Error if a committed transaction is missing from the log, which means lost disk data
    */
   receive(from: number, message: Content): Effects {
-    return this.#effects(this.#answer(from, message));
+    return this.#effects(this.#handle(from, message));
   }
 
-  #answer(from: number, message: Content): readonly Message[] {
+  #handle(from: number, message: Content): readonly Message[] {
     switch (message.kind) {
       case "leading":
         return this.#role === null ? this.#follow(from) : [];

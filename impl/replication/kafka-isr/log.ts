@@ -42,17 +42,17 @@ export class Log {
   }
 
   append(entries: readonly Entry[]): void {
-    if (entries.length > 0) this.#do({ kind: "entries", offset: this.end, entries });
+    if (entries.length > 0) this.#write({ kind: "entries", offset: this.end, entries });
   }
 
   truncate(end: number): void {
-    if (end < this.end) this.#do({ kind: "entries", offset: end, entries: [] });
+    if (end < this.end) this.#write({ kind: "entries", offset: end, entries: [] });
   }
 
   /** Raises the high watermark. Only log truncation ever lowers it. */
   raise(highWatermark: number): void {
     const next = Math.min(highWatermark, this.end);
-    if (next > this.#highWatermark) this.#do({ kind: "high-watermark", highWatermark: next });
+    if (next > this.#highWatermark) this.#write({ kind: "high-watermark", highWatermark: next });
   }
 
   /** Applies a disk record to the in-memory log. */
@@ -67,7 +67,7 @@ export class Log {
     return records;
   }
 
-  #do(record: DiskRecord): void {
+  #write(record: DiskRecord): void {
     this.restore(record);
     this.#unwritten.push(record);
   }

@@ -28,7 +28,7 @@ export interface Options {
   readonly fetchLengthMax: number;
 }
 
-const SHIPPED: Options = { minInSync: 1, fetchLengthMax: 2 ** 20 };
+const DEFAULTS: Options = { minInSync: 1, fetchLengthMax: 2 ** 20 };
 
 export class Replica {
   readonly #self: number;
@@ -43,7 +43,7 @@ export class Replica {
 
   constructor(self: number, controller: number, options: Partial<Options> = {}) {
     [this.#self, this.#controller] = [self, controller];
-    this.#options = { ...SHIPPED, ...options };
+    this.#options = { ...DEFAULTS, ...options };
   }
 
   /** Recovers a replica from its disk records. Call `refetch` afterwards. */
@@ -87,9 +87,9 @@ export class Replica {
       case "partition":
         return this.#effects(this.#learn(message));
       case "fetch":
-        return this.#effects(this.#answer(from, message));
+        return this.#effects(this.#handleFetch(from, message));
       case "fetched":
-        return this.#effects(from === this.#leader ? this.#take(message) : []);
+        return this.#effects(from === this.#leader ? this.#handleFetched(message) : []);
     }
   }
 
@@ -107,7 +107,7 @@ export class Replica {
 
   /** Shrinks the ISR. Call it when a follower has not caught up for `replica.lag.time.max.ms`. */
   lag(follower: number): Effects {
-    return this.#effects(this.#ask(this.#leadership?.drop(follower)));
+    return this.#effects(this.#sendToController(this.#leadership?.drop(follower)));
   }
 
   /** Resends a follower's fetch request. */
@@ -138,19 +138,25 @@ export class Replica {
    * Serves a fetch of the current epoch only: other followers may not have truncated their logs to
    * match this leader's.
    */
-  #answer(from: number, { epoch, offset, lastEpoch }: Fetch): readonly Message[] {
+  #handleFetch(from: number, { epoch, offset, lastEpoch }: Fetch): readonly Message[] {
     if (this.#leadership === null || epoch !== this.#epoch) return [];
     const common = this.#log.endOf(lastEpoch);
     const fetched = { to: [from], kind: "fetched", epoch, offset } as const;
     if (common.epoch !== lastEpoch || common.end < offset)
       return [{ ...fetched, entries: [], highWatermark: 0, diverging: common }];
-    const question = this.#ask(this.#leadership.hear(from, offset));
+    const request = this.#sendToController(this.#leadership.hear(from, offset));
     const entries = this.#log.read(offset, this.#options.fetchLengthMax);
     const { highWatermark } = this.#log;
-    return [{ ...fetched, entries, highWatermark, diverging: null }, ...question];
+    return [{ ...fetched, entries, highWatermark, diverging: null }, ...request];
   }
 
-  #take({ epoch, offset, entries, highWatermark, diverging }: Fetched): readonly Message[] {
+  #handleFetched({
+    epoch,
+    offset,
+    entries,
+    highWatermark,
+    diverging,
+  }: Fetched): readonly Message[] {
     if (epoch !== this.#epoch || offset !== this.#log.end) return [];
     if (diverging === null) this.#log.append(entries);
     else this.#log.truncate(Math.min(diverging.end, this.#log.endOf(diverging.epoch).end));
@@ -158,8 +164,8 @@ export class Replica {
     return this.#nextFetch();
   }
 
-  #ask(question: AlterIsr | null | undefined): readonly Message[] {
-    return question ? [{ to: [this.#controller], ...question }] : [];
+  #sendToController(request: AlterIsr | null | undefined): readonly Message[] {
+    return request ? [{ to: [this.#controller], ...request }] : [];
   }
 
   #effects(messages: readonly Message[]): Effects {

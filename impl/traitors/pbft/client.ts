@@ -4,9 +4,9 @@
  */
 import { type Addressed, NOTHING, type Output, send } from "../../output.ts";
 import { type Group, type Reply, type Request, sitesOf } from "./messages.ts";
-import { type Keys, requested } from "./signing.ts";
+import { type Keys, requestStatement } from "./signing.ts";
 
-type Asked = Addressed & { readonly kind: "request"; readonly request: Request };
+type RequestMessage = Addressed & { readonly kind: "request"; readonly request: Request };
 
 export class Client {
   readonly #self: number;
@@ -31,12 +31,12 @@ export class Client {
   }
 
   /** Sends a request to all replicas. Does nothing while the previous request is pending. */
-  ask(operation: string): Output<Asked> {
+  invoke(operation: string): Output<RequestMessage> {
     if (this.#number > 0 && this.#result === null) return NOTHING;
     this.#number++;
     this.#result = null;
-    const claims = { client: this.#self, number: this.#number, operation };
-    const request = { ...claims, signature: this.#keys.sign(requested(claims)) };
+    const unsigned = { client: this.#self, number: this.#number, operation };
+    const request = { ...unsigned, signature: this.#keys.sign(requestStatement(unsigned)) };
     return send({ to: sitesOf(this.#group), kind: "request", request });
   }
 

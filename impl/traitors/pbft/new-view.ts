@@ -13,7 +13,7 @@ export const latestStable = (changes: readonly ViewChange[]): Checkpoint | null 
  * Returns the batches that a new view must re-propose after the stable checkpoint, by slot. The
  * certificate of the highest view wins; gaps get an empty batch (null request).
  */
-export const inherited = (changes: readonly ViewChange[]): ReadonlyMap<number, Batch> => {
+export const reproposals = (changes: readonly ViewChange[]): ReadonlyMap<number, Batch> => {
   const low = latestStable(changes)?.slot ?? 0;
   const latest = new Map<number, Certificate>();
   for (const one of changes.flatMap(({ prepared }) => prepared))

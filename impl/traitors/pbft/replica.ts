@@ -24,8 +24,14 @@ import {
   sitesOf,
   type ViewChange,
 } from "./messages.ts";
-import { inherited, latestStable } from "./new-view.ts";
-import { brought, isDigest, type Keys, prepared, reached } from "./signing.ts";
+import { reproposals, latestStable } from "./new-view.ts";
+import {
+  viewChangeStatement,
+  isDigest,
+  type Keys,
+  prepareStatement,
+  checkpointStatement,
+} from "./signing.ts";
 import { type Service, State } from "./state.ts";
 import { Verification } from "./verification.ts";
 
@@ -106,21 +112,21 @@ export class Replica {
     const slot = this.nextSlot;
     if (slot === null || !this.#verification.isAllowed(batch)) return NOTHING;
     const order = { kind: "pre-prepare", view: this.#view, slot, batch } as const;
-    return send(this.#tell(order), ...this.#accept(slot, batch));
+    return send(this.#multicast(order), ...this.#accept(slot, batch));
   }
 
   /** Handles a message from another replica. Invalid, stale and duplicate messages are ignored. */
   receive(from: number, content: Content): Output<Message> {
-    return this.#others.includes(from) ? send(...this.#heard(from, content)) : NOTHING;
+    return this.#others.includes(from) ? send(...this.#handle(from, content)) : NOTHING;
   }
 
   /** Starts a view change. Call it when a request has not been executed in time. */
   timeout(): Output<Message> {
-    this.#turnTo(this.#view + 1, true);
+    this.#setView(this.#view + 1, true);
     const certificates = [...this.#certificates.values()];
-    const claims = { view: this.#view, stable: this.#checkpoints.stable, prepared: certificates };
-    const signature = this.#keys.sign(brought(claims));
-    const change: ViewChange = { ...claims, by: this.#self, signature };
+    const unsigned = { view: this.#view, stable: this.#checkpoints.stable, prepared: certificates };
+    const signature = this.#keys.sign(viewChangeStatement(unsigned));
+    const change: ViewChange = { ...unsigned, by: this.#self, signature };
     const next = this.#primaryOf(this.#view);
     if (next !== this.#self) return send({ to: [next], kind: "view-change", change });
     this.#changes.set(this.#self, change);
@@ -135,16 +141,16 @@ export class Replica {
     return send(...this.#execute());
   }
 
-  #heard(from: number, content: Content): readonly Message[] {
+  #handle(from: number, content: Content): readonly Message[] {
     if ("digest" in content && !isDigest(content.digest)) return [];
     if (content.kind === "checkpoint") return this.#countCheckpoint(content);
-    if (content.kind === "stable") return this.#learn(content.stable);
-    if (content.kind === "view-change") return this.#gather(content.change);
-    if (content.kind === "new-view") return this.#follow(from, content);
-    return this.#isCurrent(content) ? this.#discuss(from, content) : [];
+    if (content.kind === "stable") return this.#handleStable(content.stable);
+    if (content.kind === "view-change") return this.#handleViewChange(content.change);
+    if (content.kind === "new-view") return this.#handleNewView(from, content);
+    return this.#isCurrent(content) ? this.#handleNormalCase(from, content) : [];
   }
 
-  #tell(content: Content): Message {
+  #multicast(content: Content): Message {
     return { to: this.#others, ...content };
   }
 
@@ -166,9 +172,9 @@ export class Replica {
     return view === this.#view && !this.#isChanging && this.#isNear(slot);
   }
 
-  #discuss(from: number, content: Ordering): readonly Message[] {
+  #handleNormalCase(from: number, content: Ordering): readonly Message[] {
     const { kind, slot } = content;
-    if (kind === "pre-prepare") return this.#obey(from, slot, content.batch);
+    if (kind === "pre-prepare") return this.#handlePrePrepare(from, slot, content.batch);
     const { digest } = content;
     const agreement = this.#agreementAt(slot);
     if (!agreement.concerns(digest)) return [];
@@ -188,7 +194,7 @@ export class Replica {
     return agreement;
   }
 
-  #obey(from: number, slot: number, batch: Batch): readonly Message[] {
+  #handlePrePrepare(from: number, slot: number, batch: Batch): readonly Message[] {
     if (from !== this.#primaryOf(this.#view) || this.#batchAt(slot) !== null) return [];
     if (slot > this.#checkpoints.low + this.#group.window) return [];
     return this.#verification.isAllowed(batch) ? this.#accept(slot, batch) : [];
@@ -197,10 +203,10 @@ export class Replica {
   #accept(slot: number, batch: Batch): readonly Message[] {
     const agreement = this.#agreementAt(slot);
     const digest = agreement.order(batch);
-    const signature = this.#keys.sign(prepared(this.#view, slot, digest));
+    const signature = this.#keys.sign(prepareStatement(this.#view, slot, digest));
     agreement.prepares.cast(this.#self, { digest, signature });
     const vote = { view: this.#view, slot, digest, by: this.#self, signature };
-    return [this.#tell({ kind: "prepare", ...vote }), ...this.#commit(slot, agreement)];
+    return [this.#multicast({ kind: "prepare", ...vote }), ...this.#commit(slot, agreement)];
   }
 
   #commit(slot: number, agreement: Agreement): readonly Message[] {
@@ -210,7 +216,7 @@ export class Replica {
     const view = this.#view;
     this.#certificates.set(slot, { view, slot, ...proof });
     agreement.commits.cast(this.#self, { digest });
-    return [this.#tell({ kind: "commit", view, slot, digest }), ...this.#execute()];
+    return [this.#multicast({ kind: "commit", view, slot, digest }), ...this.#execute()];
   }
 
   /** Executes committed batches in slot order, up to the first uncommitted slot. */
@@ -221,48 +227,48 @@ export class Replica {
       if (!agreement?.isCommitted) return messages;
       agreement.commits.clear();
       messages.push(...this.#state.execute(agreement.batch!));
-      if (this.#state.slot % this.#group.interval === 0) messages.push(...this.#mark());
+      if (this.#state.slot % this.#group.interval === 0) messages.push(...this.#takeCheckpoint());
     }
   }
 
-  #mark(): readonly Message[] {
+  #takeCheckpoint(): readonly Message[] {
     const { slot, digest } = this.#state;
     this.#checkpoints.keep(slot, this.#state.snapshot());
-    const signature = this.#keys.sign(reached({ slot, digest }));
+    const signature = this.#keys.sign(checkpointStatement({ slot, digest }));
     const proof = this.#checkpoints.cast(slot, this.#self, { digest, signature });
     const vote = { slot, digest, by: this.#self, signature };
-    return [this.#tell({ kind: "checkpoint", ...vote }), ...this.#settle(proof)];
+    return [this.#multicast({ kind: "checkpoint", ...vote }), ...this.#stabilize(proof)];
   }
 
   #countCheckpoint(vote: Content & { readonly kind: "checkpoint" }): readonly Message[] {
     const { slot, digest, by, signature } = vote;
     if (!this.#isNear(slot) || this.#checkpoints.hasVoted(slot, by)) return [];
-    if (!this.#verification.isSigned(reached(vote), vote)) return [];
+    if (!this.#verification.isSigned(checkpointStatement(vote), vote)) return [];
     const proof = this.#checkpoints.cast(slot, by, { digest, signature });
-    return [...this.#settle(proof), ...this.#execute()];
+    return [...this.#stabilize(proof), ...this.#execute()];
   }
 
-  #learn(stable: Checkpoint): readonly Message[] {
+  #handleStable(stable: Checkpoint): readonly Message[] {
     const isNew = stable.slot > this.#checkpoints.low && this.#verification.isStable(stable);
-    return isNew ? [...this.#settle(stable), ...this.#execute()] : [];
+    return isNew ? [...this.#stabilize(stable), ...this.#execute()] : [];
   }
 
   /** Makes a checkpoint stable: garbage-collects the slots that it covers, and sends its proof. */
-  #settle(stable: Checkpoint | null): readonly Message[] {
+  #stabilize(stable: Checkpoint | null): readonly Message[] {
     if (stable === null || stable.slot <= this.#checkpoints.low) return [];
     this.#checkpoints.settle(stable);
     for (const slots of [this.#agreements, this.#certificates])
       for (const slot of slots.keys()) if (slot <= stable.slot) slots.delete(slot);
-    return [this.#tell({ kind: "stable", stable })];
+    return [this.#multicast({ kind: "stable", stable })];
   }
 
-  #turnTo(view: number, isChanging: boolean): void {
+  #setView(view: number, isChanging: boolean): void {
     [this.#view, this.#isChanging] = [view, isChanging];
     this.#agreements.clear();
     this.#changes.clear();
   }
 
-  #gather(change: ViewChange): readonly Message[] {
+  #handleViewChange(change: ViewChange): readonly Message[] {
     const { view, by } = change;
     const isAwaited = view === this.#view && this.#isChanging;
     if (!isAwaited || this.#primaryOf(view) !== this.#self || this.#changes.has(by)) return [];
@@ -274,11 +280,14 @@ export class Replica {
   #lead(): readonly Message[] {
     const [view, changes] = [this.#view, [...this.#changes.values()]];
     if (!isQuorum(changes.length, this.#group)) return [];
-    return [this.#tell({ kind: "new-view", view, changes }), ...this.#enter(view, changes)];
+    return [this.#multicast({ kind: "new-view", view, changes }), ...this.#enter(view, changes)];
   }
 
-  #follow(from: number, news: Content & { readonly kind: "new-view" }): readonly Message[] {
-    const { view, changes } = news;
+  #handleNewView(
+    from: number,
+    newView: Content & { readonly kind: "new-view" },
+  ): readonly Message[] {
+    const { view, changes } = newView;
     const isNew = view > this.#view || (view === this.#view && this.#isChanging);
     if (!isNew || from !== this.#primaryOf(view)) return [];
     return this.#verification.isNewView(view, changes) ? this.#enter(view, changes) : [];
@@ -288,10 +297,10 @@ export class Replica {
    * Enters a new view. Every replica derives the same re-proposals from the view-change messages.
    */
   #enter(view: number, changes: readonly ViewChange[]): readonly Message[] {
-    this.#turnTo(view, false);
-    const settled = this.#settle(latestStable(changes));
+    this.#setView(view, false);
+    const settled = this.#stabilize(latestStable(changes));
     const { low } = this.#checkpoints;
-    const orders = [...inherited(changes)].filter(([slot]) => slot > low);
+    const orders = [...reproposals(changes)].filter(([slot]) => slot > low);
     return [...settled, ...orders.flatMap(([slot, batch]) => this.#accept(slot, batch))];
   }
 }

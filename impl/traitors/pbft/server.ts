@@ -3,8 +3,8 @@
  * soon as a slot is free, and buffers messages that arrive early.
  */
 import { NOTHING, type Output, send } from "../../output.ts";
-import { Departures } from "./departures.ts";
-import { EarlyMessages } from "./early.ts";
+import { ViewChangeTracker } from "./view-change-tracker.ts";
+import { EarlyMessages } from "./early-messages.ts";
 import { type Content, type Group, type Message, type Request, sitesOf } from "./messages.ts";
 import { Replica } from "./replica.ts";
 import type { Keys } from "./signing.ts";
@@ -17,7 +17,7 @@ export class Server {
   readonly #group: Group;
   readonly #verification: Verification;
   readonly #early: EarlyMessages;
-  readonly #departures: Departures;
+  readonly #viewChanges: ViewChangeTracker;
   /** The latest pending request of each client. */
   readonly #requests = new Map<number, Request>();
 
@@ -26,7 +26,7 @@ export class Server {
     [this.#self, this.#group] = [self, group];
     this.#verification = new Verification(group, keys);
     this.#early = new EarlyMessages(group, this.#verification);
-    this.#departures = new Departures(group);
+    this.#viewChanges = new ViewChangeTracker(group);
   }
 
   get replica(): Omit<Replica, "propose" | "receive" | "timeout" | "install"> {
@@ -52,28 +52,28 @@ export class Server {
     if (number <= latest || operation.length > this.#group.batchLengthMax) return NOTHING;
     if (!this.#verification.isRequest(request)) return NOTHING;
     this.#requests.set(client, request);
-    return this.#goOn(NOTHING);
+    return this.#flush(NOTHING);
   }
 
   receive(from: number, content: Content): Output<Message> {
     this.#early.keep(from, content, this.#replica);
     const output = this.#replica.receive(from, content);
-    if (content.kind !== "view-change") return this.#goOn(output);
-    this.#departures.note(from, content.change.view);
-    const next = this.#departures.nextAfter(this.#replica.view);
-    return this.#goOn(send(...output.messages, ...this.#changeInto(next)));
+    if (content.kind !== "view-change") return this.#flush(output);
+    this.#viewChanges.note(from, content.change.view);
+    const next = this.#viewChanges.nextAfter(this.#replica.view);
+    return this.#flush(send(...output.messages, ...this.#changeInto(next)));
   }
 
   /** Handles the view-change timer: suspects the primary of the current or the pending view. */
   timeout(): Output<Message> {
     const { view, isChanging } = this.#replica;
-    const isAlone = isChanging && !this.#departures.areEnoughFor(view);
-    return isAlone ? NOTHING : this.#goOn(send(...this.#changeInto(view + 1)));
+    const isAlone = isChanging && !this.#viewChanges.hasQuorumFor(view);
+    return isAlone ? NOTHING : this.#flush(send(...this.#changeInto(view + 1)));
   }
 
   /** Completes a state transfer with the snapshot of the checkpoint `replica.missing`. */
   install(snapshot: string): Output<Message> {
-    return this.#goOn(this.#replica.install(snapshot));
+    return this.#flush(this.#replica.install(snapshot));
   }
 
   /** Sends a view-change to all replicas, not only the next primary, so that the others join. */
@@ -91,10 +91,10 @@ export class Server {
   }
 
   /** After an input: replays buffered messages, drops executed requests, and proposes a batch. */
-  #goOn({ messages }: Output<Message>): Output<Message> {
+  #flush({ messages }: Output<Message>): Output<Message> {
     const all = [...messages];
-    for (let due = this.#takeDue(); due.length > 0; due = this.#takeDue())
-      for (const { from, content } of due)
+    for (let ready = this.#takeReady(); ready.length > 0; ready = this.#takeReady())
+      for (const { from, content } of ready)
         all.push(...this.#replica.receive(from, content).messages);
     for (const [client, { number }] of this.#requests)
       if (number <= (this.#replica.state.replyTo(client)?.number ?? 0))
@@ -102,8 +102,8 @@ export class Server {
     return send(...all, ...this.#propose());
   }
 
-  #takeDue() {
-    return this.#early.takeDue(this.#replica);
+  #takeReady() {
+    return this.#early.takeReady(this.#replica);
   }
 
   #propose(): readonly Message[] {
@@ -113,10 +113,10 @@ export class Server {
         .flatMap(({ batch }) => batch ?? [])
         .map(({ client, number }) => `${client} ${number}`),
     );
-    let room = this.#group.batchLengthMax;
+    let capacity = this.#group.batchLengthMax;
     const batch = this.waiting.filter(({ client, number, operation }) => {
-      if (ordered.has(`${client} ${number}`) || operation.length > room) return false;
-      room -= operation.length;
+      if (ordered.has(`${client} ${number}`) || operation.length > capacity) return false;
+      capacity -= operation.length;
       return true;
     });
     return batch.length === 0 ? [] : this.#replica.propose(batch).messages;

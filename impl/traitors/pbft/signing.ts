@@ -54,26 +54,25 @@ export const digestOfBatch = (batch: Batch): string =>
     ]),
   );
 
-export const requested = ({ number, operation }: Omit<Request, "signature">): Statement => [
+export const requestStatement = ({ number, operation }: Omit<Request, "signature">): Statement => [
   "request",
   number,
   operation,
 ];
 
-export const prepared = (view: number, slot: number, digest: string): Statement => [
+export const prepareStatement = (view: number, slot: number, digest: string): Statement => [
   "prepare",
   view,
   slot,
   digest,
 ];
 
-export const reached = ({ slot, digest }: Omit<Checkpoint, "signatures">): Statement => [
-  "checkpoint",
+export const checkpointStatement = ({
   slot,
   digest,
-];
+}: Omit<Checkpoint, "signatures">): Statement => ["checkpoint", slot, digest];
 
-export const brought = (change: Omit<ViewChange, "by" | "signature">): Statement => [
+export const viewChangeStatement = (change: Omit<ViewChange, "by" | "signature">): Statement => [
   "view-change",
   change.view,
   change.stable && [change.stable.slot, change.stable.digest],

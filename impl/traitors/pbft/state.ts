@@ -10,7 +10,7 @@ export interface Service {
   readonly restore: (snapshot: string) => void;
 }
 
-type Answered = readonly [client: number, number: number, result: string];
+type CachedReply = readonly [client: number, number: number, result: string];
 
 export class State {
   readonly #service: Service;
@@ -49,21 +49,21 @@ export class State {
   }
 
   snapshot(): string {
-    const answered = Array.from(this.#replies, ([client, { number, result }]): Answered => [
+    const replies = Array.from(this.#replies, ([client, { number, result }]): CachedReply => [
       client,
       number,
       result,
     ]);
-    return JSON.stringify([this.#slot, answered, this.#service.snapshot()]);
+    return JSON.stringify([this.#slot, replies, this.#service.snapshot()]);
   }
 
   /** Restores another replica's snapshot. Returns false if it does not match the digest. */
   restore(snapshot: string, digest: string): boolean {
     if (digestOf(snapshot) !== digest) return false;
-    const [slot, answered, service]: [number, readonly Answered[], string] = JSON.parse(snapshot);
+    const [slot, replies, service]: [number, readonly CachedReply[], string] = JSON.parse(snapshot);
     this.#slot = slot;
     this.#replies.clear();
-    for (const [client, number, result] of answered)
+    for (const [client, number, result] of replies)
       this.#replies.set(client, { kind: "reply", number, result });
     this.#service.restore(service);
     return true;

@@ -11,13 +11,13 @@ import {
   type ViewChange,
 } from "./messages.ts";
 import {
-  brought,
+  viewChangeStatement,
   digestOfBatch,
   isDigest,
   type Keys,
-  prepared,
-  reached,
-  requested,
+  prepareStatement,
+  checkpointStatement,
+  requestStatement,
   type Statement,
 } from "./signing.ts";
 
@@ -36,14 +36,14 @@ export class Verification {
 
   isPrepare(vote: Content & { readonly kind: "prepare" }): boolean {
     const { view, slot, digest } = vote;
-    return isDigest(digest) && this.isSigned(prepared(view, slot, digest), vote);
+    return isDigest(digest) && this.isSigned(prepareStatement(view, slot, digest), vote);
   }
 
   /** Whether a client signed the request. Replicas also have keys, but cannot issue requests. */
   isRequest(request: Request): boolean {
     const { client, signature } = request;
     const isClient = client >= this.#group.replicas;
-    return isClient && this.#keys.isGenuine(client, requested(request), signature);
+    return isClient && this.#keys.isGenuine(client, requestStatement(request), signature);
   }
 
   /**
@@ -62,14 +62,14 @@ export class Verification {
   }
 
   isStable(checkpoint: Checkpoint): boolean {
-    return this.#isProved(reached(checkpoint), checkpoint.signatures);
+    return this.#isProved(checkpointStatement(checkpoint), checkpoint.signatures);
   }
 
   isViewChange(change: ViewChange): boolean {
     const { stable, prepared: certificates } = change;
     return (
       this.#isPlausible(change) &&
-      this.isSigned(brought(change), change) &&
+      this.isSigned(viewChangeStatement(change), change) &&
       (stable === null || this.isStable(stable)) &&
       certificates.every((one) => this.#isPrepared(one))
     );
@@ -93,21 +93,21 @@ export class Verification {
   /** Whether a new-view message has valid view-change messages for its view from a quorum. */
   isNewView(view: number, changes: readonly ViewChange[]): boolean {
     return (
-      this.#areEnough(changes) &&
+      this.#hasQuorum(changes) &&
       changes.every((change) => change.view === view && this.isViewChange(change))
     );
   }
 
   #isPrepared({ view, slot, batch, signatures }: Certificate): boolean {
-    return this.#isProved(prepared(view, slot, digestOfBatch(batch)), signatures);
+    return this.#isProved(prepareStatement(view, slot, digestOfBatch(batch)), signatures);
   }
 
   #isProved(statement: Statement, signatures: readonly Signature[]): boolean {
-    return this.#areEnough(signatures) && signatures.every((one) => this.isSigned(statement, one));
+    return this.#hasQuorum(signatures) && signatures.every((one) => this.isSigned(statement, one));
   }
 
   /** Whether the signers are distinct and form a quorum. Checked before the costly signatures. */
-  #areEnough(signatures: readonly Signature[]): boolean {
+  #hasQuorum(signatures: readonly Signature[]): boolean {
     const signers = new Set(signatures.map(({ by }) => by));
     return signers.size === signatures.length && isQuorum(signers.size, this.#group);
   }

@@ -24,12 +24,12 @@ interface Server extends Voter {
   readonly commit: number;
 }
 
-const quietly = <S>(state: S): Outcome<S> => ({ state, sends: [] });
+const withoutSends = <S>(state: S): Outcome<S> => ({ state, sends: [] });
 
 /** The outcome of a joint step (an atomic step of several nodes) that sends no messages. */
 export const together = <S>(node: S, partners: readonly S[]): JointOutcome<S, S> => ({
-  node: quietly(node),
-  partners: partners.map(quietly),
+  node: withoutSends(node),
+  partners: partners.map(withoutSends),
 });
 
 /** Whether the servers that take part in a joint (atomic) step are a quorum of all nodes. */

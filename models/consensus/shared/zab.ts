@@ -102,12 +102,14 @@ const idle = {
 } as const;
 const lastOf = (log: Log): number => log.at(-1) ?? 0;
 /** Whether a follower has processed `NewLeader`, and so is in its leader's epoch. */
-const isIn = (stage: Server["stage"]): boolean => stage === "activation" || stage === "broadcast";
-const written = (log: Log): Pick<Server, "log" | "onDisk"> => ({ log, onDisk: log });
+const isSynchronized = (stage: Server["stage"]): boolean =>
+  stage === "activation" || stage === "broadcast";
+const persisted = (log: Log): Pick<Server, "log" | "onDisk"> => ({ log, onDisk: log });
 const without = <T>(map: ReadonlyMap<NodeId, T>, node: NodeId): ReadonlyMap<NodeId, T> =>
   new Map([...map].filter(([id]) => id !== node));
 
-const give = (node: Server): Outcome<Server> => become({ ...node, ...idle, phase: "looking" });
+const restartElection = (node: Server): Outcome<Server> =>
+  become({ ...node, ...idle, phase: "looking" });
 
 /** The messages that synchronize a follower: old history, `NewLeader`, this epoch's proposals. */
 const sync = (leader: Server, follower: NodeId, zxid: number): readonly Send[] => {
@@ -128,8 +130,8 @@ const readyOf = ({ followers }: Server): readonly NodeId[] =>
   [...followers].filter(([, { isReady }]) => isReady).map(([id]) => id);
 
 /** Commits, in zxid order, every transaction that a quorum has acknowledged, and sends `Commit`. */
-const commit = (node: Server, place: Context, ...sends: readonly Send[]): Outcome<Server> => {
-  const { self, everyone, quorum } = place;
+const commit = (node: Server, context: Context, ...sends: readonly Send[]): Outcome<Server> => {
+  const { self, everyone, quorum } = context;
   const zxid = node.log[node.delivered];
   const ready = readyOf(node);
   const holders = ready.filter((id) => node.followers.get(id)!.zxid >= (zxid ?? 100));
@@ -137,7 +139,7 @@ const commit = (node: Server, place: Context, ...sends: readonly Send[]): Outcom
     ? become(node, ...sends)
     : commit(
         { ...node, delivered: node.delivered + 1 },
-        place,
+        context,
         ...sends,
         to(ready, "Commit", { zxid }),
       );
@@ -156,7 +158,7 @@ export const server = rules.server({
    * A server returns to leader election when it loses contact with its leader, or with a quorum.
    */
   Timeout: cite("failure detector", (node) =>
-    node.phase === "following" || node.phase === "leading" ? give(node) : null,
+    node.phase === "following" || node.phase === "leading" ? restartElection(node) : null,
   ),
   /** When a connection breaks, the leader drops the follower and ignores its in-flight messages. */
   LinkBroken: cite("LearnerHandler.shutdown", (node, { peer }) => {
@@ -214,8 +216,8 @@ export const server = rules.server({
       }),
     );
   }),
-  AckEpoch: cite("phase 1, leader", (node, { from, epoch, currentEpoch, zxid }, place) => {
-    const { self, everyone, quorum } = place;
+  AckEpoch: cite("phase 1, leader", (node, { from, epoch, currentEpoch, zxid }, context) => {
+    const { self, everyone, quorum } = context;
     if (node.phase !== "leading" || node.informed.size > 0 || epoch !== node.acceptedEpoch)
       return null;
     const follow = (one: Server, id: NodeId, last: number): Server => ({
@@ -228,7 +230,7 @@ export const server = rules.server({
       currentEpoch !== null &&
       (currentEpoch > node.currentEpoch ||
         (currentEpoch === node.currentEpoch && zxid > lastOf(node.log)));
-    if (isAhead) return give(node);
+    if (isAhead) return restartElection(node);
     const agreed = put(node.agreed, from, { zxid, counts: currentEpoch !== null });
     const counted = [...agreed].filter(([, { counts }]) => counts).map(([id]) => id);
     if (!quorum([self, ...counted], everyone)) return become({ ...node, agreed });
@@ -264,7 +266,7 @@ export const server = rules.server({
         )
       : null,
   ),
-  Ack: cite("phases 2 and 3, leader", (node, { from, zxid }, place) => {
+  Ack: cite("phases 2 and 3, leader", (node, { from, zxid }, context) => {
     const known = node.followers.get(from);
     if (known === undefined || epochOf(zxid) !== node.currentEpoch) return null;
     const epoch = node.currentEpoch;
@@ -274,35 +276,36 @@ export const server = rules.server({
     const upToDate = ({ log, delivered }: Server, ids: readonly NodeId[]): Send =>
       to(ids, "UpToDate", { epoch, zxid: log[delivered - 1] ?? 0 });
     if (next.stage === "broadcast")
-      return commit(next, place, ...(enters ? [upToDate(next, [from])] : []));
+      return commit(next, context, ...(enters ? [upToDate(next, [from])] : []));
     const ready = readyOf(next);
-    if (!place.quorum([place.self, ...ready], place.everyone)) return become(next);
+    if (!context.quorum([context.self, ...ready], context.everyone)) return become(next);
     const leader: Server = { ...next, stage: "broadcast", delivered: next.log.length };
     return become(leader, upToDate(leader, ready));
   }),
   UpToDate: cite("phase 2, follower", (node, { from, epoch, zxid }) => {
-    if (from !== node.leader || epoch !== node.currentEpoch || !isIn(node.stage)) return null;
+    if (from !== node.leader || epoch !== node.currentEpoch || !isSynchronized(node.stage))
+      return null;
     const delivered = node.log.indexOf(zxid) + 1;
     return delivered === 0 && zxid > 0
       ? become({ ...node, phase: "stopped" })
       : become({ ...node, stage: "broadcast", delivered: Math.max(delivered, node.delivered) });
   }),
-  Write: cite("phase 3, leader", (node, _, place) => {
+  Write: cite("phase 3, leader", (node, _, context) => {
     if (node.phase !== "leading" || node.stage !== "broadcast") return null;
     const zxid = 1 + Math.max(lastOf(node.log), 10 * node.currentEpoch);
     const log = [...node.log, zxid];
     return commit(
-      { ...node, ...written(log) },
-      place,
+      { ...node, ...persisted(log) },
+      context,
       to([...node.followers.keys()], "Proposal", { zxid }),
     );
   }),
   Proposal: cite("phase 3, follower", (node, { from, zxid }) =>
     from === node.leader &&
     epochOf(zxid) === node.currentEpoch &&
-    isIn(node.stage) &&
+    isSynchronized(node.stage) &&
     zxid > lastOf(node.log)
-      ? become({ ...node, ...written([...node.log, zxid]) }, to(from, "Ack", { zxid }))
+      ? become({ ...node, ...persisted([...node.log, zxid]) }, to(from, "Ack", { zxid }))
       : null,
   ),
   Commit: cite("phase 3, follower", (node, { from, zxid }) => {

@@ -102,7 +102,9 @@ export const controller = rules.controller({
   ),
 });
 
-type Place = Pick<Context, "self"> & { readonly parameters: { readonly minInSync: number } };
+type ReplicaContext = Pick<Context, "self"> & {
+  readonly parameters: { readonly minInSync: number };
+};
 
 const idle = { version: 0, isr: empty, proposed: empty, ends: new Map<NodeId, number>() };
 
@@ -121,7 +123,7 @@ const divergence = (log: Replica["log"], offset: number, lastEpoch: number) => {
  * Advances the high watermark. While an AlterIsr request is pending, it waits for the members of
  * both the current and the proposed in-sync set.
  */
-const advanced = (node: Replica, { self, parameters }: Place): Replica => {
+const advanced = (node: Replica, { self, parameters }: ReplicaContext): Replica => {
   if (node.isr.size < parameters.minInSync) return node;
   const ends = [...node.isr, ...node.proposed].map((id) =>
     id === self ? node.log.length : (node.ends.get(id) ?? 0),
@@ -139,8 +141,8 @@ export const propose = (
   controller: NodeId,
   ...sends: readonly Send[]
 ): Outcome<Replica> => {
-  const ask = to(controller, "AlterIsr", { isr, version: node.version });
-  return become({ ...node, proposed: isr }, ...sends, ask);
+  const request = to(controller, "AlterIsr", { isr, version: node.version });
+  return become({ ...node, proposed: isr }, ...sends, request);
 };
 
 /**
@@ -173,12 +175,12 @@ export const replica = rules.replica({
   Fetch: cite("KIP-320", (node, { from, epoch, offset, lastEpoch }, context) => {
     if (node.leader !== context.self || epoch !== node.epoch) return null;
     const diverging = divergence(node.log, offset, lastEpoch);
-    const answer = { epoch, offset, records: [], highWatermark: 0, diverging };
-    if (diverging !== null) return become(node, to(from, "Fetched", answer));
+    const response = { epoch, offset, records: [], highWatermark: 0, diverging };
+    if (diverging !== null) return become(node, to(from, "Fetched", response));
     const next = advanced({ ...node, ends: put(node.ends, from, offset) }, context);
     const { highWatermark, isr, proposed } = next;
     const records = node.log.slice(offset);
-    const sent = to(from, "Fetched", { ...answer, records, highWatermark });
+    const sent = to(from, "Fetched", { ...response, records, highWatermark });
     return !isr.has(from) && proposed.size === 0 && isInSync(next, offset)
       ? propose(next, add(isr, from), context.nodes.controller[0]!, sent)
       : become(next, sent);

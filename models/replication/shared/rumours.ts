@@ -12,7 +12,7 @@ export interface Rumour {
   readonly notices: "feedback" | "blind";
 }
 
-interface Crowd {
+interface Population {
   readonly susceptible: number;
   /** The number of infective nodes, indexed by the value of their contact counter. */
   readonly infective: readonly number[];
@@ -21,10 +21,13 @@ interface Crowd {
 /**
  * Increments one infective node's contact counter; at the limit, the node stops being infective.
  */
-const tire = (infective: readonly number[], counted: number): readonly number[] =>
+const countContact = (infective: readonly number[], counted: number): readonly number[] =>
   infective.map((count, at) => count - Number(at === counted) + Number(at === counted + 1));
 
-const tell = ({ susceptible }: Crowd, [first, ...others]: readonly number[]): Crowd => ({
+const infect = (
+  { susceptible }: Population,
+  [first, ...others]: readonly number[],
+): Population => ({
   susceptible: susceptible - 1,
   infective: [first! + 1, ...others],
 });
@@ -32,17 +35,17 @@ const tell = ({ susceptible }: Crowd, [first, ...others]: readonly number[]): Cr
 const total = (numbers: readonly number[]): number => numbers.reduce((sum, one) => sum + one, 0);
 
 /** The successor states of the Markov chain with their weights, without self-loops. */
-const nextOf = (crowd: Crowd, { nodes, k, stops, notices }: Rumour) => {
+const nextOf = (crowd: Population, { nodes, k, stops, notices }: Rumour) => {
   const { susceptible, infective } = crowd;
-  const tires = stops === "coin" ? 1 / k : 1;
-  const tiresWithNews = notices === "blind" ? tires : 0;
+  const countChance = stops === "coin" ? 1 / k : 1;
+  const countChanceWithNews = notices === "blind" ? countChance : 0;
   return infective.flatMap((count, counted) => {
-    const tired = tire(infective, counted);
+    const afterContact = countContact(infective, counted);
     const [withNews, without] = [count * susceptible, count * (nodes - 1 - susceptible)];
     return [
-      { weight: withNews * tiresWithNews, crowd: tell(crowd, tired) },
-      { weight: withNews * (1 - tiresWithNews), crowd: tell(crowd, infective) },
-      { weight: without * tires, crowd: { susceptible, infective: tired } },
+      { weight: withNews * countChanceWithNews, crowd: infect(crowd, afterContact) },
+      { weight: withNews * (1 - countChanceWithNews), crowd: infect(crowd, infective) },
+      { weight: without * countChance, crowd: { susceptible, infective: afterContact } },
     ].filter(({ weight }) => weight > 0);
   });
 };
@@ -53,7 +56,7 @@ const nextOf = (crowd: Crowd, { nodes, k, stops, notices }: Rumour) => {
  */
 export const expected = (rumour: Rumour, valueOf: (missed: number) => number): number => {
   const known = new Map<string, number>();
-  const valueFrom = (crowd: Crowd): number => {
+  const valueFrom = (crowd: Population): number => {
     if (total(crowd.infective) === 0) return valueOf(crowd.susceptible);
     const key = `${crowd.susceptible} ${crowd.infective.join(" ")}`;
     if (!known.has(key)) {

@@ -16,7 +16,7 @@ import { leaderOf } from "./views.ts";
 
 const View = int(0, "views - 1");
 const Slot = int(1, "slots");
-const Asked = S.Literal("a", "b");
+const ClientRequest = S.Literal("a", "b");
 /** A request. After a view change, the null request fills each slot with no prepared request. */
 const Request = S.Literal("a", "b", "null");
 
@@ -119,10 +119,10 @@ export const { model, observe, rules, to } = vocabulary({
     replica: {
       state: Replica,
       ordered: "replicas are primary in turn",
-      requests: { Request: { request: Asked } },
+      requests: { Request: { request: ClientRequest } },
       timers: { Timeout: {} },
       receives: {
-        PrePrepare: { ...order, request: Asked },
+        PrePrepare: { ...order, request: ClientRequest },
         Prepare: { vote: Prepare },
         Commit: order,
         Checkpoint: { vote: Checkpoint },
@@ -171,8 +171,13 @@ export const without = <T extends Vote>(votes: ReadonlySet<T>, slot: number): Re
   new Set([...votes].filter((vote) => vote.slot !== slot));
 
 /** Accepts the primary's assignments of requests to slots, and broadcasts a prepare for each. */
-export const accept = (node: Replica, orders: readonly Order[], place: Place, ...sends: Send[]) => {
-  const votes = orders.map((one) => ({ ...one, by: place.self }));
+export const accept = (
+  node: Replica,
+  orders: readonly Order[],
+  context: Place,
+  ...sends: Send[]
+) => {
+  const votes = orders.map((one) => ({ ...one, by: context.self }));
   const accepted = orders.map(({ slot, request }) => [slot, request] as const);
   return become(
     {
@@ -181,6 +186,6 @@ export const accept = (node: Replica, orders: readonly Order[], place: Place, ..
       prepares: new Set([...node.prepares, ...votes]),
     },
     ...sends,
-    ...votes.map((vote) => to(place.peers, "Prepare", { vote })),
+    ...votes.map((vote) => to(context.peers, "Prepare", { vote })),
   );
 };

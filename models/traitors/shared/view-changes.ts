@@ -75,13 +75,14 @@ const ordersOf = (view: number, changes: readonly Change[], choose: Choose): rea
 /**
  * Whether a view-change message is valid: its certificates are of earlier views and in its window.
  */
-const isSound = (change: Change, place: Place): boolean =>
+const isValid = (change: Change, context: Place): boolean =>
   [...change.prepared].every(
-    ([at, { slot, view }]) => at === slot && view < change.view && isInWindow(change, slot, place),
+    ([at, { slot, view }]) =>
+      at === slot && view < change.view && isInWindow(change, slot, context),
   );
 
 /** The parts of the view change that seeded bugs override. */
-interface Habits {
+interface Policy {
   /** The prepared certificates that a replica includes in its view-change message. */
   readonly shows?: (node: Replica) => Replica["prepared"];
   readonly choose?: Choose;
@@ -90,28 +91,28 @@ interface Habits {
 const latest: Choose = (one, other) => (one.view > other.view ? one : other);
 
 export const viewChange = (
-  habits: Habits = {},
+  policy: Policy = {},
 ): Pick<Rules, "Timeout" | "ViewChange" | "NewView"> => {
-  const { shows = ({ prepared }) => prepared, choose = latest, restore = restored } = habits;
+  const { shows = ({ prepared }) => prepared, choose = latest, restore = restored } = policy;
   /** Enters a new view, given a quorum of view-change messages. */
   const enter = (
     node: Replica,
     view: number,
     changes: readonly Change[],
-    place: Place,
+    context: Place,
     ...sends: Send[]
   ) => {
-    const entered = settle(inView(node, view, "normal"), latestOf(changes), place, restore);
+    const entered = settle(inView(node, view, "normal"), latestOf(changes), context, restore);
     const all = ordersOf(view, changes, choose);
     const orders = all.filter(({ slot }) => !isStable(entered.state, slot));
-    return accept(entered.state, orders, place, ...sends, ...entered.sends);
+    return accept(entered.state, orders, context, ...sends, ...entered.sends);
   };
-  const lead = (node: Replica, place: Place) => {
+  const lead = (node: Replica, context: Place) => {
     const { view } = node;
-    if (node.changes.size < place.parameters.change) return become(node);
+    if (node.changes.size < context.parameters.change) return become(node);
     const changes = [...node.changes].map(unsigned);
-    const told = to(place.peers, "NewView", { view, changes: new Set(changes) });
-    return enter(node, view, changes, place, told);
+    const newView = to(context.peers, "NewView", { view, changes: new Set(changes) });
+    return enter(node, view, changes, context, newView);
   };
   return {
     Timeout: cite("4.4", (node, _, context) => {
@@ -126,7 +127,7 @@ export const viewChange = (
     }),
     ViewChange: cite("4.4", (node, { vote }, context) => {
       const { view, by } = vote;
-      if (view !== node.view || node.phase !== "changing" || !isSound(vote, context)) return null;
+      if (view !== node.view || node.phase !== "changing" || !isValid(vote, context)) return null;
       if (primaryOf(view, context) !== context.self) return null;
       if ([...node.changes].some((change) => change.by === by)) return null;
       return lead({ ...node, changes: add(node.changes, vote) }, context);
@@ -134,8 +135,8 @@ export const viewChange = (
     NewView: cite("4.4", (node, { from, view, changes }, context) => {
       const isNew = view > node.view || (view === node.view && node.phase === "changing");
       if (!isNew || from !== primaryOf(view, context)) return null;
-      const areSound = [...changes].every((one) => one.view === view && isSound(one, context));
-      if (!areSound) return null;
+      const areValid = [...changes].every((one) => one.view === view && isValid(one, context));
+      if (!areValid) return null;
       return enter(node, view, [...changes], context);
     }),
   };

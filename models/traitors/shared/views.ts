@@ -20,12 +20,12 @@ export const quorumOf = ({
 export const valueOf = (view: number): "a" | "b" => (view % 2 === 0 ? "a" : "b");
 
 /** The decision of each loyal replica; null if it has not decided yet. */
-interface Seen {
+interface Decisions {
   readonly replica: readonly (string | null)[];
 }
 
 /** Agreement: no two loyal replicas have decided different values. */
-export const agree = ({ replica }: Seen): boolean =>
+export const agree = ({ replica }: Decisions): boolean =>
   new Set(replica.filter((decision) => decision !== null)).size <= 1;
 
-export const allDecide = ({ replica }: Seen): boolean => !replica.includes(null);
+export const allDecide = ({ replica }: Decisions): boolean => !replica.includes(null);

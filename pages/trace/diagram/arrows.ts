@@ -36,7 +36,7 @@ export const arrowsOf = ({ flights, trace }: TraceView, places: Places): readonl
     };
   });
   // Sort the arrows of traitors' lies last, so that they are drawn on top.
-  return withoutCrowds(arrows).toSorted((a, b) => Number(a.flight.lie) - Number(b.flight.lie));
+  return withoutOverlaps(arrows).toSorted((a, b) => Number(a.flight.lie) - Number(b.flight.lie));
 };
 
 /** Vertical offset in pixels of every second undelivered message, so that labels do not overlap. */
@@ -46,7 +46,7 @@ const RAISED = 13;
 const LABEL = 11;
 
 /** Removes labels that would overlap the previous one. */
-const withoutCrowds = (arrows: readonly Arrow[]): readonly Arrow[] => {
+const withoutOverlaps = (arrows: readonly Arrow[]): readonly Arrow[] => {
   const last = new Map<string, number>();
   return arrows.map((arrow) => {
     const { flight, from, to, label } = arrow;

@@ -16,7 +16,7 @@ export interface Diagram extends Places {
   readonly tilted: number | null;
 }
 
-const LANE = { least: 36, most: 150, letter: 8, between: 18 } as const;
+const LANE = { min: 36, max: 150, letter: 8, between: 18 } as const;
 /**
  * Maximum diagram width with horizontal node names. Wider diagrams get tilted names and narrower
  * lanes.
@@ -25,10 +25,10 @@ const WIDE = 620;
 const ROW = {
   first: 24,
   idle: 18,
-  least: 40,
+  min: 40,
   read: 15,
   readShort: 7,
-  most: 170,
+  max: 170,
   rest: 12,
   end: 38,
   heading: 22,
@@ -42,9 +42,9 @@ export const diagramOf = (view: TraceView): Diagram => {
   const names = nodes.map((node) => (traitors.includes(node) ? `${node} traitor` : node));
   const longest = Math.max(0, ...names.map(({ length }) => length));
   const widest = Math.max(0, ...nodes.map(({ length }) => length));
-  const named = Math.max(72, Math.min(LANE.most, widest * LANE.letter + LANE.between));
+  const named = Math.max(72, Math.min(LANE.max, widest * LANE.letter + LANE.between));
   const isTilted = named * nodes.length > WIDE;
-  const gap = isTilted ? Math.max(LANE.least, Math.min(named, WIDE / nodes.length)) : named;
+  const gap = isTilted ? Math.max(LANE.min, Math.min(named, WIDE / nodes.length)) : named;
   const lanes = nodes.map((node, at) => ({
     node,
     x: Math.round(gap * (at + 0.5)),
@@ -96,7 +96,7 @@ const START = {
 
 const rowsOf = ({
   trace: { steps, why, loop },
-  steps: told,
+  steps: views,
 }: TraceView): readonly [Row, ...Row[]] => {
   const past = why === null ? null : new Set(why.past);
   const rows: [Row, ...Row[]] = [{ ...START, height: ROW.first }];
@@ -107,7 +107,7 @@ const rowsOf = ({
     round = step.round;
     const begins = isNew ? round : null;
     const heading = at === loop ? LOOP_HEADING : begins === null ? null : `round ${begins}`;
-    const isIdle = told[at]?.sentence === null;
+    const isIdle = views[at]?.sentence === null;
     const height = (heading === null ? 0 : ROW.heading) + (isIdle ? ROW.idle : heightOf(step));
     const isPast = past === null || past.has(at + 1);
     const y = top + height - (isIdle ? ROW.idle / 2 : ROW.rest + 4);
@@ -119,5 +119,5 @@ const rowsOf = ({
 
 const heightOf = ({ reads }: Step): number => {
   const each = reads.length > MAX_APART ? ROW.readShort : ROW.read;
-  return Math.max(ROW.least, Math.min(ROW.most, reads.length * each) + ROW.rest + 10);
+  return Math.max(ROW.min, Math.min(ROW.max, reads.length * each) + ROW.rest + 10);
 };

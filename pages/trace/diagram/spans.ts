@@ -1,5 +1,5 @@
 /** Computes the intervals in which nodes are down or partitioned. */
-import { downBy } from "../../../checks/semantics/explanation/endings.ts";
+import { downBy } from "../../../checks/semantics/explanation/step-effects.ts";
 import type { Counterexample } from "../../../checks/results/trace.ts";
 import { xOf, type Places } from "./places.ts";
 

@@ -46,16 +46,16 @@ describe("bounds", () => {
   });
 
   it("passes the report of each cell to onReport, with its counterexample", async () => {
-    const told: unknown[] = [];
+    const reported: unknown[] = [];
     const running = new Set<string>();
     await bounds(oralMessages, {
       nodes: 3,
       traitors: "0..2",
-      onReport: ({ counterexample }, cell) => told.push([cell, counterexample?.length ?? null]),
+      onReport: ({ counterexample }, cell) => reported.push([cell, counterexample?.length ?? null]),
       onProgress: (_, cell) => running.add(JSON.stringify(cell)),
     });
     // The grid cell with two traitors among three nodes is not checked.
-    expect(told).toEqual([
+    expect(reported).toEqual([
       [{ nodes: 3, traitors: 0 }, null],
       [{ nodes: 3, traitors: 1 }, 2],
     ]);
@@ -145,8 +145,8 @@ describe("bounds rejects", () => {
     };
     const { lieutenant } = oralMessages.rules;
     const rules = { ...oralMessages.rules, lieutenant: { ...lieutenant, Round: fails } };
-    const asked = bounds({ ...oralMessages, rules }, { nodes: 4, traitors: 0 });
-    await expect(asked).rejects.toThrow(InvalidModel);
-    await expect(asked).rejects.toMatchObject({ rule: "lieutenant.Round" });
+    const result = bounds({ ...oralMessages, rules }, { nodes: 4, traitors: 0 });
+    await expect(result).rejects.toThrow(InvalidModel);
+    await expect(result).rejects.toMatchObject({ rule: "lieutenant.Round" });
   });
 });

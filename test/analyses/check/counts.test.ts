@@ -4,41 +4,41 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
-import { figures, graph, mail, places, type Edges, type Place } from "../../support/toys.ts";
+import { searchCounts, graph, mail, places, type Edges, type Place } from "../../support/toys.ts";
 
 describe("the state count, generated count and BFS depth", () => {
   it("of a single vertex are 1, 1, 1", async () => {
-    expect(await figures(graph({}))).toEqual([1, 1, 1]);
+    expect(await searchCounts(graph({}))).toEqual([1, 1, 1]);
   });
 
   it("of a path graph count every edge once", async () => {
-    expect(await figures(graph({ a: ["b"], b: ["c"], c: ["d"] }))).toEqual([4, 4, 4]);
+    expect(await searchCounts(graph({ a: ["b"], b: ["c"], c: ["d"] }))).toEqual([4, 4, 4]);
   });
 
   it("of a diamond count both transitions to a state that is stored once", async () => {
-    expect(await figures(graph({ a: ["b", "c"], b: ["d"], c: ["d"] }))).toEqual([4, 5, 3]);
+    expect(await searchCounts(graph({ a: ["b", "c"], b: ["d"], c: ["d"] }))).toEqual([4, 5, 3]);
   });
 
   it("of a self-loop include the stuttering step", async () => {
-    expect(await figures(graph({ a: ["a"] }))).toEqual([1, 2, 1]);
+    expect(await searchCounts(graph({ a: ["a"] }))).toEqual([1, 2, 1]);
   });
 
   it("of a cycle include the back edge, which adds no BFS level", async () => {
-    expect(await figures(graph({ a: ["b"], b: ["c"], c: ["a"] }))).toEqual([3, 4, 3]);
+    expect(await searchCounts(graph({ a: ["b"], b: ["c"], c: ["a"] }))).toEqual([3, 4, 3]);
   });
 
   it("of a graph with a sink include the transition into it", async () => {
-    expect(await figures(graph({ a: ["b", "c"], c: ["a"] }))).toEqual([3, 4, 2]);
+    expect(await searchCounts(graph({ a: ["b", "c"], c: ["a"] }))).toEqual([3, 4, 2]);
   });
 
   it("of two independent nodes are those of the product graph", async () => {
     const [both, loops] = [{ a: ["b"] }, { a: ["a"] }] as const;
-    expect(await figures(graph(both, { walkers: 2 }))).toEqual([4, 5, 3]);
-    expect(await figures(graph(loops, { walkers: 2 }))).toEqual([1, 3, 1]);
+    expect(await searchCounts(graph(both, { walkers: 2 }))).toEqual([4, 5, 3]);
+    expect(await searchCounts(graph(loops, { walkers: 2 }))).toEqual([1, 3, 1]);
   });
 
   it("exclude unreachable vertices", async () => {
-    expect(await figures(graph({ c: ["d"] }))).toEqual([1, 1, 1]);
+    expect(await searchCounts(graph({ c: ["d"] }))).toEqual([1, 1, 1]);
   });
 });
 
@@ -77,7 +77,7 @@ describe("a random graph of eight vertices", () => {
   it("has the same counts as a naive BFS", async () => {
     await fc.assert(
       fc.asyncProperty(drawings, async (edges) => {
-        expect(await figures(graph(edges))).toEqual(counted(edges));
+        expect(await searchCounts(graph(edges))).toEqual(counted(edges));
       }),
       { numRuns: 100 },
     );

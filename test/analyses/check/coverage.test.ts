@@ -8,8 +8,8 @@ import {
   type Model,
 } from "../../../models/language/protocol.ts";
 import { catalogue } from "../../../models/index.ts";
-import { explored } from "../../support/explored.ts";
-import { isAskedNow, sized } from "../../support/night.ts";
+import { cachedCheck } from "../../support/cached-check.ts";
+import { isInThisRun, sized } from "../../support/night.ts";
 import twoPhase from "../../reference/two-phase.ts";
 import { avoids, counted, counter, graph, mail, seen } from "../../support/toys.ts";
 
@@ -18,12 +18,12 @@ describe("coverage", () => {
     "has action counts that add up to the generated transitions of $name",
     async (model) => {
       for (const scenario of Object.keys(model.scenarios).slice(0, sized(2, Infinity))) {
-        if (!isAskedNow(model, { scenario })) continue;
-        const report = await explored(model, { scenario });
+        if (!isInThisRun(model, { scenario })) continue;
+        const report = await cachedCheck(model, { scenario });
         const { coverage, generated, initial, cut, states } =
           report.method === "search"
             ? report
-            : await explored(model, { scenario, method: "search" });
+            : await cachedCheck(model, { scenario, method: "search" });
         const actions = coverage!.actions.reduce((sum, { times }) => sum + times, 0);
         expect([model.name, scenario, actions]).toEqual([
           model.name,

@@ -14,7 +14,7 @@ import {
   counter,
   graph,
   seen,
-  standing,
+  placeOrDown,
   statusOf,
   stepsOf,
   type Place,
@@ -116,7 +116,7 @@ describe("quiescence", () => {
   });
 
   it("is checked before a crash that would hide the violation", async () => {
-    const ends = atQuiescence(standing, ({ walker }) => !walker.includes("a"));
+    const ends = atQuiescence(placeOrDown, ({ walker }) => !walker.includes("a"));
     const report = await check(graph({}, { faults: { crash: 1 }, properties: { ends } }));
     expect(report).toMatchObject({ verdict: "violated", property: "ends" });
   });

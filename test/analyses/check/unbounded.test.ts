@@ -3,7 +3,7 @@ import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { become, vocabulary, type Scenario } from "../../../models/language/protocol.ts";
 import { check, type Pile } from "../../../checks/index.ts";
-import { pileText } from "../../../checks/reports/text/pile-text.ts";
+import { unboundedChannelText } from "../../../checks/reports/text/unbounded-channel-text.ts";
 
 const { model, rules, to } = vocabulary({
   parameters: S.Struct({}),
@@ -42,7 +42,7 @@ describe("unbounded channels", () => {
       rule: "node.Interval",
       limits: "Interval",
     });
-    expect(pileText(coverage!.pile!)).toContain("limits: { Interval: 3 }");
+    expect(unboundedChannelText(coverage!.pile!)).toContain("limits: { Interval: 3 }");
   });
 
   it("are passed to onPile during the search", async () => {

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
-import { initialAfter } from "../../../checks/analyses/compare/remaining.ts";
+import { initialAfter } from "../../../checks/analyses/compare/derived-models.ts";
 import { always } from "../../../models/language/protocol.ts";
 import { election, observe } from "../../semantics/adversary/signed-toys.ts";
 

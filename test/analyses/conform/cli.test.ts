@@ -88,14 +88,14 @@ describe("strategos conform", () => {
   it("compares only the named scenario, or the first if parameters are given", async () => {
     const many = await document(["conform", model, "--impl", counter, "--scenario", "many"]);
     const other = await document(["conform", model, "--impl", counter, "--param", "most=5"]);
-    const told = (results: unknown): unknown =>
+    const summary = (results: unknown): unknown =>
       (results as readonly ConformResult[]).map(({ scenario, parameters, verdict }) => [
         scenario,
         parameters,
         verdict,
       ]);
-    expect(told(many["results"])).toEqual([["many", { most: 5 }, "conforms-within-bounds"]]);
-    expect(told(other["results"])).toEqual([["few", { most: 5 }, "conforms-within-bounds"]]);
+    expect(summary(many["results"])).toEqual([["many", { most: 5 }, "conforms-within-bounds"]]);
+    expect(summary(other["results"])).toEqual([["few", { most: 5 }, "conforms-within-bounds"]]);
   });
 
   it("finds the same difference with random runs, and prints their seed", async () => {

@@ -5,7 +5,7 @@ import { coalitionsOf } from "../../../checks/semantics/adversary/coalitions.ts"
 import { combinations, initialOutcomes } from "../../../checks/model/initial.ts";
 import { instanceOf, type Instance, type Node } from "../../../checks/model/instance.ts";
 import { print } from "../../../checks/model/schema/print.ts";
-import { leastRounds } from "../../../checks/semantics/rounds/run.ts";
+import { minRounds } from "../../../checks/semantics/rounds/run.ts";
 import oralAdapter from "../../../impl/adapters/traitors/oral-messages.ts";
 import commitAdapter from "../../../impl/adapters/commit/two-phase-commit.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
@@ -25,7 +25,7 @@ const pairsOfStrategies = (instance: Instance): ReadonlySet<string> => {
       const states = choices.map((some, node) => some[chosen[node]!]!.state);
       const none = instance.nodes.map(() => []);
       followTurns(
-        { instance, traitors, pairs, round: 0, lively: false, states, now: none, next: none },
+        { instance, traitors, pairs, round: 0, anyRuleFired: false, states, now: none, next: none },
         0,
       );
     }
@@ -43,19 +43,19 @@ interface Stage {
   readonly traitors: ReadonlySet<number>;
   readonly pairs: Set<string>;
   readonly round: number;
-  readonly lively: boolean;
+  readonly anyRuleFired: boolean;
   readonly states: readonly object[];
   readonly now: readonly (readonly Letter[])[];
   readonly next: readonly (readonly Letter[])[];
 }
 
 const followTurns = (stage: Stage, index: number): void => {
-  const { instance, traitors, round, lively, next } = stage;
+  const { instance, traitors, round, anyRuleFired, next } = stage;
   const node = instance.nodes[index];
   if (node === undefined) {
-    if (!lively && round + 1 >= leastRounds(instance)) return;
+    if (!anyRuleFired && round + 1 >= minRounds(instance)) return;
     const none = instance.nodes.map(() => []);
-    followTurns({ ...stage, round: round + 1, lively: false, now: next, next: none }, 0);
+    followTurns({ ...stage, round: round + 1, anyRuleFired: false, now: next, next: none }, 0);
   } else if (traitors.has(index)) followTurns(stage, index + 1);
   else readFrom(stage, node, 0);
 };
@@ -63,7 +63,7 @@ const followTurns = (stage: Stage, index: number): void => {
 const readFrom = (stage: Stage, node: Node, sender: number): void => {
   const { instance, traitors, now } = stage;
   if (sender === instance.nodes.length)
-    return followTurns(tell(stage, node, null, null), node.index + 1);
+    return followTurns(deliver(stage, node, null, null), node.index + 1);
   const menu = forgeriesFor(instance, node);
   const order = (letters: readonly Letter[]): readonly Letter[] =>
     menu.flatMap(({ tag, payload }) =>
@@ -71,21 +71,21 @@ const readFrom = (stage: Stage, node: Node, sender: number): void => {
     );
   if (!traitors.has(sender)) {
     const letters = order(now[node.index]!.filter(({ from }) => from === sender));
-    const told = letters.reduce((at, letter) => tell(at, node, letter, sender), stage);
-    return readFrom(told, node, sender + 1);
+    const after = letters.reduce((at, letter) => deliver(at, node, letter, sender), stage);
+    return readFrom(after, node, sender + 1);
   }
   for (let set = 0; set < 1 << menu.length; set++) {
     const letters = menu.filter((_, at) => (set >> at) % 2 === 1);
-    const told = letters.reduce(
-      (at, letter) => tell(at, node, { ...letter, from: sender }, sender),
+    const after = letters.reduce(
+      (at, letter) => deliver(at, node, { ...letter, from: sender }, sender),
       stage,
     );
-    readFrom(told, node, sender + 1);
+    readFrom(after, node, sender + 1);
   }
 };
 
 /** Delivers a message to a node, or the end of the round if `letter` is null. */
-const tell = (stage: Stage, node: Node, letter: Letter | null, from: number | null): Stage => {
+const deliver = (stage: Stage, node: Node, letter: Letter | null, from: number | null): Stage => {
   const { instance, round, states, pairs } = stage;
   const { rule, tag } = letter === null ? node.roundEnd! : node.receives[letter.tag]!;
   const sender = from === null ? {} : { from: instance.nodes[from]!.id };
@@ -105,7 +105,7 @@ const tell = (stage: Stage, node: Node, letter: Letter | null, from: number | nu
       };
       next[receiver.index] = [...next[receiver.index]!, one];
     }
-  return { ...stage, lively: true, states: states.with(node.index, outcome.state), next };
+  return { ...stage, anyRuleFired: true, states: states.with(node.index, outcome.state), next };
 };
 
 const pairsIn = async (

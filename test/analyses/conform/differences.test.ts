@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { conform } from "../../../checks/index.ts";
 import { counter } from "../../support/toys.ts";
-import { askers, differenceIn, questions, spoiled } from "./toys.ts";
+import { askers, differenceIn, questions, withBug } from "./toys.ts";
 
 const one = questions(1);
 
@@ -15,7 +15,7 @@ describe("an implementation that agrees with its model", () => {
   });
 
   it("may reorder its outgoing messages, and split a broadcast into several messages", async () => {
-    const adapter = spoiled(askers, "asker", (good, event) =>
+    const adapter = withBug(askers, "asker", (good, event) =>
       good.take(event).flatMap(({ to, ...send }) => to.map((id) => ({ ...send, to: [id] }))),
     );
     expect(await differenceIn(questions(3), adapter)).toBeNull();
@@ -24,7 +24,7 @@ describe("an implementation that agrees with its model", () => {
 
 describe("conform reports the diverging event and a shortest path", () => {
   it("finds a difference in the state", async () => {
-    const adapter = spoiled(
+    const adapter = withBug(
       askers,
       "answerer",
       (good, event) => good.take(event),
@@ -54,7 +54,7 @@ describe("conform reports the diverging event and a shortest path", () => {
   });
 
   it("finds a difference in the payload of a message", async () => {
-    const adapter = spoiled(askers, "answerer", (good, event) =>
+    const adapter = withBug(askers, "answerer", (good, event) =>
       good.take(event).map((send) => ({ ...send, payload: { note: "ill" } })),
     );
     const difference = await differenceIn(one, adapter);
@@ -67,7 +67,7 @@ describe("conform reports the diverging event and a shortest path", () => {
   });
 
   it("finds a difference in the receiver of a message", async () => {
-    const adapter = spoiled(askers, "asker", (good, event) =>
+    const adapter = withBug(askers, "asker", (good, event) =>
       good.take(event).map((send) => ({ ...send, to: ["answerer1", "answerer1"] })),
     );
     const difference = await differenceIn(questions(2), adapter);
@@ -76,7 +76,7 @@ describe("conform reports the diverging event and a shortest path", () => {
   });
 
   it("finds a difference in the number of copies of a message", async () => {
-    const adapter = spoiled(askers, "answerer", (good, event) => {
+    const adapter = withBug(askers, "answerer", (good, event) => {
       const sends = good.take(event);
       return [...sends, ...sends];
     });
@@ -84,7 +84,7 @@ describe("conform reports the diverging event and a shortest path", () => {
   });
 
   it("finds a reaction to an event that is disabled in the model", async () => {
-    const adapter = spoiled(askers, "asker", (good, event) =>
+    const adapter = withBug(askers, "asker", (good, event) =>
       event.tag === "GiveUp" && "done" === (good.state() as { phase: string }).phase
         ? [{ to: ["answerer"], tag: "Ask", payload: {} }]
         : good.take(event),
@@ -102,7 +102,7 @@ describe("conform reports the diverging event and a shortest path", () => {
 
   it("finds a wrong state even if the next disabled event restores it", async () => {
     let isWrong = false;
-    const adapter = spoiled(
+    const adapter = withBug(
       askers,
       "asker",
       (good, event) => {
@@ -119,7 +119,7 @@ describe("conform reports the diverging event and a shortest path", () => {
   });
 
   it("finds a difference in the durable fields after a restart", async () => {
-    const adapter = spoiled(
+    const adapter = withBug(
       askers,
       "asker",
       (good, event) => good.take(event),
@@ -136,7 +136,7 @@ describe("conform reports the diverging event and a shortest path", () => {
   });
 
   it("finds a difference in the initial state", async () => {
-    const adapter = spoiled(
+    const adapter = withBug(
       askers,
       "answerer",
       (good, event) => good.take(event),
@@ -187,8 +187,8 @@ const counting = (shown: (count: number) => unknown) => ({
 });
 
 describe("an invalid result from the implementation", () => {
-  const errorOf = async (...parts: Parameters<typeof spoiled>): Promise<unknown> => {
-    const difference = await differenceIn(one, spoiled(...parts));
+  const errorOf = async (...parts: Parameters<typeof withBug>): Promise<unknown> => {
+    const difference = await differenceIn(one, withBug(...parts));
     return { actual: difference?.actual, fields: difference?.fields };
   };
 
@@ -286,8 +286,8 @@ describe("an invalid result from the implementation", () => {
     [undefined, "expected a list of sent messages, actual undefined"],
     [Promise.resolve([]), "expected a list of sent messages, actual a promise"],
     [[{ to: "asker", tag: "Answer" }], "expected { to: [...], tag, payload }, actual "],
-  ])("reports a difference if take() returns %j", async (answer, error) => {
-    const found = await errorOf(askers, "answerer", () => answer);
+  ])("reports a difference if take() returns %j", async (result, error) => {
+    const found = await errorOf(askers, "answerer", () => result);
     expect(JSON.stringify(found)).toContain(error.slice(0, 30));
   });
 

@@ -10,8 +10,8 @@ import type { Action } from "../../../checks/semantics/actions.ts";
 import { instanceOf, type Instance, type Node } from "../../../checks/model/instance.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { mail } from "../../support/toys.ts";
-import { keepers, keepersAre } from "./keepers.ts";
-import { everyAction, everyPlace } from "./worlds.ts";
+import { keepers, keepersAdapter } from "./keepers.ts";
+import { everyAction, reachableStates } from "./worlds.ts";
 
 const faults = { crash: 1, crashMidStep: 1, powerLoss: 1, restart: 1 };
 
@@ -38,7 +38,7 @@ describe("random runs choose from exactly the enabled actions", () => {
     const instance = instanceOf(model, {});
     const drawn = drawnFrom(instance);
     let worlds = 0;
-    for (const { world } of everyPlace(drawn.interpreter)) {
+    for (const { world } of reachableStates(drawn.interpreter)) {
       worlds++;
       // Random runs list one mid-step crash per action, and choose the subset of sent messages
       // later.
@@ -52,7 +52,7 @@ describe("random runs choose from exactly the enabled actions", () => {
 describe("a random run", () => {
   it("picks partitions and heals about as often as the actions of a node", () => {
     const model = keepers({ faults: { partition: 50 } });
-    const { valueOf, play } = randomActions(instanceOf(model, {}), keepersAre());
+    const { valueOf, play } = randomActions(instanceOf(model, {}), keepersAdapter());
     const values = fc.sample(valueOf(60), { numRuns: 100, seed: 1 });
     const slots = values.flatMap((value) => play(value).effective.choices.map(([slot]) => slot));
     const times = [0, 1, 2].map((slot) => slots.filter((one) => one === slot).length);

@@ -3,13 +3,13 @@ import { describe, expect, it } from "vitest";
 import type { Adapter, StartNode } from "../../../impl/adapter.ts";
 import { add, become, empty, NodeId, vocabulary } from "../../../models/language/protocol.ts";
 import { mail } from "../../support/toys.ts";
-import { askers, differenceIn, questions, spoiled } from "./toys.ts";
+import { askers, differenceIn, questions, withBug } from "./toys.ts";
 
 const one = questions(1);
 
 describe("hidden state of an implementation", () => {
   it("is detected when it changes on events that should have been ignored", async () => {
-    const adapter = spoiled(askers, "asker", (good, event, told) => {
+    const adapter = withBug(askers, "asker", (good, event, told) => {
       if (told === 3) throw new Error("three are enough");
       return good.take(event);
     });
@@ -26,7 +26,7 @@ describe("hidden state of an implementation", () => {
   it("is detected even if another path reached the same model state first", async () => {
     // The implementation drops the third response only if it comes from answerer1; all other states
     // are correct.
-    const adapter = spoiled(askers, "asker", (good, event, told) =>
+    const adapter = withBug(askers, "asker", (good, event, told) =>
       told === 3 && event.from === "answerer1" ? [] : good.take(event),
     );
     const difference = await differenceIn(questions(3), adapter);
@@ -142,7 +142,7 @@ describe("with a FIFO network", () => {
     ],
   };
   const sending = (ignores: (note: unknown) => boolean) =>
-    spoiled(
+    withBug(
       reading(ignores),
       "sender",
       () => [],
@@ -168,7 +168,7 @@ describe("with a FIFO network", () => {
   });
 
   it("a discarded message is replayed before later events", async () => {
-    const adapter = spoiled(
+    const adapter = withBug(
       sending((note) => note === 2),
       "reader",
       (good, event, told) => (told === 1 ? [] : good.take(event)),

@@ -83,14 +83,14 @@ export interface File {
 }
 
 /** Hooks that inject bugs into the keeper node's restart. */
-export interface Habits {
+export interface RestartBehaviour {
   /** Returns the data recovered from disk. `starts` is the number of earlier restarts. */
   readonly finds: (file: File, loss: Loss, starts: number) => File;
   readonly remembers: (seen: boolean) => boolean;
   readonly says: (count: number, starts: number) => number | null;
 }
 
-const sound: Habits = {
+const sound: RestartBehaviour = {
   finds: ({ count, disk }, loss) => ({ count: loss === "nothing" ? count : disk, disk }),
   remembers: () => false,
   says: (count) => count,
@@ -100,9 +100,9 @@ const watcher: StartNode = () => {
   let [heard, alone] = [0, false];
   return {
     take: ({ tag, from, fields }) => {
-      const told = Number(fields["count"]);
-      const isNews = tag === "Count" && told > heard;
-      if (tag === "Back" || isNews) heard = told;
+      const received = Number(fields["count"]);
+      const isNews = tag === "Count" && received > heard;
+      if (tag === "Back" || isNews) heard = received;
       if (tag === "Silence" && String(fields["peer"]) === "keeper") alone = true;
       return isNews ? [{ to: [from!], tag: "Seen", payload: {} }] : [];
     },
@@ -112,8 +112,8 @@ const watcher: StartNode = () => {
 
 type Place = Parameters<StartNode>[0];
 
-export const keepersAre = (spoilt: Partial<Habits> = {}): Adapter => {
-  const habits = { ...sound, ...spoilt };
+export const keepersAdapter = (spoilt: Partial<RestartBehaviour> = {}): Adapter => {
+  const behaviour = { ...sound, ...spoilt };
   const run = (
     place: Place,
     { count, disk }: File,
@@ -122,23 +122,23 @@ export const keepersAre = (spoilt: Partial<Habits> = {}): Adapter => {
   ): RunningNode => {
     let [written, synced, seen] = [count, disk, known];
     const { nodes, parameters } = place;
-    const tell = (tag: string, count: number): readonly Send[] => [
+    const broadcast = (tag: string, count: number): readonly Send[] => [
       { to: nodes["watcher"]!, tag, payload: { count } },
     ];
-    const said = starts === 0 ? null : habits.says(count, starts);
+    const said = starts === 0 ? null : behaviour.says(count, starts);
     return {
-      sent: said === null ? [] : tell("Back", said),
+      sent: said === null ? [] : broadcast("Back", said),
       take: ({ tag }: NodeEvent) => {
         if (tag === "Seen") seen = true;
         if (tag === "Sync") synced = written;
         return tag === "Add" && written < Number(parameters["most"])
-          ? tell("Count", ++written)
+          ? broadcast("Count", ++written)
           : [];
       },
       state: () => ({ count: written, disk: synced, seen }),
       restarted: (loss) => {
-        const file = habits.finds({ count: written, disk: synced }, loss, starts);
-        return run(place, file, habits.remembers(seen), starts + 1);
+        const file = behaviour.finds({ count: written, disk: synced }, loss, starts);
+        return run(place, file, behaviour.remembers(seen), starts + 1);
       },
     };
   };

@@ -4,7 +4,7 @@ import broadcastAdapter from "../../../impl/adapters/traitors/reliable-broadcast
 import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import reliableBroadcast from "../../../models/traitors/reliable-broadcast.ts";
 import { conform } from "../../../checks/index.ts";
-import { differenceIn, spoiled } from "./toys.ts";
+import { differenceIn, withBug } from "./toys.ts";
 
 const on = (more: Partial<Scenario>): Model => ({
   ...reliableBroadcast,
@@ -23,7 +23,7 @@ describe.each(["bag", "fifo"] as const)(
     });
 
     it("send messages that no loyal node sends", async () => {
-      const deaf = spoiled(broadcastAdapter, "relay", (good, event) =>
+      const deaf = withBug(broadcastAdapter, "relay", (good, event) =>
         event.fields["value"] === "b" ? [] : good.take(event),
       );
       const difference = await differenceIn(model, deaf, { random });
@@ -35,7 +35,7 @@ describe.each(["bag", "fifo"] as const)(
     });
 
     it("send messages that the model ignores", async () => {
-      const gullible = spoiled(broadcastAdapter, "relay", (good, event) =>
+      const gullible = withBug(broadcastAdapter, "relay", (good, event) =>
         good.take(event.tag === "Initial" ? { ...event, from: "source" as never } : event),
       );
       const difference = await differenceIn(model, gullible, { random });

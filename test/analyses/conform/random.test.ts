@@ -8,7 +8,7 @@ import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
 import { conform } from "../../../checks/index.ts";
 import { calls } from "../../semantics/round-toys.ts";
 import { counter, mail } from "../../support/toys.ts";
-import { askers, differenceIn, meeting, questions, spoiled } from "./toys.ts";
+import { askers, differenceIn, meeting, questions, withBug } from "./toys.ts";
 
 describe("random runs", () => {
   it("find nothing in a conforming implementation, and report their seed", async () => {
@@ -25,7 +25,7 @@ describe("random runs", () => {
     expect(nodes).toHaveLength(21);
   });
 
-  const doubled = spoiled(commitAdapter, "participant", (good, event) => {
+  const doubled = withBug(commitAdapter, "participant", (good, event) => {
     const sends = good.take(event);
     return event.tag === "Commit" ? [...sends, ...sends] : sends;
   });
@@ -55,7 +55,7 @@ describe("random runs", () => {
 
   it("keep the hidden state of an implementation along a whole run", async () => {
     const heard = new WeakMap<RunningNode, number>();
-    const forgetful = spoiled(askers, "asker", (good, event) => {
+    const forgetful = withBug(askers, "asker", (good, event) => {
       if (event.tag !== "Answer") return good.take(event);
       const before = heard.get(good) ?? 0;
       heard.set(good, before + 1);
@@ -66,7 +66,7 @@ describe("random runs", () => {
     expect(difference?.path).toHaveLength(6);
   });
 
-  const eager = spoiled(askers, "answerer", (good, event) => {
+  const eager = withBug(askers, "answerer", (good, event) => {
     const { answered } = good.state() as { readonly answered: boolean };
     return answered ? [{ to: ["asker"], tag: "Answer", payload: {} }] : good.take(event);
   });
@@ -86,7 +86,7 @@ describe("random runs", () => {
   });
 
   it("report the disabled events that are needed to reproduce a difference", async () => {
-    const counting = spoiled(askers, "asker", (good, event, told) =>
+    const counting = withBug(askers, "asker", (good, event, told) =>
       told === 3 && event.from === "answerer2" ? [] : good.take(event),
     );
     const difference = await differenceIn(questions(3), counting, { random: { runs: 300 } });
@@ -97,7 +97,7 @@ describe("random runs", () => {
   });
 
   it("are shrunk to the steps that matter, with any number of nodes", async () => {
-    const wrong = spoiled(askers, "answerer", (good, event) => {
+    const wrong = withBug(askers, "answerer", (good, event) => {
       const sends = good.take(event);
       return event.tag === "Ask" && sends.length > 0 ? [...sends, ...sends] : sends;
     });
@@ -109,7 +109,7 @@ describe("random runs", () => {
 
   it("report a difference that cannot be reproduced", async () => {
     let calls = 0;
-    const moody = spoiled(askers, "answerer", (good, event) => {
+    const moody = withBug(askers, "answerer", (good, event) => {
       const sends = good.take(event);
       return ++calls === 20 ? [...sends, { to: ["asker"], tag: "Answer", payload: {} }] : sends;
     });
@@ -185,7 +185,7 @@ describe("random lies", () => {
     expect([verdict, random?.steps]).toEqual(["no-difference-found", 100]);
   });
 
-  const gullible = spoiled(oralAdapter, "lieutenant", (good, event) => {
+  const gullible = withBug(oralAdapter, "lieutenant", (good, event) => {
     const path = (event.fields["path"] ?? []) as readonly never[];
     return good.take({ ...event, from: path.at(-1) ?? event.from });
   });
@@ -224,7 +224,7 @@ describe("random lies", () => {
   });
 
   it("are absent without traitors, while initial states still vary", async () => {
-    const deaf = spoiled(oralAdapter, "lieutenant", (good, event) =>
+    const deaf = withBug(oralAdapter, "lieutenant", (good, event) =>
       event.fields["order"] === "retreat" ? [] : good.take(event),
     );
     const { difference } = await conform(oralMessages, deaf, {

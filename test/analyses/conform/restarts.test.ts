@@ -4,9 +4,9 @@ import { conform, UsageError } from "../../../checks/index.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import { differenceText } from "../../../checks/reports/terminal/conform-difference.ts";
 import type { Faults, Model } from "../../../models/language/protocol.ts";
-import { keepers, keepersAre, type File, type Habits } from "./keepers.ts";
+import { keepers, keepersAdapter, type File, type RestartBehaviour } from "./keepers.ts";
 import { sized } from "../../support/night.ts";
-import { askers, differenceIn, questions, spoiled } from "./toys.ts";
+import { askers, differenceIn, questions, withBug } from "./toys.ts";
 import { pairsOfWorlds } from "./worlds.ts";
 
 const crashes: Faults = { crash: { keeper: 1 }, restart: 1 };
@@ -48,7 +48,7 @@ describe("with restarts, the compared (state, event) pairs match a brute-force e
     "%s: %i",
     async (_, expected, model) => {
       const counted = pairsOfWorlds(instanceOf(model, {})).size;
-      const { verdict, pairs } = await conform(model, keepersAre());
+      const { verdict, pairs } = await conform(model, keepersAdapter());
       expect([verdict, pairs, pairs]).toEqual(["conforms-within-bounds", counted, expected]);
     },
   );
@@ -56,7 +56,7 @@ describe("with restarts, the compared (state, event) pairs match a brute-force e
   it("random runs find no difference under all kinds of faults", async () => {
     const faults = { ...most, ...both, partition: 1, duplicate: 1 };
     const model = keepers({ faults, perfect: ["Silence"] }, 3, 2);
-    const { verdict, pairs } = await conform(model, keepersAre(), { random: { runs: 300 } });
+    const { verdict, pairs } = await conform(model, keepersAdapter(), { random: { runs: 300 } });
     expect(verdict).toBe("no-difference-found");
     expect(pairs).toBeGreaterThan(3_000);
   });
@@ -68,7 +68,7 @@ const asFile = ({ count, disk }: File, loss: string): File =>
 const add = "keeper request Add";
 
 describe("a restart bug in the implementation", () => {
-  it.each<[string, Partial<Habits>, Faults, readonly string[], object]>([
+  it.each<[string, Partial<RestartBehaviour>, Faults, readonly string[], object]>([
     [
       "it loses all durable state",
       { finds: () => zero },
@@ -118,11 +118,11 @@ describe("a restart bug in the implementation", () => {
       [add, "keeper timer Sync", "keeper power-loss"],
       { fields: ["state.count", "state.disk", "sends", "durable.count", "durable.disk"] },
     ],
-  ])("%s", async (_, habits, faults, path, difference) => {
+  ])("%s", async (_, behaviour, faults, path, difference) => {
     const model = keepers({ faults }, 2);
     const restart = { event: { kind: "restart", tag: "Restart", from: null, payload: {} } };
     for (const options of [{}, { random: { runs: 300 } }])
-      expect(await differenceIn(model, keepersAre(habits), options)).toMatchObject({
+      expect(await differenceIn(model, keepersAdapter(behaviour), options)).toMatchObject({
         node: "keeper",
         path,
         ...(path.length === 0 ? {} : restart),
@@ -132,7 +132,7 @@ describe("a restart bug in the implementation", () => {
 
   it("is found even if it appears only at the next restart", async () => {
     const model = keepers({ faults: crashes });
-    const once = keepersAre({
+    const once = keepersAdapter({
       finds: (file, loss, starts) => (starts === 0 ? asFile(file, loss) : zero),
     });
     expect(await differenceIn(model, once)).toMatchObject({
@@ -146,14 +146,14 @@ describe("a restart bug in the implementation", () => {
   });
 
   it("is reported with the Restart rule and its source line", async () => {
-    const silent = keepersAre({ says: () => null });
+    const silent = keepersAdapter({ says: () => null });
     const { difference } = await conform(keepers({ faults: crashes }), silent);
     expect(difference).toMatchObject({ rule: "keeper.Restart", enabled: true, told: [] });
     expect(difference?.source).toMatch(/keepers\.ts:\d+$/);
   });
 
   it("is described in the text report", async () => {
-    const adapter = keepersAre({ finds: (file) => file });
+    const adapter = keepersAdapter({ finds: (file) => file });
     const { difference } = await conform(keepers({ faults: powerLoss }), adapter);
     const text = differenceText(difference!, false);
     expect(text.join("\n")).toMatch(
@@ -165,21 +165,23 @@ describe("a restart bug in the implementation", () => {
   });
 
   it("is found only by random runs if it needs a restart off the shortest path", async () => {
-    const twice: Partial<Habits> = {
+    const twice: Partial<RestartBehaviour> = {
       finds: (file, loss, starts) =>
         loss === "unsynced" && starts === 1 ? zero : asFile(file, loss),
     };
     const model = keepers({ faults: both });
-    expect(await differenceIn(model, keepersAre(twice))).toBeNull();
+    expect(await differenceIn(model, keepersAdapter(twice))).toBeNull();
     const path = [add, "keeper timer Sync", "keeper crash", "keeper restart Restart"];
-    expect(await differenceIn(model, keepersAre(twice), { random: { runs: 300 } })).toMatchObject({
+    expect(
+      await differenceIn(model, keepersAdapter(twice), { random: { runs: 300 } }),
+    ).toMatchObject({
       event: { tag: "Restart" },
       path: [...path, "keeper power-loss"],
     });
   });
 
   it("is found only by random runs if it follows a restart into the same state", async () => {
-    const dazed = spoiled(keepersAre(), "keeper", (good, event) => good.take(event), dazing);
+    const dazed = withBug(keepersAdapter(), "keeper", (good, event) => good.take(event), dazing);
     const model = keepers({ faults: crashes });
     expect(await differenceIn(model, dazed)).toBeNull();
     const path = ["keeper crash", "keeper restart Restart"];
@@ -193,14 +195,14 @@ describe("a restart bug in the implementation", () => {
 });
 
 /** Makes a node ignore all events after a restart. */
-const dazing: Parameters<typeof spoiled>[3] = (good) => ({
+const dazing: Parameters<typeof withBug>[3] = (good) => ({
   restarted: (loss: "nothing" | "unsynced") => ({ ...good.restarted!(loss), take: () => [] }),
 });
 
 describe("a false suspicion", () => {
   it("reaches the implementation as an ordinary timer expiry", async () => {
     const model = keepers({ faults: { suspect: 1 }, perfect: ["Silence"] });
-    const deaf = spoiled(keepersAre(), "watcher", (good, event) =>
+    const deaf = withBug(keepersAdapter(), "watcher", (good, event) =>
       event.tag === "Silence" ? [] : good.take(event),
     );
     for (const options of [{}, { random: { runs: 50 } }])
@@ -213,7 +215,7 @@ describe("a false suspicion", () => {
 
   it("is a step of the path to a later difference", async () => {
     const model = keepers({ faults: { suspect: 1 }, perfect: ["Silence"] });
-    const sulking = spoiled(keepersAre(), "watcher", (good, event) =>
+    const sulking = withBug(keepersAdapter(), "watcher", (good, event) =>
       (good.state() as { alone: boolean }).alone ? [] : good.take(event),
     );
     for (const options of [{}, { random: { runs: 50 } }]) {
@@ -230,8 +232,8 @@ describe("conform", () => {
     const role = { ...model.vocabulary.roles["keeper"]!, durable: [], unsynced: {} };
     const roles = { ...model.vocabulary.roles, keeper: role };
     const vocabulary = { ...model.vocabulary, roles };
-    const never = spoiled(
-      keepersAre(),
+    const never = withBug(
+      keepersAdapter(),
       "keeper",
       (good, event) => good.take(event),
       () => ({ restarted: undefined }),

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Adapter } from "../../../impl/adapter.ts";
 import { conform } from "../../../checks/index.ts";
 import { calls } from "../../semantics/round-toys.ts";
-import { askers, differenceIn, meeting, questions, spoiled } from "./toys.ts";
+import { askers, differenceIn, meeting, questions, withBug } from "./toys.ts";
 
 const leaving = ({ roles }: Adapter, role: string): Adapter => ({
   roles: { ...roles, [role]: "model" },
@@ -21,7 +21,7 @@ describe("a role that only the model plays, without an implementation", () => {
   });
 
   it("appears in the path to another role's difference", async () => {
-    const deaf = spoiled(askers, "asker", (good, event) =>
+    const deaf = withBug(askers, "asker", (good, event) =>
       event.tag === "Answer" ? [] : good.take(event),
     );
     for (const options of [{}, { random }]) {

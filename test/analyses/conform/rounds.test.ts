@@ -4,7 +4,7 @@ import oralAdapter from "../../../impl/adapters/traitors/oral-messages.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
 import { conform } from "../../../checks/index.ts";
 import { calls } from "../../semantics/round-toys.ts";
-import { differenceIn, meeting, spoiled } from "./toys.ts";
+import { differenceIn, meeting, withBug } from "./toys.ts";
 
 const onTime = ({ round }: NodeEvent): boolean => round === 1;
 const notes = [0, 1];
@@ -81,7 +81,7 @@ describe("conformance in synchronous rounds", () => {
   });
 
   it("the end of a round is tested as a separate event", async () => {
-    const idle = spoiled(meeting(notes, onTime), "speaker", () => []);
+    const idle = withBug(meeting(notes, onTime), "speaker", () => []);
     expect(await differenceIn(calm, idle)).toMatchObject({
       node: "speaker1",
       event: { kind: "round", tag: "Round", from: null, round: 0 },
@@ -93,7 +93,7 @@ describe("conformance in synchronous rounds", () => {
   });
 
   it("an implementation that accepts a relay from the wrong sender differs", async () => {
-    const gullible = spoiled(oralAdapter, "lieutenant", (good, event) => {
+    const gullible = withBug(oralAdapter, "lieutenant", (good, event) => {
       const path = event.fields["path"] as readonly NodeEvent["from"][] | undefined;
       const relayer = path?.at(-1);
       return good.take(relayer === undefined ? event : { ...event, from: relayer! });

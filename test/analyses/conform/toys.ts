@@ -155,24 +155,24 @@ export const meeting = (
   },
 });
 
-type Spoil = (good: RunningNode, event: NodeEvent, told: number) => unknown;
+type BuggyHandler = (good: RunningNode, event: NodeEvent, eventCount: number) => unknown;
 
 /**
  * Injects a bug: replaces one role's event handler by `take`, which also receives the number of
  * earlier events.
  */
-export const spoiled = (
+export const withBug = (
   adapter: Adapter,
   role: string,
-  take: Spoil,
+  take: BuggyHandler,
   more: (good: RunningNode) => Partial<Record<keyof RunningNode, unknown>> = () => ({}),
 ): Adapter => {
   const start: StartNode = (context, initial) => {
     const good = (adapter.roles[role] as StartNode)(context, initial);
-    let told = 0;
+    let eventCount = 0;
     const spoilt = {
       ...good,
-      take: (event: NodeEvent) => take(good, event, told++),
+      take: (event: NodeEvent) => take(good, event, eventCount++),
       ...more(good),
     };
     // The cast lets tests return what the types forbid.

@@ -10,7 +10,7 @@ import { deliverable } from "../../../checks/semantics/network/inbox.ts";
 import { print } from "../../../checks/model/schema/print.ts";
 
 /** A global state, and for each node whether its last crash was a power loss. */
-export interface Place {
+export interface ReachableState {
   readonly world: World;
   readonly lost: readonly boolean[];
 }
@@ -52,13 +52,16 @@ const isPossible = (interpreter: Interpreter, world: World, action: Action): boo
 };
 
 /** Yields every reachable global state once, by DFS. */
-export function* everyPlace(interpreter: Interpreter): Generator<Place> {
+export function* reachableStates(interpreter: Interpreter): Generator<ReachableState> {
   const outcomes = initialOutcomes(interpreter.instance);
   const lost = interpreter.instance.nodes.map(() => false);
-  const open = Array.from(combinations(outcomes.map(({ length }) => length)), (chosen): Place => {
-    const starts = outcomes.map((some, node) => some[chosen[node]!]!);
-    return { world: interpreter.start(starts), lost };
-  });
+  const open = Array.from(
+    combinations(outcomes.map(({ length }) => length)),
+    (chosen): ReachableState => {
+      const starts = outcomes.map((some, node) => some[chosen[node]!]!);
+      return { world: interpreter.start(starts), lost };
+    },
+  );
   const seen = new Set<string>();
   for (let place = open.pop(); place !== undefined; place = open.pop()) {
     const key = keyOf(place);
@@ -74,7 +77,7 @@ export function* everyPlace(interpreter: Interpreter): Generator<Place> {
   }
 }
 
-const keyOf = ({ world, lost }: Place): string => {
+const keyOf = ({ world, lost }: ReachableState): string => {
   const { states, up, inboxes, left, cut } = world;
   const links = [...cut].toSorted((a, b) => a - b);
   return print([states, up, inboxes.map((inbox) => [...inbox]), left, links, lost]);
@@ -86,7 +89,7 @@ const keyOf = ({ world, lost }: Place): string => {
 export const pairsOfWorlds = (instance: Instance): ReadonlySet<string> => {
   const interpreter = new Interpreter(instance, false);
   const pairs = new Set<string>();
-  for (const { world, lost } of everyPlace(interpreter))
+  for (const { world, lost } of reachableStates(interpreter))
     for (const node of instance.nodes) {
       const state = world.states[node.index]!;
       const events = world.up[node.index]

@@ -105,7 +105,7 @@ const LIEUTENANTS = ["lieutenant1", "lieutenant2", "lieutenant3"];
  * and retreat.
  */
 const imagesOf = (facts: Facts): ReadonlySet<Facts> => {
-  const exchanged = LIEUTENANTS.flatMap((a) =>
+  const permutations = LIEUTENANTS.flatMap((a) =>
     LIEUTENANTS.filter((b) => b !== a).flatMap((b) => {
       const c = LIEUTENANTS.find((id) => id !== a && id !== b)!;
       return [
@@ -115,7 +115,7 @@ const imagesOf = (facts: Facts): ReadonlySet<Facts> => {
     }),
   );
   const names = [...LIEUTENANTS, "attack", "retreat"];
-  const images = exchanged.map((others) =>
+  const images = permutations.map((others) =>
     facts.replaceAll(/lieutenant\d|attack|retreat/g, (name) => others[names.indexOf(name)]!),
   );
   return new Set(images.map((image) => factsOf(image.split("\n"))));

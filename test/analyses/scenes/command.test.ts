@@ -2,33 +2,33 @@ import { describe, expect, it } from "vitest";
 import { document, strategosHere, temporaryFolder, write } from "../../cli/strategos.ts";
 
 const generals = "models/traitors/oral-messages.ts";
-const ask = (...args: readonly string[]) => strategosHere(["scenes", generals, ...args]);
+const run = (...args: readonly string[]) => strategosHere(["scenes", generals, ...args]);
 
 describe("strategos scenes", () => {
   it("exits with 0 whether or not an indistinguishability chain exists", async () => {
-    const chain = await ask("--nodes", "3", "--traitors", "1");
-    const none = await ask("--nodes", "4", "--traitors", "1", "--param", "m=2");
+    const chain = await run("--nodes", "3", "--traitors", "1");
+    const none = await run("--nodes", "4", "--traitors", "1", "--param", "m=2");
     expect([chain.status, chain.err, none.status, none.err]).toEqual([0, "", 0, ""]);
     expect(chain.out).toContain("no decision rule works: a chain of 3 scenes\n");
     expect(none.out).toContain("no chain: some decision rule works\n");
   });
 
   it("exits with 1 if fewer than two nodes are loyal", async () => {
-    const { status, out } = await ask("--nodes", "3", "--traitors", "2");
+    const { status, out } = await run("--nodes", "3", "--traitors", "2");
     expect(status).toBe(1);
     expect(out).toContain("nobody to agree with");
   });
 
   it("exits with 3 at a limit, or if there is too much to explore", async () => {
-    const limited = await ask("--max-states", "5");
-    const large = await ask("--nodes", "10", "--traitors", "3");
+    const limited = await run("--max-states", "5");
+    const large = await run("--nodes", "10", "--traitors", "3");
     expect([limited.status, large.status]).toEqual([3, 3]);
     expect(limited.out).toContain("Stopped by --max-states 5.");
     expect(large.out).toContain("budget exceeded\n");
   });
 
   it("uses the parameters of the first scenario by default", async () => {
-    expect((await ask()).out).toContain("nodes = 3; traitors = 1; m = 1");
+    expect((await run()).out).toContain("nodes = 3; traitors = 1; m = 1");
   });
 
   it("prints numbers, not formatted texts, in its JSON", async () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { scenes, UsageError, type Scene, type ScenesReport } from "../../../checks/index.ts";
 import model from "../../../models/traitors/oral-messages.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
-import { countByHand } from "./by-hand.ts";
+import { referenceCounts } from "./reference.ts";
 import { sized } from "../../support/night.ts";
 import signals from "./signals.ts";
 
@@ -44,7 +44,7 @@ describe("the scenes (abstracted final states) of oral-messages", () => {
         views: report.views,
         chain: report.chain?.length ?? null,
       };
-      expect(found).toEqual(countByHand(nodes, traitors));
+      expect(found).toEqual(referenceCounts(nodes, traitors));
     },
   );
 

@@ -46,8 +46,8 @@ describe("random schedules", () => {
   it("shrink to the shortest schedule that contains a delivery", () => {
     const delivers = ({ trace }: Schedule) =>
       trace.steps.some(({ action }) => action === "deliver");
-    const least = shrunk(scheduleArbitrary(twoPhase), (schedule) => !delivers(schedule));
-    expect([least.length, least.wrongs, least.trace.steps.at(-1)!.action]).toEqual([
+    const smallest = shrunk(scheduleArbitrary(twoPhase), (schedule) => !delivers(schedule));
+    expect([smallest.length, smallest.wrongs, smallest.trace.steps.at(-1)!.action]).toEqual([
       2,
       0,
       "deliver",
@@ -60,15 +60,15 @@ describe("random schedules", () => {
   it("shrink to a schedule without faults, if that still fails", () => {
     const bug = "decides-by-majority";
     const schedules = scheduleArbitrary(twoPhase, { bug });
-    const least = shrunk(schedules, ({ violated }) => !violated.includes("validity-commit"));
-    expect([least.length, least.wrongs]).toEqual([7, 0]);
+    const smallest = shrunk(schedules, ({ violated }) => !violated.includes("validity-commit"));
+    expect([smallest.length, smallest.wrongs]).toEqual([7, 0]);
     const trace = {
       model: twoPhase.name,
       scenario: twoPhase.bugs[bug]!.in ?? Object.keys(twoPhase.scenarios)[0]!,
       bug,
       property: "validity-commit",
-      parameters: follow(twoPhase, least.path, { bug }).parameters,
-      counterexample: least.trace,
+      parameters: follow(twoPhase, smallest.path, { bug }).parameters,
+      counterexample: smallest.trace,
     };
     expect(replay(twoPhase, trace).outcome).toBe("violates");
   });
@@ -84,8 +84,8 @@ describe("random schedules", () => {
   });
 
   it("print their path and steps when a property fails", () => {
-    const least = shrunk(scheduleArbitrary(counter({ add: 3 })), ({ length }) => length < 2);
-    expect(fc.stringify(least)).toBe("schedule 0.0.0: counter request Add; counter request Add");
+    const smallest = shrunk(scheduleArbitrary(counter({ add: 3 })), ({ length }) => length < 2);
+    expect(fc.stringify(smallest)).toBe("schedule 0.0.0: counter request Add; counter request Add");
   });
 
   it("come from the named scenario, or by default from the first", () => {

@@ -3,22 +3,22 @@ import { describe, expect, it } from "vitest";
 import { follow } from "../../../checks/analyses/simulate/follow.ts";
 import { catalogue } from "../../../models/index.ts";
 import { counter, graph } from "../../support/toys.ts";
-import { broken } from "../../semantics/explanation/broken.ts";
-import { explored } from "../../support/explored.ts";
+import { violations } from "../../semantics/explanation/violations.ts";
+import { cachedCheck } from "../../support/cached-check.ts";
 import { sized } from "../../support/night.ts";
 
 /**
  * The catalogue's counterexamples. Scenarios that are slow to search but fast by composition run
  * only nightly.
  */
-const questions = broken
+const cases = violations
   .filter(([, { recursion }, choice]) => sized(recursion === undefined || "bug" in choice, true))
   .map(([, { name }, choice]) => [name, choice] as const);
 
 describe("replaying the path of a counterexample", () => {
-  it.each(questions)("gives the same trace and outcome: %s, %o", async (name, of) => {
+  it.each(cases)("gives the same trace and outcome: %s, %o", async (name, of) => {
     const model = catalogue.find((one) => one.name === name)!;
-    const { property, counterexample } = await explored(model, of);
+    const { property, counterexample } = await cachedCheck(model, of);
     const { minimal, path, trap } = counterexample!;
     // In asynchronous models, a trace with traitors has a path only if its lies could be counted.
     if (path === null) {
@@ -32,7 +32,7 @@ describe("replaying the path of a counterexample", () => {
   });
 
   it("covers at least 44 counterexamples of the catalogue, including synchronous ones", () => {
-    expect(questions.length).toBeGreaterThanOrEqual(44);
+    expect(cases.length).toBeGreaterThanOrEqual(44);
   });
 });
 

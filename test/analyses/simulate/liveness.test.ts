@@ -26,9 +26,9 @@ import {
 } from "../../../models/language/protocol.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
 import pbft from "../../../models/traitors/pbft.ts";
-import { diceOf } from "../../fuzz/dice.ts";
+import { prngOf } from "../../fuzz/prng.ts";
 import { SCENARIO } from "../../fuzz/names.ts";
-import { isIn, randomGraph, seen, walkOn } from "../../fuzz/promises/graphs.ts";
+import { isIn, randomGraph, seen, walkOn } from "../../fuzz/liveness/graphs.ts";
 import { sized } from "../../support/night.ts";
 
 type Edges = Parameters<typeof walkOn>[0]["edges"];
@@ -140,7 +140,7 @@ describe("a simulation", () => {
   it("reports only violations that check confirms, on random graphs", async () => {
     let violations = 0;
     for (let run = 1; run <= sized(40, 2_000); run++) {
-      const model = randomGraph(diceOf(1, run));
+      const model = randomGraph(prngOf(1, run));
       for (const { name, status } of (await check(model, { goOn: true })).properties) {
         const { verdict } = await simulated(model, { properties: [name], runs: 5 });
         if (verdict !== "violated") continue;

@@ -6,7 +6,7 @@ import { follow } from "../../../checks/analyses/simulate/follow.ts";
 import { simulate } from "../../../checks/analyses/simulate/simulate.ts";
 import { catalogue } from "../../../models/index.ts";
 import { always, atQuiescence, within, type Model } from "../../../models/language/protocol.ts";
-import { isAskedNow, sized } from "../../support/night.ts";
+import { isInThisRun, sized } from "../../support/night.ts";
 import { avoids, counted, counter, graph, seen } from "../../support/toys.ts";
 
 const named = (name: string): Model => catalogue.find((one) => one.name === name)!;
@@ -49,7 +49,7 @@ const NOT_FOUND: ReadonlySet<string> = new Set([
 ]);
 /** Whether a bug violates a liveness property. Simulation misses violations that need a cycle. */
 const breaksLiveness = ({ bugs, properties }: Model, bug: string): boolean =>
-  KINDS[properties[bugs[bug]!.breaks]!.kind].asked === "run";
+  KINDS[properties[bugs[bug]!.breaks]!.kind].scope === "run";
 
 /**
  * The default test run samples every 16th findable bug, since 1,000 schedules can be slow. The
@@ -58,7 +58,7 @@ const breaksLiveness = ({ bugs, properties }: Model, bug: string): boolean =>
 const bugs = catalogue
   .flatMap((model) =>
     Object.keys(model.bugs)
-      .filter((bug) => isAskedNow(model, { bug }) && !breaksLiveness(model, bug))
+      .filter((bug) => isInThisRun(model, { bug }) && !breaksLiveness(model, bug))
       .map((bug) => ({ name: model.name, bug })),
   )
   .filter(({ name, bug }, at) => sized(at % 16 === 0 && !NOT_FOUND.has(`${name} ${bug}`), true));
@@ -147,8 +147,8 @@ describe("a simulation", () => {
     const { counterexample, random } = await simulate(model, { runs: 2_000 });
     expect(random.done).toBeLessThan(2_000);
     expect(counterexample!.length).toBe(6);
-    const asked = counterexample!.steps.map(({ node, message }) => `${node} ${message?.tag}`);
-    expect(new Set(asked).size).toBe(2);
+    const requests = counterexample!.steps.map(({ node, message }) => `${node} ${message?.tag}`);
+    expect(new Set(requests).size).toBe(2);
   });
 
   it("evaluates atQuiescence in quiescent states only", async () => {
@@ -180,8 +180,12 @@ describe("a simulation", () => {
     const late = await simulate(model, { ...long, timeout: 0.2 });
     expect(late).toMatchObject({ verdict: "budget-exceeded", stopped: "time", property: null });
     expect(late.random.done).toBeGreaterThan(0);
-    const told = new AbortController();
-    const ended = simulate(model, { ...long, signal: told.signal, onRuns: () => told.abort() });
+    const controller = new AbortController();
+    const ended = simulate(model, {
+      ...long,
+      signal: controller.signal,
+      onRuns: () => controller.abort(),
+    });
     expect(await ended).toMatchObject({ verdict: "budget-exceeded", stopped: "interrupt" });
   });
 });

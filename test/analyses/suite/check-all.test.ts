@@ -33,10 +33,10 @@ describe("checkAll", () => {
   });
 
   it("checks several models in order, and calls onResult after each check", async () => {
-    const told: CheckResult[] = [];
-    const report = await checkAll([walk, count], { onResult: (result) => told.push(result) });
+    const reported: CheckResult[] = [];
+    const report = await checkAll([walk, count], { onResult: (result) => reported.push(result) });
     expect(named(report)).toEqual(["graph only", "counter only"]);
-    expect(named({ results: told })).toEqual(named(report));
+    expect(named({ results: reported })).toEqual(named(report));
   });
 
   it("names the count that differs from the expected one", async () => {
@@ -61,11 +61,11 @@ describe("checkAll", () => {
   });
 
   it("reports progress with the position of the check and the total", async () => {
-    const told = new Set<string>();
+    const reported = new Set<string>();
     await checkAll([walk, count], {
-      onProgress: (_, { model, place, count: all }) => told.add(`${model} ${place}/${all}`),
+      onProgress: (_, { model, place, count: all }) => reported.add(`${model} ${place}/${all}`),
     });
-    expect([...told]).toEqual(["graph 1/2", "counter 2/2"]);
+    expect([...reported]).toEqual(["graph 1/2", "counter 2/2"]);
   });
 
   it("stops after the current check when its signal is aborted", async () => {

@@ -57,14 +57,19 @@ export const slotsOf = (tree: Tree): readonly { path: readonly number[]; to: num
     );
 
 /** Returns the order that a node receives along a relay path. Traitors do not lie to traitors. */
-const toldAlong = (tree: Tree, said: Assignment, path: readonly number[], to: number): number => {
+const receivedAlong = (
+  tree: Tree,
+  said: Assignment,
+  path: readonly number[],
+  to: number,
+): number => {
   const speaker = speakerOf(path);
   if (isTraitor(tree, speaker) && !isTraitor(tree, to)) return said.get(slotOf(path, to))!;
-  return path.length === 0 ? tree.order : toldAlong(tree, said, path.slice(0, -1), speaker);
+  return path.length === 0 ? tree.order : receivedAlong(tree, said, path.slice(0, -1), speaker);
 };
 
 const resolve = (tree: Tree, said: Assignment, path: readonly number[], node: number): number => {
-  const own = toldAlong(tree, said, path, node);
+  const own = receivedAlong(tree, said, path, node);
   if (path.length === tree.relays) return own;
   const others = lieutenantsOf(tree).filter((other) => other !== node && !path.includes(other));
   const heard = others.map((other) => resolve(tree, said, [...path, other], node));
@@ -81,7 +86,8 @@ export const outcomeOf = (tree: Tree, said: Assignment): readonly number[] =>
 export const liesOf = (tree: Tree, said: Assignment): number =>
   slotsOf(tree).filter(({ path, to }) => {
     const before = path.slice(0, -1);
-    const truth = path.length === 0 ? tree.order : toldAlong(tree, said, before, speakerOf(path));
+    const truth =
+      path.length === 0 ? tree.order : receivedAlong(tree, said, before, speakerOf(path));
     return said.get(slotOf(path, to)) !== truth;
   }).length;
 

@@ -4,7 +4,7 @@ import { recursionOf, refusalOf } from "../../../checks/engine/composition/recur
 import { slotsOf } from "../../../checks/engine/composition/strategies.ts";
 import { host } from "../../../checks/base/host/host.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
-import { claimsOf } from "../../../checks/model/properties/claims.ts";
+import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
 import model from "../../../models/traitors/oral-messages.ts";
 import { sometimes, type Model } from "../../../models/language/protocol.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
@@ -18,7 +18,7 @@ describe("the minimal violation found by composition", () => {
   it("needs one lie and two messages among three generals", async () => {
     const { worst, initial, depth, stopped } = await composed(generals({ nodes: 3, traitors: 1 }));
     expect(worst).toMatchObject({
-      claim: { name: "ic2" },
+      property: { name: "ic2" },
       lies: 1,
       length: 2,
       strategy: {
@@ -62,7 +62,7 @@ describe("the minimal violation found by composition", () => {
     expect(decisions).not.toContain(null);
     const order = (outcomes[0]!.state as { readonly order: string }).order;
     const isObeyed = decisions.every((decision) => decision === order);
-    if (worst!.claim.name === "ic1") expect(new Set(decisions).size).toBe(2);
+    if (worst!.property.name === "ic1") expect(new Set(decisions).size).toBe(2);
     else expect([traitors.includes(0), isObeyed]).toEqual([false, false]);
     const lying = traitors.includes(0);
     const loyal = size.nodes - size.traitors - (lying ? 0 : 1);
@@ -89,7 +89,7 @@ describe("properties checked by composition", () => {
   const all = Object.keys(model.properties);
   const statuses = async (instance = generals({ nodes: 4, traitors: 1 }), names = all) =>
     Object.fromEntries(
-      (await composed(instance, names)).statuses.map(({ claim, settled, lies }) => [
+      (await composed(instance, names)).statuses.map(({ property: claim, settled, lies }) => [
         claim.name,
         [settled, lies],
       ]),
@@ -106,12 +106,12 @@ describe("properties checked by composition", () => {
 
   it("are violated if a witness that is declared unreachable is met", async () => {
     const instance = generals({ nodes: 4, traitors: 1 });
-    const claims = claimsOf(instance, ["all-attack"], true).map((claim) => ({
+    const claims = propertiesOf(instance, ["all-attack"], true).map((claim) => ({
       ...claim,
       outOfReach: true,
     }));
     const { worst } = await compose(instance, claims, UNLIMITED, host);
-    expect([worst?.claim.name, worst?.lies, worst?.strategy.traitors]).toEqual([
+    expect([worst?.property.name, worst?.lies, worst?.strategy.traitors]).toEqual([
       "all-attack",
       0,
       [3],
@@ -120,7 +120,7 @@ describe("properties checked by composition", () => {
 
   it("that do not determine the verdict are checked, but yield no counterexample", async () => {
     const instance = generals({ nodes: 3, traitors: 1 }, TIE);
-    const claims = claimsOf(instance, undefined, true);
+    const claims = propertiesOf(instance, undefined, true);
     const { worst, statuses } = await compose(
       instance,
       claims.map((claim) => ({ ...claim, decides: claim.name === "ic2" })),
@@ -133,12 +133,12 @@ describe("properties checked by composition", () => {
 
   it("are rejected if they read the history variable or constrain transitions", async () => {
     const instance = generals({ nodes: 3, traitors: 1 });
-    const [claim] = claimsOf(instance, ["ic1"], true);
-    const past = { ...claim!.property, observation: { history: () => 0 } };
-    const step = { ...claim!.property, kind: "alwaysStep" as const };
+    const [claim] = propertiesOf(instance, ["ic1"], true);
+    const past = { ...claim!.definition, observation: { history: () => 0 } };
+    const step = { ...claim!.definition, kind: "alwaysStep" as const };
     for (const property of [past, step])
       await expect(
-        compose(instance, [{ ...claim!, property }], UNLIMITED, host),
+        compose(instance, [{ ...claim!, definition: property }], UNLIMITED, host),
       ).rejects.toMatchObject({ name: "UsageError", message: expect.stringContaining("ic1") });
   });
 
@@ -164,7 +164,7 @@ describe("properties checked by composition", () => {
 
 describe("limits of composition", () => {
   const large = generals({ nodes: 10, traitors: 4 });
-  const claims = claimsOf(large, ["ic1", "ic2"], true);
+  const claims = propertiesOf(large, ["ic1", "ic2"], true);
 
   it.each([
     ["states", { maxStates: 100 }],
@@ -179,7 +179,7 @@ describe("limits of composition", () => {
   it("a state limit stops the composition only when exceeded", async () => {
     const { states } = await composed(generals({ nodes: 5, traitors: 1 }));
     const instance = generals({ nodes: 5, traitors: 1 });
-    const few = claimsOf(instance, ["ic1"], true);
+    const few = propertiesOf(instance, ["ic1"], true);
     const within = (maxStates: number) => compose(instance, few, { ...UNLIMITED, maxStates }, host);
     expect((await within(states)).stopped).toBeNull();
     expect((await within(states - 1)).stopped).toBe("states");
@@ -228,7 +228,7 @@ describe("a model's declared recursion", () => {
   it("may list the commander's orders in any sequence", async () => {
     const orders = ["retreat", "attack"];
     const { worst } = await composed(generals(size, undefined, generalsWith({ orders })));
-    expect([worst?.lies, worst?.claim.name]).toEqual([1, "ic2"]);
+    expect([worst?.lies, worst?.property.name]).toEqual([1, "ic2"]);
     expect(worst?.strategy.said[0]?.payload).toMatchObject({ order: "retreat" });
   });
 

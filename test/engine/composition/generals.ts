@@ -2,7 +2,7 @@
 import { compose, type Composition } from "../../../checks/engine/composition/compose.ts";
 import { host } from "../../../checks/base/host/host.ts";
 import { instanceOf, type Instance } from "../../../checks/model/instance.ts";
-import { claimsOf } from "../../../checks/model/properties/claims.ts";
+import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
 import model from "../../../models/traitors/oral-messages.ts";
 import type { Model, Recursion } from "../../../models/language/protocol.ts";
 
@@ -24,7 +24,8 @@ export const generals = (parameters: Size, bug?: string, of: Model = model): Ins
 export const composed = (
   instance: Instance,
   properties: readonly string[] = ["ic1", "ic2"],
-): Promise<Composition> => compose(instance, claimsOf(instance, properties, true), UNLIMITED, host);
+): Promise<Composition> =>
+  compose(instance, propertiesOf(instance, properties, true), UNLIMITED, host);
 
 /** Returns the oral-messages model with some fields of its `recursion` replaced. */
 export const generalsWith = (part: Partial<Record<keyof Recursion, unknown>>): Model => ({

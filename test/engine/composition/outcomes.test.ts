@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { multisets } from "../../../checks/engine/composition/ballots.ts";
+import { multisets } from "../../../checks/engine/composition/vote-automaton.ts";
 import { keyOf, Outcomes } from "../../../checks/engine/composition/outcomes.ts";
 import { rebuild } from "../../../checks/engine/composition/rebuild.ts";
 import { slotsOf as slotCount } from "../../../checks/engine/composition/strategies.ts";
@@ -120,19 +120,19 @@ describe("the computation of outcomes", () => {
   });
 
   it("calls the voting function once for each distinct multiset of votes", () => {
-    const asked: string[] = [];
+    const calls: string[] = [];
     const voting = votingOf(majority);
     const outcomes = new Outcomes({
       orders: 2,
       vote: (own, said) => {
-        asked.push(`${own}:${said.join()}`);
+        calls.push(`${own}:${said.join()}`);
         return voting.vote(own, said);
       },
     });
     for (const order of [0, 1])
       finished(outcomes, { commander: "traitor", loyal: 4, traitors: 1, relays: 2, order });
-    expect(new Set(asked).size).toBe(asked.length);
-    expect(asked).toContain("0:4,0");
+    expect(new Set(calls).size).toBe(calls.length);
+    expect(calls).toContain("0:4,0");
   });
 
   it("ignores recursion depth beyond the number of lieutenants", () => {

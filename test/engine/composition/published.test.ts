@@ -82,7 +82,7 @@ describe("the seeded bugs of oral messages", () => {
     ["keeps-own-order-on-a-tie", { nodes: 3, traitors: 1 }, "ic1", 1],
   ])("%s with %o violates %s with a minimum of %i lies", async (bug, size, property, lies) => {
     const { worst } = await composed(generals(size, bug));
-    expect([worst?.claim.name, worst?.lies]).toEqual([property, lies]);
+    expect([worst?.property.name, worst?.lies]).toEqual([property, lies]);
   });
 
   it("keeps-own-order-on-a-tie violates nothing if the number of votes is odd", async () => {

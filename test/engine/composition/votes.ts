@@ -1,5 +1,5 @@
 /** Voting functions over order indices, and helpers that compute OM(m) outcomes with them. */
-import type { Voting } from "../../../checks/engine/composition/ballots.ts";
+import type { Voting } from "../../../checks/engine/composition/vote-automaton.ts";
 import type {
   Outcomes,
   Part,

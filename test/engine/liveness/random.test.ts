@@ -1,11 +1,11 @@
 /** Compares liveness results on random models with a brute-force enumeration of cycles. */
 import { expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
-import { runAllPromises } from "../../fuzz/promises/runs.ts";
+import { runAllLiveness } from "../../fuzz/liveness/runs.ts";
 import { sized } from "../../support/night.ts";
 
-const ANSWERS = ["alwaysPossible", "eventually", "infinitelyOften", "leadsTo"].flatMap((kind) =>
-  ["holds", "violated", "undecided"].map((answer) => `${kind} ${answer}`),
+const RESULTS = ["alwaysPossible", "eventually", "infinitelyOften", "leadsTo"].flatMap((kind) =>
+  ["holds", "violated", "undecided"].map((status) => `${kind} ${status}`),
 );
 
 it.each([
@@ -13,7 +13,7 @@ it.each([
   ["models", sized(80, 5_000)],
 ] as const)("liveness results agree with brute force on random %s", async (drawn, compared) => {
   const span = { seed: 1, from: 1, compared };
-  const { difference, features } = await runAllPromises(drawn, { ...span, engine: check });
+  const { difference, features } = await runAllLiveness(drawn, { ...span, engine: check });
   expect(difference?.differences).toBeUndefined();
-  expect(ANSWERS.filter((name) => !features.has(name))).toEqual([]);
+  expect(RESULTS.filter((name) => !features.has(name))).toEqual([]);
 });

@@ -167,7 +167,7 @@ describe("a history variable that a property reads", () => {
 
 describe("a history recorder for a whole role", () => {
   const crashes = { only: { parameters: {}, faults: { crash: 1, restart: 1 } } };
-  const told = (record: NonNullable<Model["history"]>["record"]) => {
+  const recording = (record: NonNullable<Model["history"]>["record"]) => {
     const steps = new Set<string>();
     const light: Recorder = (history, event, step) => {
       const { self, peers, everyone, nodes, parameters, tag, before, after } = step;
@@ -181,7 +181,7 @@ describe("a history recorder for a whole role", () => {
   };
 
   it("is called for every step of the role, including restarts, with the rule's context", async () => {
-    const { steps, model } = told({});
+    const { steps, model } = recording({});
     await check(model);
     const [off, on, nodes] = [{ on: false }, { on: true }, ["light1", "light2"]];
     const expected = nodes.flatMap((self) => {
@@ -221,7 +221,7 @@ describe("a history recorder for a whole role", () => {
   });
 
   it("must name a role of the model", async () => {
-    const { model } = told({ lihgt: (history) => history });
+    const { model } = recording({ lihgt: (history) => history });
     expect((await check(model)).problem).toMatchObject({
       rule: "history.lihgt",
       message: "there is no such role",

@@ -9,7 +9,7 @@ import {
   sometimes,
   type NetworkKind,
 } from "../../../models/language/protocol.ts";
-import { figures, logged, mail, statusOf, stepsOf } from "../../support/toys.ts";
+import { searchCounts, logged, mail, statusOf, stepsOf } from "../../support/toys.ts";
 
 const lossy = true;
 const inOrder = ["fifo", "queue"] as const;
@@ -25,23 +25,23 @@ describe("a lossy queue", () => {
     "may deliver any queued message, losing all earlier ones: %s",
     async (network) => {
       // The four states: the reader's log is [], [1], [2] or [1, 2].
-      expect(await figures(mail([[1, 2]], { network, lossy }))).toEqual([4, 4, 3]);
+      expect(await searchCounts(mail([[1, 2]], { network, lossy }))).toEqual([4, 4, 3]);
       // With explicit drop actions, states also differ in the remaining queue contents.
       const faults = { drop: Infinity };
-      expect(await figures(mail([[1, 2]], { network, faults }))).toEqual([7, 7, 3]);
+      expect(await searchCounts(mail([[1, 2]], { network, faults }))).toEqual([7, 7, 3]);
     },
   );
 
   it("delivers the first of equal messages, which subsumes delivering a later copy", async () => {
     // The seven reachable logs: empty, 1, 2, 12, 11, 21 and 121.
-    expect(await figures(mail([[1, 2, 1]], { network: "queue", lossy }))).toEqual([7, 7, 4]);
+    expect(await searchCounts(mail([[1, 2, 1]], { network: "queue", lossy }))).toEqual([7, 7, 4]);
   });
 
   it.each(inOrder)(
     "has no head-of-line blocking by a message that its rule rejects: %s",
     async (network) => {
       const takes = (_: readonly number[], note: number): boolean => note === 2;
-      expect(await figures(mail([[1, 2]], { network, lossy, takes }))).toEqual([2, 2, 2]);
+      expect(await searchCounts(mail([[1, 2]], { network, lossy, takes }))).toEqual([2, 2, 2]);
     },
   );
 

@@ -50,10 +50,13 @@ const terming = model({
     "forgets-its-term": { breaks: "small", in: "restarts", length: 3, durable: { node: [] } },
   },
 });
-type Claims = NonNullable<Model["obsolete"]>;
+type Declarations = NonNullable<Model["obsolete"]>;
 const older = (({ term }: { term: number }, message: { term: number }) =>
-  message.term < term) as unknown as Claims[string];
-const claiming = (claim: Claims[string]): Model => ({ ...terming, obsolete: { node: claim } });
+  message.term < term) as unknown as Declarations[string];
+const declaring = (declaration: Declarations[string]): Model => ({
+  ...terming,
+  obsolete: { node: declaration },
+});
 
 const problemOf = async (subject: Model, options = {}) => {
   const { verdict, problem } = await check(subject, { goOn: true, ...options });
@@ -64,7 +67,7 @@ describe("an obsolete message", () => {
   it("is dropped, which merges states without changing any result", async () => {
     const [whole, lean] = [
       await check(terming, { goOn: true }),
-      await check(claiming(older), { goOn: true }),
+      await check(declaring(older), { goOn: true }),
     ];
     expect([whole.states, lean.states]).toEqual([52, 28]);
     expect(lean.properties).toEqual(whole.properties);
@@ -72,7 +75,7 @@ describe("an obsolete message", () => {
   });
 
   it("can be declared per message type as well as per role", async () => {
-    const [byRole, byTag] = [claiming(older), claiming({ Ping: older } as Claims[string])];
+    const [byRole, byTag] = [declaring(older), declaring({ Ping: older } as Declarations[string])];
     expect((await check(byTag, { goOn: true })).states).toBe(
       (await check(byRole, { goOn: true })).states,
     );
@@ -80,7 +83,7 @@ describe("an obsolete message", () => {
 
   it("is kept in a queue, where it blocks later messages", async () => {
     const scenarios = { only: { parameters: { nodes: 2 }, network: "queue" } } as const;
-    const [whole, lean] = [terming, claiming(older)].map((one) => ({
+    const [whole, lean] = [terming, declaring(older)].map((one) => ({
       ...one,
       scenarios,
       bugs: {},
@@ -93,8 +96,8 @@ describe("an obsolete message", () => {
 
 describe("an incorrect `obsolete` declaration", () => {
   it("is detected if the rule accepts the message", async () => {
-    const all = (() => true) as Claims[string];
-    expect(await problemOf(claiming(all))).toEqual({
+    const all = (() => true) as Declarations[string];
+    expect(await problemOf(declaring(all))).toEqual({
       verdict: "invalid-model",
       rule: "obsolete.node.Ping",
       message:
@@ -103,21 +106,22 @@ describe("an incorrect `obsolete` declaration", () => {
   });
 
   it("is detected if the message becomes relevant again after a step", async () => {
-    const whileHeard = ((state: { heard: boolean }) => state.heard) as unknown as Claims[string];
-    const { verdict, message } = await problemOf(claiming(whileHeard));
+    const whileHeard = ((state: { heard: boolean }) =>
+      state.heard) as unknown as Declarations[string];
+    const { verdict, message } = await problemOf(declaring(whileHeard));
     expect(verdict).toBe("invalid-model");
     expect(message).toMatch(/^the message is obsolete in the state .*, but no longer after node\./);
   });
 
   it("is detected after a buggy restart, unless the bug overrides the declaration", async () => {
     const bug = { bug: "forgets-its-term" };
-    const { message } = await problemOf(claiming(older), bug);
+    const { message } = await problemOf(declaring(older), bug);
     expect(message).toMatch(/but no longer after node\.Restart$/);
-    const mended = claiming(older);
+    const fixed = declaring(older);
     const bugs = {
       "forgets-its-term": { ...terming.bugs["forgets-its-term"]!, obsolete: { node: undefined } },
     };
-    expect((await check({ ...mended, bugs }, bug)).verdict).toBe("violated");
+    expect((await check({ ...fixed, bugs }, bug)).verdict).toBe("violated");
   });
 
   it.each([

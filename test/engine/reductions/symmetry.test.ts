@@ -61,7 +61,7 @@ const calling = model({
   },
   bugs: {},
 });
-const inAlike = { scenario: "alike" };
+const inSymmetric = { scenario: "alike" };
 
 describe("a symmetric scenario", () => {
   it("stores one state per orbit", async () => {
@@ -71,7 +71,7 @@ describe("a symmetric scenario", () => {
       rules: { node: { ...calling.rules["node"], Call: () => null } },
     } as Model;
     const plain = await check(calls, { ...counted, scenario: "plain" });
-    const alike = await check(calls, { ...counted, ...inAlike });
+    const alike = await check(calls, { ...counted, ...inSymmetric });
     // Unreduced, a state is the subset of nodes that have called; reduced, only its size.
     expect([plain.states, alike.states]).toEqual([2 ** 3, 3 + 1]);
   });
@@ -81,7 +81,7 @@ describe("a symmetric scenario", () => {
     async (property) => {
       const options = { properties: [property] };
       const plain = await check(calling, { ...options, scenario: "plain" });
-      const alike = await check(calling, { ...options, ...inAlike });
+      const alike = await check(calling, { ...options, ...inSymmetric });
       expect(alike.counterexample).toEqual(plain.counterexample);
       expect(alike.verdict).toBe("violated");
     },
@@ -90,7 +90,7 @@ describe("a symmetric scenario", () => {
   it("permutes node ids in the history variable together with the nodes", async () => {
     const options = { properties: ["somebody-is-first"], goOn: true };
     const plain = await check(calling, { ...options, scenario: "plain" });
-    const alike = await check(calling, { ...options, ...inAlike });
+    const alike = await check(calling, { ...options, ...inSymmetric });
     expect(alike.states).toBeLessThan(plain.states / 3);
     expect(alike.states).toBeGreaterThanOrEqual(plain.states / 6);
   });
@@ -102,7 +102,7 @@ describe("a symmetric scenario", () => {
       ...calling,
       rules: { node: { ...calling.rules["node"], Begin: first } },
     } as unknown as Model;
-    const { fallbacks, states } = await check(partial, inAlike);
+    const { fallbacks, states } = await check(partial, inSymmetric);
     const reason = "node.Begin distinguishes node1 and node2";
     expect(fallbacks).toEqual([{ reduction: "symmetric", property: null, reason }]);
     expect(states).toBe((await check(partial, { scenario: "plain" })).states);
@@ -125,19 +125,19 @@ describe("a symmetric scenario", () => {
       rules: { node: { Begin, Call, Stop } },
       scenarios: { alike: { ...calling.scenarios["alike"], limits: { Begin: 1 } } },
     } as unknown as Model;
-    expect((await check(stopping, inAlike)).fallbacks?.[0]?.reason).toMatch(/^node.Stop /);
+    expect((await check(stopping, inSymmetric)).fallbacks?.[0]?.reason).toMatch(/^node.Stop /);
   });
 
   it("falls back to an unreduced search if a property distinguishes nodes", async () => {
     const byPlace = always(called, (seen) => !seen.node[0]);
     const partial = { ...calling, properties: { "first-is-silent": byPlace } } as Model;
-    expect((await check(partial, inAlike)).fallbacks?.[0]?.reason).toMatch(
+    expect((await check(partial, inSymmetric)).fallbacks?.[0]?.reason).toMatch(
       /^property first-is-silent /,
     );
   });
 
   it("is rejected if no nodes are interchangeable, or too many are", async () => {
-    const withNodes = (nodes: number) => check(calling, { ...inAlike, parameters: { nodes } });
+    const withNodes = (nodes: number) => check(calling, { ...inSymmetric, parameters: { nodes } });
     await expect(withNodes(7)).rejects.toThrow();
     const alike = calling.scenarios["alike"]!;
     const alone = { alike: { ...alike, parameters: { ...alike.parameters, nodes: 1 } } };

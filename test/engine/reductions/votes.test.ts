@@ -49,7 +49,7 @@ describe("counted votes", () => {
 });
 
 describe("a scenario with counted votes", () => {
-  const asked = (scenario: Partial<Scenario>, model: Partial<Model> = {}) =>
+  const checkWith = (scenario: Partial<Scenario>, model: Partial<Model> = {}) =>
     check({
       ...reliableBroadcast,
       ...model,
@@ -58,15 +58,15 @@ describe("a scenario with counted votes", () => {
     });
 
   it("rejects faults that affect individual messages", async () => {
-    await expect(asked({ faults: { drop: 1 } })).rejects.toThrow(
+    await expect(checkWith({ faults: { drop: 1 } })).rejects.toThrow(
       "scenario counted: countsVotes: leave out faults.drop, which concerns single votes",
     );
-    await expect(asked({ lossy: true })).rejects.toThrow("leave out lossy and caps");
-    await expect(asked({ apart: ["relay1"] })).rejects.toThrow("leave out apart");
+    await expect(checkWith({ lossy: true })).rejects.toThrow("leave out lossy and caps");
+    await expect(checkWith({ apart: ["relay1"] })).rejects.toThrow("leave out apart");
   });
 
   it("requires the model to declare votes, with valid message and field names", async () => {
-    const refusal = (votes: Model["votes"]) => asked({}, { votes } as Partial<Model>);
+    const refusal = (votes: Model["votes"]) => checkWith({}, { votes } as Partial<Model>);
     await expect(refusal(undefined)).rejects.toThrow("reliable-broadcast declares no votes");
     await expect(refusal({ relay: { Vote: "echoes" } })).rejects.toThrow("Vote");
     await expect(refusal({ relay: { Echo: "echoed" } })).rejects.toThrow(

@@ -23,8 +23,8 @@ const endOf = (traitors: ReadonlySet<number>, states: readonly object[]): string
 const found = async (model: Model): Promise<Costs> => {
   const tables = countingTables(tablesOf(instanceOf(model, {}), false));
   const costs: Record<string, string> = {};
-  const judge = ({ columns, lies, events }: Parameters<Visit>[0], standing: string): null => {
-    if (standing !== "end") return null;
+  const visit = ({ columns, lies, events }: Parameters<Visit>[0], status: string): null => {
+    if (status !== "end") return null;
     const states = tables.cells.map((cells, node) =>
       tables.steps.state(node, cells.local(columns[node]!)),
     );
@@ -32,10 +32,10 @@ const found = async (model: Model): Promise<Costs> => {
     costs[endOf(traitors, states)] ??= `${lies}, ${events}`;
     return null;
   };
-  await firstByCost(tables, { isOutside: () => false, judge }, async () => false);
+  await firstByCost(tables, { isOutside: () => false, visit }, async () => false);
   return costs;
 };
-type Visit = Parameters<typeof firstByCost>[1]["judge"];
+type Visit = Parameters<typeof firstByCost>[1]["visit"];
 
 /** Returns the minimal costs by brute force, over all traitor messages in the given rounds. */
 const tried = (model: Model, rounds: readonly number[]): Costs => {
@@ -45,8 +45,8 @@ const tried = (model: Model, rounds: readonly number[]): Costs => {
     const run = new RoundRun(instance, strategy).run(100);
     const [lies, events] = [run.lies, readsIn(run.turns)];
     const end = endOf(new Set(strategy.traitors), run.states);
-    const [least, fewest] = costs.get(end) ?? [Infinity, Infinity];
-    if (lies < least || (lies === least && events < fewest)) costs.set(end, [lies, events]);
+    const [minLies, minEvents] = costs.get(end) ?? [Infinity, Infinity];
+    if (lies < minLies || (lies === minLies && events < minEvents)) costs.set(end, [lies, events]);
   }
   return Object.fromEntries([...costs].map(([end, cost]) => [end, cost.join(", ")]));
 };

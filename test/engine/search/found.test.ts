@@ -4,8 +4,8 @@ import { describe, expect, it } from "vitest";
 import { host } from "../../../checks/base/host/host.ts";
 import { successors } from "../../../checks/engine/states/path.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
-import { claimsOf } from "../../../checks/model/properties/claims.ts";
-import { JudgedSearch } from "../../../checks/engine/search/judged-search.ts";
+import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
+import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
 import { always, become, int, vocabulary, type Model } from "../../../models/language/protocol.ts";
 import { catalogue } from "../../../models/index.ts";
 import { sized } from "../../support/night.ts";
@@ -17,16 +17,16 @@ const searched = async (
   model: Model,
   scenario: string | undefined,
   limits: Partial<typeof NONE> = {},
-): Promise<JudgedSearch> => {
+): Promise<CheckingSearch> => {
   const instance = instanceOf(model, scenario === undefined ? {} : { scenario });
-  const claims = claimsOf(instance, [], true);
-  const search = new JudgedSearch(instance, claims, { ...NONE, ...limits }, host);
+  const claims = propertiesOf(instance, [], true);
+  const search = new CheckingSearch(instance, claims, { ...NONE, ...limits }, host);
   await search.run({});
   return search;
 };
 
 /** Computes the expected edges with a string-keyed map, independently of the visited set. */
-const expectedEdges = ({ found, tables }: JudgedSearch): readonly (readonly number[])[] => {
+const expectedEdges = ({ found, tables }: CheckingSearch): readonly (readonly number[])[] => {
   const rows = Array.from({ length: found.size }, (_, row) => row);
   const byText = new Map(rows.map((row) => [found.columns(row).join(), row]));
   return rows.map((row) =>
@@ -38,12 +38,12 @@ const expectedEdges = ({ found, tables }: JudgedSearch): readonly (readonly numb
   );
 };
 
-const edgesOf = ({ found }: JudgedSearch, row: number): readonly number[] => {
+const edgesOf = ({ found }: CheckingSearch, row: number): readonly number[] => {
   const { to, begin, end } = found.edges(row);
   return [...to.subarray(begin, end)];
 };
 
-const expectEdges = (search: JudgedSearch): void => {
+const expectEdges = (search: CheckingSearch): void => {
   // Read the edges before computing the expected ones, so that reading starts with cold memos.
   const rows = Array.from({ length: search.found.size }, (_, row) => row);
   const inOrder = rows.map((row) => edgesOf(search, row));
@@ -97,7 +97,12 @@ describe("a resumed search", () => {
     const sizes = [];
     for (const isDisturbed of [false, true]) {
       const instance = instanceOf(dials(), {});
-      const search = new JudgedSearch(instance, claimsOf(instance, undefined, true), NONE, host);
+      const search = new CheckingSearch(
+        instance,
+        propertiesOf(instance, undefined, true),
+        NONE,
+        host,
+      );
       await search.run({});
       // Computing these successors interns more local states than the columns' bit widths hold.
       if (isDisturbed)

@@ -4,11 +4,11 @@ import { always, type Model } from "../../../models/language/protocol.ts";
 import { findCounterexamples } from "../../../checks/analyses/check/counterexamples.ts";
 import { OutOfMemory } from "../../../checks/base/errors.ts";
 import type { Limits } from "../../../checks/engine/search/budget.ts";
-import { JudgedSearch } from "../../../checks/engine/search/judged-search.ts";
+import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
 import type { Watching } from "../../../checks/engine/search/search.ts";
 import type { Host } from "../../../checks/base/host/host.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
-import { claimsOf } from "../../../checks/model/properties/claims.ts";
+import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
 import { election, observe } from "../../semantics/adversary/signed-toys.ts";
 import { binary, BRANCHING, counter, graph, seen } from "../../support/toys.ts";
 
@@ -33,11 +33,15 @@ const searchOf = (
   limits: Partial<Limits>,
   host: Host,
   quiescent: (row: number) => void = () => {},
-): JudgedSearch => {
+): CheckingSearch => {
   const instance = instanceOf(model, {});
-  return new JudgedSearch(instance, claimsOf(instance, [], true), { ...NONE, ...limits }, host, [
-    { quiescent: (_, row) => quiescent(row) },
-  ]);
+  return new CheckingSearch(
+    instance,
+    propertiesOf(instance, [], true),
+    { ...NONE, ...limits },
+    host,
+    [{ quiescent: (_, row) => quiescent(row) }],
+  );
 };
 
 describe("a search that is interrupted between two states", () => {
@@ -81,13 +85,13 @@ describe("a search that times out while expanding a state", () => {
 
 describe("counterexample minimisation", () => {
   // Two counterexamples of length 2: BFS finds one with both nodes; the minimal has one node.
-  const broken = new Set(["b,c", "a,d", "d,a"]);
-  const holds = always(seen, ({ walker }) => !broken.has(walker.join()));
+  const violating = new Set(["b,c", "a,d", "d,a"]);
+  const holds = always(seen, ({ walker }) => !violating.has(walker.join()));
   const model = graph({ a: ["b", "c"], c: ["d"] }, { walkers: 2, properties: { holds } });
-  const foundWith = async (watching: Watching, broken: Model = model) => {
-    const instance = instanceOf(broken, {});
-    const claims = claimsOf(instance, undefined, true);
-    const search = new JudgedSearch(instance, claims, NONE, slow());
+  const foundWith = async (watching: Watching, violating: Model = model) => {
+    const instance = instanceOf(violating, {});
+    const claims = propertiesOf(instance, undefined, true);
+    const search = new CheckingSearch(instance, claims, NONE, slow());
     await search.run({});
     return (await findCounterexamples(instance, claims, search, { count: 1, watching }))!;
   };
@@ -121,7 +125,7 @@ describe("counterexample minimisation", () => {
 describe("a search near its memory limit", () => {
   it("stops before the next allocation would exceed the limit", async () => {
     const used = 2 ** 30;
-    const withLeft = async (left: number): Promise<JudgedSearch> => {
+    const withLeft = async (left: number): Promise<CheckingSearch> => {
       const search = searchOf(binary(), { maxMemory: used + left }, slow(used));
       await search.run({});
       return search;

@@ -9,9 +9,9 @@ import {
   vocabulary,
 } from "../../../models/language/protocol.ts";
 import { check } from "../../../checks/index.ts";
-import { JudgedSearch } from "../../../checks/engine/search/judged-search.ts";
+import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
-import { claimsOf } from "../../../checks/model/properties/claims.ts";
+import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
 import twoPhase from "../../reference/two-phase.ts";
 
 const NONE = { maxStates: Infinity, maxDepth: Infinity, maxMemory: Infinity, timeout: Infinity };
@@ -27,10 +27,10 @@ const searchedAt = async (pace: number, limits: Partial<typeof NONE>): Promise<o
     isHeapFull: () => false,
     pause: async () => {},
   };
-  const claims = claimsOf(instance, undefined, false);
-  const search = new JudgedSearch(instance, claims, { ...NONE, ...limits }, host);
+  const claims = propertiesOf(instance, undefined, false);
+  const search = new CheckingSearch(instance, claims, { ...NONE, ...limits }, host);
   await search.run({});
-  const settled = [...search.judge.settled].map(([{ name }, { row }]) => `${name} ${row}`);
+  const settled = [...search.monitor.settled].map(([{ name }, { row }]) => `${name} ${row}`);
   const { states, generated, found, stopped } = search;
   return { states, generated, depth: found.depth, stopped, settled };
 };

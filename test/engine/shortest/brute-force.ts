@@ -13,7 +13,11 @@ import { isFault, type Action } from "../../../checks/semantics/actions.ts";
 import type { Counterexample, Json } from "../../../checks/index.ts";
 import { combinations, initialOutcomes, mayStart } from "../../../checks/model/initial.ts";
 import { instanceOf, type Choice, type Instance } from "../../../checks/model/instance.ts";
-import { claimsOf, readsHistory, type Claim } from "../../../checks/model/properties/claims.ts";
+import {
+  propertiesOf,
+  readsHistory,
+  type CheckedProperty,
+} from "../../../checks/model/properties/checked-property.ts";
 import { settles } from "../../../checks/model/properties/evaluate.ts";
 import { toJson } from "../../../checks/model/schema/to-json.ts";
 import type { Model } from "../../../models/language/protocol.ts";
@@ -22,7 +26,7 @@ export type Cost = readonly number[];
 
 /** A trace's cost: its numbers of faults, nodes, distinct values and context switches. */
 export const costOf = ({ steps, faults, initial }: Counterexample): Cost =>
-  costOfTold(
+  costOfSteps(
     steps.map(({ node, message, partners }) => ({
       node,
       partners: partners.map((partner) => partner.node),
@@ -34,7 +38,7 @@ export const costOf = ({ steps, faults, initial }: Counterexample): Cost =>
 
 /** Computes the cost without building a trace, which takes much longer. */
 const costOfActions = (interpreter: Interpreter, actions: readonly Action[]): Cost =>
-  costOfTold(
+  costOfSteps(
     actions.map((action) => ({
       node: interpreter.instance.nodes[action.node]?.id ?? null,
       partners: partnersOf(interpreter, action),
@@ -49,21 +53,26 @@ const partnersOf = ({ instance }: Interpreter, { kind, subject }: Action): reado
     ? instance.joint[subject]!.partners.map((partner) => instance.nodes[partner]!.id)
     : [];
 
-interface Told {
+interface StepSummary {
   readonly node: string | null;
   readonly partners: readonly string[];
   readonly payload: Json;
 }
 
-const costOfTold = (told: readonly Told[], faults: number, ids: readonly string[]): Cost => {
+const costOfSteps = (
+  summaries: readonly StepSummary[],
+  faults: number,
+  ids: readonly string[],
+): Cost => {
   const names = new Set(ids.map((id) => JSON.stringify(id)));
-  const values = told.flatMap(({ payload }) => scalarsOf(payload));
+  const values = summaries.flatMap(({ payload }) => scalarsOf(payload));
   return [
     faults,
-    new Set(told.flatMap(({ node, partners }) => [...(node === null ? [] : [node]), ...partners]))
-      .size,
+    new Set(
+      summaries.flatMap(({ node, partners }) => [...(node === null ? [] : [node]), ...partners]),
+    ).size,
     new Set(values.filter((value) => !names.has(value))).size,
-    told.filter(({ node }, at) => at > 0 && node !== told[at - 1]!.node).length,
+    summaries.filter(({ node }, at) => at > 0 && node !== summaries[at - 1]!.node).length,
   ];
 };
 
@@ -76,26 +85,26 @@ const scalarsOf = (value: Json): readonly string[] => {
 const compare = (a: Cost, b: Cost): number =>
   a.map((cost, at) => cost - b[at]!).find((difference) => difference !== 0) ?? 0;
 
-export interface Question extends Choice {
+export interface Query extends Choice {
   readonly property: string;
   readonly length: number;
   /** All checked properties, which determine whether the history variable is part of the state. */
-  readonly judged?: readonly string[];
+  readonly checked?: readonly string[];
   /** The maximum number of states to visit. */
-  readonly most?: number;
+  readonly maxStates?: number;
 }
 
-export interface Least {
+export interface Minimum {
   readonly best: Cost | null;
   /** The number of paths that violate the property or meet the witness. */
   readonly found: number;
 }
 
 /** Returns the minimal cost of all violating or witness paths; null if there are too many. */
-export const bruteForce = (model: Model, question: Question): Least | null => {
-  const { property, length, judged, most = Infinity, ...choice } = question;
+export const bruteForce = (model: Model, query: Query): Minimum | null => {
+  const { property, length, checked: judged, maxStates: most = Infinity, ...choice } = query;
   const instance = instanceOf(model, choice);
-  const claims = claimsOf(instance, judged, false);
+  const claims = propertiesOf(instance, judged, false);
   const claim = claims.find(({ name }) => name === property)!;
   const trial: Trial = {
     claim,
@@ -123,7 +132,7 @@ function* startsOf(instance: Instance) {
 }
 
 interface Trial {
-  readonly claim: Claim;
+  readonly claim: CheckedProperty;
   readonly interpreter: Interpreter;
   left: number;
 }
@@ -140,8 +149,8 @@ function* settling(
   if (length === 0) {
     const snapshot = interpreter.snapshot(world);
     const earlier = before && interpreter.snapshot(before);
-    const isJudged = isInside || ["always", "alwaysStep"].includes(claim.property.kind);
-    if (isJudged && settles(snapshot, claim, earlier)) yield [];
+    const isChecked = isInside || ["always", "alwaysStep"].includes(claim.definition.kind);
+    if (isChecked && settles(snapshot, claim, earlier)) yield [];
     return;
   }
   if (!isInside) return;
@@ -166,9 +175,11 @@ const isWithin = (interpreter: Interpreter, world: World): boolean => {
   );
 };
 
-const alwaysWithin = (within: Pick<Claim["property"], "observation" | "holds">): Claim => ({
+const alwaysWithin = (
+  within: Pick<CheckedProperty["definition"], "observation" | "holds">,
+): CheckedProperty => ({
   name: "within",
-  property: { kind: "always", observation: within.observation, holds: within.holds },
+  definition: { kind: "always", observation: within.observation, holds: within.holds },
   outOfReach: false,
   decides: false,
 });
@@ -183,11 +194,11 @@ function* movesIn(
     yield { action, next: taken.world };
     if (!mayCrashIn(interpreter, action)) continue;
     for (let leaving = 0; leaving < 2 ** taken.sends.length; leaving++) {
-      const cut = { ...action, leaving };
-      const stopped = after(interpreter, world, cut);
+      const crashing = { ...action, leaving };
+      const stopped = after(interpreter, world, crashing);
       // Whether a mid-step crash is enabled does not depend on which messages it lets out.
       if (stopped === null) break;
-      yield { action: cut, next: stopped.world };
+      yield { action: crashing, next: stopped.world };
     }
   }
 }

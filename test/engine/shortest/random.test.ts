@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { check, type CheckReport } from "../../../checks/index.ts";
 import { follow } from "../../../checks/analyses/simulate/follow.ts";
-import { diceOf } from "../../fuzz/dice.ts";
+import { prngOf } from "../../fuzz/prng.ts";
 import { modelOf } from "../../fuzz/interpret.ts";
 import { randomRecipe } from "../../fuzz/models.ts";
 import { sized } from "../../support/night.ts";
@@ -22,8 +22,8 @@ interface Tried {
  * Compares one random model with brute force; null if it has no short violation or is too large.
  */
 const tried = async (run: number): Promise<Tried | null> => {
-  const { judged, goesOn, ...recipe } = randomRecipe(diceOf(11, run));
-  const model = modelOf({ judged, goesOn, ...recipe });
+  const { checked: judged, continues: goesOn, ...recipe } = randomRecipe(prngOf(11, run));
+  const model = modelOf({ checked: judged, continues: goesOn, ...recipe });
   const properties = judged === null ? {} : { properties: judged };
   const goOn = goesOn ? { goOn: true } : {};
   const report = await check(model, { maxStates: 1_000, ...properties, ...goOn });
@@ -32,12 +32,17 @@ const tried = async (run: number): Promise<Tried | null> => {
   const { length, path } = counterexample;
   // A counterexample without a path comes from the unreduced scenario, with explicit drop actions.
   if (path === null || length === 0 || length > MAX_STEPS) return null;
-  const question = { property, length, most: MAX_WORLDS, ...(judged === null ? {} : { judged }) };
-  const least = bruteForce(model, question);
-  if (least === null) return null;
+  const query = {
+    property,
+    length,
+    maxStates: MAX_WORLDS,
+    ...(judged === null ? {} : { checked: judged }),
+  };
+  const minimum = bruteForce(model, query);
+  if (minimum === null) return null;
   const { trace } = follow(model, path, properties);
   const isSame = JSON.stringify(trace.steps) === JSON.stringify(counterexample.steps);
-  const [shown, best] = [costOf(counterexample).join(), least.best?.join()];
+  const [shown, best] = [costOf(counterexample).join(), minimum.best?.join()];
   const differences = [
     ...(shown === best ? [] : [`run ${run}: ${property} for ${shown}, at best for ${best}`]),
     ...(isSame ? [] : [`run ${run}: path ${path} leads elsewhere`]),

@@ -12,7 +12,7 @@ import {
   logged,
   mail,
   seen,
-  standing,
+  placeOrDown,
 } from "../../support/toys.ts";
 
 const shownIn = ({ counterexample, others }: CheckReport) =>
@@ -42,7 +42,7 @@ const bothAt = (place: string) => always(seen, ({ walker }) => !walker.every((at
 
 describe("several counterexamples", () => {
   it("are distinct if their actions differ in kind", async () => {
-    const holds = always(standing, ({ walker: [at] }) => at === "a");
+    const holds = always(placeOrDown, ({ walker: [at] }) => at === "a");
     const model = graph({ a: ["b"] }, { faults: { crash: 1 }, properties: { holds } });
     expect(await several(model)).toEqual(["0.0", "0.1"]);
   });

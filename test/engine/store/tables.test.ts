@@ -11,14 +11,14 @@ describe("a hash map keyed by integer pairs", () => {
   test("agrees with a Map of strings while it grows", () => {
     const writes = fc.array(fc.tuple(keys, keys, fc.nat()), { maxLength: 300 });
     fc.assert(
-      fc.property(writes, fc.array(fc.tuple(keys, keys)), (written, asked) => {
+      fc.property(writes, fc.array(fc.tuple(keys, keys)), (written, queried) => {
         const [pairs, expected] = [new PairMap(1), new Map<string, number>()];
         for (const [first, second, value] of written) {
           pairs.set(first, second, value);
           expected.set(`${first} ${second}`, value);
           expect(pairs.get(first, second)).toBe(value);
         }
-        for (const [first, second] of [...asked, ...written])
+        for (const [first, second] of [...queried, ...written])
           expect(pairs.get(first, second)).toBe(expected.get(`${first} ${second}`) ?? -1);
       }),
     );
@@ -93,10 +93,10 @@ describe("the bit layout of a packed state", () => {
         fc.array(fc.boolean(), { minLength: sizes.length, maxLength: sizes.length }),
         fc.integer({ min: 1, max: 8 }),
       )
-      .map(([full, leastWords]) => ({
+      .map(([full, minWords]) => ({
         sizes,
-        layout: layoutFor(sizes, full, leastWords),
-        leastWords,
+        layout: layoutFor(sizes, full, minWords),
+        leastWords: minWords,
       })),
   );
   const bitsOf = ({ shift, mask }: Layout, column: number): bigint =>
@@ -120,7 +120,7 @@ describe("the bit layout of a packed state", () => {
 
   test("keeps each column within one word, without overlaps", () => {
     fc.assert(
-      fc.property(layouts, ({ sizes, layout, leastWords }) => {
+      fc.property(layouts, ({ sizes, layout, leastWords: minWords }) => {
         const used = Array.from({ length: layout.words }, () => 0n);
         for (const column of sizes.keys()) {
           const bits = bitsOf(layout, column);
@@ -128,7 +128,7 @@ describe("the bit layout of a packed state", () => {
           expect(used[layout.word[column]!]! & bits).toBe(0n);
           used[layout.word[column]!]! |= bits;
         }
-        expect(layout.words).toBeGreaterThanOrEqual(leastWords);
+        expect(layout.words).toBeGreaterThanOrEqual(minWords);
       }),
     );
   });

@@ -125,8 +125,8 @@ describe("a state column that outgrows its bit width", () => {
   it.runIf(sized(false, true))(
     "may have more values than the direct-indexed send tables hold",
     async () => {
-      const asked = { properties: ["writes-it-all"], parameters: { words: 6 } };
-      const report = await check(writing, asked);
+      const options = { properties: ["writes-it-all"], parameters: { words: 6 } };
+      const report = await check(writing, options);
       const states = [0, 1, 2, 3, 4, 5, 6].reduce((sum, k) => sum + (k + 1) * 6 ** k, 0);
       expect(report).toMatchObject({ verdict: "holds-within-bounds", states, depth: 13 });
     },

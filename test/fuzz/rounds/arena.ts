@@ -43,15 +43,15 @@ export const arenaOf = (model: Model, given: object): Arena => {
   );
   const decides = model.quorum ?? ((members, of) => 2 * members.size > of.length);
   const quorum: Setting["quorum"] = (members, of) => {
-    const asked = [...of];
-    const some = [...members].filter((node) => asked.includes(node));
-    return decides(new Set(some), asked, parameters);
+    const voters = [...of];
+    const some = [...members].filter((node) => voters.includes(node));
+    return decides(new Set(some), voters, parameters);
   };
   const setting = { nodes: ids, everyone: Object.values(ids).flat(), quorum, parameters };
-  const nodes = Object.entries(ids).flatMap(([role, alike]) => {
+  const nodes = Object.entries(ids).flatMap(([role, sameRole]) => {
     const menu = menuOf(roles[role]!.receives, setting);
-    return alike.map((self) => {
-      const peers = alike.filter((peer) => peer !== self);
+    return sameRole.map((self) => {
+      const peers = sameRole.filter((peer) => peer !== self);
       return { role, self, context: { ...setting, self, peers }, menu };
     });
   });

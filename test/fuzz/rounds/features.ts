@@ -1,12 +1,12 @@
 /** Feature coverage of random synchronous models, to show that a fuzz run exercised everything. */
 import { cheapestIn, verdictOf } from "./compare.ts";
 import type { Recipe, SendRecipe } from "./recipe.ts";
-import type { Answer } from "./reference.ts";
+import type { ReferenceResult } from "./reference.ts";
 
-const liesIn = (recipe: Recipe, answer: Answer): number | null =>
-  cheapestIn(recipe, answer)?.lies ?? null;
+const liesIn = (recipe: Recipe, result: ReferenceResult): number | null =>
+  cheapestIn(recipe, result)?.lies ?? null;
 
-const TABLE: Readonly<Record<string, (recipe: Recipe, answer: Answer) => boolean>> = {
+const TABLE: Readonly<Record<string, (recipe: Recipe, result: ReferenceResult) => boolean>> = {
   "no traitor": ({ traitors }) => traitors === 0,
   "one traitor": ({ traitors }) => traitors === 1,
   "two traitors": ({ traitors }) => traitors === 2,
@@ -31,27 +31,27 @@ const TABLE: Readonly<Record<string, (recipe: Recipe, answer: Answer) => boolean
   within: ({ within }) => within !== null,
   "states outside the bounds": (_, { outside }) => outside.size > 0,
   "witnesses declared unreachable": ({ outOfReach }) => outOfReach.length > 0,
-  "a subset of properties checked": ({ judged }) => judged !== null,
+  "a subset of properties checked": ({ checked }) => checked !== null,
   "a traitor omits a message": (_, { seen }) => seen.has("silence"),
   "a traitor alters a message": (_, { seen }) => seen.has("change"),
   "a traitor adds a message": (_, { seen }) => seen.has("addition"),
   "a traitor sends conflicting messages to one node": (_, { seen }) => seen.has("pair"),
   "a traitor sends a correct message": (_, { seen }) => seen.has("truth"),
-  violated: (recipe, answer) => verdictOf(recipe, answer) === "violated",
-  vacuous: (recipe, answer) => answer.loyal > 1 && verdictOf(recipe, answer) === "vacuous",
-  holds: (recipe, answer) => verdictOf(recipe, answer) === "holds-within-bounds",
-  "violated by traitors without a lie": (recipe, answer) =>
-    recipe.traitors > 0 && liesIn(recipe, answer) === 0,
-  "one lie": (recipe, answer) => liesIn(recipe, answer) === 1,
-  "two lies or more": (recipe, answer) => (liesIn(recipe, answer) ?? 0) > 1,
-  "three messages or more": (recipe, answer) => (cheapestIn(recipe, answer)?.length ?? 0) > 2,
+  violated: (recipe, result) => verdictOf(recipe, result) === "violated",
+  vacuous: (recipe, result) => result.loyal > 1 && verdictOf(recipe, result) === "vacuous",
+  holds: (recipe, result) => verdictOf(recipe, result) === "holds-within-bounds",
+  "violated by traitors without a lie": (recipe, result) =>
+    recipe.traitors > 0 && liesIn(recipe, result) === 0,
+  "one lie": (recipe, result) => liesIn(recipe, result) === 1,
+  "two lies or more": (recipe, result) => (liesIn(recipe, result) ?? 0) > 1,
+  "three messages or more": (recipe, result) => (cheapestIn(recipe, result)?.length ?? 0) > 2,
   "100 states or more": (_, { reached }) => reached.size >= 100,
 };
 
 export const FEATURES: readonly string[] = Object.keys(TABLE);
 
-export const featuresOf = (recipe: Recipe, answer: Answer): readonly string[] =>
-  FEATURES.filter((name) => TABLE[name]!(recipe, answer));
+export const featuresOf = (recipe: Recipe, result: ReferenceResult): readonly string[] =>
+  FEATURES.filter((name) => TABLE[name]!(recipe, result));
 
 const SELF: ReadonlySet<string> = new Set(["self", "everyone"]);
 

@@ -53,7 +53,7 @@ interface Heard {
   readonly at?: unknown;
 }
 /** The inputs of one rule call: event type, node state, event and context. */
-interface Moment {
+interface RuleSite {
   readonly recipe: Recipe;
   readonly tag: string | null;
   readonly state: Local;
@@ -146,7 +146,7 @@ const rulesOf = (recipe: Recipe, { rules }: RoleRecipe): Model["rules"][string] 
     ]),
   );
 
-const react = (reaction: Reaction, moment: Moment): Outcome<object> => {
+const react = (reaction: Reaction, moment: RuleSite): Outcome<object> => {
   const { state } = moment;
   const changes = Object.entries(reaction.effects).map(([name, effect]) => [
     name,
@@ -160,7 +160,7 @@ const react = (reaction: Reaction, moment: Moment): Outcome<object> => {
   return become(next, ...sendsOf(moment, reaction.sends));
 };
 
-const isOpen = ({ is, at }: Guard, { recipe, tag, state, event, context }: Moment): boolean => {
+const isOpen = ({ is, at }: Guard, { recipe, tag, state, event, context }: RuleSite): boolean => {
   const { count = 0, seen = new Set(), log = [] } = state;
   const isNth = (name: FieldRecipe["name"]): boolean => {
     const domain = domainOf(recipe, tag, name, context);
@@ -186,7 +186,7 @@ const isOpen = ({ is, at }: Guard, { recipe, tag, state, event, context }: Momen
   }
 };
 
-const grown = ({ recipe, tag, state, event, context }: Moment) => {
+const grown = ({ recipe, tag, state, event, context }: RuleSite) => {
   const { count = 0, seen = new Set(), log = [] } = state;
   const who = event.from ?? context.self;
   const rank = domainOf(recipe, tag, "value", context).indexOf(event.value);
@@ -206,7 +206,7 @@ const shrunk = ({ count = 0, seen = new Set(), log = [] }: Local) => ({
 });
 
 /** Builds a rule's sends, only to receivers whose role accepts the message type. */
-const sendsOf = (moment: Moment, sends: readonly SendRecipe[]): readonly Send[] => {
+const sendsOf = (moment: RuleSite, sends: readonly SendRecipe[]): readonly Send[] => {
   const { recipe, context } = moment;
   return sends.map(({ tag, to, value, at }) => {
     const drawn = { value, at };
@@ -223,7 +223,7 @@ const sendsOf = (moment: Moment, sends: readonly SendRecipe[]): readonly Send[] 
   });
 };
 
-const receiversOf = (to: string, { event, context }: Moment): readonly NodeId[] => {
+const receiversOf = (to: string, { event, context }: RuleSite): readonly NodeId[] => {
   const { self, peers, everyone, nodes } = context;
   const sender = event.from ?? self;
   const known = new Map<string, readonly NodeId[]>([
@@ -238,7 +238,7 @@ const receiversOf = (to: string, { event, context }: Moment): readonly NodeId[] 
 };
 
 const fieldOf = (
-  { recipe, state, event, context }: Moment,
+  { recipe, state, event, context }: RuleSite,
   tag: string,
   name: FieldRecipe["name"],
   drawn: SendRecipe["value" | "at"],

@@ -8,7 +8,7 @@ import {
 } from "../../../models/language/protocol.ts";
 import { SCENARIO } from "../names.ts";
 import { nameOf } from "./arena.ts";
-import type { Answer } from "./reference.ts";
+import type { ReferenceResult } from "./reference.ts";
 
 /** The number of sampled states. Each needs a separate `sometimes` property, and a few suffice. */
 const MAX_WITNESSES = 24;
@@ -17,7 +17,7 @@ const MAX_WITNESSES = 24;
  * Builds a model whose properties hold if the engine reaches only states that the reference
  * reached, and reaches a sample of them.
  */
-export const mirrorOf = (model: Model, { reached, outside, ended }: Answer): Model => {
+export const mirrorOf = (model: Model, { reached, outside, ended }: ReferenceResult): Model => {
   const { parameters, within } = model.scenarios[SCENARIO]!;
   const roles = Object.keys(model.vocabulary.roles);
   const observation = Object.fromEntries(

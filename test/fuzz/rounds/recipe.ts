@@ -21,7 +21,7 @@ export interface Recipe {
   readonly within: Condition | null;
   readonly outOfReach: readonly string[];
   /** The names of the properties to check; null for all. */
-  readonly judged: readonly string[] | null;
+  readonly checked: readonly string[] | null;
 }
 
 export interface FieldRecipe {

@@ -1,8 +1,8 @@
 /** Tests the synchronous reference explorer against published and hand-computed results. */
 import { describe, expect, it } from "vitest";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
-import { diceOf } from "../dice.ts";
-import { answerTo } from "./compare.ts";
+import { prngOf } from "../prng.ts";
+import { referenceResult } from "./compare.ts";
 import { randomRecipe } from "./models.ts";
 import { enumerate } from "./reference.ts";
 import { sized } from "../../support/night.ts";
@@ -12,11 +12,11 @@ const MOST = 10_000_000;
 /** Returns the minimal cost of a violation (lies first, then messages); null if there is none. */
 const cheapestIn = (nodes: number, traitors: number, m: number) => {
   const { ic1, ic2 } = oralMessages.properties;
-  const judged = { ic1: ic1!, ic2: ic2! };
+  const checked = { ic1: ic1!, ic2: ic2! };
   const limits = { left: MOST, talk: "useful" as const };
-  const answer = enumerate(oralMessages, { parameters: { nodes, traitors, m } }, judged, limits);
-  if (answer === null) throw new Error("too large");
-  const [least = null] = [...answer.costs.values()].toSorted(
+  const result = enumerate(oralMessages, { parameters: { nodes, traitors, m } }, checked, limits);
+  if (result === null) throw new Error("too large");
+  const [least = null] = [...result.costs.values()].toSorted(
     (a, b) => a.lies - b.lies || a.length - b.length,
   );
   return least;
@@ -47,11 +47,11 @@ describe("oral messages in the reference", () => {
 describe("pruning Byzantine messages that have no effect", () => {
   it("changes neither minimal costs nor reachable states, in random models", () => {
     const recipes = Array.from({ length: sized(60, 250) }, (_, run) =>
-      randomRecipe(diceOf(1, run + 1)),
+      randomRecipe(prngOf(1, run + 1)),
     );
     const compared = recipes.flatMap((recipe) => {
-      const all = recipe.traitors === 0 ? null : answerTo(recipe, "anything");
-      return all === null ? [] : [{ all, useful: answerTo(recipe) }];
+      const all = recipe.traitors === 0 ? null : referenceResult(recipe, "anything");
+      return all === null ? [] : [{ all, useful: referenceResult(recipe) }];
     });
     expect(compared.length).toBeGreaterThan(recipes.length / 8);
     for (const { all, useful } of compared) expect(useful).toEqual({ ...all, seen: useful?.seen });

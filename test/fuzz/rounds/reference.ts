@@ -3,11 +3,11 @@
  */
 import type { Model, Property, Scenario, Within } from "../../../models/language/protocol.ts";
 import { arenaOf, choices, nameOf, see, type Arena } from "./arena.ts";
-import { readingsOf, type Cost, type Limits, type Talk } from "./turns.ts";
+import { readingsOf, type Cost, type Limits, type MessageKind } from "./turns.ts";
 import { after, loyalTo, nextRound, startsOf, type World } from "./worlds.ts";
-import { isOver, roundsInGoodFaith } from "./ends.ts";
+import { isOver, roundsWithoutTraitors } from "./termination.ts";
 
-export interface Answer {
+export interface ReferenceResult {
   readonly coalitions: number;
   readonly loyal: number;
   /** The minimal cost of violating or meeting each property; absent if that is impossible. */
@@ -20,7 +20,7 @@ export interface Answer {
   readonly ended: ReadonlySet<string>;
   /** The number of rounds of the longest run. */
   readonly rounds: number;
-  readonly seen: ReadonlySet<Talk>;
+  readonly seen: ReadonlySet<MessageKind>;
 }
 
 interface Findings {
@@ -28,18 +28,18 @@ interface Findings {
   readonly reached: Set<string>;
   readonly outside: Set<string>;
   readonly ended: Set<string>;
-  readonly seen: Set<Talk>;
+  readonly seen: Set<MessageKind>;
   rounds: number;
 }
 
-interface Search {
+interface Enumeration {
   readonly limits: Limits;
   readonly arena: Arena;
-  readonly judged: Model["properties"];
+  readonly checked: Model["properties"];
   readonly within: Within | undefined;
   readonly findings: Findings;
   /** The rounds of the longest run without traitors: a lower bound for runs with traitors. */
-  readonly leastRounds: number;
+  readonly minRounds: number;
   /** Memo of the properties that are violated or met in each state of the correct nodes. */
   readonly verdicts: Map<string, readonly string[]>;
 }
@@ -48,9 +48,9 @@ interface Search {
 export const enumerate = (
   model: Model,
   { parameters, within }: Pick<Scenario, "parameters" | "within">,
-  judged: Model["properties"],
+  checked: Model["properties"],
   limits: Limits,
-): Answer | null => {
+): ReferenceResult | null => {
   const arena = arenaOf(model, parameters);
   const coalitions = choices(arena.nodes.length, arena.traitors);
   const loyal = arena.nodes.length - arena.traitors;
@@ -62,10 +62,10 @@ export const enumerate = (
     seen: new Set(),
     rounds: 0,
   };
-  const leastRounds = roundsInGoodFaith(arena, limits);
-  if (leastRounds === null) return null;
+  const minRounds = roundsWithoutTraitors(arena, limits);
+  if (minRounds === null) return null;
   const verdicts = new Map<string, readonly string[]>();
-  const search: Search = { limits, arena, judged, within, findings, leastRounds, verdicts };
+  const search: Enumeration = { limits, arena, checked, within, findings, minRounds, verdicts };
   const isComplete = coalitions.every((coalition) =>
     startsOf(arena, coalition).every((world) => arrive(search, world)),
   );
@@ -73,23 +73,23 @@ export const enumerate = (
 };
 
 /** Checks a state and recurses into its successors. Returns false if the work limit is exceeded. */
-const arrive = (search: Search, world: World): boolean => {
+const arrive = (search: Enumeration, world: World): boolean => {
   const { arena, within, findings } = search;
   const loyal = loyalTo(arena, world.coalition);
   const state = loyal.map((at) => nameOf(arena.nodes[at]!, world.states[at]!)).join("\n");
   const isInside = within?.holds(see(arena, loyal, within.observation, world.states)) ?? true;
   (isInside ? findings.reached : findings.outside).add(state);
-  judge(search, world, state, isInside ? ["always", "sometimes"] : ["always"]);
+  recordCosts(search, world, state, isInside ? ["always", "sometimes"] : ["always"]);
   return !isInside || explore(search, world, state);
 };
 
-const explore = (search: Search, world: World, state: string): boolean => {
+const explore = (search: Enumeration, world: World, state: string): boolean => {
   const [at, ...waiting] = world.waiting;
   if (at === undefined) {
-    if (!isOver(world, search.leastRounds))
+    if (!isOver(world, search.minRounds))
       return explore(search, nextRound(search.arena, world), state);
     search.findings.ended.add(state);
-    judge(search, world, state, ["atQuiescence"]);
+    recordCosts(search, world, state, ["atQuiescence"]);
     search.findings.rounds = Math.max(search.findings.rounds, world.round + 1);
     return true;
   }
@@ -103,17 +103,17 @@ const explore = (search: Search, world: World, state: string): boolean => {
   });
 };
 
-const judge = (
-  search: Search,
+const recordCosts = (
+  search: Enumeration,
   world: World,
   state: string,
   kinds: readonly Property["kind"][],
 ): void => {
-  const { judged, findings, verdicts } = search;
+  const { checked, findings, verdicts } = search;
   const { lies, length } = world;
   if (!verdicts.has(state)) verdicts.set(state, shownIn(search, world));
   for (const name of verdicts.get(state)!) {
-    if (!kinds.includes(judged[name]!.kind)) continue;
+    if (!kinds.includes(checked[name]!.kind)) continue;
     const best = findings.costs.get(name);
     const isLess = !best || lies < best.lies || (lies === best.lies && length < best.length);
     if (isLess) findings.costs.set(name, { lies, length });
@@ -121,12 +121,15 @@ const judge = (
 };
 
 /** Lists the properties that this state would violate or, for `sometimes`, meet. */
-const shownIn = ({ arena, judged }: Search, { states, coalition }: World): readonly string[] => {
+const shownIn = (
+  { arena, checked }: Enumeration,
+  { states, coalition }: World,
+): readonly string[] => {
   const loyal = loyalTo(arena, coalition);
   const isShown = ([, property]: [string, Property]): boolean =>
     property.holds(see(arena, loyal, property.observation, states)) ===
     (property.kind === "sometimes");
-  return Object.entries(judged)
+  return Object.entries(checked)
     .filter(isShown)
     .map(([name]) => name);
 };

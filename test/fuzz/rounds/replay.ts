@@ -4,12 +4,12 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { SCENARIO } from "../names.ts";
 import { arenaOf, see, type Arena } from "./arena.ts";
 import { keyOfMessage } from "./domains.ts";
-import { isOver, roundsInGoodFaith } from "./ends.ts";
+import { isOver, roundsWithoutTraitors } from "./termination.ts";
 import { readingWith, type Read, type Turn } from "./turns.ts";
 import { after, loyalTo, nextRound, startsOf, type World } from "./worlds.ts";
 
 /** Returns the reason why a counterexample is invalid; null if it violates the property. */
-export const faultInTrace = (model: Model, report: CheckReport): string | null => {
+export const traceError = (model: Model, report: CheckReport): string | null => {
   const { property, counterexample: trace } = report;
   if (property === null || trace === null)
     return (property === null) === (trace === null)
@@ -24,40 +24,40 @@ export const faultInTrace = (model: Model, report: CheckReport): string | null =
     arena.nodes.every(({ self }, at) => isSame(states[at], trace.initial[self])),
   );
   if (starts.length === 0) return "trace: invalid initial state";
-  const faults = starts.map((start) => faultFrom(arena, property, trace, start));
+  const faults = starts.map((start) => errorFrom(arena, property, trace, start));
   // Initial states with equal node states can differ in sent messages: one match is enough.
   return faults.includes(null) ? null : faults[0]!;
 };
 
-const faultFrom = (
+const errorFrom = (
   arena: Arena,
   property: string,
   trace: Counterexample,
   start: World,
 ): string | null => {
-  const leastRounds = roundsInGoodFaith(arena, { talk: "useful", left: Infinity })!;
+  const minRounds = roundsWithoutTraitors(arena, { talk: "useful", left: Infinity })!;
   let world = start;
   for (const [index, step] of trace.steps.entries()) {
-    const next = follow(arena, world, step, leastRounds);
+    const next = follow(arena, world, step, minRounds);
     if (typeof next === "string") return `trace: turn ${index + 1}: ${next}`;
     world = next;
   }
   if (world.lies !== trace.lies) return `trace: it takes ${world.lies} lies, not ${trace.lies}`;
   if (world.length !== trace.length)
     return `trace: ${world.length} messages are read, not ${trace.length}`;
-  const broken = arena.model.properties[property]!;
-  const { kind, observation } = broken;
-  if (kind === "atQuiescence" && !isOver(world, leastRounds)) return "trace: the run has not ended";
+  const violated = arena.model.properties[property]!;
+  const { kind, observation } = violated;
+  if (kind === "atQuiescence" && !isOver(world, minRounds)) return "trace: the run has not ended";
   const loyal = loyalTo(arena, world.coalition);
-  const isBroken =
-    broken.holds(see(arena, loyal, observation, world.states)) === (kind === "sometimes");
-  return isBroken ? null : "trace: its last state does not violate the property";
+  const isViolated =
+    violated.holds(see(arena, loyal, observation, world.states)) === (kind === "sometimes");
+  return isViolated ? null : "trace: its last state does not violate the property";
 };
 
 /** Replays one node's turn. Returns the next state, or the reason why the turn is invalid. */
-const follow = (arena: Arena, before: World, step: Step, leastRounds: number): World | string => {
+const follow = (arena: Arena, before: World, step: Step, minRounds: number): World | string => {
   const world = before.waiting.length > 0 ? before : nextRound(arena, before);
-  if (isOver(before, leastRounds)) return "the run had already ended";
+  if (isOver(before, minRounds)) return "the run had already ended";
   const [at, ...waiting] = world.waiting;
   if (at === undefined || arena.nodes[at]!.self !== step.node) return "wrong node";
   if (step.action !== "turn" || step.round !== world.round) return "wrong round";

@@ -4,7 +4,7 @@ import type { Condition } from "../recipe.ts";
 import type { Reaction, Recipe, RoleRecipe, SendRecipe } from "./recipe.ts";
 
 export const textOf = (recipe: Recipe): string => {
-  const { top, rounds, traitors, fields, roles, properties, outOfReach, judged } = recipe;
+  const { top, rounds, traitors, fields, roles, properties, outOfReach, checked } = recipe;
   return [
     `${traitors} traitors, top = ${top}, no rule fires from round ${rounds} on`,
     ...Object.entries(fields).map(([tag, of]) => {
@@ -17,7 +17,7 @@ export const textOf = (recipe: Recipe): string => {
       const reach = outOfReach.includes(property.name) ? " (out of reach)" : "";
       return `${property.name}: ${property.kind}${reach} ${conditionText(property)}`;
     }),
-    ...(judged === null ? [] : [`checked: ${judged.join(", ")}`]),
+    ...(checked === null ? [] : [`checked: ${checked.join(", ")}`]),
     `as data: ${JSON.stringify(recipe)}`,
   ].join("\n");
 };

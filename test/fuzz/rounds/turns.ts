@@ -34,10 +34,10 @@ export interface Read {
 }
 
 /** Classifies a Byzantine node's message relative to the one that a correct node would send. */
-export type Talk = "silence" | "change" | "addition" | "pair" | "truth";
+export type MessageKind = "silence" | "change" | "addition" | "pair" | "truth";
 
 /** The accumulated result of a node's complete or partial turn in a round. */
-interface Hearing {
+interface PartialTurn {
   readonly state: object;
   readonly sends: readonly Envelope[];
   readonly fired: boolean;
@@ -50,111 +50,116 @@ export interface Cost {
   readonly length: number;
 }
 
-export interface Reading extends Hearing, Cost {
-  readonly talk: readonly Talk[];
+export interface Reading extends PartialTurn, Cost {
+  readonly talk: readonly MessageKind[];
 }
 
 /** Lists all outcomes of one node's turn in a round; null if the work limit is exceeded. */
 export const readingsOf = (arena: Arena, turn: Turn, limits: Limits): readonly Reading[] | null => {
-  const due = dueIn(arena, turn);
-  let hearings: readonly Hearing[] = [startOf(turn)];
-  for (const [from, sent] of due.entries()) {
+  const prescribed = prescribedIn(arena, turn);
+  let partials: readonly PartialTurn[] = [startOf(turn)];
+  for (const [from, sent] of prescribed.entries()) {
     const isTraitor = turn.coalition.includes(from);
     for (const message of isTraitor ? arena.nodes[turn.at]!.menu : sent) {
-      limits.left -= hearings.length;
+      limits.left -= partials.length;
       if (limits.left < 0) return null;
       const isWorth = { anything: true, useful: sent.includes(message), felt: false }[limits.talk];
-      const hear = hearingOf(arena, turn, { from, message });
-      hearings = hearings.flatMap((so) =>
-        isTraitor ? freely(so, hear(so), isWorth) : [hear(so).heard],
+      const hear = deliveryOf(arena, turn, { from, message });
+      partials = partials.flatMap((partial) =>
+        isTraitor ? sentOrOmitted(partial, hear(partial), isWorth) : [hear(partial).heard],
       );
     }
   }
-  return hearings.map((so) => endOf(arena, turn, so, due));
+  return partials.map((partial) => endOf(arena, turn, partial, prescribed));
 };
 
 /** Returns the outcome of a turn in which the Byzantine nodes send exactly the given messages. */
 export const readingWith = (arena: Arena, turn: Turn, forged: readonly Read[]): Reading => {
-  const due = dueIn(arena, turn);
-  let so = startOf(turn);
-  for (const [from, sent] of due.entries()) {
+  const prescribed = prescribedIn(arena, turn);
+  let partial = startOf(turn);
+  for (const [from, sent] of prescribed.entries()) {
     const isTraitor = turn.coalition.includes(from);
     for (const message of isTraitor ? arena.nodes[turn.at]!.menu : sent) {
       if (isTraitor && !forged.some((one) => one.from === from && one.message === message))
         continue;
-      const { heard, isFelt } = hearingOf(arena, turn, { from, message })(so);
-      so = isFelt || !isTraitor ? heard : { ...so, read: heard.read };
+      const { heard, hasEffect } = deliveryOf(arena, turn, { from, message })(partial);
+      partial = hasEffect || !isTraitor ? heard : { ...partial, read: heard.read };
     }
   }
-  return endOf(arena, turn, so, due);
+  return endOf(arena, turn, partial, prescribed);
 };
 
 /** Lists, per sender, the messages that the protocol prescribes for this receiver. */
-const dueIn = (arena: Arena, { inbox, at }: Turn): readonly (readonly Message[])[] =>
+const prescribedIn = (arena: Arena, { inbox, at }: Turn): readonly (readonly Message[])[] =>
   [...arena.nodes.keys()].map((from) => between(arena, inbox, from, at));
 
-const startOf = ({ state }: Turn): Hearing => ({ state, sends: [], fired: false, read: [] });
+const startOf = ({ state }: Turn): PartialTurn => ({ state, sends: [], fired: false, read: [] });
 
 interface Heard {
-  readonly heard: Hearing;
+  readonly heard: PartialTurn;
   /** Whether the message changed the node's state or caused a send. */
-  readonly isFelt: boolean;
+  readonly hasEffect: boolean;
 }
 
-const hearingOf = (arena: Arena, turn: Turn, said: Read): ((so: Hearing) => Heard) => {
+const deliveryOf = (arena: Arena, turn: Turn, said: Read): ((partial: PartialTurn) => Heard) => {
   const { from, message } = said;
   const event = { ...message.payload, from: arena.nodes[from]!.self, round: turn.round };
-  return (so) => {
-    const effect = apply(arena, turn.at, so.state, message.tag, event);
-    const isFelt =
-      effect !== null && (effect.sends.length > 0 || keyOf(effect.state) !== keyOf(so.state));
-    return { heard: { ...then(so, effect), read: [...so.read, said] }, isFelt };
+  return (partial) => {
+    const effect = apply(arena, turn.at, partial.state, message.tag, event);
+    const hasEffect =
+      effect !== null && (effect.sends.length > 0 || keyOf(effect.state) !== keyOf(partial.state));
+    return { heard: { ...then(partial, effect), read: [...partial.read, said] }, hasEffect };
   };
 };
 
-const then = (so: Hearing, effect: ReturnType<typeof apply>): Hearing =>
+const then = (partial: PartialTurn, effect: ReturnType<typeof apply>): PartialTurn =>
   effect === null
-    ? so
-    : { ...so, state: effect.state, sends: [...so.sends, ...effect.sends], fired: true };
+    ? partial
+    : { ...partial, state: effect.state, sends: [...partial.sends, ...effect.sends], fired: true };
 
 /**
  * Branches on sending or omitting a Byzantine message. One without effect matters only if a correct
  * node would have sent it, since sending it then saves a lie; otherwise it can only add a lie, and
  * is pruned.
  */
-const freely = (so: Hearing, { heard, isFelt }: Heard, isWorth: boolean): readonly Hearing[] => {
-  if (isFelt) return [so, heard];
-  return isWorth ? [so, { ...so, read: heard.read }] : [so];
+const sentOrOmitted = (
+  partial: PartialTurn,
+  { heard, hasEffect }: Heard,
+  isWorth: boolean,
+): readonly PartialTurn[] => {
+  if (hasEffect) return [partial, heard];
+  return isWorth ? [partial, { ...partial, read: heard.read }] : [partial];
 };
 
 const endOf = (
   arena: Arena,
   turn: Turn,
-  so: Hearing,
-  due: readonly (readonly Message[])[],
+  partial: PartialTurn,
+  prescribed: readonly (readonly Message[])[],
 ): Reading => ({
-  ...then(so, apply(arena, turn.at, so.state, "Round", { round: turn.round })),
-  ...costOf(turn, so.read, due),
+  ...then(partial, apply(arena, turn.at, partial.state, "Round", { round: turn.round })),
+  ...costOf(turn, partial.read, prescribed),
 });
 
 const costOf = (
   { coalition }: Turn,
-  read: Hearing["read"],
-  due: readonly (readonly Message[])[],
+  read: PartialTurn["read"],
+  prescribed: readonly (readonly Message[])[],
 ): Cost & Pick<Reading, "talk"> => {
-  const talk: Talk[] = [];
+  const talk: MessageKind[] = [];
   let length = read.filter(({ from }) => !coalition.includes(from)).length;
   for (const from of coalition) {
     const said = read.filter((one) => one.from === from).map(({ message }) => message);
-    if (said.length === 0 && due[from]!.length === 0) continue;
-    const meant = [...new Set(due[from])];
+    if (said.length === 0 && prescribed[from]!.length === 0) continue;
+    const meant = [...new Set(prescribed[from])];
     for (const slot of new Set([...said, ...meant].map(({ slot }) => slot))) {
-      const [told, truth] = [said, meant].map((of) => of.filter((it) => it.slot === slot));
-      const isTrue = told!.length === truth!.length && told!.every((it) => truth!.includes(it));
-      if (told!.length > 1) talk.push("pair");
+      const [actual, truth] = [said, meant].map((of) => of.filter((it) => it.slot === slot));
+      const isTrue = actual!.length === truth!.length && actual!.every((it) => truth!.includes(it));
+      if (actual!.length > 1) talk.push("pair");
       if (isTrue) talk.push("truth");
-      else talk.push(told!.length === 0 ? "silence" : truth!.length === 0 ? "addition" : "change");
-      length += Math.max(told!.length, 1);
+      else
+        talk.push(actual!.length === 0 ? "silence" : truth!.length === 0 ? "addition" : "change");
+      length += Math.max(actual!.length, 1);
     }
   }
   const lies = talk.filter((kind) => kind !== "truth" && kind !== "pair").length;

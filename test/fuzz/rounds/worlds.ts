@@ -50,7 +50,7 @@ export const nextRound = (arena: Arena, world: World): World => {
   const { coalition, round, inbox, states } = world;
   const shadows = coalition.map((at) => ({
     at,
-    ...inGoodFaith(arena, { coalition, round, inbox, at, state: states[at]! }),
+    ...shadowTurn(arena, { coalition, round, inbox, at, state: states[at]! }),
   }));
   return {
     ...world,
@@ -64,7 +64,7 @@ export const nextRound = (arena: Arena, world: World): World => {
 };
 
 /** Computes a Byzantine node's turn as if it and all other Byzantine nodes were correct. */
-const inGoodFaith = (arena: Arena, turn: Turn): Pick<Reading, "state" | "sends"> => {
+const shadowTurn = (arena: Arena, turn: Turn): Pick<Reading, "state" | "sends"> => {
   let [state, sends] = [turn.state, [] as readonly Envelope[]];
   const step = (tag: string, event: object): void => {
     const effect = apply(arena, turn.at, state, tag, event);

@@ -1,6 +1,6 @@
 /** Likely user errors in the native history format are rejected before checking starts. */
 import { describe, expect, it } from "vitest";
-import { expectCalls } from "../../../checks/histories/linearizability/calls.ts";
+import { validateOperations } from "../../../checks/histories/linearizability/validate.ts";
 import { objectOf } from "../../../checks/histories/formats/operations.ts";
 import { readHistory } from "../../../checks/histories/formats/read-history.ts";
 
@@ -8,7 +8,7 @@ import { readHistory } from "../../../checks/histories/formats/read-history.ts";
 const read = (...lines: readonly object[]): void => {
   const text = lines.map((line) => JSON.stringify({ client: "ann", ...line })).join("\n");
   const operations = readHistory(text);
-  expectCalls(operations, objectOf(operations));
+  validateOperations(operations, objectOf(operations));
 };
 
 const put = { do: "put", key: "x", value: 1 };

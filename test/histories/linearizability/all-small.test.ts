@@ -6,10 +6,10 @@ import {
   type ObjectKind,
   type Operation,
 } from "../../../checks/histories/linearizability/history.ts";
-import { orderSearch, searchFor } from "../../../checks/histories/linearizability/question.ts";
+import { orderSearch, searchFor } from "../../../checks/histories/linearizability/dispatch.ts";
 import type { Json } from "../../../checks/results/trace.ts";
 import { sized } from "../../support/night.ts";
-import { isKept, ORDERS, questionOf } from "./orders.ts";
+import { holdsByBruteForce, ORDERS, specOf } from "./orders.ts";
 
 const changes = (name: string, field: string, ...values: readonly Json[]) =>
   values.map((value) => [{ do: name, [field]: value }, [null]] as const);
@@ -58,13 +58,13 @@ function* historiesFrom(
 
 describe.each(OBJECTS)("every small history of a %s", (object) => {
   it.each(ORDERS)("is %s if and only if brute force finds a valid order", (guarantee) => {
-    const question = questionOf(object, guarantee);
+    const spec = specOf(object, guarantee);
     const verdicts = { true: 0, false: 0 };
     for (const all of historiesFrom([], object, sized(3, 4))) {
-      const expected = isKept(all, question);
+      const expected = holdsByBruteForce(all, spec);
       verdicts[`${expected}`]++;
       for (const search of [searchFor, orderSearch])
-        if (search(all, question).goOn(1e6) !== expected)
+        if (search(all, spec).advance(1e6) !== expected)
           expect.fail(`${search.name} does not say ${expected} of ${JSON.stringify(all)}`);
     }
     expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(50);

@@ -3,8 +3,8 @@
  */
 import { describe, expect, it } from "vitest";
 import { OBJECTS, type Operation } from "../../../checks/histories/linearizability/history.ts";
-import { judge } from "../../../checks/histories/linearizability/judge.ts";
-import { orderSearch } from "../../../checks/histories/linearizability/question.ts";
+import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
+import { orderSearch } from "../../../checks/histories/linearizability/dispatch.ts";
 import { byKey } from "../../../checks/histories/linearizability/values.ts";
 import { inTurn, simulated, withEqualValues } from "./simulated.ts";
 
@@ -24,7 +24,7 @@ describe("10,000 operations by 8 clients", () => {
         const searches = byKey(simulated(seed, { object, ...size })).map((part) =>
           orderSearch(part, { object, guarantee: "linearizable", initial: null }),
         );
-        expect(searches.map((search) => search.goOn(100_000))).toEqual(searches.map(() => true));
+        expect(searches.map((search) => search.advance(100_000))).toEqual(searches.map(() => true));
         const sum = (of: "steps" | "bytes") => searches.reduce((all, one) => all + one[of], 0);
         expect(sum("steps")).toBeLessThan(steps * size.calls);
         expect(sum("bytes")).toBeLessThan(memory * 2 ** 20);
@@ -34,7 +34,7 @@ describe("10,000 operations by 8 clients", () => {
 });
 
 describe("a violation after thousands of correct operations", () => {
-  const MISTAKES = {
+  const VIOLATIONS = {
     register: [[{ do: "write", value: 1 }], [{ do: "read" }, null]],
     store: [[{ do: "put", value: 8 }], [{ do: "put", value: 9 }], [{ do: "get" }, 8]],
     queue: [[{ do: "enqueue", value: "last" }], [{ do: "dequeue" }, null]],
@@ -44,8 +44,8 @@ describe("a violation after thousands of correct operations", () => {
 
   it.each(OBJECTS)("is reported with a minimum number of operations: %s", async (object) => {
     const right = simulated(1, { object, clients: 8, calls: 3_000 });
-    const wrong = inTurn(MISTAKES[object], { key: right[0]!.key, since: 1e6 });
-    const { conflict, isFewest } = await judge([...right, ...wrong], { object });
+    const wrong = inTurn(VIOLATIONS[object], { key: right[0]!.key, since: 1e6 });
+    const { conflict, isFewest } = await checkHistory([...right, ...wrong], { object });
     expect({ calls: conflict?.length, isFewest }).toEqual({ calls: wrong.length, isFewest: true });
     expect(conflict).toContain(wrong.at(-1));
   });
@@ -56,7 +56,7 @@ describe("a violation after thousands of correct operations", () => {
       key: null,
       since: 1e6,
     });
-    expect((await judge([...right, ...wrong], { object: "queue" })).conflict).toEqual(wrong);
+    expect((await checkHistory([...right, ...wrong], { object: "queue" })).conflict).toEqual(wrong);
   });
 });
 
@@ -66,7 +66,9 @@ describe("twenty pending operations", () => {
 
   it.each(OBJECTS)("do not prevent accepting a linearizable %s history", async (object) => {
     const operations = lost(simulated(1, { object, ...size }));
-    expect(await judge(operations, { object, memory: 16 })).toMatchObject({ verdict: "yes" });
+    expect(await checkHistory(operations, { object, memory: 16 })).toMatchObject({
+      verdict: "yes",
+    });
   });
 });
 
@@ -76,5 +78,7 @@ it("frees the search state of each finished key, however many keys there are", a
   ).flat();
   const hard = simulated(1, { object: "counter", clients: 8, calls: 1_000 });
   const all = [...hard.map((one) => ({ ...one, key: "hard" })), ...operations];
-  expect(await judge(all, { object: "counter", memory: 1 })).toMatchObject({ verdict: "yes" });
+  expect(await checkHistory(all, { object: "counter", memory: 1 })).toMatchObject({
+    verdict: "yes",
+  });
 });

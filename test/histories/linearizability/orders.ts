@@ -3,9 +3,9 @@ import type {
   Guarantee,
   ObjectKind,
   Operation,
-  Question,
+  HistorySpec,
 } from "../../../checks/histories/linearizability/history.ts";
-import { isKeptByDefinition } from "./sessions.ts";
+import { holdsByDefinition } from "./sessions.ts";
 
 type Step = (state: unknown, operation: Operation) => { readonly state: unknown } | null;
 
@@ -44,16 +44,19 @@ export const isSequential = (operations: readonly Operation[], initial: unknown,
 export const ORDERS = ["linearizable", "sequential"] as const;
 
 /** The specification for an object whose initial state is the one in `INITIAL`. */
-export const questionOf = (object: ObjectKind, guarantee: Guarantee): Question => ({
+export const specOf = (object: ObjectKind, guarantee: Guarantee): HistorySpec => ({
   object,
   guarantee,
   initial: object === "store" ? "" : 0,
 });
 
-export const isKept = (all: readonly Operation[], { object, guarantee }: Question): boolean => {
+export const holdsByBruteForce = (
+  all: readonly Operation[],
+  { object, guarantee }: HistorySpec,
+): boolean => {
   if (guarantee === "linearizable") return isLinearizable(all, INITIAL[object], STEPS[object]!);
   if (guarantee === "sequential") return isSequential(all, INITIAL[object], STEPS[object]!);
-  return isKeptByDefinition(all, guarantee);
+  return holdsByDefinition(all, guarantee);
 };
 
 export const subsetsOf = (all: readonly Operation[]): readonly (readonly Operation[])[] =>

@@ -23,7 +23,7 @@ interface Shape {
   readonly isDistinct?: boolean;
 }
 
-type Told = readonly [call: Call, answer: Json];
+type CallAndResponse = readonly [call: Call, answer: Json];
 
 const VALUES = 3;
 
@@ -32,10 +32,10 @@ const VALUES = 3;
  * @param value the value to write; unique if values must be distinct.
  * @param before the number of earlier calls by the same client.
  */
-const TOLD: Readonly<
+const GENERATORS: Readonly<
   Record<
     ObjectKind,
-    (choice: Choice, value: number, written: readonly number[], before: number) => Told
+    (choice: Choice, value: number, written: readonly number[], before: number) => CallAndResponse
   >
 > = {
   register: ({ call, answer }, value, written) => {
@@ -80,7 +80,7 @@ export const historyOf = (
         value: fc.nat(VALUES - 1),
         answer: fc.nat(11),
         key: fc.nat(1),
-        isLost: fc.nat(9).map((dice) => dice === 0),
+        isLost: fc.nat(9).map((roll) => roll === 0),
       }),
       { minLength: 1, maxLength: 2 * most, size: "max" },
     )
@@ -105,11 +105,11 @@ const played = (
   const waiting = new Map<number, { readonly index: number; readonly answer: Json }>();
   for (const [at, choice] of choices.entries()) {
     const { client, value, key, isLost } = choice;
-    const asked = waiting.get(client);
-    if (asked === undefined) {
+    const pending = waiting.get(client);
+    if (pending === undefined) {
       const before = operations.filter((operation) => operation.client === `c${client}`).length;
       const own = isDistinct ? operations.length + 1 : value + 1;
-      const [call, answer] = TOLD[object](choice, own, likely, before);
+      const [call, answer] = GENERATORS[object](choice, own, likely, before);
       waiting.set(client, { index: operations.length, answer });
       operations.push({
         client: `c${client}`,
@@ -124,7 +124,7 @@ const played = (
     }
     waiting.delete(client);
     if (isLost) continue;
-    const { index, answer } = asked;
+    const { index, answer } = pending;
     operations[index] = { ...operations[index]!, answer, end: at };
   }
   return operations;

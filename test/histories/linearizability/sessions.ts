@@ -35,7 +35,7 @@ const seenBy = (
   return seen;
 };
 
-export const isKeptByDefinition = (all: readonly Operation[], guarantee: Guarantee): boolean => {
+export const holdsByDefinition = (all: readonly Operation[], guarantee: Guarantee): boolean => {
   const reads = all.filter((one) => !isWrite(one) && one.end !== null);
   for (const read of reads) {
     const source = sourceOf(read, all);

@@ -7,7 +7,7 @@ import type {
 import type { Json } from "../../../checks/results/trace.ts";
 
 /** A seeded linear congruential generator of integers below a limit. */
-const diceOf = (seed: number) => {
+const prngOf = (seed: number) => {
   let state = seed;
   return (limit: number): number => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
@@ -33,23 +33,23 @@ interface Size {
 }
 
 export const simulated = (seed: number, { object, clients, calls }: Size): readonly Operation[] => {
-  const dice = diceOf(seed);
+  const random = prngOf(seed);
   const values = new Map<string | null, Json>();
   const operations: Operation[] = [];
   const underway = new Map<number, Underway>();
   const holder = (): Json => (object === "lock" ? (values.get(null) ?? null) : null);
   const isBusy = (): boolean => underway.size > 0 || holder() !== null;
   for (let moment = 0; operations.length < calls || isBusy(); moment++) {
-    const client = dice(clients);
+    const client = random(clients);
     const own = underway.get(client);
     if (own === undefined) {
       if (operations.length >= calls && holder() !== client) continue;
-      const key = object === "store" ? `k${dice(KEYS)}` : null;
+      const key = object === "store" ? `k${random(KEYS)}` : null;
       underway.set(client, { at: operations.length, isDone: false, answer: null });
       operations.push({
         client: `c${client}`,
         key,
-        call: holder() === client ? { do: "release" } : callOf(dice, object, moment),
+        call: holder() === client ? { do: "release" } : callOf(random, object, moment),
         answer: undefined,
         start: moment,
         end: null,
@@ -71,14 +71,14 @@ export const simulated = (seed: number, { object, clients, calls }: Size): reado
   return operations;
 };
 
-const callOf = (dice: (limit: number) => number, object: ObjectKind, moment: number): Call => {
-  const [kind, isStore] = [dice(4), object === "store"];
+const callOf = (random: (limit: number) => number, object: ObjectKind, moment: number): Call => {
+  const [kind, isStore] = [random(4), object === "store"];
   if (object === "lock") return { do: "acquire" };
   if (object === "queue") return kind < 2 ? { do: "dequeue" } : { do: "enqueue", value: moment };
   if (kind < 2) return { do: isStore ? "get" : "read" };
-  if (object === "counter") return { do: "add", amount: 1 + dice(VALUES) };
-  if (kind === 2) return { do: isStore ? "put" : "write", value: dice(VALUES) };
-  return { do: "compare-and-set", from: dice(VALUES), to: dice(VALUES) };
+  if (object === "counter") return { do: "add", amount: 1 + random(VALUES) };
+  if (kind === 2) return { do: isStore ? "put" : "write", value: random(VALUES) };
+  return { do: "compare-and-set", from: random(VALUES), to: random(VALUES) };
 };
 
 /** Applies a call to the object's value; returns the response and the new value. */

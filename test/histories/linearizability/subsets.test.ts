@@ -9,24 +9,24 @@ import {
   type ObjectKind,
   type Operation,
 } from "../../../checks/histories/linearizability/history.ts";
-import { ANYTHING } from "../../../checks/histories/linearizability/anything.ts";
-import { orderSearch } from "../../../checks/histories/linearizability/question.ts";
+import { HAVOC } from "../../../checks/histories/linearizability/havoc.ts";
+import { orderSearch } from "../../../checks/histories/linearizability/dispatch.ts";
 import { sized } from "../../support/night.ts";
-import { isKept, ORDERS, questionOf, subsetsOf } from "./orders.ts";
+import { holdsByBruteForce, ORDERS, specOf, subsetsOf } from "./orders.ts";
 import { historyOf } from "./random.ts";
 import { inTurn } from "./simulated.ts";
 
 type Operations = readonly Operation[];
 
 /** Tests a property on random single-key histories and subsets that keep all pending operations. */
-const forSubsets = (object: ObjectKind, claim: (all: Operations, some: Operations) => void) =>
+const forSubsets = (object: ObjectKind, assertion: (all: Operations, some: Operations) => void) =>
   fc.assert(
     fc.property(
       historyOf(object, { most: 6, clients: 3 }),
       fc.array(fc.boolean(), { minLength: 12, maxLength: 12 }),
       (history, chosen) => {
         const all = history.map((operation) => ({ ...operation, key: "k" }));
-        claim(
+        assertion(
           all,
           all.filter(({ end }, index) => chosen[index] || end === null),
         );
@@ -39,39 +39,41 @@ describe.each(OBJECTS)("a subset of a %s history", (object) => {
   it.each(ORDERS)(
     "is %s together with its supporting operations if the whole history is",
     (guarantee) => {
-      const question = questionOf(object, guarantee);
+      const spec = specOf(object, guarantee);
       let smaller = 0;
       forSubsets(object, (all, some) => {
-        if (!isKept(all, question)) return;
-        const helped = new Subsets(all, question).withHelpers(
+        if (!holdsByBruteForce(all, spec)) return;
+        const supported = new Subsets(all, spec).withSupport(
           some.filter(({ end }) => end !== null),
         );
-        if (helped.length > 0 && helped.length < all.length) smaller++;
-        expect(isKept(helped, question)).toBe(true);
+        if (supported.length > 0 && supported.length < all.length) smaller++;
+        expect(holdsByBruteForce(supported, spec)).toBe(true);
       });
       expect(smaller).toBeGreaterThan(100);
     },
   );
 
   it.each(ORDERS)("is %s with optional operations if and only if some superset is", (guarantee) => {
-    const question = questionOf(object, guarantee);
+    const spec = specOf(object, guarantee);
     forSubsets(object, (all, some) => {
       const isOptional = (one: Operation) => !some.includes(one);
-      expect(orderSearch(all, question, isOptional).goOn(1e6)).toBe(
-        subsetsOf(all.filter(isOptional)).some((more) => isKept([...some, ...more], question)),
+      expect(orderSearch(all, spec, isOptional).advance(1e6)).toBe(
+        subsetsOf(all.filter(isOptional)).some((more) =>
+          holdsByBruteForce([...some, ...more], spec),
+        ),
       );
     });
   });
 
   it("stays linearizable when its gaps are replaced by havoc operations", () => {
-    const question = questionOf(object, "linearizable");
+    const spec = specOf(object, "linearizable");
     let gaps = 0;
     forSubsets(object, (all, some) => {
       const isOptional = (one: Operation) => !some.includes(one);
-      if (!orderSearch(all, question, isOptional).goOn(1e6)) return;
+      if (!orderSearch(all, spec, isOptional).advance(1e6)) return;
       const few = withoutLongGaps(some, all.filter(isOptional), 0);
-      if (few.some(({ call }) => call === ANYTHING)) gaps++;
-      expect(orderSearch([...some, ...few], question, isOptional).goOn(1e6)).toBe(true);
+      if (few.some(({ call }) => call === HAVOC)) gaps++;
+      expect(orderSearch([...some, ...few], spec, isOptional).advance(1e6)).toBe(true);
     });
     expect(gaps).toBeGreaterThan(20);
   });

@@ -2,41 +2,44 @@
 import { strategosHere } from "../../cli/strategos.ts";
 import { copyOf, type Defect, type Shows } from "./defect.ts";
 
-interface Told {
+interface ReportedEvent {
   readonly tag: string;
   readonly from: string | null;
   readonly round: number;
 }
 
-interface Answer {
+interface ConformResult {
   readonly verdict: string;
   readonly difference: {
     readonly node: string;
-    readonly event: Told;
+    readonly event: ReportedEvent;
     readonly fields: readonly string[];
     readonly path: readonly unknown[];
   } | null;
 }
 
-interface Ended {
+interface Outcome {
   readonly status: number | null;
   readonly verdict: string;
   readonly shows: Shows | null;
 }
 
-export const conform = async (model: string, ...args: readonly string[]): Promise<Ended> => {
+export const conform = async (model: string, ...args: readonly string[]): Promise<Outcome> => {
   const { status, out } = await strategosHere(["conform", model, ...args, "--json"]);
-  const { results } = JSON.parse(out) as { readonly results: readonly [Answer] };
+  const { results } = JSON.parse(out) as { readonly results: readonly [ConformResult] };
   const { verdict } = results[0];
   return { status, verdict, shows: shownBy(results[0]) };
 };
 
 /** A state budget within which most defects are found, in seconds instead of up to a minute. */
-const FEW = ["--max-states", "40000"];
+const SMALL_BUDGET = ["--max-states", "40000"];
 
 /** Runs `conform` with a small state budget first, and unbounded only if that is exceeded. */
-export const conformSoon = async (model: string, ...args: readonly string[]): Promise<Ended> => {
-  const soon = await conform(model, ...args, ...FEW);
+export const conformQuickly = async (
+  model: string,
+  ...args: readonly string[]
+): Promise<Outcome> => {
+  const soon = await conform(model, ...args, ...SMALL_BUDGET);
   return soon.verdict === "budget-exceeded" ? await conform(model, ...args) : soon;
 };
 
@@ -51,13 +54,13 @@ export const argumentsFor = (
 };
 
 /** Converts the difference that `conform` reports to the format of the defect tables. */
-const shownBy = ({ difference }: Answer): Shows | null => {
+const shownBy = ({ difference }: ConformResult): Shows | null => {
   if (difference === null) return null;
   const { node, event, fields, path } = difference;
-  return { node, event: told(event), after: path.length, differs: fields };
+  return { node, event: formatEvent(event), after: path.length, differs: fields };
 };
 
-const told = ({ tag, from, round }: Told): string => {
+const formatEvent = ({ tag, from, round }: ReportedEvent): string => {
   if (from === null) return round === 0 ? tag : `${tag} ${round}`;
   return `${tag} from ${from}${round === 0 ? "" : ` in ${round}`}`;
 };

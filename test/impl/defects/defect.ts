@@ -1,10 +1,10 @@
 /** Mutation testing of the implementations: a defect is one planted bug that tests must detect. */
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileNamed } from "../../../checks/base/host/places.ts";
+import { fileNamed } from "../../../checks/base/host/paths.ts";
 import { root } from "../../cli/strategos.ts";
 
-export interface Mistake {
+export interface Mutation {
   /** A kebab-case description of the faulty behaviour. */
   readonly name: string;
   /** The file to mutate, if the implementation is a folder. */
@@ -15,7 +15,7 @@ export interface Mistake {
 }
 
 /** A planted bug that the conformance check against the model must detect. */
-export interface Defect extends Mistake {
+export interface Defect extends Mutation {
   readonly scenario: string;
   /** Marks a slow conformance check, which only `npm run nightly` runs. */
   readonly nightly?: true;
@@ -49,7 +49,7 @@ export class StaleDefect extends Error {
 }
 
 /** Returns the source text with the defect planted. @throws StaleDefect */
-export const broken = (text: string, { name, find, replace }: Mistake): string => {
+export const mutate = (text: string, { name, find, replace }: Mutation): string => {
   const [before, after, ...more] = text.split(find);
   if (before !== undefined && after !== undefined && more.length === 0)
     return before + replace + after;
@@ -61,14 +61,14 @@ export const broken = (text: string, { name, find, replace }: Mistake): string =
  * Copies the implementations, plants a bug in the one for `model`, and returns the path of its
  * adapter. The copy is self-contained, since it imports only types from outside `impl`.
  */
-export const copyOf = (folder: string, model: string, mistake?: Mistake): string => {
-  const copy = join(folder, mistake?.name ?? "sound");
+export const copyOf = (folder: string, model: string, mutation?: Mutation): string => {
+  const copy = join(folder, mutation?.name ?? "sound");
   cpSync(join(root, "impl"), copy, { recursive: true });
   const adapter = fileNamed(`${model}.ts`, join(copy, "adapters"));
-  if (mistake === undefined) return adapter;
+  if (mutation === undefined) return adapter;
   const core = adapter.replace("/adapters/", "/");
-  const { part } = mistake;
+  const { part } = mutation;
   const file = part === undefined ? core : join(core.replace(/\.ts$/, ""), part);
-  writeFileSync(file, broken(readFileSync(file, "utf8"), mistake));
+  writeFileSync(file, mutate(readFileSync(file, "utf8"), mutation));
   return adapter;
 };

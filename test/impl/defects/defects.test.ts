@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { temporaryFolder } from "../../cli/strategos.ts";
-import { argumentsFor, conform, conformSoon } from "./conform.ts";
-import { broken, copyOf, StaleDefect } from "./defect.ts";
+import { argumentsFor, conform, conformQuickly } from "./conform.ts";
+import { mutate, copyOf, StaleDefect } from "./defect.ts";
 import { sized } from "../../support/night.ts";
 import { TABLES } from "./tables.ts";
 
@@ -10,19 +10,19 @@ const [FIRST] = Object.keys(TABLES);
 
 describe.each(Object.entries(TABLES))("an implementation of %s", (model, table) => {
   // Each defect needs a separate search, so the default test run checks only every third.
-  const asked = table.filter(({ nightly }, at) =>
+  const selected = table.filter(({ nightly }, at) =>
     sized(nightly === undefined && at % 3 === 0, true),
   );
-  const defects = asked.map((defect) => [defect.name, defect] as const);
+  const defects = selected.map((defect) => [defect.name, defect] as const);
 
   it.each(defects)("differs from its model, given the defect %s", async (_, defect) => {
     const args = argumentsFor(folder, model, defect);
-    const { status, verdict, shows } = await conformSoon(model, ...args);
+    const { status, verdict, shows } = await conformQuickly(model, ...args);
     expect(shows).toEqual(defect.shows);
     expect([status, verdict]).toEqual([1, "differs"]);
   });
 
-  const hidden = asked.flatMap((defect) =>
+  const hidden = selected.flatMap((defect) =>
     defect.hiddenIn === undefined ? [] : [[defect.name, defect.hiddenIn, defect] as const],
   );
 
@@ -52,14 +52,14 @@ describe("a planted defect", () => {
   const defect = { ...first!, name: "doubt", find: "a", replace: "b" };
 
   it("replaces the single occurrence of its search text", () => {
-    expect(broken("cat", defect)).toBe("cbt");
+    expect(mutate("cat", defect)).toBe("cbt");
   });
 
   it.each([
     ["dog", "not at all"],
     ["banana", "3 times"],
   ])("throws unless its search text occurs exactly once: %s", (text, count) => {
-    expect(() => broken(text, defect)).toThrow(
+    expect(() => mutate(text, defect)).toThrow(
       new StaleDefect(`defect doubt: its text occurs ${count}, instead of once`),
     );
   });

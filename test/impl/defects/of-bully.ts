@@ -3,7 +3,7 @@ import type { Defect } from "./defect.ts";
 export const DEFECTS: readonly Defect[] = [
   {
     name: "leads-after-one-silence",
-    find: `this.#asked.size === 0 ? this.#lead() : NOTHING`,
+    find: `this.#pending.size === 0 ? this.#lead() : NOTHING`,
     replace: `this.#lead()`,
     scenario: "one-of-four-crashes",
     shows: {
@@ -22,7 +22,7 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     name: "waits-for-late-answers",
-    find: `if (this.#asked.size === 0) return;`,
+    find: `if (this.#pending.size === 0) return;`,
     replace: ``,
     scenario: "false-alarm",
     shows: { node: "node1", event: "Alive from node3", after: 3, differs: ["state.awaited"] },

@@ -11,8 +11,8 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     name: "passes-nothing-on-once-it-has-lost",
-    find: `if (!this.#isInTheRace) return id;`,
-    replace: `if (!this.#isInTheRace) return null;`,
+    find: `if (!this.#isCandidate) return id;`,
+    replace: `if (!this.#isCandidate) return null;`,
     scenario: "three-nodes",
     shows: { node: "node1", event: "Id from node3", after: 2, differs: ["sends"] },
     drawn: { parameters: ["nodes=7"], after: 2 },

@@ -43,7 +43,7 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     name: "counts-votes-of-older-rounds",
-    find: `heard.round < this.#round`,
+    find: `received.round < this.#round`,
     replace: `false`,
     scenario: "lost-leader",
     shows: {
@@ -57,7 +57,7 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "keeps-votes-of-the-last-round",
     find: `this.#vote = this.#own;
-    this.#ballots.clear();`,
+    this.#receivedVotes.clear();`,
     replace: `this.#vote = this.#own;`,
     scenario: "three-of-four",
     shows: {
@@ -96,7 +96,7 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     name: "counts-on-in-the-final-wait",
-    find: `if (this.#isFinal && !this.#isBetter(heard.vote)) return answer;`,
+    find: `if (this.#isFinal && !this.#isBetter(received.vote)) return reply;`,
     replace: ``,
     scenario: "three-servers",
     shows: {
@@ -108,8 +108,8 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     name: "follows-in-silence",
-    find: `(isSettled || heard.round < this.#round)`,
-    replace: `heard.round < this.#round`,
+    find: `(isSettled || received.round < this.#round)`,
+    replace: `received.round < this.#round`,
     scenario: "three-servers",
     shows: { node: "server1", event: "Notification from server3", after: 5, differs: ["sends"] },
   },

@@ -3,8 +3,8 @@ import type { Defect } from "./defect.ts";
 export const DEFECTS: readonly Defect[] = [
   {
     name: "sends-the-newest-first",
-    find: `.slice(0, this.#options.room)`,
-    replace: `.slice(-this.#options.room)`,
+    find: `.slice(0, this.#options.maxChanges)`,
+    replace: `.slice(-this.#options.maxChanges)`,
     scenario: "little-room",
     shows: { node: "node1", event: "Ask from node2", after: 3, differs: ["sends"] },
   },

@@ -41,8 +41,8 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     name: "takes-itself-for-a-relayer",
-    find: `let place = this.#peers.indexOf(general);`,
-    replace: `let place = general - (general < this.#self ? 1 : 2);`,
+    find: `let index = this.#peers.indexOf(general);`,
+    replace: `let index = general - (general < this.#self ? 1 : 2);`,
     scenario: "four-generals-one-round-too-many",
     shows: {
       node: "lieutenant2",

@@ -4,8 +4,8 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "ignores-prepares-that-came-before-the-batch",
     part: "replica.ts",
-    find: `return [this.#tell({ kind: "prepare", ...vote }), ...this.#commit(slot, agreement)];`,
-    replace: `return [this.#tell({ kind: "prepare", ...vote })];`,
+    find: `return [this.#multicast({ kind: "prepare", ...vote }), ...this.#commit(slot, agreement)];`,
+    replace: `return [this.#multicast({ kind: "prepare", ...vote })];`,
     scenario: "single-votes",
     shows: {
       node: "replica2",

@@ -15,7 +15,8 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     name: "keeps-the-answers-of-the-phase-before",
-    find: `    this.#answers.clear();\n`,
+    find: `    this.#responders.clear();
+`,
     replace: ``,
     scenario: "two-of-three",
     shows: {

@@ -74,8 +74,8 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "late-message-takes-the-commit-back",
     part: "log.ts",
-    find: `const isNews = index > this.#commit;`,
-    replace: `const isNews = index !== this.#commit;`,
+    find: `const advances = index > this.#commit;`,
+    replace: `const advances = index !== this.#commit;`,
     scenario: "two-terms",
     shows: {
       node: "server2",

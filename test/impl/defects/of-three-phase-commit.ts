@@ -34,7 +34,7 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     name: "stopped-participant-is-waited-for",
-    find: `return this.#phase === "waiting" ? this.#enter("aborted", "abort") : this.#tick(site);`,
+    find: `return this.#phase === "waiting" ? this.#enter("aborted", "abort") : this.#markDone(site);`,
     replace: `return this.#phase === "waiting" ? this.#enter("aborted", "abort") : NOTHING;`,
     scenario: "two-of-three-crash",
     shows: {

@@ -45,8 +45,8 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     name: "tells-who-was-told-in-the-wrong-order",
-    find: `told: [...told, this.#place]`,
-    replace: `told: [this.#place, ...told]`,
+    find: `informed: [...informed, this.#position]`,
+    replace: `informed: [this.#position, ...informed]`,
     scenario: "one-crashes",
     shows: {
       node: "node1",

@@ -4,10 +4,10 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "enters-the-epoch-before-its-history-is-on-the-disk",
     part: "follower.ts",
-    find: `if (this.#awaitsHistory(lesson.epoch)) this.#ledger.learn(lesson);`,
-    replace: `if (this.#awaitsHistory(lesson.epoch)) {
-          this.#ledger.enter(lesson.epoch);
-          this.#ledger.learn(lesson);
+    find: `if (this.#awaitsHistory(message.epoch)) this.#ledger.learn(message);`,
+    replace: `if (this.#awaitsHistory(message.epoch)) {
+          this.#ledger.enter(message.epoch);
+          this.#ledger.learn(message);
         }`,
     scenario: "two-servers",
     shows: {
@@ -20,7 +20,7 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "acknowledges-its-history-before-it-is-on-the-disk",
     part: "follower.ts",
-    find: `this.#ledger.force();`,
+    find: `this.#ledger.fsync();`,
     replace: ``,
     scenario: "two-servers",
     shows: {
@@ -33,7 +33,7 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "acknowledges-a-proposal-before-it-is-on-the-disk",
     part: "ledger.ts",
-    find: `    this.force();
+    find: `    this.fsync();
   }`,
     replace: `  }`,
     scenario: "two-servers",
@@ -47,7 +47,7 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "forgets-the-epoch-that-it-has-agreed-to",
     part: "ledger.ts",
-    find: `this.#do({ kind: "accepted-epoch", epoch });`,
+    find: `this.#write({ kind: "accepted-epoch", epoch });`,
     replace: `this.restore({ kind: "accepted-epoch", epoch });`,
     scenario: "two-servers",
     shows: {

@@ -8,7 +8,7 @@ const SITES = [1, 2, 3];
 export class Cluster {
   readonly hosts: readonly Host[] = SITES.map((site) => new Host(site, SITES));
   /** Isolated sites: all their incoming and outgoing messages are dropped. */
-  cutOff: readonly number[] = [];
+  isolated: readonly number[] = [];
   /** The ids of the reads served by each site, in order. */
   readonly reads = new Map<number, number[]>(SITES.map((site) => [site, []]));
 
@@ -17,16 +17,16 @@ export class Cluster {
   }
 
   /** Gives a server an input and delivers messages until quiescence. Returns all messages sent. */
-  tell(site: number, input: (core: MultiPaxos) => Effects): readonly Message[] {
+  step(site: number, input: (core: MultiPaxos) => Effects): readonly Message[] {
     const sent: Message[] = [];
     const inputs = [{ site, input }];
     for (const next of inputs) {
-      const { messages, reads } = this.host(next.site).tell(next.input);
+      const { messages, reads } = this.host(next.site).step(next.input);
       this.reads.get(next.site)!.push(...reads);
       sent.push(...messages);
       for (const message of messages)
         for (const to of message.to)
-          if (!this.cutOff.includes(next.site) && !this.cutOff.includes(to))
+          if (!this.isolated.includes(next.site) && !this.isolated.includes(to))
             inputs.push({ site: to, input: (core) => core.receive(next.site, message) });
     }
     return sent;
@@ -34,11 +34,11 @@ export class Cluster {
 
   /** Makes a server the leader: expires all leases, then fires its leader timeout. */
   elect(site: number): void {
-    for (const one of SITES) this.tell(one, (core) => core.leaseTimeout());
-    this.tell(site, (core) => core.leaderTimeout());
+    for (const one of SITES) this.step(one, (core) => core.leaseTimeout());
+    this.step(site, (core) => core.leaderTimeout());
   }
 
   submit(site: number, client: number, number: number): void {
-    this.tell(site, (core) => core.submit([{ client, number, command: "" }]));
+    this.step(site, (core) => core.submit([{ client, number, command: "" }]));
   }
 }

@@ -41,23 +41,23 @@ export class Host {
   }
 
   /** Gives the server an input and performs its effects, except sending the messages. */
-  tell(input: (core: MultiPaxos) => Effects): Effects {
+  step(input: (core: MultiPaxos) => Effects): Effects {
     const effects = input(this.#core);
     const { records, installed, applied } = effects;
     this.#disk.push(...records);
     if (installed !== null) this.#applied = listIn(installed);
-    this.#applied.push(...applied.map(requestInWords));
+    this.#applied.push(...applied.map(formatRequest));
     return effects;
   }
 
   /** Returns the last applied slot and the serialized state machine, for a snapshot. */
-  photograph(): Pick<Snapshot, "slot" | "state"> {
+  takeSnapshot(): Pick<Snapshot, "slot" | "state"> {
     return { slot: this.#core.log.firstUnknown - 1, state: JSON.stringify(this.#applied) };
   }
 
   /** Compacts the server's log to a snapshot, and drops the disk records that it supersedes. */
-  compact({ slot, state } = this.photograph()): Effects {
-    const effects = this.tell((core) => core.compact(slot, state));
+  compact({ slot, state } = this.takeSnapshot()): Effects {
+    const effects = this.step((core) => core.compact(slot, state));
     this.#disk = [...this.#core.records];
     return effects;
   }
@@ -71,5 +71,5 @@ export class Host {
 const listIn = ({ slot, state }: Snapshot): string[] =>
   slot === 0 ? [] : JSON.parse(String(state));
 
-export const requestInWords = ({ client, number }: Omit<Request, "command">): string =>
+export const formatRequest = ({ client, number }: Omit<Request, "command">): string =>
   `request ${number} of client ${client}`;

@@ -5,7 +5,7 @@ import type { Content, Group, Message, Request } from "../../../impl/traitors/pb
 import { Server } from "../../../impl/traitors/pbft/server.ts";
 import { type Keys, keysOf } from "../../../impl/traitors/pbft/signing.ts";
 import type { Service } from "../../../impl/traitors/pbft/state.ts";
-import type { Dice } from "../../fuzz/dice.ts";
+import type { Prng } from "../../fuzz/prng.ts";
 
 const PAIRS = Array.from({ length: 10 }, () => generateKeyPairSync("ed25519"));
 
@@ -30,11 +30,11 @@ export class Log implements Service {
   };
 }
 
-interface Posted {
+interface Packet {
   readonly from: number;
   readonly to: number;
-  readonly face: number;
-  readonly said: Content | Request;
+  readonly twin: number;
+  readonly message: Content | Request;
 }
 
 /**
@@ -45,18 +45,18 @@ export class Cluster {
   readonly clients: readonly Client[];
   readonly logs: readonly Log[];
   readonly loyal: readonly Server[];
-  readonly #faces: readonly (readonly Server[])[];
+  readonly #twins: readonly (readonly Server[])[];
   readonly #group: Group;
-  readonly #dice: Dice;
-  readonly #posted: Posted[] = [];
+  readonly #prng: Prng;
+  readonly #inFlight: Packet[] = [];
   /** The probability that a Byzantine replica omits the messages of a step. */
   readonly #silence: number;
 
-  constructor(group: Group, traitors: readonly number[], clients: number, dice: Dice) {
-    [this.#group, this.#dice] = [group, dice];
-    this.#silence = dice.pick([0, 0.3, 1]);
+  constructor(group: Group, traitors: readonly number[], clients: number, prng: Prng) {
+    [this.#group, this.#prng] = [group, prng];
+    this.#silence = prng.pick([0, 0.3, 1]);
     const logs: Log[] = [];
-    this.#faces = Array.from({ length: group.replicas }, (_, site) => {
+    this.#twins = Array.from({ length: group.replicas }, (_, site) => {
       const isTraitor = traitors.includes(site);
       return Array.from({ length: isTraitor ? 2 : 1 }, () => {
         const log = new Log();
@@ -65,20 +65,20 @@ export class Cluster {
       });
     });
     this.logs = logs;
-    this.loyal = this.#faces.flatMap((faces) => (faces.length === 1 ? faces : []));
+    this.loyal = this.#twins.flatMap((twins) => (twins.length === 1 ? twins : []));
     this.clients = Array.from({ length: clients }, (_, at) => {
       const site = group.replicas + at;
       return new Client(site, group, keysFor(site));
     });
   }
 
-  ask(client: number, operation: string): void {
-    for (const { request } of this.clients[client]!.ask(operation).messages) this.send(request);
+  invoke(client: number, operation: string): void {
+    for (const { request } of this.clients[client]!.invoke(operation).messages) this.send(request);
   }
 
   /** Sends a request to all replicas. */
   send(request: Request): void {
-    for (const site of this.#faces.keys()) this.#post(request.client, site, request);
+    for (const site of this.#twins.keys()) this.#post(request.client, site, request);
   }
 
   /** Delivers messages and performs state transfers until the cluster is quiescent. */
@@ -86,33 +86,33 @@ export class Cluster {
     this.deliver(Infinity);
   }
 
-  deliver(most: number): void {
-    for (let count = 0; this.#posted.length > 0 && count < most; count++) {
-      const [one] = this.#posted.splice(this.#dice.below(this.#posted.length), 1);
+  deliver(limit: number): void {
+    for (let count = 0; this.#inFlight.length > 0 && count < limit; count++) {
+      const [one] = this.#inFlight.splice(this.#prng.below(this.#inFlight.length), 1);
       this.#deliver(one!);
-      if (this.#posted.length === 0) this.#fetch();
+      if (this.#inFlight.length === 0) this.#fetch();
     }
   }
 
   /** Fires the view-change timer of every server that has a pending request. */
   timeout(): void {
-    for (const [site, faces] of this.#faces.entries())
-      for (const [face, server] of faces.entries())
-        if (server.waiting.length > 0) this.#send(site, face, server.timeout().messages);
+    for (const [site, twins] of this.#twins.entries())
+      for (const [twin, server] of twins.entries())
+        if (server.waiting.length > 0) this.#send(site, twin, server.timeout().messages);
   }
 
-  #deliver({ from, to, face, said }: Posted): void {
-    const server = this.#faces[to]![face]!;
-    const output = "kind" in said ? server.receive(from, said) : server.request(said);
-    this.#send(to, face, output.messages);
+  #deliver({ from, to, twin, message }: Packet): void {
+    const server = this.#twins[to]![twin]!;
+    const output = "kind" in message ? server.receive(from, message) : server.request(message);
+    this.#send(to, twin, output.messages);
   }
 
   #fetch(): void {
-    for (const [site, faces] of this.#faces.entries())
-      for (const [face, server] of faces.entries()) {
+    for (const [site, twins] of this.#twins.entries())
+      for (const [twin, server] of twins.entries()) {
         const { missing } = server.replica;
         const snapshot = missing && this.#snapshotOf(missing.slot);
-        if (snapshot) this.#send(site, face, server.install(snapshot).messages);
+        if (snapshot) this.#send(site, twin, server.install(snapshot).messages);
       }
   }
 
@@ -121,17 +121,18 @@ export class Cluster {
     return found.find((one) => one !== null) ?? null;
   }
 
-  #send(from: number, face: number, messages: readonly Message[]): void {
-    const isTraitor = this.#faces[from]!.length > 1;
-    if (isTraitor && this.#dice.chance(this.#silence)) return;
-    for (const { to, ...said } of messages)
+  #send(from: number, twin: number, messages: readonly Message[]): void {
+    const isTraitor = this.#twins[from]!.length > 1;
+    if (isTraitor && this.#prng.chance(this.#silence)) return;
+    for (const { to, ...message } of messages)
       for (const site of to) {
-        if (said.kind === "reply") this.clients[site - this.#group.replicas]!.receive(from, said);
-        else if (!isTraitor || site % 2 === face) this.#post(from, site, said);
+        if (message.kind === "reply")
+          this.clients[site - this.#group.replicas]!.receive(from, message);
+        else if (!isTraitor || site % 2 === twin) this.#post(from, site, message);
       }
   }
 
-  #post(from: number, to: number, said: Content | Request): void {
-    for (const face of this.#faces[to]!.keys()) this.#posted.push({ from, to, face, said });
+  #post(from: number, to: number, message: Content | Request): void {
+    for (const twin of this.#twins[to]!.keys()) this.#inFlight.push({ from, to, twin, message });
   }
 }

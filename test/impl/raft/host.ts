@@ -2,11 +2,11 @@
 import type { Options } from "../../../impl/consensus/raft/options.ts";
 import { Raft } from "../../../impl/consensus/raft/raft.ts";
 import type { DiskRecord, Effects } from "../../../impl/consensus/raft/values.ts";
-import { entryInWords } from "./words.ts";
+import { formatEntry } from "./format.ts";
 
 interface Written {
   readonly record: DiskRecord;
-  readonly isForced: boolean;
+  readonly isSynced: boolean;
 }
 
 export class Host {
@@ -39,32 +39,32 @@ export class Host {
   }
 
   /** Gives the server an input and performs its effects, except sending the messages. */
-  tell(input: (core: Raft) => Effects): Effects {
+  step(input: (core: Raft) => Effects): Effects {
     const effects = input(this.#core);
     this.#disk = [
       ...this.#disk,
-      ...effects.records.map((record): Written => ({ record, isForced: true })),
-      ...effects.later.map((record): Written => ({ record, isForced: false })),
+      ...effects.records.map((record): Written => ({ record, isSynced: true })),
+      ...effects.later.map((record): Written => ({ record, isSynced: false })),
     ];
     if (effects.installed !== null) this.#applied = JSON.parse(String(effects.installed.state));
-    this.#applied = [...this.#applied, ...effects.committed.map(entryInWords)];
+    this.#applied = [...this.#applied, ...effects.committed.map(formatEntry)];
     return effects;
   }
 
   /** Fsyncs the asynchronously written records, and reports that to the server. */
   sync(): Effects {
-    this.#disk = this.#disk.map(({ record }): Written => ({ record, isForced: true }));
-    return this.tell((core) => core.synced(core.log.last));
+    this.#disk = this.#disk.map(({ record }): Written => ({ record, isSynced: true }));
+    return this.step((core) => core.synced(core.log.last));
   }
 
   /** Replaces the log up to and including `index` with a snapshot of the state machine. */
   compact(index: number): Effects {
-    return this.tell((core) => core.compact(index, JSON.stringify(this.#applied.slice(0, index))));
+    return this.step((core) => core.compact(index, JSON.stringify(this.#applied.slice(0, index))));
   }
 
   /** Restarts the server from its disk. A power failure loses the records that were not fsynced. */
   restart(losesPower: boolean): void {
-    this.#disk = this.#disk.filter(({ isForced }) => isForced || !losesPower);
+    this.#disk = this.#disk.filter(({ isSynced }) => isSynced || !losesPower);
     const records = this.#disk.map(({ record }) => record);
     this.#core = this.#Core.recover(this.site, this.#voters, records, this.#options);
     const { snapshot } = this.#core.log;

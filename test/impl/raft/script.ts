@@ -12,9 +12,9 @@ import type { Options } from "../../../impl/consensus/raft/options.ts";
 import type { Raft } from "../../../impl/consensus/raft/raft.ts";
 import type { Effects, Message } from "../../../impl/consensus/raft/values.ts";
 import { Host } from "./host.ts";
-import { effectsInWords } from "./words.ts";
+import { formatEffects } from "./format.ts";
 
-interface Posted {
+interface Packet {
   readonly from: number;
   readonly to: number;
   readonly message: Message;
@@ -23,23 +23,23 @@ interface Posted {
 type Input = (host: Host, ...words: readonly string[]) => Effects | undefined;
 
 const numbers = (words: readonly string[]): readonly number[] => words.map(Number);
-const told =
+const coreInput =
   (input: (core: Raft, ...words: string[]) => Effects): Input =>
   (host, ...words) =>
-    host.tell((core) => input(core, ...words));
+    host.step((core) => input(core, ...words));
 
 const INPUTS: Readonly<Record<string, Input>> = {
-  "election-timeout": told((core) => core.electionTimeout()),
-  "lease-timeout": told((core) => core.leaseTimeout()),
-  heartbeat: told((core) => core.heartbeat()),
-  replicate: told((core, peer) => core.replicate(Number(peer))),
-  propose: told((core, command) => core.propose(command)),
-  read: told((core, id, freshFrom) =>
+  "election-timeout": coreInput((core) => core.electionTimeout()),
+  "lease-timeout": coreInput((core) => core.leaseTimeout()),
+  heartbeat: coreInput((core) => core.heartbeat()),
+  replicate: coreInput((core, peer) => core.replicate(Number(peer))),
+  propose: coreInput((core, command) => core.propose(command)),
+  read: coreInput((core, id, freshFrom) =>
     core.read(Number(id), freshFrom === undefined ? Infinity : Number(freshFrom)),
   ),
-  "hand-over": told((core, heir) => core.handOver(Number(heir))),
-  "snapshot-sent": told((core, peer) => core.snapshotSent(Number(peer))),
-  members: told((core, ...words) => {
+  "hand-over": coreInput((core, transferee) => core.transferLeadership(Number(transferee))),
+  "snapshot-sent": coreInput((core, peer) => core.snapshotSent(Number(peer))),
+  members: coreInput((core, ...words) => {
     const learners = words.indexOf("learners");
     const end = learners === -1 ? words.length : learners;
     return core.changeMembers({
@@ -55,9 +55,9 @@ const INPUTS: Readonly<Record<string, Input>> = {
   },
 };
 
-export class Play {
+export class ScriptRunner {
   readonly #hosts = new Map<number, Host>();
-  #posted: readonly Posted[] = [];
+  #inFlight: readonly Packet[] = [];
   #isEager = false;
   #lines: string[] = [];
 
@@ -80,7 +80,7 @@ export class Play {
     if (host !== undefined && second === "wins") return this.#elect(first);
     if (host === undefined || input === undefined)
       throw new Error(`unknown input: ${first} ${second}`);
-    this.#tell(host, () => input(host, ...words));
+    this.#step(host, () => input(host, ...words));
   }
 
   /** Starts a cluster from a script line's arguments: site numbers and `name=value` options. */
@@ -92,7 +92,7 @@ export class Play {
         .map(([name, value]) => [name, JSON.parse(value!)]),
     ) as Partial<Options>;
     this.#isEager = words.includes("eager");
-    this.#posted = [];
+    this.#inFlight = [];
     this.#hosts.clear();
     const sites = numbers(words.filter((word) => /^\d+$/.test(word)));
     const joining = numbers(words.filter((word) => /^\+\d+$/.test(word)));
@@ -114,39 +114,39 @@ export class Play {
   }
 
   #deliverNext(which: string): boolean {
-    const next = this.#posted.find((one) => isMeant(one, which));
+    const next = this.#inFlight.find((one) => matches(one, which));
     if (next === undefined) return false;
-    this.#posted = this.#posted.filter((one) => one !== next);
+    this.#inFlight = this.#inFlight.filter((one) => one !== next);
     const host = this.#hosts.get(next.to);
     if (host !== undefined)
-      this.#tell(host, () => host.tell((core) => core.receive(next.from, next.message)));
+      this.#step(host, () => host.step((core) => core.receive(next.from, next.message)));
     return true;
   }
 
   #lose(which: string): void {
-    this.#posted = this.#posted.filter((one) => !isMeant(one, which));
+    this.#inFlight = this.#inFlight.filter((one) => !matches(one, which));
   }
 
   /** Duplicates the matching messages in flight. */
   #repeat(which: string): void {
-    const copies = this.#posted.filter((one) => isMeant(one, which)).map((one) => ({ ...one }));
-    this.#posted = [...this.#posted, ...copies];
+    const copies = this.#inFlight.filter((one) => matches(one, which)).map((one) => ({ ...one }));
+    this.#inFlight = [...this.#inFlight, ...copies];
   }
 
-  #tell(host: Host, input: () => Effects | undefined): void {
+  #step(host: Host, input: () => Effects | undefined): void {
     const before = `${host.core.phase} in term ${host.core.term}`;
     const effects = input();
     const after = `${host.core.phase} in term ${host.core.term}`;
     if (after !== before) this.#say(host, `is ${after}`);
     if (effects === undefined) return;
-    for (const words of effectsInWords(effects)) this.#say(host, words);
+    for (const words of formatEffects(effects)) this.#say(host, words);
     for (const message of effects.messages)
       for (const to of message.to)
-        this.#posted = [...this.#posted, { from: host.site, to, message }];
+        this.#inFlight = [...this.#inFlight, { from: host.site, to, message }];
     if (!this.#isEager) return;
     for (const peer of host.core.peers)
-      if (host.core.awaited.includes(peer))
-        this.#tell(host, () => host.tell((core) => core.replicate(peer)));
+      if (host.core.peersToReplicate.includes(peer))
+        this.#step(host, () => host.step((core) => core.replicate(peer)));
   }
 
   #say(host: Host, words: string): void {
@@ -155,7 +155,7 @@ export class Play {
 }
 
 /** @param which a filter `sender>receiver`, where either may be omitted; empty matches all */
-const isMeant = ({ from, to }: Posted, which: string): boolean => {
+const matches = ({ from, to }: Packet, which: string): boolean => {
   const [sender = "", receiver = ""] = which.split(">");
   return (sender === "" || Number(sender) === from) && (receiver === "" || Number(receiver) === to);
 };

@@ -6,7 +6,7 @@
 import { ClientTable } from "../../../impl/consensus/client-table.ts";
 import type { Request } from "../../../impl/consensus/multi-paxos/values.ts";
 import type { Addressed } from "../../../impl/output.ts";
-import type { Dice } from "../../fuzz/dice.ts";
+import type { Prng } from "../../fuzz/prng.ts";
 import type { Replica, Step } from "./replica.ts";
 
 const SITES = [0, 1, 2];
@@ -24,7 +24,7 @@ class Accounts {
       this.#accounts.set(client, `${this.#accounts.get(client) ?? ""}${String(command)} `);
   }
 
-  answerTo({ client, number }: Request): string | undefined {
+  responseTo({ client, number }: Request): string | undefined {
     return this.#applied.has(client, number) ? this.#accounts.get(client) : undefined;
   }
 }
@@ -37,18 +37,18 @@ interface Server<Message extends Addressed> {
 }
 
 export class Cluster<Message extends Addressed> {
-  readonly #dice: Dice;
-  readonly #loss: number;
+  readonly #prng: Prng;
+  readonly #packetLossProbability: number;
   readonly #servers: readonly Server<Message>[];
-  #posted: { readonly from: number; readonly to: number; readonly message: Message }[] = [];
+  #inFlight: { readonly from: number; readonly to: number; readonly message: Message }[] = [];
   #now = 0;
 
   constructor(
     start: (site: number, sites: readonly number[]) => Replica<Message>,
-    dice: Dice,
-    loss: number,
+    prng: Prng,
+    packetLossProbability: number,
   ) {
-    [this.#dice, this.#loss] = [dice, loss];
+    [this.#prng, this.#packetLossProbability] = [prng, packetLossProbability];
     this.#servers = SITES.map((site) => ({
       site,
       replica: start(site, SITES),
@@ -62,38 +62,38 @@ export class Cluster<Message extends Addressed> {
    * it has three responses, then sends the next.
    */
   serve(words: readonly string[], time: number): ReadonlyMap<string, readonly string[]> {
-    const answers = new Map<string, string[]>();
+    const responses = new Map<string, string[]>();
     const next = new Map(CLIENTS.map((client) => [client, 1]));
     for (let tick = 0; tick < time; tick++) {
-      this.#pass();
+      this.#tick();
       for (const [client, number] of next) {
         const command = words[number - 1];
         if (command === undefined) continue;
         const name = `${client}: ${command}`;
-        const answer = this.#ask({ client, number, command });
-        if (answer !== undefined) answers.set(name, [...(answers.get(name) ?? []), answer]);
-        if (answers.get(name)?.length === 3) next.set(client, number + 1);
+        const response = this.#send({ client, number, command });
+        if (response !== undefined) responses.set(name, [...(responses.get(name) ?? []), response]);
+        if (responses.get(name)?.length === 3) next.set(client, number + 1);
       }
     }
-    return answers;
+    return responses;
   }
 
   /**
    * Sends a request to a random server. Returns the response if there is one and it is not lost.
    */
-  #ask(request: Request): string | undefined {
+  #send(request: Request): string | undefined {
     if (this.#isLost()) return undefined;
-    const server = this.#dice.pick(this.#servers);
-    const answer = server.accounts.answerTo(request);
-    if (answer === undefined) this.#carryOut(server, server.replica.submit(request));
-    return this.#isLost() ? undefined : answer;
+    const server = this.#prng.pick(this.#servers);
+    const response = server.accounts.responseTo(request);
+    if (response === undefined) this.#carryOut(server, server.replica.submit(request));
+    return this.#isLost() ? undefined : response;
   }
 
-  #pass(): void {
+  #tick(): void {
     this.#now++;
-    const due = this.#posted;
-    this.#posted = [];
-    for (const { from, to, message } of due) {
+    const ready = this.#inFlight;
+    this.#inFlight = [];
+    for (const { from, to, message } of ready) {
       const server = this.#servers[to]!;
       if (!this.#isLost()) this.#carryOut(server, server.replica.receive(from, message));
     }
@@ -101,7 +101,7 @@ export class Cluster<Message extends Addressed> {
       if (this.#now % HEARTBEAT === 0) this.#carryOut(server, server.replica.heartbeat());
       if (this.#now >= server.timeout) this.#carryOut(server, server.replica.timeout());
     }
-    if (this.#dice.chance(0.01)) this.#restart(this.#dice.pick(this.#servers));
+    if (this.#prng.chance(0.01)) this.#restart(this.#prng.pick(this.#servers));
   }
 
   #restart(server: Server<Message>): void {
@@ -114,14 +114,14 @@ export class Cluster<Message extends Addressed> {
     for (const request of agreed) server.accounts.apply(request);
     if (restartsTimer) server.timeout = this.#laterTimeout();
     for (const message of messages)
-      for (const to of message.to) this.#posted.push({ from: server.site, to, message });
+      for (const to of message.to) this.#inFlight.push({ from: server.site, to, message });
   }
 
   #laterTimeout(): number {
-    return this.#now + TIMEOUT_MIN + this.#dice.below(TIMEOUT_MIN);
+    return this.#now + TIMEOUT_MIN + this.#prng.below(TIMEOUT_MIN);
   }
 
   #isLost(): boolean {
-    return this.#dice.chance(this.#loss);
+    return this.#prng.chance(this.#packetLossProbability);
   }
 }

@@ -35,19 +35,19 @@ export class RaftReplica implements Replica<raft.Message> {
     this.#core = this.#recover();
   }
 
-  timeout = () => this.#tell((core) => core.electionTimeout());
-  heartbeat = () => this.#tell((core) => core.heartbeat());
-  submit = (request: paxos.Request) => this.#tell((core) => core.propose(JSON.stringify(request)));
+  timeout = () => this.#step((core) => core.electionTimeout());
+  heartbeat = () => this.#step((core) => core.heartbeat());
+  submit = (request: paxos.Request) => this.#step((core) => core.propose(JSON.stringify(request)));
   receive = (from: number, message: raft.Message) =>
-    this.#tell((core) => core.receive(from, message));
+    this.#step((core) => core.receive(from, message));
 
   restart(): void {
     this.#core = this.#recover();
   }
 
-  #tell(input: (core: Raft) => raft.Effects): Step<raft.Message> {
+  #step(input: (core: Raft) => raft.Effects): Step<raft.Message> {
     const all = [input(this.#core)];
-    for (const peer of this.#core.awaited) all.push(this.#core.replicate(peer));
+    for (const peer of this.#core.peersToReplicate) all.push(this.#core.replicate(peer));
     this.#disk.push(...all.flatMap(({ records }) => records));
     return {
       messages: all.flatMap(({ messages }) => messages),
@@ -69,17 +69,17 @@ export class PaxosReplica implements Replica<paxos.Message> {
     this.#core = this.#recover();
   }
 
-  timeout = () => this.#tell((core) => core.leaderTimeout());
-  heartbeat = () => this.#tell((core) => core.heartbeat());
-  submit = (request: paxos.Request) => this.#tell((core) => core.submit([request]));
+  timeout = () => this.#step((core) => core.leaderTimeout());
+  heartbeat = () => this.#step((core) => core.heartbeat());
+  submit = (request: paxos.Request) => this.#step((core) => core.submit([request]));
   receive = (from: number, message: paxos.Message) =>
-    this.#tell((core) => core.receive(from, message));
+    this.#step((core) => core.receive(from, message));
 
   restart(): void {
     this.#core = this.#recover();
   }
 
-  #tell(input: (core: MultiPaxos) => paxos.Effects): Step<paxos.Message> {
+  #step(input: (core: MultiPaxos) => paxos.Effects): Step<paxos.Message> {
     const { records, messages, applied, restartsTimer } = input(this.#core);
     this.#disk.push(...records);
     return { messages, agreed: applied, restartsTimer };

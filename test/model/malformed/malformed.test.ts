@@ -10,7 +10,7 @@ import oralMessages from "../../../models/traitors/oral-messages.ts";
 import { strategosHere, temporaryFolder, write } from "../../cli/strategos.ts";
 import { askers, questions } from "../../analyses/conform/toys.ts";
 import { sized } from "../../support/night.ts";
-import { oddities } from "./replaced.ts";
+import { malformedVariants } from "./replaced.ts";
 import { whole } from "./whole.ts";
 
 const folder = temporaryFolder();
@@ -38,9 +38,9 @@ const COMMANDS = {
 /** Runs a command; returns its stderr if it is a multi-line or internal error, otherwise null. */
 const faultOf = async (command: readonly string[]): Promise<string | null> => {
   const { status, err } = await strategosHere(command, { cwd: folder });
-  const isTold = status !== 2 || /^strategos: [^\n]+\n$/.test(err);
-  const isOurs = status === 70 || / is not (?:a function|iterable)/.test(err);
-  return isTold && !isOurs ? null : `${command.join(" ")}: ${err.slice(0, 300)}`;
+  const isOneLine = status !== 2 || /^strategos: [^\n]+\n$/.test(err);
+  const isInternal = status === 70 || / is not (?:a function|iterable)/.test(err);
+  return isOneLine && !isInternal ? null : `${command.join(" ")}: ${err.slice(0, 300)}`;
 };
 
 /** Calls `check`; returns the error if it throws anything but a `UsageError`, otherwise null. */
@@ -56,7 +56,7 @@ it.each([
 ] as const)("malformed values give clean errors in %s", async (_, model, commands) => {
   const faults: string[] = [];
   // Commands are used round-robin. The default test run samples 1 case in 23; nightly runs all.
-  const some = oddities(model).filter((__, at) => at % sized(23, 1) === 0);
+  const some = malformedVariants(model).filter((__, at) => at % sized(23, 1) === 0);
   for (const [at, { what, odd }] of some.entries()) {
     const given = odd();
     Reflect.set(globalThis, "malformedModel", given);
@@ -71,7 +71,7 @@ describe("an implementation adapter", () => {
   it("gives a result or a one-line usage error when any part is malformed", async () => {
     const model = questions(1, 1, 1);
     const faults: string[] = [];
-    for (const { what, odd } of oddities(askers))
+    for (const { what, odd } of malformedVariants(askers))
       for (const random of sized([{}], [{}, { random: { runs: 3 } }]))
         await conform(model, odd() as Adapter, random).catch(({ name, message }: Error) => {
           if (name !== "UsageError" || message.includes("\n")) faults.push(`${what}: ${message}`);

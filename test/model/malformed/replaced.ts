@@ -48,21 +48,21 @@ const REPLACEMENTS: Readonly<Record<string, unknown>> = {
 };
 
 /** The number of parts of a function's return value to corrupt, one at a time. */
-const ANSWERED = 6;
+const RESULT_PARTS = 6;
 
 type Call = (...given: readonly unknown[]) => unknown;
 
 /** Wraps a function so that part number `at` of its return value is replaced. */
-const answering =
+const corrupting =
   (call: Call, at: number, part: unknown): Call =>
   (...given) => {
-    const answer = call(...given);
-    const path = pathsIn(answer)[at];
-    return path === undefined ? answer : replaced(answer, path, part);
+    const result = call(...given);
+    const path = pathsIn(result)[at];
+    return path === undefined ? result : replaced(result, path, part);
   };
 
 /** All variants of a value with exactly one malformed part, each with a description. */
-export const oddities = (
+export const malformedVariants = (
   whole: object,
 ): readonly { readonly what: string; readonly odd: () => unknown }[] =>
   pathsIn(whole).flatMap((path) => {
@@ -73,10 +73,10 @@ export const oddities = (
     const others = Object.entries(REPLACEMENTS).map(([name, part]) => instead(name, part));
     const own = path.reduce<unknown>((value, name) => Reflect.get(value as object, name), whole);
     if (typeof own !== "function" || S.isSchema(own)) return others;
-    const answers = Array.from({ length: ANSWERED }, (_, at) =>
+    const results = Array.from({ length: RESULT_PARTS }, (_, at) =>
       Object.entries(VALUES).map(([name, part]) =>
-        instead(`${name} in part ${at} of its result`, answering(own as Call, at, part)),
+        instead(`${name} in part ${at} of its result`, corrupting(own as Call, at, part)),
       ),
     );
-    return [...others, ...answers.flat()];
+    return [...others, ...results.flat()];
   });

@@ -6,10 +6,10 @@ import { int, list, NodeId } from "../../../models/language/protocol.ts";
 import { arbitraryOf } from "./arbitrary.ts";
 import { codecOf } from "../../../checks/model/schema/codec.ts";
 import { compareBytes } from "../../../checks/model/schema/compare.ts";
-import { faultOf } from "../../../checks/model/schema/explain.ts";
+import { schemaErrorOf } from "../../../checks/model/schema/explain.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
 import type { Shape } from "../../../checks/model/schema/shape.ts";
-import { complaint, encoded, nodes, reversed, rich } from "./rich.ts";
+import { thrownBy, encoded, nodes, reversed, rich } from "./rich.ts";
 
 const values = arbitraryOf(rich, nodes);
 const bytesOf = (shape: Shape, value: unknown): Uint8Array =>
@@ -186,8 +186,8 @@ describe("canonical bytes", () => {
     );
     fc.assert(
       fc.property(anything, (value) => {
-        const refused = complaint(() => codec.encode(value)).startsWith("OutsideSchema: ");
-        expect(refused).toBe(faultOf(rich, nodes, value) !== null);
+        const refused = thrownBy(() => codec.encode(value)).startsWith("OutsideSchema: ");
+        expect(refused).toBe(schemaErrorOf(rich, nodes, value) !== null);
       }),
       { numRuns: 1000 },
     );
@@ -205,7 +205,7 @@ test("byte strings are compared lexicographically", () => {
 
 test("a node id must differ from literals of the same union", () => {
   const shape = read(S.Union(NodeId, S.Literal("acceptor2")));
-  expect(complaint(() => codecOf(shape, nodes))).toBe(
+  expect(thrownBy(() => codecOf(shape, nodes))).toBe(
     "UsageError: the node acceptor2 has the same name as a literal in a union with node ids",
   );
 });

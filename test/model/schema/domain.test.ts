@@ -7,7 +7,7 @@ import { compareBytes } from "../../../checks/model/schema/compare.ts";
 import { domainOf } from "../../../checks/model/schema/domain.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
 import { sized } from "../../support/night.ts";
-import { complaint, nodes } from "./rich.ts";
+import { thrownBy, nodes } from "./rich.ts";
 
 const Order = S.Literal("attack", "retreat");
 const Bit = int(0, 1);
@@ -99,7 +99,7 @@ describe("an infinite or huge domain is rejected with its path", () => {
     ],
   ];
   test.each(cases)("%s", (_, schema, message) => {
-    expect(complaint(() => domainOf(shapeOf(schema, {}), nodes))).toBe(`UsageError: ${message}`);
+    expect(thrownBy(() => domainOf(shapeOf(schema, {}), nodes))).toBe(`UsageError: ${message}`);
   });
 
   test("but a million values are allowed", () => {

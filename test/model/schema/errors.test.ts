@@ -3,10 +3,10 @@ import { describe, expect, test } from "vitest";
 import { int, list, NodeId } from "../../../models/language/protocol.ts";
 import { codecOf } from "../../../checks/model/schema/codec.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
-import { complaint, nodes } from "./rich.ts";
+import { thrownBy, nodes } from "./rich.ts";
 
 const said = (schema: S.Schema.AnyNoContext, value: unknown): string =>
-  complaint(() => codecOf(shapeOf(schema, {}), nodes).encode(value));
+  thrownBy(() => codecOf(shapeOf(schema, {}), nodes).encode(value));
 
 const Vote = S.Struct({ term: int(0, 3), by: NodeId });
 const State = S.Struct({
@@ -175,16 +175,16 @@ describe("a value outside its schema is reported with its path", () => {
 
   test("and is abbreviated if it is long or cyclic", () => {
     expect(said(S.Int, "x".repeat(10_000)).length).toBeLessThan(300);
-    const endless: unknown[] = [];
-    endless.push(endless);
-    expect(said(S.Array(S.Int), endless)).toBe(
+    const cyclic: unknown[] = [];
+    cyclic.push(cyclic);
+    expect(said(S.Array(S.Int), cyclic)).toBe(
       "OutsideSchema: [0]: expected a whole number, actual a list",
     );
   });
 
   test("and with a short list of the valid values", () => {
     const many = Array.from({ length: 40 }, (_, index) => `node${index}`);
-    const message = complaint(() => codecOf(shapeOf(NodeId, {}), many).encode("me"));
+    const message = thrownBy(() => codecOf(shapeOf(NodeId, {}), many).encode("me"));
     expect(message).toContain("node11 | 28 more), actual");
   });
 });

@@ -7,7 +7,7 @@ import type { Json } from "../../../checks/results/report.ts";
 import { arbitraryOf } from "./arbitrary.ts";
 import { fromJson, toJson } from "../../../checks/model/schema/json.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
-import { complaint, nodes, reversed, rich } from "./rich.ts";
+import { thrownBy, nodes, reversed, rich } from "./rich.ts";
 
 const values = arbitraryOf(rich, nodes);
 
@@ -64,7 +64,7 @@ describe("JSON outside its schema is reported with its path", () => {
     votes: S.ReadonlySet(S.Struct({ by: NodeId, term: int(0, 3) })),
     matched: S.ReadonlyMap({ key: NodeId, value: S.NullOr(list(int(0, 1), 2)) }),
   });
-  const said = (json: Json): string => complaint(() => fromJson(shapeOf(State, {}), nodes, json));
+  const said = (json: Json): string => thrownBy(() => fromJson(shapeOf(State, {}), nodes, json));
   const cases: readonly [Json, string][] = [
     [[], "expected an object, actual a list"],
     [{ votes: 1, matched: [] }, "votes: expected a set, actual 1"],

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { int, list, type Model } from "../../../models/language/protocol.ts";
 import { parametersOf, rangesOf, textToParameter } from "../../../checks/model/parameters.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
-import { complaint } from "./rich.ts";
+import { thrownBy } from "./rich.ts";
 
 const modelOf = (parameters: S.Schema.AnyNoContext, defaults?: Model["defaults"]): Model => ({
   name: "oral-messages",
@@ -52,9 +52,9 @@ describe("parameters", () => {
     const chained = modelOf(Sizes, { quorum, commit });
     expect(parametersOf(chained, { nodes: 6 }, {})).toEqual({ nodes: 6, quorum: 3, commit: 3 });
     expect(parametersOf(chained, { nodes: 6 }, { quorum: 5 })).toMatchObject({ commit: 5 });
-    expect(
-      complaint(() => parametersOf(modelOf(Sizes, { commit, quorum }), { nodes: 6 }, {})),
-    ).toBe("InvalidModel: it throws: the default of quorum comes later");
+    expect(thrownBy(() => parametersOf(modelOf(Sizes, { commit, quorum }), { nodes: 6 }, {}))).toBe(
+      "InvalidModel: it throws: the default of quorum comes later",
+    );
   });
 
   test("can be used as range bounds, with an optional offset", () => {
@@ -62,7 +62,7 @@ describe("parameters", () => {
       shapeOf(int(min, max), { nodes: 4, "a-b": 2 });
     expect(shapeFor("nodes - 3", "nodes+1")).toEqual({ kind: "int", min: 1, max: 5 });
     expect(shapeFor("a-b", "a-b - 1 + 2")).toEqual({ kind: "int", min: 2, max: 3 });
-    expect(complaint(() => shapeFor("node + 1", "nodes"))).toBe(
+    expect(thrownBy(() => shapeFor("node + 1", "nodes"))).toBe(
       'UsageError: unknown parameter "node"; did you mean "nodes"? (known: nodes, a-b)',
     );
   });
@@ -90,14 +90,14 @@ describe("parameters", () => {
     ],
   ];
   test.each(wrong)("%j are rejected in one sentence", (replaced, message) => {
-    expect(complaint(() => parametersOf(model, given, replaced))).toBe(`UsageError: ${message}`);
+    expect(thrownBy(() => parametersOf(model, given, replaced))).toBe(`UsageError: ${message}`);
   });
 
   test("that are invalid in the scenario are also reported by name", () => {
-    expect(complaint(() => parametersOf(model, { ...given, nodes: 9 }, {}))).toBe(
+    expect(thrownBy(() => parametersOf(model, { ...given, nodes: 9 }, {}))).toBe(
       "UsageError: parameter nodes: expected a whole number from 3 to 7, actual 9",
     );
-    expect(complaint(() => parametersOf(model, { nodes: 4, traitors: 1, signed: true }, {}))).toBe(
+    expect(thrownBy(() => parametersOf(model, { nodes: 4, traitors: 1, signed: true }, {}))).toBe(
       'UsageError: parameter order is missing: expected "attack" | "retreat"',
     );
   });
@@ -106,7 +106,7 @@ describe("parameters", () => {
     const silent = modelOf(
       S.Struct({ a: int(0, 3), b: int(0, 3) }).pipe(S.filter(({ a, b }) => a < b)),
     );
-    expect(complaint(() => parametersOf(silent, { a: 2, b: 1 }, {}))).toBe(
+    expect(thrownBy(() => parametersOf(silent, { a: 2, b: 1 }, {}))).toBe(
       "UsageError: a 2, b 1: these values are incompatible",
     );
     const blaming = modelOf(
@@ -114,7 +114,7 @@ describe("parameters", () => {
         S.filter(({ a }) => a > 1 || { path: ["a"], message: "too small" }),
       ),
     );
-    expect(complaint(() => parametersOf(blaming, {}, { a: 1 }))).toBe(
+    expect(thrownBy(() => parametersOf(blaming, {}, { a: 1 }))).toBe(
       "UsageError: parameter a: too small",
     );
   });
@@ -174,7 +174,7 @@ describe("a parameter on the command line", () => {
   test.each(refused)(
     "is rejected with a list of the valid values: %s=%s",
     (name, text, message) => {
-      expect(complaint(() => textToParameter(model, name, text))).toBe(`UsageError: ${message}`);
+      expect(thrownBy(() => textToParameter(model, name, text))).toBe(`UsageError: ${message}`);
     },
   );
 });

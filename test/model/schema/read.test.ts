@@ -2,7 +2,7 @@ import { Schema as S } from "@effect/schema";
 import { describe, expect, test } from "vitest";
 import { int, list, NodeId } from "../../../models/language/protocol.ts";
 import { shapeOf, shapeOfFields } from "../../../checks/model/schema/read.ts";
-import { complaint } from "./rich.ts";
+import { thrownBy } from "./rich.ts";
 
 const ANY = { min: Number.MIN_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER };
 const node = { kind: "node" };
@@ -139,10 +139,10 @@ describe("a schema is converted to a shape", () => {
 });
 
 describe("a schema is rejected", () => {
-  interface Endless {
-    readonly next: Endless | null;
+  interface Recursive {
+    readonly next: Recursive | null;
   }
-  const endless: S.Schema<Endless> = S.Struct({ next: S.NullOr(S.suspend(() => endless)) });
+  const recursive: S.Schema<Recursive> = S.Struct({ next: S.NullOr(S.suspend(() => recursive)) });
   class Point extends S.Class<Point>("Point")({ x: S.Int }) {}
   const cases: readonly [S.Schema.AnyNoContext, string][] = [
     [S.Number, "a state cannot contain a non-integer number type (field a.b)"],
@@ -161,7 +161,7 @@ describe("a schema is rejected", () => {
     ],
     [S.Unknown, "a state cannot contain an unknown value (field a.b)"],
     [S.Literal(NaN), "a state cannot contain the number NaN (field a.b)"],
-    [endless, "a state cannot contain a value of a recursive schema (field a.b.next)"],
+    [recursive, "a state cannot contain a value of a recursive schema (field a.b.next)"],
     [S.Array(S.Number), "a state cannot contain a non-integer number type (field a.b[])"],
     [
       S.ReadonlyMap({ key: S.Number, value: NodeId }),
@@ -201,13 +201,13 @@ describe("a schema is rejected", () => {
   ];
   test.each(cases)("%s", (schema, message) => {
     const within = S.Struct({ a: S.Struct({ b: schema }) });
-    expect(complaint(() => shapeOf(within, { ballots: 5, name: "x" }))).toBe(
+    expect(thrownBy(() => shapeOf(within, { ballots: 5, name: "x" }))).toBe(
       `UsageError: ${message}`,
     );
   });
 
   test("without a path if the top-level schema is unsupported", () => {
-    expect(complaint(() => shapeOf(S.Number, {}))).toBe(
+    expect(thrownBy(() => shapeOf(S.Number, {}))).toBe(
       "UsageError: a state cannot contain a non-integer number type",
     );
   });

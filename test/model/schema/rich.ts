@@ -60,7 +60,7 @@ export const reversed = (value: unknown): unknown => {
 };
 
 /** The name and message of the error that a function throws. */
-export const complaint = (run: () => unknown): string => {
+export const thrownBy = (run: () => unknown): string => {
   try {
     run();
   } catch (error) {

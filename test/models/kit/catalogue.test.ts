@@ -1,6 +1,6 @@
 /** Runs the shared model tests on every bundled model, and on ports of other checkers' models. */
 import { relative } from "node:path";
-import { fileNamed } from "../../../checks/base/host/places.ts";
+import { fileNamed } from "../../../checks/base/host/paths.ts";
 import { catalogue } from "../../../models/index.ts";
 import paxos from "../../reference/paxos.ts";
 import { root } from "../../cli/strategos.ts";

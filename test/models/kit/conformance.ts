@@ -12,10 +12,10 @@ import { instanceOf } from "../../../checks/model/instance.ts";
 import { fromJson } from "../../../checks/model/schema/json.ts";
 import { toJson, toJsonRecord } from "../../../checks/model/schema/to-json.ts";
 import type { Model } from "../../../models/language/protocol.ts";
-import { explored } from "../../support/explored.ts";
-import { isAskedNow } from "../../support/night.ts";
+import { cachedCheck } from "../../support/cached-check.ts";
+import { isInThisRun } from "../../support/night.ts";
 import { sampleOf } from "./sample.ts";
-import { partialRules, usesOrderInSteps } from "./symmetry.ts";
+import { asymmetricRules, usesOrderInSteps } from "./symmetry.ts";
 
 export interface Subject {
   readonly model: Model;
@@ -29,9 +29,9 @@ export interface Subject {
 
 export const describeModel = (subject: Subject): void => {
   const { model } = subject;
-  const checked: Checked = (options) => explored(model, options);
+  const checked: Checked = (options) => cachedCheck(model, options);
   const names = subject.scenarios ?? Object.keys(model.scenarios);
-  const searched = names.filter((scenario) => isAskedNow(model, { scenario }));
+  const searched = names.filter((scenario) => isInThisRun(model, { scenario }));
   describe(model.name, () => {
     describeScenarios(model, searched, checked);
     describeRules(names.length === searched.length ? searched : [], checked);
@@ -72,8 +72,8 @@ const describeRules = (names: readonly string[], checked: Checked): void => {
 };
 
 const describeBugs = (model: Model, checked: Checked): void => {
-  const bugs = Object.entries(model.bugs).filter(([bug]) => isAskedNow(model, { bug }));
-  const comparable = bugs.filter(([, { in: scenario }]) => isAskedNow(model, { scenario }));
+  const bugs = Object.entries(model.bugs).filter(([bug]) => isInThisRun(model, { bug }));
+  const comparable = bugs.filter(([, { in: scenario }]) => isInThisRun(model, { scenario }));
 
   it.each(bugs)(
     "finds bug %s with a counterexample of the pinned length",
@@ -94,8 +94,8 @@ const describeBugs = (model: Model, checked: Checked): void => {
         properties.find(({ name }) => name === bug.breaks)?.status;
       const whole = statusIn(await checked({ scenario: bug.in }));
       // A violation of another property ends the search early, so check this property alone.
-      const asked = { scenario: bug.in, properties: [bug.breaks] };
-      expect(whole === "unknown" ? statusIn(await checked(asked)) : whole).toBe("holds");
+      const options = { scenario: bug.in, properties: [bug.breaks] };
+      expect(whole === "unknown" ? statusIn(await checked(options)) : whole).toBe("holds");
     },
   );
 
@@ -133,17 +133,17 @@ const describeBehaviour = (model: Model, names: readonly string[]): void => {
   });
 
   const roles = Object.entries(model.vocabulary.roles);
-  const partialIn = (scenario: string, role: string): readonly string[] => {
-    const { instance, questions } = sampled(scenario);
-    return partialRules(instance, questions, role);
+  const asymmetricIn = (scenario: string, role: string): readonly string[] => {
+    const { instance, calls } = sampled(scenario);
+    return asymmetricRules(instance, calls, role);
   };
 
-  const alike = roles.flatMap(([role, { ordered }]) => (ordered === undefined ? [role] : []));
-  it.each(alike.length === 0 ? [] : names)(
-    `has rules that are symmetric in the nodes of ${alike.join(" and ")}, in scenario %s`,
+  const symmetric = roles.flatMap(([role, { ordered }]) => (ordered === undefined ? [role] : []));
+  it.each(symmetric.length === 0 ? [] : names)(
+    `has rules that are symmetric in the nodes of ${symmetric.join(" and ")}, in scenario %s`,
     (scenario) => {
-      const partial = alike.flatMap((role) => partialIn(scenario, role));
-      expect(partial, "an asymmetric role must declare `ordered` in the vocabulary").toEqual([]);
+      const asymmetric = symmetric.flatMap((role) => asymmetricIn(scenario, role));
+      expect(asymmetric, "an asymmetric role must declare `ordered` in the vocabulary").toEqual([]);
     },
   );
 
@@ -153,7 +153,7 @@ const describeBehaviour = (model: Model, names: readonly string[]): void => {
   it.each(ordered)("has rules that depend on the node order of role %s: %s", async (role) => {
     // A scenario with one node of the role cannot depend on the order, so try all scenarios.
     const isUsed =
-      names.some((scenario) => partialIn(scenario, role).length > 0) ||
+      names.some((scenario) => asymmetricIn(scenario, role).length > 0) ||
       (model.joint !== undefined && (await usesOrderInSteps(model, role)));
     expect(isUsed, "no rule distinguishes these nodes: remove `ordered`").toBe(true);
   });

@@ -7,15 +7,15 @@ import { instanceOf, type Instance, type Node } from "../../../checks/model/inst
 import { shapeOfFields } from "../../../checks/model/schema/read.ts";
 import type { Shape } from "../../../checks/model/schema/shape.ts";
 import type { Model } from "../../../models/language/protocol.ts";
-import type { Question } from "./question.ts";
+import type { RuleCall } from "./rule-call.ts";
 import { sized } from "../../support/night.ts";
-import { questionsInRounds } from "./sample-rounds.ts";
+import { callsInRounds } from "./sample-rounds.ts";
 
 const WALKS = sized(10, 25);
 const STEPS = 40;
 
 /** A linear congruential PRNG with a fixed seed, so that every test run takes the same walks. */
-const dice = (): Roll => {
+const seededRandom = (): Random => {
   let last = 1;
   return (sides) => {
     last = (Math.imul(last, 1_103_515_245) + 12_345) >>> 0;
@@ -27,60 +27,60 @@ const dice = (): Roll => {
 export interface Sample {
   readonly instance: Instance;
   /** The distinct local states of each node. */
-  readonly states: readonly Pick<Question, "node" | "state">[];
+  readonly states: readonly Pick<RuleCall, "node" | "state">[];
   /** The distinct rule calls. Empty if the model has only joint (multi-node) steps. */
-  readonly questions: readonly Question[];
+  readonly calls: readonly RuleCall[];
 }
 
 export const sampleOf = (model: Model, scenario: string, bug?: string): Sample => {
   const instance = instanceOf(model, { scenario, ...(bug !== undefined && { bug }) });
-  const roll = dice();
+  const random = seededRandom();
   const states = new Map<string, Sample["states"][number]>();
-  const found = new Map<string, Question>();
-  const walk = instance.inRounds ? walkInRounds : walkFreely;
-  walk(instance, roll, {
-    meet: (node, state) => void states.set(keyOf(node, state), { node, state }),
-    ask: (key, question) => void found.set(key, question),
+  const found = new Map<string, RuleCall>();
+  const walk = instance.inRounds ? walkInRounds : walkAsynchronously;
+  walk(instance, random, {
+    onState: (node, state) => void states.set(keyOf(node, state), { node, state }),
+    onCall: (key, call) => void found.set(key, call),
   });
-  return { instance, states: [...states.values()], questions: [...found.values()] };
+  return { instance, states: [...states.values()], calls: [...found.values()] };
 };
 
 const keyOf = (node: Node, state: object): string =>
   `${node.id} ${node.state.encode(state).join()}`;
 
 interface Visitor {
-  readonly meet: (node: Node, state: object) => void;
-  readonly ask: (key: string, question: Question) => void;
+  readonly onState: (node: Node, state: object) => void;
+  readonly onCall: (key: string, call: RuleCall) => void;
 }
-type Roll = (sides: number) => number;
-type Walk = (instance: Instance, roll: Roll, visitor: Visitor) => void;
+type Random = (sides: number) => number;
+type Walk = (instance: Instance, random: Random, visitor: Visitor) => void;
 
-const walkInRounds: Walk = (instance, roll, { meet, ask }) => {
+const walkInRounds: Walk = (instance, random, { onState, onCall }) => {
   for (let walk = 0; walk < WALKS; walk++)
-    for (const [key, question] of questionsInRounds(instance, roll)) {
-      meet(question.node, question.state);
-      ask(key, question);
+    for (const [key, call] of callsInRounds(instance, random)) {
+      onState(call.node, call.state);
+      onCall(key, call);
     }
 };
 
-const walkFreely: Walk = (instance, roll, { meet, ask }) => {
+const walkAsynchronously: Walk = (instance, random, { onState, onCall }) => {
   const interpreter = new Interpreter(instance, false);
   const starts = startsOf(interpreter);
   for (let walk = 0; walk < WALKS; walk++) {
-    let world: World | null = starts[roll(starts.length)]!;
+    let world: World | null = starts[random(starts.length)]!;
     for (let step = 0; step < STEPS && world !== null; step++) {
-      for (const node of instance.nodes) meet(node, world.states[node.index]!);
-      for (const [key, question] of questionsIn(interpreter, world)) ask(key, question);
-      world = stepFrom(interpreter, world, roll);
+      for (const node of instance.nodes) onState(node, world.states[node.index]!);
+      for (const [key, call] of callsIn(interpreter, world)) onCall(key, call);
+      world = stepFrom(interpreter, world, random);
     }
   }
 };
 
 /** Takes a uniformly random enabled action; returns null if none is enabled. */
-const stepFrom = (interpreter: Interpreter, world: World, roll: Roll): World | null => {
+const stepFrom = (interpreter: Interpreter, world: World, random: Random): World | null => {
   const untried = actionsIn(interpreter.instance, world);
   while (untried.length > 0) {
-    const [action] = untried.splice(roll(untried.length), 1);
+    const [action] = untried.splice(random(untried.length), 1);
     try {
       return interpreter.take(world, action!).world;
     } catch (error) {
@@ -110,10 +110,10 @@ const startsOf = (interpreter: Interpreter): readonly World[] => {
   );
 };
 
-function* questionsIn(
+function* callsIn(
   { instance, envelopes }: Interpreter,
   world: World,
-): Generator<readonly [string, Question]> {
+): Generator<readonly [string, RuleCall]> {
   for (const node of instance.nodes) {
     const state = world.states[node.index]!;
     const key = keyOf(node, state);

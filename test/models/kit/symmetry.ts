@@ -8,12 +8,12 @@ import type { Instance, Node } from "../../../checks/model/instance.ts";
 import { renamerOf } from "../../../checks/model/schema/rename.ts";
 import { toJson } from "../../../checks/model/schema/to-json.ts";
 import type { Model, NodeId, Outcome } from "../../../models/language/protocol.ts";
-import type { Question } from "./question.ts";
+import type { RuleCall } from "./rule-call.ts";
 
 type Rename = (id: string) => string;
 
 /** The adjacent transpositions of a role's nodes, which generate all their permutations. */
-const exchanges = (instance: Instance, role: string): readonly Rename[] => {
+const transpositions = (instance: Instance, role: string): readonly Rename[] => {
   const ids = instance.setting.nodes[role]!;
   return ids.slice(1).map((second, at) => {
     const first = ids[at]!;
@@ -51,16 +51,15 @@ const textOf = (
 const same: Rename = (id) => id;
 
 /** The distinct names of the rules that are not symmetric in the nodes of a role. */
-export const partialRules = (
+export const asymmetricRules = (
   instance: Instance,
-  questions: readonly Question[],
+  calls: readonly RuleCall[],
   role: string,
 ): readonly string[] => {
   const found = new Set<string>();
-  for (const rename of exchanges(instance, role)) {
-    for (const question of questions)
-      if (!isEquivariant(instance, question, rename)) found.add(question.name);
-    for (const name of partialStarts(instance, rename)) found.add(name);
+  for (const rename of transpositions(instance, role)) {
+    for (const call of calls) if (!isEquivariant(instance, call, rename)) found.add(call.name);
+    for (const name of asymmetricStarts(instance, rename)) found.add(name);
   }
   return [...found];
 };
@@ -85,8 +84,8 @@ export const usesOrderInSteps = async (model: Model, role: string): Promise<bool
   return fallbacks.some(({ reason }) => reason.startsWith("joint."));
 };
 
-const isEquivariant = (instance: Instance, question: Question, rename: Rename): boolean => {
-  const { node, state, event, payload, rule } = question;
+const isEquivariant = (instance: Instance, call: RuleCall, rename: Rename): boolean => {
+  const { node, state, event, payload, rule } = call;
   const other = instance.nodes[instance.indexOf.get(rename(node.id))!]!;
   const { from, ...fields } = event as { from?: string };
   const renamedEvent = {
@@ -100,7 +99,7 @@ const isEquivariant = (instance: Instance, question: Question, rename: Rename): 
   );
 };
 
-const partialStarts = (instance: Instance, rename: Rename): readonly string[] => {
+const asymmetricStarts = (instance: Instance, rename: Rename): readonly string[] => {
   const starts = initialOutcomes(instance);
   return instance.nodes
     .filter((node) => {

@@ -10,7 +10,7 @@ export interface Operation<Call, Answer> {
 }
 
 /** Whether the operations have a linearization. Pending operations may be left out of it. */
-export const isExplained = <State, Call, Answer>(
+export const isLinearizable = <State, Call, Answer>(
   object: SharedObject<State, Call, Answer>,
   operations: readonly Operation<Call, Answer>[],
   state = object.initial,
@@ -22,5 +22,5 @@ export const isExplained = <State, Call, Answer>(
     if (effect === null) return false;
     if (first.end < Infinity && effect.answer !== first.answer) return false;
     const others = operations.filter((one) => one !== first);
-    return isExplained(object, others, effect.state);
+    return isLinearizable(object, others, effect.state);
   });

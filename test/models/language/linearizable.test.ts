@@ -12,7 +12,7 @@ import {
   type SharedObject,
 } from "../../../models/language/protocol.ts";
 import { sized } from "../../support/night.ts";
-import { isExplained, type Operation } from "./brute-force.ts";
+import { isLinearizable, type Operation } from "./brute-force.ts";
 
 const clients = ["client1", "client2", "client3"].map((name) => S.decodeSync(NodeId)(name));
 
@@ -33,7 +33,7 @@ const play = <State, Call, Answer>(
   object: SharedObject<State, Call, Answer>,
   { initial, called, answered }: Linearizable<State, Call, Answer>,
   moves: readonly Move<Call, Answer>[],
-): { readonly found: boolean[]; readonly meant: boolean[] } => {
+): { readonly actual: boolean[]; readonly expected: boolean[] } => {
   let { initial: state } = object;
   let history = initial;
   const operations: Operation<Call, Answer>[] = [];
@@ -43,7 +43,7 @@ const play = <State, Call, Answer>(
     if (effect !== null) ({ state } = effect);
     return effect;
   };
-  const [found, meant]: [boolean[], boolean[]] = [[], []];
+  const [actual, expected]: [boolean[], boolean[]] = [[], []];
   moves.forEach(({ client, call, isEarly, isImpatient, lie }, time) => {
     const own = open.get(client);
     if (own === undefined || isImpatient) {
@@ -57,16 +57,16 @@ const play = <State, Call, Answer>(
       operations[own.at] = { ...operations[own.at]!, end: time, answer: effect.answer };
       history = answered(history, clients[client]!, effect.answer);
     }
-    found.push(history.unexplained === null);
-    meant.push(isExplained(object, operations));
+    actual.push(history.unexplained === null);
+    expected.push(isLinearizable(object, operations));
   });
-  return { found, meant };
+  return { actual, expected };
 };
 
 const value = fc.integer({ min: 0, max: 2 });
 
 /** Asserts that `linearizable` agrees with brute force on every prefix of random histories. */
-const expectSame = <State, Call, Answer>(
+const expectAgreesWithBruteForce = <State, Call, Answer>(
   object: SharedObject<State, Call, Answer>,
   history: Linearizable<State, Call, Answer>,
   [call, answer]: readonly [fc.Arbitrary<Call>, fc.Arbitrary<Answer>],
@@ -84,9 +84,9 @@ const expectSame = <State, Call, Answer>(
   const ends = { explained: 0, unexplained: 0 };
   fc.assert(
     fc.property(fc.array(move, { minLength: 5, maxLength: sized(9, 12) }), (moves) => {
-      const { found, meant } = play(object, history, moves);
-      expect(found).toEqual(meant);
-      ends[found.at(-1) === true ? "explained" : "unexplained"]++;
+      const { actual, expected } = play(object, history, moves);
+      expect(actual).toEqual(expected);
+      ends[actual.at(-1) === true ? "explained" : "unexplained"]++;
     }),
     { numRuns: sized(300, 5_000) },
   );
@@ -102,7 +102,7 @@ describe("the linearizability property", () => {
       fc.record({ do: fc.constant("compare-and-set" as const), from: value, to: value }),
     );
     const answer = fc.oneof(value, fc.boolean(), fc.constant(null));
-    expectSame(object, linearizable(object, registerOf(S.Int)), [call, answer]);
+    expectAgreesWithBruteForce(object, linearizable(object, registerOf(S.Int)), [call, answer]);
   });
 
   it("agrees with a brute-force linearizability check on queue histories", () => {
@@ -119,7 +119,7 @@ describe("the linearizability property", () => {
       fc.constant({ do: "dequeue" } as const),
       fc.record({ do: fc.constant("enqueue" as const), value }),
     );
-    expectSame(object, linearizable(object, schemas), [call, fc.option(value)]);
+    expectAgreesWithBruteForce(object, linearizable(object, schemas), [call, fc.option(value)]);
   });
 
   it("agrees with a brute-force linearizability check on histories of a blocking lock", () => {
@@ -129,6 +129,6 @@ describe("the linearizability property", () => {
       answer: S.Null,
     };
     const call = fc.record({ do: fc.constantFrom("acquire" as const, "release" as const) });
-    expectSame(lock, linearizable(lock, schemas), [call, fc.constant(null)]);
+    expectAgreesWithBruteForce(lock, linearizable(lock, schemas), [call, fc.constant(null)]);
   });
 });

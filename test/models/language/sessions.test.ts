@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { NodeId, session } from "../../../models/language/protocol.ts";
 
-interface Act {
+interface Operation {
   readonly client: number;
   readonly does: "read" | "write";
   readonly version: number;
@@ -18,7 +18,7 @@ const guarantees = [
 ] as const;
 
 const clients = ["client1", "client2"].map((name) => S.decodeSync(NodeId)(name));
-const acts = fc.array(
+const operations = fc.array(
   fc.record({
     client: fc.integer({ min: 0, max: 1 }),
     does: fc.constantFrom("read" as const, "write" as const),
@@ -29,7 +29,7 @@ const acts = fc.array(
 
 it.each(guarantees)("%s: no %s is followed by an older %s", (guarantee, first, second) => {
   const { initial, read, wrote } = session(guarantee, S.Int);
-  const isKept = (all: readonly Act[]): boolean =>
+  const holds = (all: readonly Operation[]): boolean =>
     all.every((one, at) =>
       all
         .slice(at + 1)
@@ -42,13 +42,13 @@ it.each(guarantees)("%s: no %s is followed by an older %s", (guarantee, first, s
         ),
     );
   fc.assert(
-    fc.property(acts, (all) => {
+    fc.property(operations, (all) => {
       const end = all.reduce(
         (history, { client, does, version }) =>
           (does === "read" ? read : wrote)(history, clients[client]!, version),
         initial,
       );
-      expect(end.outdated === null).toBe(isKept(all));
+      expect(end.outdated === null).toBe(holds(all));
     }),
   );
 });

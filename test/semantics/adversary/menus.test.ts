@@ -6,8 +6,8 @@ import { describe, expect, it } from "vitest";
 import type { Adversary } from "../../../checks/semantics/adversary/menus.ts";
 import { host } from "../../../checks/base/host/host.ts";
 import { ActionsWalk } from "../../../checks/analyses/conform/actions-walk.ts";
-import { noEvents } from "../../../checks/analyses/conform/examiner.ts";
-import { TurnQuestions } from "../../../checks/analyses/conform/turn-questions.ts";
+import { noEvents } from "../../../checks/analyses/conform/test-case-runner.ts";
+import { TurnTestCases } from "../../../checks/analyses/conform/turn-test-cases.ts";
 import { successors } from "../../../checks/engine/states/path.ts";
 import { distinctStarts } from "../../../checks/engine/states/starts.ts";
 import { tablesOf } from "../../../checks/engine/states/tables.ts";
@@ -35,7 +35,7 @@ const learning = () => {
       const { offers } = tables.adversary.menu(reader, speaker);
       return { key: known, offers: offers.slice(0, known) };
     },
-    menuOf: (...asked) => tables.adversary.menuOf(...asked),
+    menuOf: (...args) => tables.adversary.menuOf(...args),
     widths: new Map(),
   };
   const { columns } = distinctStarts(tables)[0]!;
@@ -60,14 +60,14 @@ describe("a traitor's menu of messages that has grown", () => {
 
   it("adds conformance test cases only for its new entries", () => {
     const { tables, reader, cell, learn } = learning();
-    const askedBy = (questions: TurnQuestions): number =>
-      [...questions.of(reader, cell, { initial: 0, at: 0, past: noEvents })].flatMap(
-        (inquiry) => inquiry.questions,
+    const countTested = (testCases: TurnTestCases): number =>
+      [...testCases.of(reader, cell, { initial: 0, at: 0, past: noEvents })].flatMap(
+        (inquiry) => inquiry.expectations,
       ).length;
-    const inParts = new TurnQuestions(tables, false);
-    const first = askedBy(inParts);
+    const inParts = new TurnTestCases(tables, false);
+    const first = countTested(inParts);
     learn();
-    expect(first + askedBy(inParts)).toBe(askedBy(new TurnQuestions(tables, false)));
+    expect(first + countTested(inParts)).toBe(countTested(new TurnTestCases(tables, false)));
   });
 });
 

@@ -10,7 +10,7 @@ import { replayTrace } from "../../../checks/semantics/traces/replay.ts";
 import { CannotHappen } from "../../../checks/base/errors.ts";
 import { RoundRun } from "../../../checks/semantics/rounds/run.ts";
 import signedMessages from "../../../models/traitors/signed-messages.ts";
-import { diceOf } from "../../fuzz/dice.ts";
+import { prngOf } from "../../fuzz/prng.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
 import { Impossible, type World } from "../../../checks/semantics/interpreter/world.ts";
 import { check } from "../../../checks/index.ts";
@@ -20,8 +20,8 @@ import { Signatures } from "../../../checks/model/signatures.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
 import { domainOf } from "../../../checks/model/schema/domain.ts";
 import { print } from "../../../checks/model/schema/print.ts";
-import { claimsOf } from "../../../checks/model/properties/claims.ts";
-import { JudgedSearch } from "../../../checks/engine/search/judged-search.ts";
+import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
+import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
 import {
   always,
   certificate,
@@ -52,7 +52,7 @@ const outcomes = {
 
 /** Returns the combinations of loyal nodes' states that the search reaches. */
 const found = async (instance: Instance): Promise<ReadonlySet<string>> => {
-  const search = new JudgedSearch(instance, claimsOf(instance, [], true), NONE, host);
+  const search = new CheckingSearch(instance, propertiesOf(instance, [], true), NONE, host);
   await search.run({});
   const { cells, steps } = search.tables;
   const states = new Set<string>();
@@ -235,15 +235,17 @@ describe("traitors in synchronous rounds", () => {
   it("reach every state that random validly signed messages reach", async () => {
     const instance = instanceOf(signedMessages, {});
     const ends = await found(instance);
-    const dice = diceOf(1, 1);
+    const random = prngOf(1, 1);
     const { shape } = instance.nodes[1]!.receives[0]!;
     const payloads = domainOf(shape, instance.setting.everyone) as readonly object[];
     let runs = 0;
     for (let n = 0; n < 3_000; n++) {
-      const from = dice.below(3);
+      const from = random.below(3);
       const links = [1, 2].flatMap((round) => [1, 2].map((to) => ({ round, from, to, tag: 0 })));
-      const said = dice.some(links, 0.5).map((link) => ({ ...link, payload: dice.pick(payloads) }));
-      const outcomes = initialOutcomes(instance).map((some) => dice.pick(some));
+      const said = random
+        .some(links, 0.5)
+        .map((link) => ({ ...link, payload: random.pick(payloads) }));
+      const outcomes = initialOutcomes(instance).map((some) => random.pick(some));
       const run = new RoundRun(instance, { traitors: [from], outcomes, said });
       try {
         run.run(20);

@@ -42,7 +42,7 @@ const late = observe({ walker: ({ isLate }, { self }) => (isLate ? `${self} late
 const walks = sometimes(steps, ({ walker }) => walker.includes(1));
 
 /** Limits that disable all timers, so that only traitors cause steps. */
-const QUIET = { Step: 0, Alarm: 0, Chat: 0 };
+const NO_TIMERS = { Step: 0, Alarm: 0, Chat: 0 };
 
 const walkers = (
   properties: Readonly<Record<string, Property>>,
@@ -66,7 +66,7 @@ const walkers = (
     scenarios: {
       walk: {
         parameters: { walkers: 3, traitors: 1 },
-        limits: QUIET,
+        limits: NO_TIMERS,
         ...scenario,
       } as never,
     },
@@ -90,7 +90,7 @@ describe("with a traitor", () => {
   it("an invalid step of the traitor's honest copy does not make the model invalid", async () => {
     const still = always(steps, ({ walker }) => walker.every((count) => count === 0));
     // Without the limit on Step, a second step would violate the schema.
-    const report = await check(walkers({ still }, { limits: { ...QUIET, Step: 1 } }));
+    const report = await check(walkers({ still }, { limits: { ...NO_TIMERS, Step: 1 } }));
     expect(report).toMatchObject({
       verdict: "violated",
       problem: null,
@@ -131,7 +131,7 @@ describe("with a traitor", () => {
 
   it("a lie is found even if the traitor's honest copy never becomes quiescent", async () => {
     const onTime = always(late, ({ walker }) => !walker.includes("walker3 late"));
-    const crowd = { parameters: { walkers: 4, traitors: 1 }, limits: { ...QUIET, Alarm: 1 } };
+    const crowd = { parameters: { walkers: 4, traitors: 1 }, limits: { ...NO_TIMERS, Alarm: 1 } };
     const report = await check(walkers({ onTime }, crowd));
     expect(report).toMatchObject({ counterexample: { length: 2, lies: 1, minimal: false } });
   });

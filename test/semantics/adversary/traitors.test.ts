@@ -43,8 +43,8 @@ describe("a traitor", () => {
   });
 
   it("sends each listener any set of messages, or none", async () => {
-    const ways = [[], ["speaker:0"], ["speaker:1"], ["speaker:0", "speaker:1"]];
-    const pairs = ways.flatMap((one) => ways.map((other) => [one, other]));
+    const variants = [[], ["speaker:0"], ["speaker:1"], ["speaker:0", "speaker:1"]];
+    const pairs = variants.flatMap((one) => variants.map((other) => [one, other]));
     const properties = Object.fromEntries(pairs.map((pair, at) => [`way-${at}`, seen(...pair)]));
     const report = await check(calls({ notes: [[1]], listeners: 2, traitors: 1, properties }));
     expect(report.properties.filter(({ status }) => status === "met")).toHaveLength(16);

@@ -10,7 +10,7 @@ import { observedValues } from "../../../checks/model/properties/evaluate.ts";
 import { toJson } from "../../../checks/model/schema/to-json.ts";
 import type { Why } from "../../../checks/results/report.ts";
 import type { Property } from "../../../models/language/protocol.ts";
-import { broken, found } from "./broken.ts";
+import { violations, found } from "./violations.ts";
 
 /** Builds a predicate's input from the observed values of only the given nodes. */
 const seenOf = (
@@ -49,7 +49,7 @@ const seenBefore = (
 };
 
 describe("the explanation of each counterexample in the catalogue is consistent", () => {
-  it.each(broken)(
+  it.each(violations)(
     "%s",
     async (_, model, choice) => {
       const { report, counterexample } = await found(model, choice);
@@ -67,9 +67,9 @@ describe("the explanation of each counterexample in the catalogue is consistent"
       // A witness that is expected to be unreachable is violated by the state that satisfies it.
       const isMet = property.kind === "sometimes";
       // For liveness, check only the last state: a goal may be pending earlier without a violation.
-      const isPromise = KINDS[property.kind].asked === "run";
-      expect(isPromise ? holds.at(-1) : holds).toEqual(
-        isPromise ? false : [...steps.map(() => !isMet), isMet],
+      const isLiveness = KINDS[property.kind].scope === "run";
+      expect(isLiveness ? holds.at(-1) : holds).toEqual(
+        isLiveness ? false : [...steps.map(() => !isMet), isMet],
       );
       expect(why.truths.map(({ property }) => property)).toEqual(
         report.properties.map(({ name }) => name),

@@ -1,17 +1,26 @@
 import { describe, expect, it } from "vitest";
 import { causesOf, predecessorsOf } from "../../../checks/semantics/explanation/causality.ts";
-import { heardIn, pastOf } from "../../../checks/semantics/explanation/past.ts";
-import { asks, befalls, gets, step, suffers, turns, under, way } from "./steps.ts";
+import { finalClocks, pastOf } from "../../../checks/semantics/explanation/causal-past.ts";
+import {
+  requests,
+  messageEvent,
+  receives,
+  step,
+  nodeEvent,
+  turns,
+  circumstancesWith,
+  traceWith,
+} from "./steps.ts";
 
 const abc = ["a", "b", "c"];
 
 describe("a relay of three nodes", () => {
-  const relay = way(abc, [
-    asks("a", "b Ping"),
-    asks("c"),
-    gets("b", "a", "Ping", "c Ping"),
-    gets("c", "b", "Ping"),
-    asks("a"),
+  const relay = traceWith(abc, [
+    requests("a", "b Ping"),
+    requests("c"),
+    receives("b", "a", "Ping", "c Ping"),
+    receives("c", "b", "Ping"),
+    requests("a"),
   ]);
   const predecessors = predecessorsOf(relay);
 
@@ -26,7 +35,7 @@ describe("a relay of three nodes", () => {
   });
 
   it("advances a node's vector clock only through messages", () => {
-    expect(heardIn(relay, predecessors)).toEqual({
+    expect(finalClocks(relay, predecessors)).toEqual({
       a: { b: 0, c: 0 },
       b: { a: 1, c: 0 },
       c: { a: 1, b: 3 },
@@ -35,9 +44,12 @@ describe("a relay of three nodes", () => {
 });
 
 describe("a traitor's message", () => {
-  const told = [asks("a", "b Vote"), asks("c"), gets("c", "b", "Vote")];
+  const relayed = [requests("a", "b Vote"), requests("c"), receives("c", "b", "Vote")];
   const past = (areSigned: boolean): readonly number[] | undefined =>
-    predecessorsOf({ ...way(abc, told), traitors: ["b"] }, under({ areSigned })).at(-1);
+    predecessorsOf(
+      { ...traceWith(abc, relayed), traitors: ["b"] },
+      circumstancesWith({ areSigned }),
+    ).at(-1);
 
   it("causally follows the steps that sent signatures to a traitor", () => {
     expect(past(true)).toEqual([1, 2]);
@@ -49,17 +61,21 @@ describe("a traitor's message", () => {
 });
 
 describe("equal messages", () => {
-  const twice = [asks("a", "b Ping"), asks("a", "b Ping")];
+  const twice = [requests("a", "b Ping"), requests("a", "b Ping")];
 
   it("are delivered in the order in which they were sent", () => {
-    const trace = way(abc, [...twice, gets("b", "a", "Ping"), gets("b", "a", "Ping")]);
+    const trace = traceWith(abc, [
+      ...twice,
+      receives("b", "a", "Ping"),
+      receives("b", "a", "Ping"),
+    ]);
     expect(predecessorsOf(trace).slice(2)).toEqual([[1], [2, 3]]);
   });
 
   it("have no cause if they were in flight initially", () => {
-    const trace = way(
+    const trace = traceWith(
       abc,
-      [...twice, gets("b", "a", "Ping"), gets("b", "a", "Ping")],
+      [...twice, receives("b", "a", "Ping"), receives("b", "a", "Ping")],
       ["a b Ping"],
     );
     expect(predecessorsOf(trace).slice(2)).toEqual([[], [1, 3]]);
@@ -67,8 +83,8 @@ describe("equal messages", () => {
 
   it("are no longer in flight once they are lost or discarded", () => {
     const after = (action: "drop" | "discard") => {
-      const lost = befalls(action, "b", "a", "Ping");
-      return predecessorsOf(way(abc, [...twice, lost, gets("b", "a", "Ping")])).slice(2);
+      const lost = messageEvent(action, "b", "a", "Ping");
+      return predecessorsOf(traceWith(abc, [...twice, lost, receives("b", "a", "Ping")])).slice(2);
     };
     expect(after("discard")).toEqual([[1], [2, 3]]);
     // A message loss belongs to no node.
@@ -76,34 +92,36 @@ describe("equal messages", () => {
   });
 
   it("gain one copy from a duplication", () => {
-    const copied = befalls("duplicate", "b", "a", "Ping");
-    const read = gets("b", "a", "Ping");
-    const trace = way(abc, [asks("a", "b Ping"), copied, asks("c"), read, read]);
+    const copied = messageEvent("duplicate", "b", "a", "Ping");
+    const read = receives("b", "a", "Ping");
+    const trace = traceWith(abc, [requests("a", "b Ping"), copied, requests("c"), read, read]);
     expect(predecessorsOf(trace)).toEqual([[], [1], [], [1], [2, 4]]);
   });
 
   it("stay in a set network after any number of deliveries", () => {
-    const read = gets("b", "a", "Ping");
-    const trace = way(abc, [asks("a", "b Ping"), read, asks("a", "b Ping"), read]);
-    expect(predecessorsOf(trace, under({ network: () => "set" }))[3]).toEqual([1, 2]);
+    const read = receives("b", "a", "Ping");
+    const trace = traceWith(abc, [requests("a", "b Ping"), read, requests("a", "b Ping"), read]);
+    expect(predecessorsOf(trace, circumstancesWith({ network: () => "set" }))[3]).toEqual([1, 2]);
     expect(predecessorsOf(trace)[3]).toEqual([2, 3]);
   });
 
   it("overwrite older copies in a latest network", () => {
-    const sends = [asks("a", "b Ping"), asks("a", "b Ping"), gets("b", "a", "Ping")];
-    expect(predecessorsOf(way(abc, sends), under({ network: () => "latest" }))[2]).toEqual([2]);
+    const sends = [requests("a", "b Ping"), requests("a", "b Ping"), receives("b", "a", "Ping")];
+    expect(
+      predecessorsOf(traceWith(abc, sends), circumstancesWith({ network: () => "latest" }))[2],
+    ).toEqual([2]);
   });
 
   it("are lost with a crash that resets links, and while the node is down", () => {
-    const trace = way(abc, [
-      asks("a", "b Ping"),
-      suffers("crash", "b"),
-      asks("a", "b Ping"),
-      suffers("restart", "b"),
-      asks("a", "b Ping"),
-      gets("b", "a", "Ping"),
+    const trace = traceWith(abc, [
+      requests("a", "b Ping"),
+      nodeEvent("crash", "b"),
+      requests("a", "b Ping"),
+      nodeEvent("restart", "b"),
+      requests("a", "b Ping"),
+      receives("b", "a", "Ping"),
     ]);
-    expect(predecessorsOf(trace, under({ resetsLinks: true }))[5]).toEqual([4, 5]);
+    expect(predecessorsOf(trace, circumstancesWith({ resetsLinks: true }))[5]).toEqual([4, 5]);
     expect(predecessorsOf(trace)[5]).toEqual([1, 4]);
   });
 
@@ -115,77 +133,97 @@ describe("equal messages", () => {
         partners: [{ node: partner, state: null }],
         sends: [{ to: "c", tag: "Ping", payload: {} }],
       });
-    const trace = way(abc, [together("a", "b"), together("b", "a"), gets("c", "b", "Ping")]);
+    const trace = traceWith(abc, [
+      together("a", "b"),
+      together("b", "a"),
+      receives("c", "b", "Ping"),
+    ]);
     expect(predecessorsOf(trace)).toEqual([[], [1], [1, 2]]);
   });
 });
 
 describe("losses and duplications", () => {
-  const lost = befalls("drop", "b", "a", "Ping");
-  const sends = [asks("a", "b Ping"), asks("a", "b Pong")];
+  const lost = messageEvent("drop", "b", "a", "Ping");
+  const sends = [requests("a", "b Ping"), requests("a", "b Pong")];
 
   it("do not advance the receiver's vector clock", () => {
     const heardAfter = (action: "drop" | "duplicate") => {
-      const trace = way(abc, [asks("a", "b Ping"), befalls(action, "b", "a", "Ping"), asks("b")]);
-      return heardIn(trace, predecessorsOf(trace))["b"];
+      const trace = traceWith(abc, [
+        requests("a", "b Ping"),
+        messageEvent(action, "b", "a", "Ping"),
+        requests("b"),
+      ]);
+      return finalClocks(trace, predecessorsOf(trace))["b"];
     };
     expect(heardAfter("drop")).toEqual({ a: 0, c: 0 });
     expect(heardAfter("duplicate")).toEqual({ a: 0, c: 0 });
   });
 
   it("precede the delivery of later messages in a queue", () => {
-    const trace = way(abc, [...sends, lost, gets("b", "a", "Pong")]);
-    expect(predecessorsOf(trace, under({ network: () => "fifo" }))[3]).toEqual([2, 3]);
+    const trace = traceWith(abc, [...sends, lost, receives("b", "a", "Pong")]);
+    expect(predecessorsOf(trace, circumstancesWith({ network: () => "fifo" }))[3]).toEqual([2, 3]);
     expect(predecessorsOf(trace)[3]).toEqual([2]);
   });
 
   it("precede a failure detector that waits until no message from its peer is in flight", () => {
-    const waits = [null, null, null, { peer: "a", seesCuts: false }];
-    const silent = [asks("a", "b Ping"), suffers("crash", "a"), lost, suffers("timer", "b")];
-    expect(predecessorsOf(way(abc, silent), under({ waits }))[3]).toEqual([2, 3]);
+    const waits = [null, null, null, { peer: "a", detectsPartitions: false }];
+    const silent = [
+      requests("a", "b Ping"),
+      nodeEvent("crash", "a"),
+      lost,
+      nodeEvent("timer", "b"),
+    ];
+    expect(predecessorsOf(traceWith(abc, silent), circumstancesWith({ waits }))[3]).toEqual([2, 3]);
   });
 
   it("follow the restart of the receiver, which must be up", () => {
-    const trace = way(abc, [asks("a", "b Ping"), suffers("restart", "b"), lost]);
+    const trace = traceWith(abc, [requests("a", "b Ping"), nodeEvent("restart", "b"), lost]);
     expect(predecessorsOf(trace)[2]).toEqual([1, 2]);
   });
 
   it("count as causes for properties that look at the inbox", () => {
-    const { waitingFor } = causesOf(way(abc, [...sends, lost]), under());
+    const { waitingFor } = causesOf(traceWith(abc, [...sends, lost]), circumstancesWith());
     expect(waitingFor("b")).toEqual([2, 3]);
   });
 });
 
 describe("crashes", () => {
-  const waits = [null, null, null, { peer: "a", seesCuts: false }];
+  const waits = [null, null, null, { peer: "a", detectsPartitions: false }];
 
   it("precede the failure detector that reports them", () => {
-    const steps = [asks("a"), suffers("crash", "a"), asks("c"), suffers("timer", "b")];
-    const trace = way(abc, steps);
-    expect(predecessorsOf(trace, under({ waits }))[3]).toEqual([2]);
+    const steps = [requests("a"), nodeEvent("crash", "a"), requests("c"), nodeEvent("timer", "b")];
+    const trace = traceWith(abc, steps);
+    expect(predecessorsOf(trace, circumstancesWith({ waits }))[3]).toEqual([2]);
     expect(predecessorsOf(trace)[3]).toEqual([]);
   });
 
   it("do not precede the failure detector if the peer was initially down", () => {
-    const trace = { ...way(abc, [asks("c"), asks("c"), asks("c"), suffers("timer", "b")]) };
-    expect(predecessorsOf({ ...trace, down: ["a"] }, under({ waits }))[3]).toEqual([]);
+    const trace = {
+      ...traceWith(abc, [requests("c"), requests("c"), requests("c"), nodeEvent("timer", "b")]),
+    };
+    expect(predecessorsOf({ ...trace, down: ["a"] }, circumstancesWith({ waits }))[3]).toEqual([]);
   });
 
   it("precede the failure detector even if they happen mid-step", () => {
     const stops = step({ node: "a", unsent: [] });
-    const trace = way(abc, [asks("c"), asks("c"), stops, suffers("timer", "b")]);
-    expect(predecessorsOf(trace, under({ waits }))[3]).toEqual([3]);
+    const trace = traceWith(abc, [requests("c"), requests("c"), stops, nodeEvent("timer", "b")]);
+    expect(predecessorsOf(trace, circumstancesWith({ waits }))[3]).toEqual([3]);
   });
 
   it("precede the restart, and are not a cause of timeouts after the restart", () => {
-    const trace = way(abc, [
-      suffers("power-loss", "a"),
-      suffers("restart", "a"),
+    const trace = traceWith(abc, [
+      nodeEvent("power-loss", "a"),
+      nodeEvent("restart", "a"),
       step({ action: "one-way", side: ["a"] }),
-      suffers("timer", "b"),
+      nodeEvent("timer", "b"),
     ]);
-    const seesCuts = [null, null, null, { peer: "a", seesCuts: true }];
-    expect(predecessorsOf(trace, under({ waits: seesCuts }))).toEqual([[], [1], [], [3]]);
+    const detectsPartitions = [null, null, null, { peer: "a", detectsPartitions: true }];
+    expect(predecessorsOf(trace, circumstancesWith({ waits: detectsPartitions }))).toEqual([
+      [],
+      [1],
+      [],
+      [3],
+    ]);
   });
 });
 
@@ -194,21 +232,21 @@ describe("partitions", () => {
   const heal = step({ action: "heal" });
 
   it("make only the deliveries over partitioned links follow the heal", () => {
-    const trace = way(abc, [
+    const trace = traceWith(abc, [
       cut,
-      asks("b", "a Ping", "c Ping"),
+      requests("b", "a Ping", "c Ping"),
       heal,
-      gets("a", "b", "Ping"),
-      gets("c", "b", "Ping"),
+      receives("a", "b", "Ping"),
+      receives("c", "b", "Ping"),
     ]);
     expect(predecessorsOf(trace)).toEqual([[], [], [1], [2, 3], [2]]);
   });
 
   it("in one direction do not affect the opposite direction", () => {
     const oneWay = step({ action: "one-way", side: ["a"] });
-    const sends = [asks("a", "b Ping"), asks("b", "a Ping")];
-    const reads = [gets("b", "a", "Ping"), gets("a", "b", "Ping")];
-    const trace = way(abc, [oneWay, ...sends, heal, ...reads]);
+    const sends = [requests("a", "b Ping"), requests("b", "a Ping")];
+    const reads = [receives("b", "a", "Ping"), receives("a", "b", "Ping")];
+    const trace = traceWith(abc, [oneWay, ...sends, heal, ...reads]);
     expect(predecessorsOf(trace).slice(4)).toEqual([
       [2, 3, 4],
       [2, 3],
@@ -216,19 +254,24 @@ describe("partitions", () => {
   });
 
   it("in the initial state have no cause, and end with the heal", () => {
-    const waits = [{ peer: "a", seesCuts: true }, null, null, null];
-    const steps = [suffers("timer", "b"), heal, gets("b", "a", "Ping"), gets("b", "c", "Ping")];
-    const trace = { ...way(abc, steps, ["a b Ping", "c b Ping"]), apart: ["a"] };
-    expect(predecessorsOf(trace, under({ waits }))).toEqual([[], [], [1, 2], [3]]);
+    const waits = [{ peer: "a", detectsPartitions: true }, null, null, null];
+    const steps = [
+      nodeEvent("timer", "b"),
+      heal,
+      receives("b", "a", "Ping"),
+      receives("b", "c", "Ping"),
+    ];
+    const trace = { ...traceWith(abc, steps, ["a b Ping", "c b Ping"]), apart: ["a"] };
+    expect(predecessorsOf(trace, circumstancesWith({ waits }))).toEqual([[], [], [1, 2], [3]]);
   });
 
   it("follow the previous heal of the same links", () => {
-    expect(predecessorsOf(way(abc, [cut, heal, cut, heal]))).toEqual([[], [1], [2], [3]]);
+    expect(predecessorsOf(traceWith(abc, [cut, heal, cut, heal]))).toEqual([[], [1], [2], [3]]);
   });
 });
 
 describe("synchronous rounds", () => {
-  const trace = way(
+  const trace = traceWith(
     ["t", "a", "b"],
     [
       turns("a", 0, ["t Order"], "b Order"),
@@ -243,7 +286,7 @@ describe("synchronous rounds", () => {
   });
 
   it("leave a traitor's vector clock entries at zero", () => {
-    expect(heardIn(trace, predecessorsOf(trace))).toEqual({
+    expect(finalClocks(trace, predecessorsOf(trace))).toEqual({
       t: { a: 0, b: 0 },
       a: { t: 0, b: 2 },
       b: { t: 0, a: 1 },
@@ -253,8 +296,8 @@ describe("synchronous rounds", () => {
 
 describe("a message in flight at the end", () => {
   it("is traced to the step that sent it", () => {
-    const steps = [asks("a", "b Ping"), asks("a", "b Ping"), gets("b", "a", "Ping")];
-    const { waitingFor } = causesOf(way(abc, steps, ["c b Ping"]), under());
+    const steps = [requests("a", "b Ping"), requests("a", "b Ping"), receives("b", "a", "Ping")];
+    const { waitingFor } = causesOf(traceWith(abc, steps, ["c b Ping"]), circumstancesWith());
     expect(waitingFor("b")).toEqual([2]);
     expect(waitingFor("c")).toEqual([]);
   });

@@ -1,13 +1,13 @@
 /** Test fixtures: state snapshots of the counter model, and properties over them. */
 import { instanceOf } from "../../../checks/model/instance.ts";
-import type { Claim } from "../../../checks/model/properties/claims.ts";
+import type { CheckedProperty } from "../../../checks/model/properties/checked-property.ts";
 import type { Snapshot } from "../../../checks/model/properties/evaluate.ts";
 import type { Property } from "../../../models/language/protocol.ts";
 import { counter } from "../../support/toys.ts";
 
-export const claim = (property: Property, name = "claimed"): Claim => ({
+export const checkedProperty = (property: Property, name = "claimed"): CheckedProperty => ({
   name,
-  property,
+  definition: property,
   outOfReach: false,
   decides: true,
 });
@@ -21,5 +21,5 @@ export const snapshot = (counts: readonly number[], isFinal = false): Snapshot =
   isLoyal: () => true,
   isInboxEmpty: () => true,
   isQuiescent: () => isFinal,
-  isStuck: () => isFinal,
+  isDeadlocked: () => isFinal,
 });

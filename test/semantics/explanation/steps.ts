@@ -9,15 +9,19 @@ export const step = (said: Partial<Step>): Step => ({ ...blankStep, ...said });
 const letter = (tag: string) => ({ tag, payload: {} });
 
 /** Builds a request step. Sent messages are written as `b Ping` (receiver and tag). */
-export const asks = (node: string, ...sends: readonly string[]): Step =>
+export const requests = (node: string, ...sends: readonly string[]): Step =>
   step({ node, message: letter("Ask"), sends: sends.map(sent) });
 
 /** Builds a delivery step, in which the receiver may send further messages. */
-export const gets = (node: string, from: string, tag: string, ...sends: readonly string[]): Step =>
-  step({ action: "deliver", node, from, message: letter(tag), sends: sends.map(sent) });
+export const receives = (
+  node: string,
+  from: string,
+  tag: string,
+  ...sends: readonly string[]
+): Step => step({ action: "deliver", node, from, message: letter(tag), sends: sends.map(sent) });
 
 /** Builds a step that drops, duplicates or discards a message. */
-export const befalls = (
+export const messageEvent = (
   action: "drop" | "duplicate" | "discard",
   node: string,
   from: string,
@@ -25,8 +29,10 @@ export const befalls = (
 ): Step => step({ action, node, from, message: letter(tag) });
 
 /** Builds a crash, power loss, restart or timer step. */
-export const suffers = (action: "crash" | "power-loss" | "restart" | "timer", node: string): Step =>
-  step({ action, node });
+export const nodeEvent = (
+  action: "crash" | "power-loss" | "restart" | "timer",
+  node: string,
+): Step => step({ action, node });
 
 /**
  * Builds a synchronous turn. Received messages are written as `a Order`; a sender without a tag is
@@ -50,7 +56,7 @@ const read = (text: string): Step["reads"][number] => {
   return { from, message, rule: null, section: null, source: null, lie: false, truth: null };
 };
 
-export const way = (
+export const traceWith = (
   nodes: readonly string[],
   steps: readonly Step[],
   sent: readonly string[] = [],
@@ -67,7 +73,7 @@ export const way = (
  * Builds scenario facts for causal analysis. Default: an unordered network without failure
  * detectors.
  */
-export const under = (said: Partial<Circumstances> = {}): Circumstances => ({
+export const circumstancesWith = (said: Partial<Circumstances> = {}): Circumstances => ({
   network: () => "bag",
   resetsLinks: false,
   waits: [],

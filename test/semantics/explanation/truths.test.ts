@@ -9,14 +9,14 @@ import {
   type Property,
 } from "../../../models/language/protocol.ts";
 import { counted } from "../../support/toys.ts";
-import { claim, snapshot } from "./snapshots.ts";
+import { checkedProperty, snapshot } from "./snapshots.ts";
 
 /** The successive values of a counter; the last state is quiescent. */
 const counts = [0, 1, 3, 2];
 const snapshots = counts.map((count, at) => snapshot([count], at === counts.length - 1));
 
 const holding = (property: Property): readonly boolean[] =>
-  truthsOf([claim(property)], snapshots)[0]!.holds;
+  truthsOf([checkedProperty(property)], snapshots)[0]!.holds;
 
 describe("the truth values of properties along a trace", () => {
   it("an invariant is evaluated in every state", () => {
@@ -35,7 +35,7 @@ describe("the truth values of properties along a trace", () => {
   it("a witness is true where it is satisfied, even if it is expected to be unreachable", () => {
     const high = sometimes(counted, ({ counter }) => counter[0]! >= 2);
     expect(holding(high)).toEqual([false, false, true, true]);
-    const beyond = { ...claim(high), outOfReach: true };
+    const beyond = { ...checkedProperty(high), outOfReach: true };
     expect(truthsOf([beyond], snapshots)).toEqual([
       { property: "claimed", kind: "sometimes", holds: [false, false, true, true] },
     ]);
@@ -44,14 +44,14 @@ describe("the truth values of properties along a trace", () => {
   it("quiescence and deadlock properties are evaluated only in final states", () => {
     for (const kind of [atQuiescence, noDeadlock]) {
       expect(holding(kind(counted, () => false))).toEqual([true, true, true, false]);
-      const asked: number[] = [];
+      const observed: number[] = [];
       holding(
         kind(counted, ({ counter }) => {
-          asked.push(counter[0]!);
+          observed.push(counter[0]!);
           return true;
         }),
       );
-      expect(asked).toEqual([2, 2]);
+      expect(observed).toEqual([2, 2]);
     }
   });
 });

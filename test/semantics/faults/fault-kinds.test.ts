@@ -2,33 +2,33 @@
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import { always } from "../../../models/language/protocol.ts";
-import { figures, graph, logged, mail, statusOf, stepsOf } from "../../support/toys.ts";
+import { searchCounts, graph, logged, mail, statusOf, stepsOf } from "../../support/toys.ts";
 
 const neverReads = (log: readonly number[]) =>
   always(logged, ({ reader }) => reader.join() !== String(log));
 
 describe("message loss", () => {
   it("lets each message be delivered or dropped, and a drop charges the budget", async () => {
-    expect(await figures(mail([[1]], { faults: { drop: 1 } }))).toEqual([3, 3, 2]);
-    expect(await figures(mail([[1, 2]], { faults: { drop: 1 } }))).toEqual([9, 11, 3]);
+    expect(await searchCounts(mail([[1]], { faults: { drop: 1 } }))).toEqual([3, 3, 2]);
+    expect(await searchCounts(mail([[1, 2]], { faults: { drop: 1 } }))).toEqual([9, 11, 3]);
   });
 
   it("removes a message from a set network forever", async () => {
     const takes = ({ length }: readonly number[]): boolean => length < 1;
     const model = mail([[1]], { takes, network: "set", faults: { drop: { Note: 1 } } });
-    expect(await figures(model)).toEqual([4, 4, 3]);
+    expect(await searchCounts(model)).toEqual([4, 4, 3]);
   });
 
   it("drops only the head of a FIFO queue", async () => {
     const model = mail([[1, 2]], { network: "fifo", faults: { drop: 1 } });
-    expect(await figures(model)).toEqual([6, 6, 3]);
+    expect(await searchCounts(model)).toEqual([6, 6, 3]);
   });
 });
 
 describe("a duplicated message", () => {
   it("has one more copy, and equal copies are interchangeable", async () => {
     const takes = ({ length }: readonly number[]): boolean => length < 2;
-    expect(await figures(mail([[1]], { takes, faults: { duplicate: 1 } }))).toEqual([5, 5, 4]);
+    expect(await searchCounts(mail([[1]], { takes, faults: { duplicate: 1 } }))).toEqual([5, 5, 4]);
   });
 
   it("is placed directly behind the original in a FIFO queue", async () => {
@@ -67,17 +67,23 @@ describe("a network that keeps the latest message", () => {
 
 describe("a partition", () => {
   it("isolates any subset of nodes, and can heal each time", async () => {
-    expect(await figures(graph({}, { walkers: 3, faults: { partition: 1 } }))).toEqual([5, 7, 3]);
-    expect(await figures(graph({}, { walkers: 3, faults: { partition: 2 } }))).toEqual([10, 20, 4]);
+    expect(await searchCounts(graph({}, { walkers: 3, faults: { partition: 1 } }))).toEqual([
+      5, 7, 3,
+    ]);
+    expect(await searchCounts(graph({}, { walkers: 3, faults: { partition: 2 } }))).toEqual([
+      10, 20, 4,
+    ]);
   });
 
   it("has twice as many variants if it is one-way", async () => {
-    expect(await figures(graph({}, { walkers: 3, faults: { oneWay: 1 } }))).toEqual([8, 13, 3]);
+    expect(await searchCounts(graph({}, { walkers: 3, faults: { oneWay: 1 } }))).toEqual([
+      8, 13, 3,
+    ]);
   });
 
   it("isolates only the listed subsets", async () => {
     const faults = { partition: { times: 1, sides: [["walker1"]] } };
-    expect(await figures(graph({}, { walkers: 3, faults }))).toEqual([3, 3, 3]);
+    expect(await searchCounts(graph({}, { walkers: 3, faults }))).toEqual([3, 3, 3]);
   });
 
   it("is rejected if it names unknown nodes", async () => {
@@ -91,7 +97,7 @@ describe("a partition", () => {
     const parted = (side: string) => ({ oneWay: { times: 1, sides: [[side]] } });
     // The message is delivered before the partition, after the heal, or during it if only the other
     // direction is blocked.
-    expect(await figures(mail([[1]], { faults: parted("sender") }))).toEqual([6, 7, 4]);
-    expect(await figures(mail([[1]], { faults: parted("reader") }))).toEqual([6, 8, 4]);
+    expect(await searchCounts(mail([[1]], { faults: parted("sender") }))).toEqual([6, 7, 4]);
+    expect(await searchCounts(mail([[1]], { faults: parted("reader") }))).toEqual([6, 8, 4]);
   });
 });

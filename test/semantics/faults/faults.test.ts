@@ -11,22 +11,22 @@ import {
   vocabulary,
   type Faults,
 } from "../../../models/language/protocol.ts";
-import { counted, counter, figures, graph, mail, stepsOf } from "../../support/toys.ts";
+import { counted, counter, searchCounts, graph, mail, stepsOf } from "../../support/toys.ts";
 
 describe("a total budget of crashes", () => {
   it("lets any nodes crash until it is used up", async () => {
-    expect(await figures(graph({}, { walkers: 3 }))).toEqual([1, 1, 1]);
-    expect(await figures(graph({}, { walkers: 3, faults: { crash: 1 } }))).toEqual([4, 4, 2]);
-    expect(await figures(graph({}, { walkers: 3, faults: { crash: 2 } }))).toEqual([7, 10, 3]);
+    expect(await searchCounts(graph({}, { walkers: 3 }))).toEqual([1, 1, 1]);
+    expect(await searchCounts(graph({}, { walkers: 3, faults: { crash: 1 } }))).toEqual([4, 4, 2]);
+    expect(await searchCounts(graph({}, { walkers: 3, faults: { crash: 2 } }))).toEqual([7, 10, 3]);
   });
 
   it("crashes each node at most once, even if it exceeds the number of nodes", async () => {
-    expect(await figures(graph({}, { walkers: 2, faults: { crash: 9 } }))).toEqual([4, 5, 3]);
+    expect(await searchCounts(graph({}, { walkers: 2, faults: { crash: 9 } }))).toEqual([4, 5, 3]);
   });
 
   it("stops a node permanently: it accepts no more requests", async () => {
     // Four states (up or down, at a or b), linked by two crashes and one move.
-    expect(await figures(graph({ a: ["b"] }, { faults: { crash: 1 } }))).toEqual([4, 4, 3]);
+    expect(await searchCounts(graph({ a: ["b"] }, { faults: { crash: 1 } }))).toEqual([4, 4, 3]);
   });
 });
 
@@ -48,13 +48,13 @@ describe("a budget of crashes by role", () => {
     });
 
   it("is spent by nodes of that role alone", async () => {
-    expect(await figures(team({ red: 1 }))).toEqual([3, 3, 2]);
-    expect(await figures(team({ red: 1, blue: 2 }))).toEqual([12, 21, 4]);
+    expect(await searchCounts(team({ red: 1 }))).toEqual([3, 3, 2]);
+    expect(await searchCounts(team({ red: 1, blue: 2 }))).toEqual([12, 21, 4]);
   });
 
   it("is rejected for an unknown role", async () => {
-    const asked = check(team({ green: 1 }));
-    await expect(asked).rejects.toThrow(
+    const result = check(team({ green: 1 }));
+    await expect(result).rejects.toThrow(
       /^scenario only: faults\.crash: unknown name "green" \(known: red, blue\)$/,
     );
   });
@@ -77,7 +77,7 @@ describe("messages to a node that is down", () => {
       },
     },
   });
-  const standing = observe({
+  const status = observe({
     sender: ({ left }) => left,
     reader: ({ log }, { up, inboxEmpty }) => ({ read: log.length, up, inboxEmpty }),
   });
@@ -94,15 +94,15 @@ describe("messages to a node that is down", () => {
       reader: rules.reader({ Note: ({ log }, { n }) => become({ log: [...log, n] }) }),
     },
     properties: {
-      "keeps-nothing-unsent": always(standing, ({ sender, reader }) =>
+      "keeps-nothing-unsent": always(status, ({ sender, reader }) =>
         reader.every(({ read, inboxEmpty }) => read + (inboxEmpty ? 0 : 1) <= 2 - sender[0]!),
       ),
-      "finds-mail-though-down": sometimes(standing, ({ sender, reader }) =>
+      "finds-mail-though-down": sometimes(status, ({ sender, reader }) =>
         reader.some(
           ({ read, up, inboxEmpty }) => sender[0] === 0 && read === 0 && !up && !inboxEmpty,
         ),
       ),
-      "down-with-an-empty-inbox": sometimes(standing, ({ reader }) =>
+      "down-with-an-empty-inbox": sometimes(status, ({ reader }) =>
         reader.some(({ up, inboxEmpty }) => !up && inboxEmpty),
       ),
     },
@@ -128,12 +128,12 @@ describe("messages to a node that is down", () => {
 
 describe("an unlimited budget", () => {
   it("allows a fault any number of times, and adds no states by itself", async () => {
-    const lost = await figures(mail([[1, 1, 1]], { faults: { drop: Infinity } }));
+    const lost = await searchCounts(mail([[1, 1, 1]], { faults: { drop: Infinity } }));
     // Each of the three copies is delivered, lost or in flight.
     expect(lost).toEqual([10, 13, 4]);
     // A finite budget adds the number of losses to the state, but here the rest of the state
     // determines that number.
-    expect(await figures(mail([[1, 1, 1]], { faults: { drop: 3 } }))).toEqual(lost);
+    expect(await searchCounts(mail([[1, 1, 1]], { faults: { drop: 3 } }))).toEqual(lost);
   });
 
   it("is reported if it is never used", async () => {
@@ -144,13 +144,15 @@ describe("an unlimited budget", () => {
 
 describe("a limit on a timer or request", () => {
   it("bounds the number of times that a request or timer fires", async () => {
-    expect(await figures(counter({ add: 9 }))).toEqual([10, 10, 10]);
-    expect(await figures(counter({ add: 9, limits: { Add: 3 } }))).toEqual([4, 4, 4]);
-    expect(await figures(counter({ tick: 9, limits: { Tick: 3 } }))).toEqual([4, 4, 4]);
+    expect(await searchCounts(counter({ add: 9 }))).toEqual([10, 10, 10]);
+    expect(await searchCounts(counter({ add: 9, limits: { Add: 3 } }))).toEqual([4, 4, 4]);
+    expect(await searchCounts(counter({ tick: 9, limits: { Tick: 3 } }))).toEqual([4, 4, 4]);
   });
 
   it("is shared by all nodes", async () => {
-    expect(await figures(counter({ nodes: 2, add: 9, limits: { Add: 3 } }))).toEqual([10, 13, 4]);
+    expect(await searchCounts(counter({ nodes: 2, add: 9, limits: { Add: 3 } }))).toEqual([
+      10, 13, 4,
+    ]);
   });
 
   it("applies to one input and leaves the others unlimited", async () => {
@@ -160,11 +162,11 @@ describe("a limit on a timer or request", () => {
   });
 
   it("is part of the state, even where an action changes nothing else", async () => {
-    expect(await figures(graph({ a: ["a"] }, { limits: { Go: 2 } }))).toEqual([3, 3, 3]);
+    expect(await searchCounts(graph({ a: ["a"] }, { limits: { Go: 2 } }))).toEqual([3, 3, 3]);
   });
 
   it("forbids the action if it is 0, also in replays", async () => {
-    expect(await figures(graph({ a: ["b"] }, { limits: { Go: 0 } }))).toEqual([1, 1, 1]);
+    expect(await searchCounts(graph({ a: ["b"] }, { limits: { Go: 0 } }))).toEqual([1, 1, 1]);
     const low = always(counted, ({ counter: counts }) => counts[0]! < 2);
     const report = await check(
       counter({ add: 9, tick: 9, limits: { Tick: 1, Add: 1 }, properties: { low } }),
@@ -201,13 +203,13 @@ describe("a limit on a timer or request", () => {
       },
       bugs: {},
     });
-    expect(await figures(cars, { scenario: "both" })).toEqual([6, 6, 4]);
-    expect(await figures(cars, { scenario: "dented" })).toEqual([20, 20, 11]);
-    expect(await figures(cars, { scenario: "limited" })).toEqual([3, 3, 3]);
+    expect(await searchCounts(cars, { scenario: "both" })).toEqual([6, 6, 4]);
+    expect(await searchCounts(cars, { scenario: "dented" })).toEqual([20, 20, 11]);
+    expect(await searchCounts(cars, { scenario: "limited" })).toEqual([3, 3, 3]);
   });
 
   it("is rejected for anything but a timer or request", async () => {
-    const asked = check(mail([[1]], { limits: { Note: 1 } }));
-    await expect(asked).rejects.toThrow(UsageError);
+    const result = check(mail([[1]], { limits: { Note: 1 } }));
+    await expect(result).rejects.toThrow(UsageError);
   });
 });

@@ -11,7 +11,7 @@ import {
   vocabulary,
   type Scenario,
 } from "../../../models/language/protocol.ts";
-import { figures, statusOf, stepsOf } from "../../support/toys.ts";
+import { searchCounts, statusOf, stepsOf } from "../../support/toys.ts";
 
 // ── Toy model: a node with a disk, which notifies listeners ─────────────────────────────────────
 
@@ -90,7 +90,7 @@ describe("a crash in the middle of a step", () => {
     const limits = { Sync: 0, Silence: 0 };
     // Six states: initial, written and up, and down with each of the four subsets of messages in
     // flight.
-    expect(await figures(disk(2, { faults, perfect, limits }))).toEqual([6, 6, 2]);
+    expect(await searchCounts(disk(2, { faults, perfect, limits }))).toEqual([6, 6, 2]);
     const report = await check(disk(2, { faults, perfect, limits }, { listen: true, properties }));
     expect(statusOf(report)).toEqual({ half: "met at 3", unwritten: "holds" });
   });
@@ -141,9 +141,9 @@ describe("a restart", () => {
 
   it("needs a separate budget", async () => {
     const limits = { Sync: 0, Silence: 0, Write: 0 };
-    expect(await figures(disk(0, { limits, faults: { crash: 1 } }))).toEqual([2, 2, 2]);
+    expect(await searchCounts(disk(0, { limits, faults: { crash: 1 } }))).toEqual([2, 2, 2]);
     const faults = { crash: 1, restart: 1 };
-    expect(await figures(disk(0, { limits, faults }))).toEqual([3, 3, 3]);
+    expect(await searchCounts(disk(0, { limits, faults }))).toEqual([3, 3, 3]);
   });
 
   it("is possible only for roles that declare durable fields", async () => {

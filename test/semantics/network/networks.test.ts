@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import { always, sometimes } from "../../../models/language/protocol.ts";
-import { figures, logged, mail, stepsOf } from "../../support/toys.ts";
+import { searchCounts, logged, mail, stepsOf } from "../../support/toys.ts";
 
 const writes = (...log: readonly number[]) =>
   sometimes(logged, ({ reader }) => JSON.stringify(reader[0]) === JSON.stringify(log));
@@ -11,7 +11,7 @@ const neverWrites = (note: number) => always(logged, ({ reader }) => !reader[0]?
 describe("a bag (multiset) network", () => {
   it("is the default network", async () => {
     const [named, unnamed] = [mail([[1, 2]], { network: "bag" }), mail([[1, 2]])];
-    expect(await figures(named)).toEqual(await figures(unnamed));
+    expect(await searchCounts(named)).toEqual(await searchCounts(unnamed));
   });
 
   it("delivers in any order, even between one pair of nodes", async () => {
@@ -26,11 +26,11 @@ describe("a bag (multiset) network", () => {
   });
 
   it("delivers two equal copies one by one, as one action each", async () => {
-    expect(await figures(mail([[1, 1]]))).toEqual([3, 3, 3]);
+    expect(await searchCounts(mail([[1, 1]]))).toEqual([3, 3, 3]);
   });
 
   it("distinguishes equal messages of two senders", async () => {
-    expect(await figures(mail([[1], [1]]))).toEqual([4, 5, 3]);
+    expect(await searchCounts(mail([[1], [1]]))).toEqual([4, 5, 3]);
   });
 
   it("keeps messages that are not accepted yet", async () => {
@@ -43,16 +43,16 @@ describe("a bag (multiset) network", () => {
 
 describe("a set network", () => {
   it("can redeliver a message any number of times", async () => {
-    expect(await figures(mail([[1]], { network: "set" }))).toEqual([5, 5, 5]);
+    expect(await searchCounts(mail([[1]], { network: "set" }))).toEqual([5, 5, 5]);
   });
 
   it("holds two equal messages as one", async () => {
     const [once, twice] = [mail([[1]], { network: "set" }), mail([[1, 1]], { network: "set" })];
-    expect(await figures(twice)).toEqual(await figures(once));
+    expect(await searchCounts(twice)).toEqual(await searchCounts(once));
   });
 
   it("delivers two messages in every sequence of up to four deliveries", async () => {
-    expect(await figures(mail([[1, 2]], { network: "set" }))).toEqual([31, 31, 5]);
+    expect(await searchCounts(mail([[1, 2]], { network: "set" }))).toEqual([31, 31, 5]);
   });
 });
 
@@ -66,18 +66,18 @@ describe("a FIFO network", () => {
   it('can be the default ("*") for all message types without an explicit network', async () => {
     const all = [{ "*": "fifo" }, "fifo", { "*": "fifo", Note: "bag" }, "bag"] as const;
     const [others, every, named, bag] = await Promise.all(
-      all.map((network) => figures(mail([[1, 2]], { network }))),
+      all.map((network) => searchCounts(mail([[1, 2]], { network }))),
     );
     expect([others, named]).toEqual([every, bag]);
     expect(others).not.toEqual(named);
   });
 
   it("guarantees no order between two senders", async () => {
-    expect(await figures(mail([[1, 2], [3]], { network: "fifo" }))).toEqual([9, 9, 4]);
+    expect(await searchCounts(mail([[1, 2], [3]], { network: "fifo" }))).toEqual([9, 9, 4]);
   });
 
   it("delivers equal copies one after the other", async () => {
-    expect(await figures(mail([[1, 1, 1]], { network: "fifo" }))).toEqual([4, 4, 4]);
+    expect(await searchCounts(mail([[1, 1, 1]], { network: "fifo" }))).toEqual([4, 4, 4]);
   });
 
   it("discards a head that is not accepted, as a separate action", async () => {
@@ -93,13 +93,13 @@ describe("a FIFO network", () => {
 
   it("discards nothing behind the head", async () => {
     const takes = (_: readonly number[], note: number) => note === 2;
-    expect(await figures(mail([[2, 1]], { network: "fifo", takes }))).toEqual([3, 3, 3]);
+    expect(await searchCounts(mail([[2, 1]], { network: "fifo", takes }))).toEqual([3, 3, 3]);
   });
 });
 
 describe("a blocking queue network", () => {
   it("keeps the order for each pair of nodes", async () => {
-    expect(await figures(mail([[1, 2], [3]], { network: "queue" }))).toEqual([9, 9, 4]);
+    expect(await searchCounts(mail([[1, 2], [3]], { network: "queue" }))).toEqual([9, 9, 4]);
   });
 
   it("blocks until its head is accepted", async () => {
@@ -112,6 +112,6 @@ describe("a blocking queue network", () => {
 
   it("is quiescent if its head is never accepted", async () => {
     const takes = (): boolean => false;
-    expect(await figures(mail([[1, 2]], { network: "queue", takes }))).toEqual([1, 1, 1]);
+    expect(await searchCounts(mail([[1, 2]], { network: "queue", takes }))).toEqual([1, 1, 1]);
   });
 });

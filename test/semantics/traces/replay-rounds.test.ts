@@ -47,8 +47,8 @@ describe("a synchronous trace", () => {
       "step 1: it cannot happen: it is the turn of commander in round 0",
     ],
   ])("is reported as cannot-happen after editing %s", async (_, change, reason) => {
-    const answer = replay(model, await trace(change));
-    expect(answer).toMatchObject({
+    const result = replay(model, await trace(change));
+    expect(result).toMatchObject({
       outcome: "cannot-happen",
       reason: expect.stringMatching(reason),
     });

@@ -9,7 +9,7 @@ import { pathFrom } from "../../../checks/engine/states/path.ts";
 import { distinctStarts } from "../../../checks/engine/states/starts.ts";
 import { tablesOf } from "../../../checks/engine/states/tables.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
-import { claimsOf } from "../../../checks/model/properties/claims.ts";
+import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
 
@@ -18,7 +18,7 @@ describe.each([
   ["rounds", oralMessages],
 ])("a path of %s", (_, model) => {
   const instance = instanceOf(model, {});
-  const claims = claimsOf(instance, undefined, false);
+  const claims = propertiesOf(instance, undefined, false);
   const tables = tablesOf(instance, false);
   const path = pathFrom(distinctStarts(tables)[0]!, 0, []);
 
@@ -29,8 +29,8 @@ describe.each([
   });
 
   it("is rejected as a counterexample if it does not violate the property", () => {
-    const claim = claims.find(({ property }) => property.kind === "always")!;
-    const shown = { claim, claims, minimal: true };
+    const claim = claims.find(({ definition: property }) => property.kind === "always")!;
+    const shown = { property: claim, properties: claims, minimal: true };
     expect(() => counterexampleOf(replayerOf(tables, claims), path, shown)).toThrow(
       `the trace found for "${claim.name}" does not reproduce the result`,
     );

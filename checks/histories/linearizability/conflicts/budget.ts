@@ -1,10 +1,10 @@
 /** Bounds counterexample minimization by steps rather than time, so that it is deterministic. */
-import { type Limits, type Search, takeTurn } from "../decide.ts";
+import { type Limits, type ResumableSearch, takeTurn } from "../decide.ts";
 
 /** Fixed cost of setting up a search, in steps. Each operation adds one more step. */
-const SETTING_UP = 16;
+const SETUP_STEPS = 16;
 /** Large states, such as long queues, are slower: charge one extra step per this many bytes. */
-const BYTES_A_STEP = 128;
+const BYTES_PER_STEP = 128;
 
 export class Budget {
   readonly #limits: Limits;
@@ -29,11 +29,15 @@ export class Budget {
    * @param size the number of operations in the search.
    * @param maxSteps defaults to an eighth of the remaining budget, leaving most for other searches.
    */
-  async run(search: Search, size: number, most = this.#left / 8): Promise<boolean | null> {
+  async run(
+    search: ResumableSearch,
+    size: number,
+    maxSteps = this.#left / 8,
+  ): Promise<boolean | null> {
     const { pacer, bytes } = this.#limits;
     if (await pacer.isOver()) return null;
-    const found = await takeTurn(search, most, pacer, bytes);
-    this.spend(SETTING_UP + size + search.steps + search.bytes / BYTES_A_STEP);
+    const found = await takeTurn(search, maxSteps, pacer, bytes);
+    this.spend(SETUP_STEPS + size + search.steps + search.bytes / BYTES_PER_STEP);
     return typeof found === "boolean" ? found : null;
   }
 }

@@ -3,14 +3,14 @@
  * et al., "Smallest MUS Extraction with Minimal Hitting Set Dualization" (2015): the complement of
  * an orderable subset is a correction set, and every conflict intersects it.
  */
-import { inOrder, type Operation } from "../history.ts";
+import { byInvocation, type Operation } from "../history.ts";
 import type { Budget } from "./budget.ts";
-import { hittingSets } from "./hitting.ts";
+import { hittingSets } from "./hitting-sets.ts";
 import type { Subsets } from "./subsets.ts";
 
 /** Step limit (base, and per operation) for finding a valid order. Refuting takes far more. */
 const STEPS = 256;
-const STEPS_EACH = 4;
+const STEPS_PER_OPERATION = 4;
 
 export class ConflictsBySize {
   /** Whether every candidate subset so far was decided within the step budget. */
@@ -28,67 +28,71 @@ export class ConflictsBySize {
   }
 
   /** Finds at most `maxSize` operations, source writes included, with no valid order; or null. */
-  async find(most: number): Promise<readonly Operation[] | null> {
+  async find(maxSize: number): Promise<readonly Operation[] | null> {
     const candidates = hittingSets({
       sets: this.#corrections,
-      withEach: (operation) => this.#subsets.sourcesOf(operation),
-      most,
+      impliedBy: (operation) => this.#subsets.sourcesOf(operation),
+      maxSize,
       budget: this.#budget,
     });
     for (const some of candidates) {
       const isConflict = await this.#subsets.isConflict(some, this.#budget);
-      if (isConflict === true) return inOrder(some);
+      if (isConflict === true) return byInvocation(some);
       if (isConflict === null) this.isExact = false;
-      else if (some.size < most) await this.#addCorrections([...some], most);
+      else if (some.size < maxSize) await this.#addCorrections([...some], maxSize);
     }
     return null;
   }
 
   /** Adds a correction set for each operation that still fits. Disjoint sets prune the most. */
-  async #addCorrections(ordered: readonly Operation[], most: number): Promise<void> {
+  async #addCorrections(ordered: readonly Operation[], maxSize: number): Promise<void> {
     const kept = [...ordered];
-    for (let size = ordered.length + 1; size <= most; size++) {
-      const correction = await this.#correctionOf(kept, most);
+    for (let size = ordered.length + 1; size <= maxSize; size++) {
+      const correction = await this.#correctionOf(kept, maxSize);
       this.#corrections.push(correction);
       for (const operation of correction) kept.push(operation);
-      if (size === most || correction.length === 0 || !(await this.#isSoonOrdered(kept))) return;
+      if (size === maxSize || correction.length === 0 || !(await this.#findsOrderQuickly(kept)))
+        return;
     }
   }
 
   /** Greedily grows an orderable subset, and returns its complement: a correction set. */
-  async #correctionOf(ordered: readonly Operation[], most: number): Promise<readonly Operation[]> {
+  async #correctionOf(
+    ordered: readonly Operation[],
+    maxSize: number,
+  ): Promise<readonly Operation[]> {
     let kept = ordered;
-    const restOf = async (
+    const rejectedOf = async (
       part: readonly Operation[],
       isTried = false,
     ): Promise<readonly Operation[]> => {
       if (part.length === 0 || this.#budget.isSpent) return part;
-      if (!isTried && (await this.#isSoonOrdered([...kept, ...part]))) {
+      if (!isTried && (await this.#findsOrderQuickly([...kept, ...part]))) {
         kept = [...kept, ...part];
         return [];
       }
       const half = part.length >> 1;
       if (half === 0) return part;
-      const first = await restOf(part.slice(0, half));
-      return [...first, ...(await restOf(part.slice(half), first.length === 0))];
+      const first = await rejectedOf(part.slice(0, half));
+      return [...first, ...(await rejectedOf(part.slice(half), first.length === 0))];
     };
     const taken = new Set(ordered);
     const others = this.#subsets.all.filter((one) => !taken.has(one));
     // Skip reads that depend on too many writes to fit in a conflict of this size.
     const fitting = new Set(
-      others.filter((one) => !this.#budget.isSpent && this.#subsets.countSources(one) <= most),
+      others.filter((one) => !this.#budget.isSpent && this.#subsets.countSources(one) <= maxSize),
     );
     return [
-      ...(await restOf([...fitting].filter((one) => !this.#known.has(one)))),
-      ...(await restOf([...fitting].filter((one) => this.#known.has(one)))),
+      ...(await rejectedOf([...fitting].filter((one) => !this.#known.has(one)))),
+      ...(await rejectedOf([...fitting].filter((one) => this.#known.has(one)))),
       ...others.filter((one) => !fitting.has(one)),
     ];
   }
 
   /** Quick test for a valid order. A false negative only makes a correction set non-minimal. */
-  async #isSoonOrdered(some: readonly Operation[]): Promise<boolean> {
+  async #findsOrderQuickly(some: readonly Operation[]): Promise<boolean> {
     if (some.filter((one) => this.#known.has(one)).length === this.#known.size) return false;
-    const steps = STEPS + STEPS_EACH * some.length;
+    const steps = STEPS + STEPS_PER_OPERATION * some.length;
     return (await this.#subsets.isConflict(some, this.#budget, { steps })) === false;
   }
 }

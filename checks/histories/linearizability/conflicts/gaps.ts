@@ -4,7 +4,7 @@
  * is short however long the history is.
  */
 import type { Operation } from "../history.ts";
-import { ANYTHING } from "../anything.ts";
+import { HAVOC } from "../havoc.ts";
 
 /**
  * Replaces the optional operations in each long gap (an interval in which no required operation is
@@ -14,23 +14,23 @@ import { ANYTHING } from "../anything.ts";
  */
 export const withoutLongGaps = (
   required: readonly Operation[],
-  helpers: readonly Operation[],
-  most: number,
+  support: readonly Operation[],
+  maxPerGap: number,
 ): readonly Operation[] => {
   const kept: Operation[] = [];
   let [next, busyUntil] = [0, -Infinity];
   for (const { start, end } of required) {
     if (end === null) continue;
     const inside: Operation[] = [];
-    for (; next < helpers.length && helpers[next]!.start < start; next++) {
-      const helper = helpers[next]!;
-      (helper.start > busyUntil && helper.end! < start ? inside : kept).push(helper);
+    for (; next < support.length && support[next]!.start < start; next++) {
+      const operation = support[next]!;
+      (operation.start > busyUntil && operation.end! < start ? inside : kept).push(operation);
     }
-    if (inside.length <= most) kept.push(...inside);
-    else kept.push({ ...inside[0]!, call: ANYTHING, answer: null, end: lastEndOf(inside) });
+    if (inside.length <= maxPerGap) kept.push(...inside);
+    else kept.push({ ...inside[0]!, call: HAVOC, answer: null, end: lastEndOf(inside) });
     busyUntil = Math.max(busyUntil, end);
   }
-  return [...kept, ...helpers.slice(next)];
+  return [...kept, ...support.slice(next)];
 };
 
 export const lastEndOf = (operations: readonly Operation[]): number =>

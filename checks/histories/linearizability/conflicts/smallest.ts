@@ -1,15 +1,15 @@
 /** Minimizes a counterexample: finds a smallest set of operations that has no valid order. */
 import type { Limits, Refuted } from "../decide.ts";
-import { inOrder, type Operation, type Question } from "../history.ts";
-import { isOrderedAtOnce, searchFor } from "../question.ts";
+import { byInvocation, type Operation, type HistorySpec } from "../history.ts";
+import { fastPathVerdict, searchFor } from "../dispatch.ts";
 import { Budget } from "./budget.ts";
 import { ConflictsBySize } from "./by-size.ts";
-import { shrunk } from "./shrink.ts";
+import { shrinkConflict } from "./shrink.ts";
 import { Subsets } from "./subsets.ts";
 
 /** Step budget (base, and per operation) for each phase: shrinking, then exact minimization. */
 const STEPS = 2 ** 20;
-const STEPS_EACH = 16;
+const STEPS_PER_OPERATION = 16;
 
 interface Smallest {
   readonly conflict: readonly Operation[];
@@ -20,36 +20,40 @@ interface Smallest {
 export const smallestConflict = async (
   parts: readonly (readonly Operation[])[],
   refuted: Refuted,
-  question: Question,
+  spec: HistorySpec,
   limits: Limits,
 ): Promise<Smallest> => {
-  const subsets = parts.map((part) => new Subsets(part, question));
-  const steps = parts.reduce((sum, { length }) => sum + STEPS_EACH * length, STEPS);
+  const subsets = parts.map((part) => new Subsets(part, spec));
+  const steps = parts.reduce((sum, { length }) => sum + STEPS_PER_OPERATION * length, STEPS);
   const [part, budget] = [subsets[refuted.part]!, new Budget(limits, steps)];
-  const first = await firstConflict(part, refuted, question, budget);
+  const first = await firstConflict(part, refuted, spec, budget);
   const shown = await explained(first, part, budget);
-  return fewestOf(subsets, new Set(shown), new Budget(limits, steps));
+  return minimumOf(subsets, new Set(shown), new Budget(limits, steps));
 };
 
 /** Finds a first counterexample, starting with the operations just before the search failed. */
 const firstConflict = async (
   subsets: Subsets,
   { reached }: Refuted,
-  question: Question,
+  spec: HistorySpec,
   budget: Budget,
 ): Promise<readonly Operation[]> => {
   let conflict: readonly Operation[] = subsets.all
     .filter(({ end }) => (end === null ? reached === Infinity : end <= reached))
     .toSorted((one, other) => (one.end ?? one.start) - (other.end ?? other.start));
-  if (isOrderedAtOnce(subsets.all, question) === false) {
+  if (fastPathVerdict(subsets.all, spec) === false) {
     // The fast path also decides subsets that include all operations they may depend on.
     const isConflict = async (some: readonly Operation[]): Promise<boolean> => {
-      const helped = subsets.withHelpers(some);
-      return (await budget.run(searchFor(helped, question), helped.length)) === false;
+      const supported = subsets.withSupport(some);
+      return (await budget.run(searchFor(supported, spec), supported.length)) === false;
     };
-    conflict = subsets.withHelpers(await shrunk(conflict, isConflict, budget));
+    conflict = subsets.withSupport(await shrinkConflict(conflict, isConflict, budget));
   }
-  return shrunk(conflict, (some) => subsets.isConflict(some, budget, { isRough: true }), budget);
+  return shrinkConflict(
+    conflict,
+    (some) => subsets.isConflict(some, budget, { isApproximate: true }),
+    budget,
+  );
 };
 
 /** Adds a source write for each read in a conflict, then drops operations made redundant. */
@@ -59,14 +63,14 @@ const explained = (
   budget: Budget,
 ): Promise<readonly Operation[]> => {
   const isConflict = async (some: readonly Operation[]): Promise<boolean | null> =>
-    (await subsets.isConflict(some, budget, { isRough: true })) &&
+    (await subsets.isConflict(some, budget, { isApproximate: true })) &&
     subsets.withSources(some).length === some.length;
   // Put reads first, since a write can be removed only after the reads that observe it.
-  return shrunk(subsets.withSources(conflict).toReversed(), isConflict, budget);
+  return shrinkConflict(subsets.withSources(conflict).toReversed(), isConflict, budget);
 };
 
 /** Searches every partition for a smaller set of operations with no valid order, size by size. */
-const fewestOf = async (
+const minimumOf = async (
   subsets: readonly Subsets[],
   known: ReadonlySet<Operation>,
   budget: Budget,
@@ -81,5 +85,5 @@ const fewestOf = async (
     isFewest = !budget.isSpent && searches.every(({ isExact }) => isExact);
     if (budget.isSpent) break;
   }
-  return { conflict: inOrder(known), isFewest };
+  return { conflict: byInvocation(known), isFewest };
 };

@@ -4,8 +4,8 @@
  */
 import { groupedBy } from "../../../base/grouped.ts";
 import type { Json } from "../../../results/trace.ts";
-import { isObservation } from "../calls.ts";
-import type { Operation, Question } from "../history.ts";
+import { isReadOnly } from "../validate.ts";
+import type { Operation, HistorySpec } from "../history.ts";
 import { byKey, observedBy, textOf, writtenBy } from "../values.ts";
 
 export type Groups = readonly (readonly Operation[])[];
@@ -14,7 +14,7 @@ export type GroupsOf = (operation: Operation) => Groups;
 /** Indexes sources: for each part of a response, the group of writes that may have produced it. */
 export const sourcesIn = (
   all: readonly Operation[],
-  { object, initial }: Question,
+  { object, initial }: HistorySpec,
   writersOf: GroupsOf,
 ): GroupsOf => {
   if (object === "lock") return forEachKey(all, acquiresIn);
@@ -31,7 +31,7 @@ export const sourcesIn = (
  * The candidate source writes to show with a read, in groups, latest first. Writes invoked after
  * the read completed are used only if there are no others.
  */
-export const shownBeside = (operation: Operation, sourcesOf: GroupsOf): Groups =>
+export const candidateSources = (operation: Operation, sourcesOf: GroupsOf): Groups =>
   sourcesOf(operation).flatMap((group) => {
     const others = group.filter((other) => other !== operation);
     const early = others.filter(({ start }) => start < (operation.end ?? Infinity));
@@ -76,9 +76,9 @@ export const writersIn = (all: readonly Operation[]): GroupsOf =>
 
 /** Indexes writes by value. With appends, a string maps to the writes of each of its substrings. */
 export const writesIn = (part: readonly Operation[]): ((value: Json) => Groups) => {
-  const writes = part.filter((one) => writtenBy(one) !== undefined && !isObservation(one));
+  const writes = part.filter((one) => writtenBy(one) !== undefined && !isReadOnly(one));
   const byValue = groupedBy(writes, (write) => textOf(writtenBy(write)!));
-  const inside = writes.some(({ call }) => call.do === "append") ? textsInside(writes) : null;
+  const inside = writes.some(({ call }) => call.do === "append") ? substringWrites(writes) : null;
   return (value) =>
     inside !== null && typeof value === "string"
       ? inside(value)
@@ -86,7 +86,7 @@ export const writesIn = (part: readonly Operation[]): ((value: Json) => Groups) 
 };
 
 /** Returns a function that finds, in one pass over a string, the writes of its substrings. */
-const textsInside = (writes: readonly Operation[]): ((text: string) => Groups) => {
+const substringWrites = (writes: readonly Operation[]): ((text: string) => Groups) => {
   const ofTexts = writes.filter((write) => typeof writtenBy(write) === "string");
   const byText = groupedBy(ofTexts, (write) => writtenBy(write) as string);
   const lengths = [...new Set([...byText.keys()].map(({ length }) => length))].filter(Boolean);

@@ -2,16 +2,16 @@
  * Tests subsets of a history for conflicts. A subset is a conflict if it has no valid order,
  * whichever other operations of the history are added. Conflicts are thus closed under supersets.
  */
-import { inOrder, type Operation, type Question } from "../history.ts";
-import { isOrderedAtOnce, orderSearch, searchFor } from "../question.ts";
+import { byInvocation, type Operation, type HistorySpec } from "../history.ts";
+import { fastPathVerdict, orderSearch, searchFor } from "../dispatch.ts";
 import type { Budget } from "./budget.ts";
 import { lastEndOf, withoutLongGaps } from "./gaps.ts";
-import { helpersIn } from "./helpers.ts";
+import { supportIn } from "./support.ts";
 import {
   closureOf,
   type Groups,
   type GroupsOf,
-  shownBeside,
+  candidateSources,
   sourcesIn,
   writersIn,
 } from "./sources.ts";
@@ -19,34 +19,34 @@ import {
 /** An approximate check abstracts away gaps with more than this many optional operations. */
 const GAP = 32;
 /** Cost model: collecting this many related operations takes about as long as one search step. */
-const HELPERS_A_STEP = 8;
+const OPERATIONS_PER_STEP = 8;
 
 /** Options that make a conflict test faster, but more often inconclusive. */
 interface Effort {
   /** Return null if the result depends on a long run of operations outside the subset. */
-  readonly isRough?: boolean;
+  readonly isApproximate?: boolean;
   /** The step limit for a single search. */
   readonly steps?: number;
 }
 
 export class Subsets {
   readonly all: readonly Operation[];
-  readonly #question: Question;
+  readonly #spec: HistorySpec;
   readonly #sourcesOf: GroupsOf;
-  readonly #helpersOf: GroupsOf;
+  readonly #supportOf: GroupsOf;
 
   /** @param all the operations to draw subsets from; for linearizability, those of one key. */
-  constructor(all: readonly Operation[], question: Question) {
-    this.all = inOrder(all);
-    this.#question = question;
+  constructor(all: readonly Operation[], spec: HistorySpec) {
+    this.all = byInvocation(all);
+    this.#spec = spec;
     const writersOf = writersIn(this.all);
-    this.#sourcesOf = sourcesIn(this.all, question, writersOf);
-    this.#helpersOf = helpersIn(this.all, question, writersOf);
+    this.#sourcesOf = sourcesIn(this.all, spec, writersOf);
+    this.#supportOf = supportIn(this.all, spec, writersOf);
   }
 
   /** The groups of writes that an operation may have read. A conflict includes one from each. */
   sourcesOf(operation: Operation): Groups {
-    return shownBeside(operation, this.#sourcesOf);
+    return candidateSources(operation, this.#sourcesOf);
   }
 
   /** Counts an operation's groups of source writes without copying them. */
@@ -61,11 +61,11 @@ export class Subsets {
     for (const operation of all)
       for (const group of this.sourcesOf(operation))
         if (!group.some((source) => all.has(source))) all.add(group[0]!);
-    return inOrder(all);
+    return byInvocation(all);
   }
 
-  withHelpers(some: Iterable<Operation>): readonly Operation[] {
-    return inOrder(closureOf(some, this.#helpersOf));
+  withSupport(some: Iterable<Operation>): readonly Operation[] {
+    return byInvocation(closureOf(some, this.#supportOf));
   }
 
   /**
@@ -77,53 +77,53 @@ export class Subsets {
     budget: Budget,
     effort: Effort = {},
   ): Promise<boolean | null> {
-    const required = inOrder(closureOf(some, (one) => this.#onlySourcesOf(one, budget)));
+    const required = byInvocation(closureOf(some, (one) => this.#onlySourcesOf(one, budget)));
     if (budget.isSpent) return null;
     const isOrderedAlone = await budget.run(
-      searchFor(required, this.#question),
+      searchFor(required, this.#spec),
       required.length,
       effort.steps,
     );
     if (isOrderedAlone === true) return false;
-    const helped = this.withHelpers(required);
-    budget.spend(helped.length / HELPERS_A_STEP);
+    const supported = this.withSupport(required);
+    budget.spend(supported.length / OPERATIONS_PER_STEP);
     const isOrdered =
-      helped.length === required.length
+      supported.length === required.length
         ? isOrderedAlone
-        : await this.#isOrderedWith(required, helped, budget, effort);
+        : await this.#isOrderedWith(required, supported, budget, effort);
     return isOrdered === null ? null : !isOrdered;
   }
 
   /** The writes that an operation must have read. Costs budget: a long string has thousands. */
   #onlySourcesOf(operation: Operation, budget: Budget): Groups {
     const groups = budget.isSpent ? [] : this.#sourcesOf(operation);
-    budget.spend(groups.length / HELPERS_A_STEP);
+    budget.spend(groups.length / OPERATIONS_PER_STEP);
     return groups.filter(({ length }) => length === 1);
   }
 
   async #isOrderedWith(
     required: readonly Operation[],
-    helped: readonly Operation[],
+    supported: readonly Operation[],
     budget: Budget,
-    { isRough = false, steps }: Effort,
+    { isApproximate = false, steps }: Effort,
   ): Promise<boolean | null> {
-    const question = this.#question;
-    if (isOrderedAtOnce(helped, question) === true) return true;
+    const spec = this.#spec;
+    if (fastPathVerdict(supported, spec) === true) return true;
     const isRequired = new Set(required);
     const isOptional = (one: Operation): boolean => one.end !== null && !isRequired.has(one);
-    const fixed = helped.filter((one) => !isOptional(one));
-    const isOrderedWith = (helpers: readonly Operation[]): Promise<boolean | null> => {
-      const all = [...fixed, ...helpers];
+    const fixed = supported.filter((one) => !isOptional(one));
+    const isOrderedWith = (support: readonly Operation[]): Promise<boolean | null> => {
+      const all = [...fixed, ...support];
       const search =
-        helpers.length === 0 ? searchFor(all, question) : orderSearch(all, question, isOptional);
+        support.length === 0 ? searchFor(all, spec) : orderSearch(all, spec, isOptional);
       return budget.run(search, all.length, steps);
     };
-    if (question.guarantee !== "linearizable") return isOrderedWith(helped.filter(isOptional));
+    if (spec.guarantee !== "linearizable") return isOrderedWith(supported.filter(isOptional));
     const last = lastEndOf(required);
-    const helpers = helped.filter((one) => isOptional(one) && one.start <= last);
-    const few = withoutLongGaps(required, helpers, GAP);
-    if (few.length === helpers.length) return isOrderedWith(helpers);
+    const support = supported.filter((one) => isOptional(one) && one.start <= last);
+    const few = withoutLongGaps(required, support, GAP);
+    if (few.length === support.length) return isOrderedWith(support);
     if ((await isOrderedWith(few)) === false) return false;
-    return isRough ? null : isOrderedWith(helpers);
+    return isApproximate ? null : isOrderedWith(support);
   }
 }

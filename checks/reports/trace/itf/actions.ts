@@ -6,7 +6,7 @@ import { integer, itfOf, NOTHING, recordOf, setOf, variantOf, type Itf } from ".
 /** The value of the ITF variable `action` in the initial state. */
 export const START: Itf = variantOf("init", NOTHING);
 
-type Said = { readonly tag: string; readonly payload: Json };
+type Tagged = { readonly tag: string; readonly payload: Json };
 type Fields = readonly (readonly [name: string, value: Itf])[];
 
 /** Encodes a step as an ITF variant tagged with its action kind, with only that kind's fields. */
@@ -16,7 +16,7 @@ export const actionOf = (instance: Instance, step: Step): Itf => {
   const fields: Fields = [
     ...field("node", node),
     ...field("from", from),
-    ...field("message", step.message && toldOf(instance, step, step.message)),
+    ...field("message", step.message && eventOf(instance, step, step.message)),
     ...turnOf(instance, step),
     ...(side.length === 0 ? [] : field("side", setOf(side))),
     ...(partners.length === 0 ? [] : field("partners", setOf(partners.map((one) => one.node)))),
@@ -31,7 +31,7 @@ export const messageOf = (instance: Instance, message: Message): Itf =>
   recordOf([
     ["from", message.from],
     ["to", message.to],
-    ["message", saidOf(instance, message.to, message)],
+    ["message", receivedOf(instance, message.to, message)],
   ]);
 
 const field = (name: string, value: Itf | null): Fields => (value === null ? [] : [[name, value]]);
@@ -41,7 +41,7 @@ const turnOf = (instance: Instance, { round, node, reads }: Step): Fields => {
   const read = ({ from, message, lie }: Read): Itf =>
     recordOf([
       ["from", from],
-      ["message", message === null ? NOTHING : saidOf(instance, node, message)],
+      ["message", message === null ? NOTHING : receivedOf(instance, node, message)],
       ["lie", lie],
     ]);
   return [
@@ -53,27 +53,27 @@ const turnOf = (instance: Instance, { round, node, reads }: Step): Fields => {
 const sentOf = (instance: Instance, sent: Sent): Itf =>
   recordOf([
     ["to", sent.to],
-    ["message", saidOf(instance, sent.to, sent)],
+    ["message", receivedOf(instance, sent.to, sent)],
   ]);
 
 const MESSAGES: ReadonlySet<Step["action"]> = new Set(["deliver", "discard", "drop", "duplicate"]);
 
 /** Encodes the event of a step: a message, timer, request or joint step. */
-const toldOf = (instance: Instance, { action, node }: Step, said: Said): Itf => {
-  if (MESSAGES.has(action)) return saidOf(instance, node, said);
+const eventOf = (instance: Instance, { action, node }: Step, tagged: Tagged): Itf => {
+  if (MESSAGES.has(action)) return receivedOf(instance, node, tagged);
   const inputs = nodeOf(instance, node)?.inputs ?? [];
-  return typed(said, inputs.find(({ tag }) => tag === said.tag)?.shape);
+  return typed(tagged, inputs.find(({ tag }) => tag === tagged.tag)?.shape);
 };
 
 /** Encodes a message in ITF, using the schema that its receiver declares for it. */
-const saidOf = (instance: Instance, to: string | null, said: Said): Itf => {
+const receivedOf = (instance: Instance, to: string | null, tagged: Tagged): Itf => {
   const receives = nodeOf(instance, to)?.receives ?? [];
-  return typed(said, receives.find(({ tag }) => tag === said.tag)?.shape);
+  return typed(tagged, receives.find(({ tag }) => tag === tagged.tag)?.shape);
 };
 
 const nodeOf = ({ nodes, indexOf }: Instance, name: string | null): Node | undefined =>
   nodes[indexOf.get(name ?? "") ?? -1];
 
 /** Encodes a payload by its schema. A joint step has neither fields nor a schema. */
-const typed = ({ tag, payload }: Said, shape: Node["shape"] | undefined): Itf =>
+const typed = ({ tag, payload }: Tagged, shape: Node["shape"] | undefined): Itf =>
   variantOf(tag, itfOf(shape ?? { kind: "struct", fields: [] }, payload));

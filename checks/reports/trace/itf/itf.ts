@@ -6,11 +6,11 @@ import { Interpreter } from "../../../semantics/interpreter/interpreter.ts";
 import { endOf } from "../../../semantics/traces/replay.ts";
 import type { World } from "../../../semantics/interpreter/world.ts";
 import type { Instance } from "../../../model/instance.ts";
-import { claimsOf, readsHistory } from "../../../model/properties/claims.ts";
+import { propertiesOf, readsHistory } from "../../../model/properties/checked-property.ts";
 import { shapeOf } from "../../../model/schema/read.ts";
 import { toJson, toJsonRecord } from "../../../model/schema/to-json.ts";
 import type { Counterexample, Json } from "../../../results/trace.ts";
-import { changedBy } from "../../../semantics/explanation/endings.ts";
+import { changedBy } from "../../../semantics/explanation/step-effects.ts";
 import { jsonText } from "../../text/terminal.ts";
 import { actionOf, messageOf, START } from "./actions.ts";
 import { integer, itfOf, mapOf, setOf, tupleOf, type Itf } from "./values.ts";
@@ -45,13 +45,15 @@ const parametersOf = ({ model, parameters }: Instance): Variables => ({
 const statesOf = (instance: Instance, trace: Counterexample): readonly Variables[] => {
   const actions = [START, ...trace.steps.map((step) => actionOf(instance, step))];
   const locals = localsOf(instance, trace);
-  const around = instance.inRounds ? actions.map(() => ({})) : surroundingsOf(instance, trace);
+  const environments = instance.inRounds
+    ? actions.map(() => ({}))
+    : environmentsOf(instance, trace);
   const hasTraitors = instance.inRounds || trace.traitors.length > 0;
   return actions.map((action, at) => ({
     step: integer(at),
     action,
     nodes: locals[at]!,
-    ...around[at]!,
+    ...environments[at]!,
     ...(hasTraitors && { traitors: setOf(trace.traitors) }),
   }));
 };
@@ -77,16 +79,16 @@ const localsOf = ({ nodes }: Instance, { initial, steps }: Counterexample): read
  * Replays the trace to derive the state that its steps do not record: messages in flight,
  * partitioned links, which nodes are up, and the history variable.
  */
-const surroundingsOf = (instance: Instance, trace: Counterexample): readonly Variables[] => {
-  const claims = trace.why === null ? [] : claimsOf(instance, [trace.why.property], false);
+const environmentsOf = (instance: Instance, trace: Counterexample): readonly Variables[] => {
+  const properties = trace.why === null ? [] : propertiesOf(instance, [trace.why.property], false);
   // Update the history variable only if the property reads it: otherwise the search never ran its
   // recorders, and they may throw.
-  const interpreter = new Interpreter(instance, readsHistory(instance, claims));
+  const interpreter = new Interpreter(instance, readsHistory(instance, properties));
   const taken = follow(interpreter, endOf(interpreter, trace));
-  return taken.map(({ world }) => surroundingOf(interpreter, world));
+  return taken.map(({ world }) => environmentOf(interpreter, world));
 };
 
-const surroundingOf = (interpreter: Interpreter, world: World): Variables => {
+const environmentOf = (interpreter: Interpreter, world: World): Variables => {
   const { instance } = interpreter;
   const { nodes } = instance;
   const id = (index: number): string => nodes[index]!.id;

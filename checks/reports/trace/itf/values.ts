@@ -7,7 +7,7 @@ import type { Json } from "../../../results/trace.ts";
 import { memberOf } from "../../../model/schema/json.ts";
 import type { Field, Shape } from "../../../model/schema/shape.ts";
 import { isRecord } from "../../../base/records.ts";
-import { isList } from "../../../model/schema/cut.ts";
+import { isList } from "../../../model/schema/truncate.ts";
 
 export type Itf = string | boolean | readonly Itf[] | { readonly [field: string]: Itf };
 

@@ -34,8 +34,8 @@ export const eventsOf = (instance: Instance, trace: Counterexample): readonly Ev
   const last = nodes.map((_, at) => [at + 1] as readonly number[]);
   for (const [index, step] of trace.steps.entries()) {
     const follows = predecessors[nodes.length + index]!.flatMap((earlier) => last[earlier - 1]!);
-    const told = describe(step, index);
-    last.push(told === null ? follows : enterStep(log, step, told, follows));
+    const texts = describe(step, index);
+    last.push(texts === null ? follows : enterStep(log, step, texts, follows));
   }
   return log.events;
 };

@@ -1,15 +1,15 @@
 /** Renders the events of a ShiViz log: one line each, which names the step. */
 import type { Counterexample, Json, Read, Step } from "../../../results/trace.ts";
-import { printShort } from "../../../model/schema/cut.ts";
-import { changedBy } from "../../../semantics/explanation/endings.ts";
-import { liesText } from "../../text/figures.ts";
+import { printShort } from "../../../model/schema/truncate.ts";
+import { changedBy } from "../../../semantics/explanation/step-effects.ts";
+import { liesText } from "../../text/numbers.ts";
 import { counted } from "../../../base/counted.ts";
-import { harmlessReport } from "../../text/harmless-report.ts";
+import { sanitizeReport } from "../../text/sanitize-report.ts";
 import { messageText } from "../message-text.ts";
 import { rangesOf } from "../swimlane/lanes.ts";
 import { describeAction } from "../steps-text.ts";
 import type { StepDescription } from "../swimlane/swimlane.ts";
-import { harmless, plain, untied } from "../../text/terminal.ts";
+import { sanitize, plain, breakable } from "../../text/terminal.ts";
 import { turnDescriber } from "../turns-text.ts";
 
 /** Descriptions of the ShiViz events that one trace step produces. */
@@ -34,10 +34,13 @@ export const startText = (trace: Counterexample, node: string): string => {
   const start = trace.traitors.includes(node)
     ? `${node} is a traitor`
     : `${node} is ${isDown ? "down: " : ""}${printShort(trace.initial[node] ?? null, MAX_STATE)}`;
-  return lineOf("initially", [start, ...cutText(trace, node), ...sent].join("; "));
+  return lineOf("initially", [start, ...partitionText(trace, node), ...sent].join("; "));
 };
 
-const cutText = ({ apart = [], initial }: Counterexample, node: string): readonly string[] => {
+const partitionText = (
+  { apart = [], initial }: Counterexample,
+  node: string,
+): readonly string[] => {
   if (!apart.includes(node)) return [];
   const others = Object.keys(initial).filter((one) => !apart.includes(one));
   return [`partitioned from ${rangesOf(others)}`];
@@ -50,7 +53,7 @@ const cutText = ({ apart = [], initial }: Counterexample, node: string): readonl
 export const eventDescriber = (
   trace: Counterexample,
 ): ((step: Step, index: number) => EventTexts | null) => {
-  const shown = harmlessReport(trace);
+  const shown = sanitizeReport(trace);
   const before: Record<string, Json> = { ...shown.initial };
   const describeTurn = turnDescriber();
   return (step, index) => {
@@ -64,7 +67,7 @@ export const eventDescriber = (
     const number = `step ${index + 1}`;
     return {
       text: lineOf(number, joinedText(description)),
-      said: sayingsOf(step, trace.traitors, number),
+      said: traitorEventsOf(step, trace.traitors, number),
       joined: step.partners.map(({ node }) =>
         lineOf(number, `${node} takes part in the joint step of ${step.node ?? "nobody"}`),
       ),
@@ -75,10 +78,10 @@ export const eventDescriber = (
 /** Joins a description into one line, without the double space that marks a lie on a terminal. */
 const joinedText = ({ sentence, details }: Pick<StepDescription, "sentence" | "details">): string =>
   [sentence, ...details]
-    .map((part) => untied(plain(part)).trim().replace("  << LIE:", " << LIE:"))
+    .map((part) => breakable(plain(part)).trim().replace("  << LIE:", " << LIE:"))
     .join("; ");
 
-const sayingsOf = (
+const traitorEventsOf = (
   { node, reads }: Step,
   traitors: readonly string[],
   number: string,
@@ -105,4 +108,4 @@ const saidText = (reads: readonly Read[]): string => {
  * Renders one line. The prefix with the colon keeps ShiViz from parsing the line as a host with its
  * clock, whatever the nodes are called.
  */
-const lineOf = (about: string, what: string): string => harmless(`${about}: ${what}`);
+const lineOf = (about: string, what: string): string => sanitize(`${about}: ${what}`);

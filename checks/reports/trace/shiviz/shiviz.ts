@@ -2,10 +2,10 @@
  * Renders a trace as a log for ShiViz, which draws the happens-before relation from vector clocks:
  * https://bestchai.bitbucket.io/shiviz. An event is two lines, as ShiViz parses them by default.
  */
-import { clocksOf } from "../../../semantics/explanation/past.ts";
+import { clocksOf } from "../../../semantics/explanation/causal-past.ts";
 import type { Instance } from "../../../model/instance.ts";
 import type { Counterexample } from "../../../results/trace.ts";
-import { harmless } from "../../text/terminal.ts";
+import { sanitize } from "../../text/terminal.ts";
 import { eventsOf } from "./event-log.ts";
 
 /** Default regular expression of ShiViz for events. */
@@ -26,7 +26,7 @@ export const shivizText = (instance: Instance, trace: Counterexample, end: strin
       const count = clocks[at]![place]!;
       return count === 0 ? [] : [[name, count] as const];
     });
-    const ends = at === events.length - 1 ? `; ${harmless(end)}` : "";
+    const ends = at === events.length - 1 ? `; ${sanitize(end)}` : "";
     return [`${text}${ends}`, `${hosts[host]} ${JSON.stringify(Object.fromEntries(clock))}`];
   });
   return [PARSER, DELIMITER, ...lines, ""].join("\n");
@@ -39,7 +39,7 @@ export const shivizText = (instance: Instance, trace: Counterexample, end: strin
 const hostsFor = (names: readonly string[]): readonly string[] => {
   const hosts: string[] = [];
   for (const name of names) {
-    let host = harmless(name).replaceAll(/\s/g, "_");
+    let host = sanitize(name).replaceAll(/\s/g, "_");
     while (host === "" || host in {} || hosts.includes(host)) host += "_";
     hosts.push(host);
   }

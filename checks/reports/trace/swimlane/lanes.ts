@@ -8,14 +8,14 @@ export interface Lanes {
   /** Width of the left margin, which holds the step number and its `~` mark. */
   readonly start: number;
   /** Width available for the description of a step. */
-  readonly room: number;
+  readonly textWidth: number;
   /** Whether step descriptions go below the lanes, because they do not fit beside them. */
   readonly isBelow: boolean;
 }
 
 /** Minimum width of a step description; any narrower, and it wraps at almost every word. */
-const MIN_ROOM = 32;
-const PREFERRED_ROOM = 50;
+const MIN_TEXT_WIDTH = 32;
+const PREFERRED_TEXT_WIDTH = 50;
 const GAPS = [6, 5, 4, 3, 2] as const;
 const USUAL_GAP = 4;
 /** Indentation of a step description that is printed below the lanes. */
@@ -23,18 +23,18 @@ const BELOW = 6;
 
 export const lanesFor = (nodes: readonly string[], steps: number, width: number): Lanes => {
   const start = 2 + String(steps).length + 1;
-  const roomAt = (gap: number): number => width - start - widthOf(nodes, gap);
+  const textWidthAt = (gap: number): number => width - start - widthOf(nodes, gap);
   const longest = Math.max(0, ...nodes.map(({ length }) => length));
   const wide = GAPS.findLast((gap) => gap >= USUAL_GAP && gap > longest);
   const beside = [...(wide === undefined ? [] : [wide]), ...GAPS.filter((gap) => gap <= USUAL_GAP)];
   const gap =
-    beside.find((one) => roomAt(one) >= PREFERRED_ROOM) ??
-    beside.findLast((one) => roomAt(one) >= MIN_ROOM);
-  if (gap !== undefined) return { nodes, gap, start, room: roomAt(gap), isBelow: false };
-  const below = beside.find((one) => roomAt(one) >= 0);
+    beside.find((one) => textWidthAt(one) >= PREFERRED_TEXT_WIDTH) ??
+    beside.findLast((one) => textWidthAt(one) >= MIN_TEXT_WIDTH);
+  if (gap !== undefined) return { nodes, gap, start, textWidth: textWidthAt(gap), isBelow: false };
+  const below = beside.find((one) => textWidthAt(one) >= 0);
   return below === undefined
-    ? { nodes: [], gap: USUAL_GAP, start, room: width - start, isBelow: false }
-    : { nodes, gap: below, start, room: width - BELOW, isBelow: true };
+    ? { nodes: [], gap: USUAL_GAP, start, textWidth: width - start, isBelow: false }
+    : { nodes, gap: below, start, textWidth: width - BELOW, isBelow: true };
 };
 
 /** Returns the width of all lanes. One column on either side is for marks beside a lane. */
@@ -103,10 +103,10 @@ export const rangesOf = (nodes: readonly string[]): string => {
     if (run !== undefined && last !== undefined && follows(last, node)) run.push(node);
     else runs.push([node]);
   }
-  const told = runs.flatMap((run) =>
+  const names = runs.flatMap((run) =>
     run.length > MAX_NAMED ? [`${run[0] ?? ""} ... ${run.at(-1) ?? ""}`] : run,
   );
-  return told.join(", ");
+  return names.join(", ");
 };
 
 const follows = (node: string, next: string): boolean =>

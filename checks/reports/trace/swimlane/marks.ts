@@ -29,7 +29,7 @@ export const drawLanes = (lanes: Lanes, down: ReadonlySet<string>): string =>
   emptyPicture(lanes, down).join("");
 
 /** Draws the initial network partition as a swimlane row. */
-export const drawCut = (lanes: Lanes, side: readonly string[]): string => {
+export const drawInitialPartition = (lanes: Lanes, side: readonly string[]): string => {
   const picture = emptyPicture(lanes, new Set());
   drawPartition(picture, lanes, side, MARKS.otherSide);
   return picture.join("");

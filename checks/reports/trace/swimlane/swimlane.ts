@@ -3,20 +3,20 @@
  * step.
  */
 import type { Counterexample, Json, Step } from "../../../results/report.ts";
-import { changedBy, downBy } from "../../../semantics/explanation/endings.ts";
+import { changedBy, downBy } from "../../../semantics/explanation/step-effects.ts";
 import {
   folded,
   lengthOf,
   paint,
   plain,
-  tied,
-  untied,
+  nonBreaking,
+  breakable,
   widthMax,
   wrapped,
 } from "../../text/terminal.ts";
 import { LOOP_HEADING } from "../../text/loop-heading.ts";
 import { headingOf, lanesFor, rangesOf, type Lanes } from "./lanes.ts";
-import { drawCut, drawLanes, drawStep } from "./marks.ts";
+import { drawInitialPartition, drawLanes, drawStep } from "./marks.ts";
 
 /** Description of a step: a sentence, further clauses, and the source locations of its rules. */
 export interface StepDescription {
@@ -77,7 +77,7 @@ export const swimlane = (
   let round: number | null = null;
   return [
     ...headingOf(lanes, trace.traitors, width),
-    ...cutAtFirst(trace, lanes),
+    ...initialPartitionRow(trace, lanes),
     ...rows.flatMap((row) => {
       const isNew = row.step.round !== round;
       round = row.step.round;
@@ -94,10 +94,10 @@ export const swimlane = (
 };
 
 /** Renders a row above the first step that shows the initial partition, if any. */
-const cutAtFirst = ({ apart }: Drawn, lanes: Lanes): readonly string[] =>
+const initialPartitionRow = ({ apart }: Drawn, lanes: Lanes): readonly string[] =>
   apart === undefined || lanes.nodes.length === 0
     ? []
-    : [`${" ".repeat(lanes.start)}${drawCut(lanes, apart)}`.trimEnd()];
+    : [`${" ".repeat(lanes.start)}${drawInitialPartition(lanes, apart)}`.trimEnd()];
 
 /** Lists the nodes that have no lane: idle ones, and those that are down throughout the trace. */
 const idleText = (idle: readonly string[], down: readonly string[] = []): string => {
@@ -154,10 +154,10 @@ const linesOf = (row: Row, lanes: Lanes, isPast: boolean): readonly string[] => 
   const label = `${isPast ? " " : "~"}${number}`.padStart(start - 1);
   const picture = `${label} ${drawStep(step, lanes, before)}`;
   const later = `${" ".repeat(start)}${drawLanes(lanes, after)}`;
-  const told = descriptionLines(description, lanes.room);
+  const texts = descriptionLines(description, lanes.textWidth);
   const lines = isBelow
-    ? [picture, ...told.map((line) => `      ${line}`)]
-    : told.map((line, at) => (at === 0 ? picture : later) + line);
+    ? [picture, ...texts.map((line) => `      ${line}`)]
+    : texts.map((line, at) => (at === 0 ? picture : later) + line);
   return lines.map((line) => (isPast ? line : paint("faint", plain(line))).trimEnd());
 };
 
@@ -165,21 +165,21 @@ const DETAIL = "  ";
 
 const descriptionLines = (
   { sentence, details, places }: StepDescription,
-  room: number,
+  textWidth: number,
 ): readonly string[] => {
   const lines = [
-    ...folded(sentence, 2, room),
+    ...folded(sentence, 2, textWidth),
     ...details.flatMap((detail) =>
-      folded(detail, 2, room - DETAIL.length).map((line) => DETAIL + line),
+      folded(detail, 2, textWidth - DETAIL.length).map((line) => DETAIL + line),
     ),
   ];
-  const shown = places.map(tied).join(", ");
+  const shown = places.map(nonBreaking).join(", ");
   const last = lines.at(-1) ?? "";
   if (shown === "") return lines;
-  return lengthOf(last) + 2 + lengthOf(shown) <= room
-    ? [...lines.slice(0, -1), `${last}  ${paint("faint", untied(shown))}`]
+  return lengthOf(last) + 2 + lengthOf(shown) <= textWidth
+    ? [...lines.slice(0, -1), `${last}  ${paint("faint", breakable(shown))}`]
     : [
         ...lines,
-        ...folded(shown, 2, room - DETAIL.length).map((line) => DETAIL + paint("faint", line)),
+        ...folded(shown, 2, textWidth - DETAIL.length).map((line) => DETAIL + paint("faint", line)),
       ];
 };

@@ -1,0 +1,139 @@
+/** Validates calls into the implementation under test, which may throw or return anything. */
+import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import type { Send } from "../../../models/language/protocol.ts";
+import { OutsideSchema } from "../../base/errors.ts";
+import { firstDifference } from "../../model/difference.ts";
+import type { Node } from "../../model/instance.ts";
+import { isInOrder } from "../../model/network-kinds.ts";
+import { isPromise } from "../../base/thenable.ts";
+import { throwLocation } from "../../base/host/host.ts";
+import { described } from "../../model/schema/print.ts";
+
+/**
+ * Thrown when the implementation throws, or returns a value outside the model's schemas. Reported
+ * as a conformance difference.
+ */
+export class InvalidResult extends Error {
+  override readonly name = "InvalidResult";
+  readonly field: string | null;
+  constructor(message: string, field: string | null) {
+    super(message);
+    this.field = field;
+  }
+}
+
+/**
+ * Calls into the implementation under test.
+ * @param field the field to report an error under; null if the caller validates the result.
+ * @throws InvalidResult if the call throws, or returns a Promise while `field` is set.
+ */
+export const callImplementation = <T>(field: string | null, call: () => T): T => {
+  let result: T;
+  try {
+    result = call();
+  } catch (error) {
+    if (!(error instanceof Error)) throw new InvalidResult(`it throws: ${String(error)}`, field);
+    const place = throwLocation(error);
+    const where = place === null ? "" : ` (${place})`;
+    throw new InvalidResult(`it throws: ${error.message}${where}`, field);
+  }
+
+  if (field !== null && isPromise(result)) throw new InvalidResult("it is asynchronous", field);
+  return result;
+};
+
+/**
+ * Encodes a state returned by the implementation as canonical bytes.
+ * @throws InvalidResult naming the field that violates the schema.
+ */
+export const encoded = (node: Node, state: unknown, what: "state" | "durable"): Uint8Array => {
+  try {
+    return node.state.encode(state);
+  } catch (error) {
+    if (!(error instanceof OutsideSchema)) throw error;
+    const after = what === "durable" ? " after a restart" : "";
+    const path = error.path === "" ? what : `${what}.${error.path}`;
+    throw new InvalidResult(`its state${after} is outside the schema: ${error.message}`, path);
+  }
+};
+
+/** Returns a state as rules receive it, with sets and maps in canonical order. */
+export const canonical = (node: Node, state: unknown, what: "state" | "durable"): object =>
+  node.state.decode(encoded(node, state, what)) as object;
+
+/**
+ * Validates the list of outgoing messages that the implementation returned.
+ * @throws InvalidResult
+ */
+export const sendsIn = (result: unknown): readonly Send[] => {
+  if (!Array.isArray(result))
+    throw new InvalidResult(
+      `expected a list of sent messages, actual ${described(result)}`,
+      "sends",
+    );
+  const invalid = result.findIndex((send: unknown) => !isSend(send));
+  if (invalid < 0) return result;
+  const expected = "expected { to: [...], tag, payload }";
+  throw new InvalidResult(`${expected}, actual ${described(result[invalid])}`, `sends[${invalid}]`);
+};
+
+const isSend = (send: unknown): send is Send =>
+  typeof send === "object" &&
+  send !== null &&
+  "to" in send &&
+  Array.isArray(send.to) &&
+  "tag" in send &&
+  typeof send.tag === "string" &&
+  "payload" in send;
+
+/** Whether two lists are equal as multisets. */
+const sameMembers = (a: readonly number[], b: readonly number[]): boolean => {
+  if (a.length !== b.length) return false;
+  if (a.length < 2) return a[0] === b[0];
+  const [left, right] = [a.toSorted(byValue), b.toSorted(byValue)];
+  return left.every((one, at) => one === right[at]);
+};
+
+const byValue = (a: number, b: number): number => a - b;
+
+/**
+ * Whether two lists of outgoing messages are equivalent. Order matters only on FIFO links, and on
+ * links where a newer message replaces an older one.
+ */
+export const sameSends = (
+  a: readonly number[],
+  b: readonly number[],
+  { kind, receiver, tag }: EnvelopeTable,
+): boolean => {
+  if (!sameMembers(a, b)) return false;
+  const inOrder = (sends: readonly number[]): string => {
+    const links = new Map<string, number[]>();
+    for (const envelope of sends) {
+      const how = kind(envelope);
+      if (!isInOrder(how) && how !== "latest") continue;
+      const link = isInOrder(how)
+        ? `${receiver(envelope)}`
+        : `${receiver(envelope)} ${tag(envelope)}`;
+      links.set(link, [...(links.get(link) ?? []), envelope]);
+    }
+    return [...links]
+      .map(([link, order]) => `${link}: ${order.join()}`)
+      .toSorted()
+      .join("; ");
+  };
+  return a.length < 2 || inOrder(a) === inOrder(b);
+};
+
+/** Returns the path of the first difference in each field, such as `state.votes[0]`. */
+export const fieldsThatDiffer = (what: string, a: object, b: object): readonly string[] => {
+  const [left, right] = [new Map(Object.entries(a)), new Map(Object.entries(b))];
+  const names = new Set([...left.keys(), ...right.keys()]);
+  return [...names].flatMap((name) => {
+    const found = firstDifference(left.get(name), right.get(name), `${what}.${name}`);
+    return found === null ? [] : [found];
+  });
+};
+
+/** Returns an object with the named fields only, in their original order. */
+export const pickFields = (names: readonly string[], of: object): object =>
+  Object.fromEntries(Object.entries(of).filter(([name]) => names.includes(name)));

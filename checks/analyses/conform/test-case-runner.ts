@@ -1,0 +1,167 @@
+/**
+ * Runs conformance test cases. Each starts a fresh implementation node and replays the events that
+ * led the model's node to the state under test.
+ */
+import type { Outcome } from "../../../models/language/protocol.ts";
+import { NONE } from "../../semantics/network/events.ts";
+import type { Node } from "../../model/instance.ts";
+import { insideSchema } from "../../model/inside-schema.ts";
+import { InvalidResult } from "./call-results.ts";
+import type { Comparer, Core, Stimulus, Mismatch } from "./comparer.ts";
+import type { Sources } from "./sources.ts";
+
+/** The events delivered to a node, as a persistent linked list with the newest event first. */
+export interface EventHistory extends Stimulus {
+  /** Null only in the sentinel for the empty history. */
+  readonly prev: EventHistory | null;
+  /** The index in the path of the action or turn that the event belongs to. */
+  readonly at: number;
+  /** Whether the event is disabled in the model, and therefore not a step of the path. */
+  readonly isOffPath?: boolean;
+}
+
+export const noEvents: EventHistory = { prev: null, event: NONE, at: -1 };
+
+export const eventsOf = (past: EventHistory): readonly EventHistory[] => {
+  const events: EventHistory[] = [];
+  for (let one = past; one.prev !== null; one = one.prev) events.push(one);
+  return events.toReversed();
+};
+
+/** An event to test, and the model's transition for it (`NONE` if disabled). */
+export interface Expectation extends Stimulus {
+  readonly step: number;
+}
+
+export interface TestCase {
+  readonly node: Node;
+  /** The node's initial local state, and the state under test (in which the node may be down). */
+  readonly initial: number;
+  readonly local: number;
+  readonly past: EventHistory;
+  /** The index in the path of the action or turn that the tested events belong to. */
+  readonly at: number;
+  readonly expectations: readonly Expectation[];
+}
+
+export interface Divergence {
+  readonly node: Node;
+  /** The events before the diverging event. `event` is null if the node diverges on startup. */
+  readonly past: EventHistory;
+  readonly event: number | null;
+  readonly at: number;
+  readonly local: number;
+  readonly step: number;
+  readonly mismatch: Mismatch;
+}
+
+export class TestCaseRunner {
+  readonly #sources: Sources;
+  readonly #comparer: Comparer;
+
+  constructor(sources: Sources, comparer: Comparer) {
+    this.#sources = sources;
+    this.#comparer = comparer;
+  }
+
+  /** Compares a node's initial state and messages with the model's. Returns null if they agree. */
+  checkStart(node: Node, outcome: Outcome<object>): Divergence | null {
+    const { steps } = this.#sources;
+    const place = { rule: `initial.${node.role}` };
+    const local = insideSchema("state", place, () => steps.internState(node.index, outcome.state));
+    const mismatch = this.#guarded(node, local, NONE, () => {
+      const core = this.#comparer.start(node, local);
+      return this.#comparer.compareStart(core, node, local, outcome);
+    });
+    if (mismatch === null) return null;
+    return { node, past: noEvents, event: null, at: 0, local, step: NONE, mismatch };
+  }
+
+  /** Runs a test case. Returns the first divergence from the model, or null. */
+  run(testCase: TestCase): Divergence | null {
+    const declined = testCase.expectations.filter(({ step }) => step === NONE);
+    const found = declined.length === 0 ? null : this.#checkDeclined(testCase, declined);
+    if (found !== null) return found;
+    for (const expectation of testCase.expectations) {
+      if (expectation.step === NONE) continue;
+      const found = this.#checkOne(testCase, expectation);
+      if (found !== null) return found;
+    }
+    return null;
+  }
+
+  /**
+   * Tests events that are disabled in the model. None may have an effect, so all are delivered to
+   * one node. If that fails, they are tested individually to find the culprit.
+   */
+  #checkDeclined(testCase: TestCase, declined: readonly Expectation[]): Divergence | null {
+    const { node, local } = testCase;
+    const core = (): Core => this.#replayed(testCase);
+    if (this.#comparer.ignores(core, node, local, declined)) return null;
+    for (const expectation of declined) {
+      const found = this.#checkOne(testCase, expectation);
+      if (found !== null) return found;
+    }
+    const all = declined.reduce<EventHistory>(
+      (prev, { event }) => ({ prev, event, at: testCase.at }),
+      testCase.past,
+    );
+    return this.firstDivergence(testCase, all);
+  }
+
+  #checkOne(testCase: TestCase, { step, ...stimulus }: Expectation): Divergence | null {
+    const { node, local, past, at } = testCase;
+    const mismatch = this.#guarded(node, local, step, () =>
+      this.#comparer.compare(this.#replayed(testCase), node, local, stimulus, step),
+    );
+    if (mismatch === null) return null;
+    const first = this.firstDivergence(testCase, { prev: past, ...stimulus, at });
+    // A nondeterministic implementation may pass the replay. Report the original mismatch then.
+    return first ?? { node, past, event: stimulus.event, at, local, step, mismatch };
+  }
+
+  /** Starts a node and replays the test case's event history. @throws InvalidResult */
+  #replayed({ node, initial, past }: TestCase): Core {
+    const core = this.#comparer.start(node, initial);
+    for (const stimulus of eventsOf(past)) this.#comparer.deliver(core, node, stimulus);
+    return core;
+  }
+
+  /**
+   * Replays an event history on a fresh node. Returns the first divergence from the model, or null.
+   */
+  firstDivergence(
+    { node, initial }: Pick<TestCase, "node" | "initial">,
+    all: EventHistory,
+  ): Divergence | null {
+    const { steps } = this.#sources;
+    let core: Core | null = null;
+    let after = initial;
+    for (const { prev, at, ...stimulus } of eventsOf(all)) {
+      const { event } = stimulus;
+      const local = this.#comparer.before(node, after, stimulus);
+      const step = steps.stepUncached(node.index, local, event);
+      const mismatch = this.#guarded(node, local, step, () => {
+        core ??= this.#comparer.start(node, initial);
+        return this.#comparer.compare(core, node, local, stimulus, step);
+      });
+      if (mismatch !== null) return { node, past: prev!, event, at, local, step, mismatch };
+      after = step === NONE ? local : steps.after(step);
+    }
+    return null;
+  }
+
+  #guarded(
+    node: Node,
+    local: number,
+    step: number,
+    compare: () => Mismatch | null,
+  ): Mismatch | null {
+    try {
+      return compare();
+    } catch (error) {
+      if (!(error instanceof InvalidResult)) throw error;
+      return this.#comparer.failed(node, local, step, error);
+    }
+  }
+}

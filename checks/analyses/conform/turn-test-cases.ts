@@ -1,0 +1,160 @@
+/**
+ * Generates conformance test cases for one node's turn in a synchronous round: the messages of
+ * loyal nodes, any subset of each traitor's possible messages, and then the `Round` event. Each
+ * event is tested in every local state that the node can have at that point. The implementation
+ * must ignore events that are disabled in the model.
+ */
+import type { Menu } from "../../semantics/adversary/menus.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
+import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
+import type { Tables } from "../../engine/states/tables.ts";
+import type { Node } from "../../model/instance.ts";
+import type { TestCase, EventHistory, Expectation } from "./test-case-runner.ts";
+
+/**
+ * The possible local states of a node partway through its turn, each with the events that lead to
+ * it.
+ */
+type Frontier = ReadonlyMap<number, EventHistory>;
+
+interface TurnPosition extends Pick<TestCase, "node" | "initial" | "at"> {
+  readonly round: number;
+  readonly traitors: ReadonlySet<number>;
+  readonly known: readonly number[];
+}
+
+export class TurnTestCases {
+  readonly #tables: Tables;
+  /** Whether the search was complete, so that every step is cached. */
+  readonly #isComplete: boolean;
+  /** For each node, the (local state, event) pairs already covered. */
+  readonly #covered: readonly PairMap[];
+  /**
+   * Per node, maps (local state, menu of forgeable messages) to the index from which all of the
+   * menu's messages are already covered.
+   */
+  readonly #coveredFrom: readonly PairMap[];
+
+  constructor(tables: Tables, isComplete: boolean) {
+    this.#tables = tables;
+    this.#isComplete = isComplete;
+    this.#covered = tables.instance.nodes.map(() => new PairMap());
+    this.#coveredFrom = tables.instance.nodes.map(() => new PairMap());
+  }
+
+  /** Yields the test cases for a node's turn, given its cell (local state and inbox). */
+  *of(
+    node: Node,
+    cell: number,
+    { initial, at, past }: Pick<TestCase, "initial" | "at" | "past">,
+  ): Generator<TestCase> {
+    const { instance, envelopes, cells, coalitions } = this.#tables;
+    const table = cells[node.index]!;
+    const inbox = [...table.envelopesIn(table.inbox(cell))];
+    const turn = inbox.find(envelopes.isTurn)!;
+    const round = envelopes.round(turn);
+    const messages = inbox.filter((one) => one !== turn && envelopes.round(one) === round);
+    const traitors = coalitions[table.coalition(cell)]!;
+    const known = [...table.knownIn(table.inbox(cell))].filter((one) => envelopes.round(one) === 0);
+    const place = { node, initial, at, round, traitors, known };
+    let frontier: Frontier = new Map([[table.local(cell), past]]);
+    for (const { index: sender } of instance.nodes)
+      if (traitors.has(sender)) frontier = yield* this.#readTraitor(place, sender, frontier);
+      else
+        for (const one of messages)
+          if (envelopes.sender(one) === sender)
+            frontier = yield* this.#read(place, messageEvent(one), frontier);
+    yield* this.#read(place, roundEvent(round), frontier);
+  }
+
+  /**
+   * Yields the test cases for one event, in every state of the frontier. Returns the next frontier.
+   */
+  *#read(place: TurnPosition, event: number, frontier: Frontier): Generator<TestCase, Frontier> {
+    const { steps } = this.#tables;
+    const next = new Map<number, EventHistory>();
+    for (const [local, past] of frontier) {
+      const step = this.#step(place.node, local, event);
+      if (this.#isNew(place.node, local, event))
+        yield { ...place, local, past, expectations: [{ event, step }] };
+      const after = step === NONE ? local : steps.after(step);
+      if (next.has(after)) continue;
+      next.set(after, step === NONE ? past : { prev: past, event, at: place.at });
+    }
+    return next;
+  }
+
+  /**
+   * Yields the test cases for all subsets of a traitor's possible messages. Returns the next
+   * frontier.
+   */
+  *#readTraitor(
+    place: TurnPosition,
+    sender: number,
+    frontier: Frontier,
+  ): Generator<TestCase, Frontier> {
+    const { steps, adversary } = this.#tables;
+    const menu = adversary.menu(place.node, { sender, ...place });
+    if (menu.offers.length === 0) return frontier;
+    const histories = new Map(frontier);
+    const some = [...frontier.keys()];
+    const effects: Int32Array[] = [];
+    for (const local of some)
+      effects.push(yield* this.#coverOffers(place, menu, 0, local, histories));
+    for (const [index, { envelope }] of menu.offers.entries())
+      for (let at = 0, count = some.length; at < count; at++) {
+        const step = effects[at]![index]!;
+        const after = step === NONE ? some[at]! : steps.after(step);
+        if (histories.has(after)) continue;
+        histories.set(after, {
+          prev: histories.get(some[at]!)!,
+          event: messageEvent(envelope),
+          at: place.at,
+        });
+        some.push(after);
+        effects.push(yield* this.#coverOffers(place, menu, index + 1, after, histories));
+      }
+    return histories;
+  }
+
+  /**
+   * Yields a test case with the forgeable messages, from index `first` on, that are not yet covered
+   * in a local state. Returns the model's transition for every message of the menu.
+   */
+  *#coverOffers(
+    place: TurnPosition,
+    menu: Menu,
+    first: number,
+    local: number,
+    histories: Frontier,
+  ): Generator<TestCase, Int32Array> {
+    const coveredFrom = this.#coveredFrom[place.node.index]!;
+    const known = coveredFrom.get(local, menu.key);
+    const end = known < 0 ? menu.offers.length : known;
+    const expectations: Expectation[] = [];
+    for (const { envelope } of menu.offers.slice(first, end)) {
+      const event = messageEvent(envelope);
+      if (this.#isNew(place.node, local, event))
+        expectations.push({ event, step: this.#step(place.node, local, event) });
+    }
+    if (known < 0 || first < known) coveredFrom.set(local, menu.key, first);
+    if (expectations.length > 0)
+      yield { ...place, local, past: histories.get(local)!, expectations };
+    return this.#tables.effects.of(place.node, local, menu);
+  }
+
+  /** Marks a (local state, event) pair as covered, and returns whether it was new. */
+  #isNew({ index }: Node, local: number, event: number): boolean {
+    const covered = this.#covered[index]!;
+    if (covered.get(local, event) >= 0) return false;
+    covered.set(local, event, 1);
+    return true;
+  }
+
+  #step({ index }: Node, local: number, event: number): number {
+    const { steps } = this.#tables;
+    return this.#isComplete
+      ? steps.cachedStep(index, local, event)
+      : steps.stepUncached(index, local, event);
+  }
+}

@@ -1,0 +1,82 @@
+/**
+ * Finds dead rules, which fire in no scenario or bug of their model. They make the model vacuous,
+ * since its passing checks never exercise them. No single check can detect this.
+ */
+import type { Model } from "../../../models/language/protocol.ts";
+import { locateRules } from "../../base/host/host.ts";
+import type { CheckResult, SilentRule } from "../../results/check-all-report.ts";
+
+export const deadRulesText = (rules: string): string => `vacuous: no scenario fires ${rules}`;
+
+/**
+ * Returns the rules that fire in no check. Empty if any search was incomplete, since they might
+ * fire in an unexplored state.
+ */
+export const findDeadRules = (results: readonly CheckResult[]): readonly SilentRule[] => {
+  const scenarioResults = results.filter(({ bug }) => bug === null);
+  if (results.some(({ verdict }) => verdict === "budget-exceeded" || verdict === "invalid-model"))
+    return [];
+  // Unexpected violations stop searches early, so rule coverage is meaningless until they are
+  // fixed.
+  if (scenarioResults.every(({ verdict, ok }) => verdict === "violated" && !ok)) return [];
+  const rules = scenarioResults.flatMap((result) => result.rules);
+  const fired = new Set(
+    results.flatMap((result) => result.rules.flatMap((one) => (one.fired ? [one.rule] : []))),
+  );
+  const known = new Map<string, string | null>();
+  for (const { rule, source } of rules) known.set(rule, known.get(rule) ?? source ?? null);
+  return [...known].flatMap(([rule, source]) => (fired.has(rule) ? [] : [{ rule, source }]));
+};
+
+/** Adds the source location (file and line) of each dead rule. */
+export const withSources = (
+  { rules, joint }: Model,
+  deadRules: readonly SilentRule[],
+): readonly SilentRule[] => {
+  const places = locateRules(
+    deadRules.map(({ rule }) => {
+      const [role = "", tag = ""] = rule.split(".");
+      return rules[role]?.[tag] ?? joint?.[tag]?.rule ?? {};
+    }),
+  );
+  return deadRules.map(({ rule }, at) => ({ rule, source: places[at] ?? null }));
+};
+
+/**
+ * Stores the source locations of dead rules in the results, and strips those of other rules.
+ * `merge` needs them because it does not load the model.
+ */
+export const withRuleSources = (
+  results: readonly CheckResult[],
+  deadRules: readonly SilentRule[],
+): readonly CheckResult[] => {
+  const sources = new Map(deadRules.map(({ rule, source }) => [rule, source]));
+  return results.map((result) => ({
+    ...result,
+    rules: result.rules.map(({ rule, fired, times, depth, declined }) => {
+      const source = result.bug === null ? (sources.get(rule) ?? null) : null;
+      const entry = { rule, fired, times, depth, declined };
+      return source === null ? entry : { ...entry, source };
+    }),
+  }));
+};
+
+/**
+ * If a model has dead rules, marks its passing scenarios as vacuous; if none passes, fails all of
+ * its scenarios.
+ */
+export const markVacuous = (
+  results: readonly CheckResult[],
+  deadRules: readonly SilentRule[],
+): readonly CheckResult[] => {
+  if (deadRules.length === 0) return results;
+  const scenarioResults = results.filter(({ bug }) => bug === null);
+  const holding = scenarioResults.filter(({ verdict }) => verdict === "holds-within-bounds");
+  const blamed = new Set(holding.length > 0 ? holding : scenarioResults);
+  const difference = deadRulesText(deadRules.map(({ rule }) => rule).join(", "));
+  return results.map((result) => {
+    if (!blamed.has(result)) return result;
+    const verdict = result.verdict === "holds-within-bounds" ? "vacuous" : result.verdict;
+    return { ...result, verdict, ok: false, differences: [...result.differences, difference] };
+  });
+};

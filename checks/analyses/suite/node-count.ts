@@ -1,0 +1,63 @@
+/** Determines which parameters a model's functions read, and which parameter is its node count. */
+import type { Model } from "../../../models/language/protocol.ts";
+import { counted } from "../../base/counted.ts";
+import { UsageError } from "../../base/errors.ts";
+import { callModel } from "../../model/apply.ts";
+import { parametersOf, rangesOf } from "../../model/parameters.ts";
+
+type Values = Readonly<Record<string, unknown>>;
+
+/** The parameters of the model's first scenario, with defaults filled in. */
+export const defaultParameters = (model: Model): Values => {
+  const [scenario] = Object.values(model.scenarios);
+  return parametersOf(model, scenario?.parameters ?? {}, {});
+};
+
+/** Resolves parameters and fills in defaults; null if the model rejects the combination. */
+export const validParametersOf = (model: Model, given: object, replaced: Values): Values | null => {
+  try {
+    return parametersOf(model, given, replaced);
+  } catch (error) {
+    if (error instanceof UsageError) return null;
+    throw error;
+  }
+};
+
+/**
+ * Uses a proxy to record which parameters a model function reads in the first scenario. Returns
+ * them in declaration order.
+ */
+export const namesReadBy = (model: Model, rule: "predicts" | "population"): readonly string[] => {
+  const read = new Set<string | symbol>();
+  const recorder = new Proxy(defaultParameters(model), {
+    get: (values, name) => {
+      read.add(name);
+      return Reflect.get(values, name) as unknown;
+    },
+  });
+  callModel(() => model[rule]?.(recorder), { rule });
+  return rangesOf(model).flatMap(({ name }) => (read.has(name) ? [name] : []));
+};
+
+/** The total number of nodes across all roles. */
+export const populationOf = (model: Model, parameters: Values): number => {
+  const counts = callModel(() => model.population(parameters), { rule: "population" });
+  return Object.keys(model.vocabulary.roles).reduce((sum, role) => sum + (counts?.[role] ?? 0), 0);
+};
+
+/**
+ * The parameter that `--nodes` sets: `nodes` if the model has it, otherwise the parameter that
+ * equals the total node count, such as `servers`.
+ * @throws UsageError naming the parameters that determine the node count, if neither exists.
+ */
+export const sizeParameterOf = (model: Model): string => {
+  if (rangesOf(model).some(({ name }) => name === "nodes")) return "nodes";
+  const names = namesReadBy(model, "population");
+  const usual = defaultParameters(model);
+  const size = populationOf(model, usual);
+  if (names.length === 1 && usual[names[0]!] === size) return names[0]!;
+  const options = names.map((name) => `--param ${name}`).join(" and ");
+  const remedy =
+    names.length === 0 ? `it always has ${counted(size, "node")}` : `set its size with ${options}`;
+  throw new UsageError(`unknown parameter "nodes" of ${model.name}; ${remedy}`);
+};

@@ -1,0 +1,72 @@
+/**
+ * An integer hash map keyed by a tag and a projection of a row (an array of non-negative integers).
+ * The tag determines which columns are projected; their number is fixed per map.
+ */
+import { allocated } from "./byte-table.ts";
+
+export class ProjectionMap {
+  readonly #width: number;
+  /** Layout of an entry: value + 1 (0 if the slot is empty), the tag, the projected columns. */
+  #slots = new Int32Array(0);
+  #bits = 0;
+  #size = 0;
+
+  /** @param columns the number of projected columns in each key. */
+  constructor(columns: number) {
+    this.#width = columns + 2;
+    this.#allocate(6);
+  }
+
+  /** Looks up the tag with the given columns of `row`; returns -1 if the key is absent. */
+  get(tag: number, columns: readonly number[], row: Int32Array): number {
+    return this.#slots[this.#find(tag, columns, row)]! - 1;
+  }
+
+  /** Inserts an entry. The key must not be present yet. */
+  add(tag: number, columns: readonly number[], row: Int32Array, value: number): void {
+    if (++this.#size * 5 > 3 << this.#bits) this.#grow();
+    const at = this.#find(tag, columns, row);
+    this.#slots[at] = value + 1;
+    this.#slots[at + 1] = tag;
+    for (let index = 0; index < columns.length; index++)
+      this.#slots[at + 2 + index] = row[columns[index]!]!;
+  }
+
+  #find(tag: number, columns: readonly number[], row: Int32Array): number {
+    const slots = this.#slots;
+    let hash = Math.imul(tag, 0x9e3779b1);
+    for (let index = 0; index < columns.length; index++) {
+      hash = Math.imul(hash ^ (hash >>> 15) ^ row[columns[index]!]!, 0x85ebca77);
+    }
+    let slot = spread(hash) >>> (32 - this.#bits);
+    for (;;) {
+      const at = slot * this.#width;
+      if (slots[at] === 0) return at;
+      let same = slots[at + 1] === tag ? 0 : -1;
+      while (same >= 0 && same < columns.length)
+        same = slots[at + 2 + same] === row[columns[same]!] ? same + 1 : -1;
+      if (same >= 0) return at;
+      slot = (slot + 1) & ((1 << this.#bits) - 1);
+    }
+  }
+
+  #allocate(bits: number): void {
+    this.#bits = bits;
+    this.#slots = allocated(() => new Int32Array(this.#width * 2 ** bits));
+  }
+
+  #grow(): void {
+    const old = this.#slots;
+    this.#allocate(this.#bits + 1);
+    const row = new Int32Array(this.#width - 2);
+    const columns = [...row.keys()];
+    for (let at = 0; at < old.length; at += this.#width) {
+      if (old[at] === 0) continue;
+      for (const index of columns) row[index] = old[at + 2 + index]!;
+      const to = this.#find(old[at + 1]!, columns, row);
+      for (let word = 0; word < this.#width; word++) this.#slots[to + word] = old[at + word]!;
+    }
+  }
+}
+
+const spread = (hash: number): number => Math.imul(hash ^ (hash >>> 13), 0xc2b2ae3d);

@@ -1,0 +1,110 @@
+/**
+ * Caches the argument pairs that a pure function rejects, as a decision tree over the fields it
+ * reads. Equal values read imply the same next read, so one call covers all pairs that agree on
+ * those fields.
+ */
+type RecordOf = (id: number) => object;
+
+/** A decision tree node: the next field that the function reads, and a child for each value. */
+interface TreeNode {
+  readonly field: Field;
+  readonly next: Map<string, Next>;
+}
+type Next = TreeNode | "declines";
+
+export class RejectionCache {
+  readonly #call: (left: object, right: object) => unknown;
+  readonly #records: readonly [RecordOf, RecordOf];
+  readonly #text: (value: unknown) => string;
+  readonly #fields = new Map<string, Field>();
+  #first: Next | undefined;
+
+  /**
+   * @param records for each of the two arguments, maps an id to the record passed to the function.
+   * @param text serializes a field's value; must be injective.
+   */
+  constructor(
+    records: readonly [RecordOf, RecordOf],
+    text: (value: unknown) => string,
+    call: (left: object, right: object) => unknown,
+  ) {
+    this.#records = records;
+    this.#text = text;
+    this.#call = call;
+  }
+
+  /** Whether the cache shows that the function rejects this pair of arguments. */
+  has(left: number, right: number): boolean {
+    let at = this.#first;
+    while (at !== undefined && at !== "declines") at = at.next.get(at.field.valueOf(left, right));
+    return at === "declines";
+  }
+
+  /** Records that the function rejects this pair of arguments. */
+  add(left: number, right: number): void {
+    const fields = this.#readsOf(left, right);
+    if (fields === null) return;
+    const ends = fields.map((field) => field.valueOf(left, right));
+    const subtreeAt = (at: number): Next =>
+      at === fields.length ? "declines" : { field: fields[at]!, next: new Map<string, Next>() };
+    let node = (this.#first ??= subtreeAt(0));
+    for (const [at, value] of ends.entries()) {
+      if (node === "declines") return;
+      const next: Next = node.next.get(value) ?? subtreeAt(at + 1);
+      node.next.set(value, next);
+      node = next;
+    }
+  }
+
+  /** The fields that the function reads, in order; null if it may depend on a whole record. */
+  #readsOf(left: number, right: number): readonly Field[] | null {
+    const read = new Set<Field>();
+    let isWhole = false;
+    const watched = (side: 0 | 1, id: number): object =>
+      new Proxy(this.#records[side](id), {
+        get: (target, name, receiver) => {
+          if (typeof name === "string") read.add(this.#fieldOf(side, name));
+          return Reflect.get(target, name, receiver) as unknown;
+        },
+        has: (target, name) => {
+          isWhole = true;
+          return name in target;
+        },
+        ownKeys: (target) => {
+          isWhole = true;
+          return Reflect.ownKeys(target);
+        },
+      });
+    try {
+      this.#call(watched(0, left), watched(1, right));
+    } catch {
+      // Some functions, such as structuredClone, throw when given a Proxy.
+      return null;
+    }
+    return isWhole ? null : [...read];
+  }
+
+  #fieldOf(side: 0 | 1, name: string): Field {
+    const key = `${side} ${name}`;
+    const known = this.#fields.get(key) ?? new Field(side, name, this.#records[side], this.#text);
+    this.#fields.set(key, known);
+    return known;
+  }
+}
+
+/** One field of the left or right argument, with a cache of its serialized values by record id. */
+class Field {
+  readonly #side: 0 | 1;
+  readonly #textOf: (id: number) => string;
+  readonly #known: string[] = [];
+
+  constructor(side: 0 | 1, name: string, recordOf: RecordOf, text: (value: unknown) => string) {
+    this.#side = side;
+    this.#textOf = (id) => text((recordOf(id) as Readonly<Record<string, unknown>>)[name]);
+  }
+
+  valueOf(left: number, right: number): string {
+    const id = this.#side === 0 ? left : right;
+    return (this.#known[id] ??= this.#textOf(id));
+  }
+}

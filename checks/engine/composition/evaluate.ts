@@ -1,0 +1,66 @@
+/** Evaluates properties on the final outcomes that compositional checking computes. */
+import type { Observed } from "../../../models/language/protocol.ts";
+import { guardedContext } from "../../model/misspelt-reads.ts";
+import { UsageError } from "../../base/errors.ts";
+import { deepFreeze } from "../../model/freeze.ts";
+import type { Node } from "../../model/instance.ts";
+import { evaluatePredicate } from "../../model/predicate.ts";
+import { KINDS, type PropertyScope } from "../../model/kinds.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import type { ObserveFunction } from "../../model/predicate.ts";
+import { observedBy } from "../../model/observed.ts";
+import type { Part } from "./outcomes.ts";
+import type { Setup } from "./strategy.ts";
+
+/**
+ * Rejects properties that cannot be evaluated on final states alone.
+ * @throws UsageError
+ */
+export const rejectUnsupported = (properties: readonly CheckedProperty[]): void => {
+  for (const { name, definition: property } of properties)
+    if (!IS_SUPPORTED[KINDS[property.kind].scope] || property.observation["history"] !== undefined)
+      throw new UsageError(`property "${name}" cannot be checked by composition: it needs a path`);
+};
+
+/** The kinds of property that composition supports: it computes only final states of runs. */
+const IS_SUPPORTED: Readonly<Record<PropertyScope, boolean>> = {
+  state: true,
+  final: true,
+  deadlock: false,
+  step: false,
+  run: false,
+};
+
+/**
+ * Whether an outcome violates a property or meets a witness. Nodes of one role are symmetric, so
+ * one assignment of decisions to nodes represents all.
+ */
+export const settles = (
+  setup: Pick<Setup, "roles" | "starts">,
+  { definition: property, name }: CheckedProperty,
+  part: Part,
+  outcome: readonly number[],
+): boolean => {
+  const { commander, lieutenants } = setup.roles;
+  const { starts } = setup;
+  const loyal = lieutenants.slice(0, part.loyal);
+  const states = new Map<Node, object>(
+    loyal.map((node, at) => [node, starts.lieutenant[outcome[at]!]!]),
+  );
+  if (part.commander === "loyal") states.set(commander, starts.commander[part.order]!);
+  const seen = Object.entries(property.observation).map(([role, look]) => {
+    const nodes = [...states].filter(([node]) => node.role === role);
+    return [role, nodes.map(([node, state]) => observed(look as ObserveFunction, node, state))];
+  });
+  const holds = evaluatePredicate(
+    (...it) => property.holds(...it),
+    [Object.fromEntries(seen) as object],
+    `property ${name}`,
+  );
+  return holds === KINDS[property.kind].isWitness;
+};
+
+const observed = (look: ObserveFunction, { role, context }: Node, state: object): Observed => {
+  const observerContext = deepFreeze(guardedContext({ ...context, up: true, inboxEmpty: true }));
+  return observedBy(() => look(state, observerContext), { rule: `observation of ${role}` });
+};

@@ -1,0 +1,81 @@
+/**
+ * A minimal finite automaton for the vote of one receiver, whose inputs are the relayed orders.
+ * States with the same outcome for all remaining inputs are merged: after two of three votes for an
+ * order, the third makes no difference.
+ */
+
+/** A voting function, such as majority, over orders ("attack", "retreat") given as indices. */
+export interface Voting {
+  /** The number of distinct orders that a commander can give. */
+  readonly orders: number;
+  /** Returns the order that wins the vote. `said` holds the number of votes for each order. */
+  readonly vote: (own: number, said: readonly number[]) => number;
+}
+
+export class VoteAutomaton {
+  /** The automaton's initial state, for each order that the commander may have sent. */
+  readonly first: readonly number[];
+  /** Transition table: the next state by state and received order. Empty for final states. */
+  readonly next: (readonly number[])[] = [];
+  /** The winning order in each final state of the automaton; -1 in all other states. */
+  readonly outcome: number[] = [];
+
+  readonly #voting: Voting;
+  readonly #byVotes = new Map<string, number>();
+  readonly #byContent = new Map<string, number>();
+
+  /** @param others the number of other receivers, each of which relays one order. */
+  constructor(voting: Voting, others: number) {
+    this.#voting = voting;
+    this.first = numbers(voting.orders).map((own) =>
+      this.#stateOf(own, Array<number>(voting.orders).fill(0), others),
+    );
+  }
+
+  get size(): number {
+    return this.next.length;
+  }
+
+  #stateOf(own: number, said: readonly number[], left: number): number {
+    const key = `${own}:${said.join()}`;
+    const known = this.#byVotes.get(key);
+    if (known !== undefined) return known;
+    const outcome = left === 0 ? this.#voting.vote(own, said) : -1;
+    const next =
+      left === 0
+        ? []
+        : said.map((_, order) =>
+            this.#stateOf(
+              own,
+              said.map((times, at) => times + (at === order ? 1 : 0)),
+              left - 1,
+            ),
+          );
+    const state = this.#intern(next, outcome);
+    this.#byVotes.set(key, state);
+    return state;
+  }
+
+  #intern(next: readonly number[], outcome: number): number {
+    const key = `${next.join()}:${outcome}`;
+    const known = this.#byContent.get(key);
+    if (known !== undefined) return known;
+    const state = this.next.push(next) - 1;
+    this.outcome.push(outcome);
+    this.#byContent.set(key, state);
+    return state;
+  }
+}
+
+/** The numbers from 0 to `count - 1`. */
+export const numbers = (count: number): readonly number[] =>
+  Array.from({ length: count }, (_, index) => index);
+
+/** Lists all multisets of `length` order indices, as sorted tuples. */
+export const multisets = (length: number, orders: number): readonly (readonly number[])[] =>
+  length === 0
+    ? [[]]
+    : multisets(length - 1, orders).flatMap((tuple) => {
+        const lowest = tuple.at(-1) ?? 0;
+        return numbers(orders - lowest).map((above) => [...tuple, lowest + above]);
+      });

@@ -1,0 +1,56 @@
+/** Evaluates one property on single states and transitions, which need not be stored. */
+import { isDeadlock } from "../states/deadlock.ts";
+import type { Tables } from "../states/tables.ts";
+import { KINDS } from "../../model/kinds.ts";
+import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
+import { StatePredicate } from "./state-predicate.ts";
+import { isRetransmitting } from "../states/quiescence.ts";
+
+export class PropertyChecker {
+  readonly property: CheckedProperty;
+  readonly #tables: Tables;
+  readonly #predicate: StatePredicate;
+
+  constructor(tables: Tables, property: CheckedProperty) {
+    this.property = property;
+    this.#tables = tables;
+    this.#predicate = new StatePredicate(tables, `property ${property.name}`, property.definition);
+  }
+
+  /** Whether this is an action property (`alwaysStep`), evaluated on transitions. */
+  get isActionProperty(): boolean {
+    return propertyScope(this.property) === "step";
+  }
+
+  /**
+   * Whether a state violates the property or, for a witness, meets it.
+   * @param isOutside whether the state is outside the scenario's bounds.
+   * @param isQuiescent whether only faults could still change the state.
+   */
+  byState(columns: readonly number[], isOutside: boolean, isQuiescent: () => boolean): boolean {
+    const { scope: asked, isWitness } = KINDS[this.property.definition.kind];
+    switch (asked) {
+      case "state":
+        if (isWitness) return !isOutside && this.#predicate.holds(columns);
+        return !this.#predicate.holds(columns);
+      // Test quiescence first: a predicate on final states may throw on other states.
+      case "final":
+        return (
+          !isOutside &&
+          isQuiescent() &&
+          !this.#predicate.holds(columns) &&
+          !isRetransmitting(this.#tables, columns)
+        );
+      case "deadlock":
+        return !isOutside && isDeadlock(this.#tables, columns) && !this.#predicate.holds(columns);
+      case "step":
+      case "run":
+        return false;
+    }
+  }
+
+  /** Whether a transition violates the property. */
+  byStep(before: readonly number[], after: readonly number[]): boolean {
+    return this.isActionProperty && !this.#predicate.holds(before, after);
+  }
+}

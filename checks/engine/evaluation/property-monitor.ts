@@ -1,0 +1,214 @@
+/** Evaluates properties during the search, and records the first violation or witness of each. */
+import type { Observation } from "../../../models/language/protocol.ts";
+import { columnsAt } from "../store/layout.ts";
+import type { Observer } from "../memos/observer.ts";
+import type { Arrivals, Store } from "../store/store.ts";
+import { isDeadlock } from "../states/deadlock.ts";
+import type { Tables } from "../states/tables.ts";
+import { KINDS, type PropertyScope } from "../../model/kinds.ts";
+import {
+  propertyScope,
+  isViolation,
+  type CheckedProperty,
+} from "../../model/properties/checked-property.ts";
+import type { Predicate } from "./projections.ts";
+import { StepView } from "./step-view.ts";
+import { MAX_PREDICATES, View } from "./view.ts";
+
+/** The first state in which a property was violated or a witness was met. */
+export interface Settlement {
+  readonly row: number;
+  /** For an action property, the target state of the violating transition; otherwise null. */
+  readonly after: readonly number[] | null;
+}
+
+/** Properties that share an observation function, with bit masks of those still undecided. */
+interface Group {
+  readonly view: View;
+  readonly properties: readonly CheckedProperty[];
+  /** Bit mask of the invariants, which a state violates if the predicate is false. */
+  violable: number;
+  /** Bit mask of the witnesses (`sometimes`), which a state meets if the predicate is true. */
+  meetable: number;
+  /** Bit mask of the properties of quiescent states, which only faults can still change. */
+  quiescent: number;
+  /** Bit mask of the properties of deadlocked states, in which only faults are enabled. */
+  deadlock: number;
+}
+
+/** Action properties that share an observation function, with a bit mask of the undecided ones. */
+interface StepGroup {
+  readonly view: StepView;
+  readonly properties: readonly CheckedProperty[];
+  violable: number;
+}
+
+export class PropertyMonitor implements Observer {
+  /** The violated properties and met witnesses, each with the first state that shows it. */
+  readonly settled = new Map<CheckedProperty, Settlement>();
+  /** Whether the search found a quiescent state, which only faults can still change. */
+  sawQuiescence = false;
+  readonly #tables: Tables;
+  readonly #groups: readonly Group[];
+  readonly #steps: readonly StepGroup[];
+  readonly stepping: ((store: Store, arrivals: Arrivals) => void) | null;
+
+  constructor(tables: Tables, properties: readonly CheckedProperty[]) {
+    this.#tables = tables;
+    const ofSteps = properties.filter((property) => propertyScope(property) === "step");
+    const ofStates = properties.filter((property) => !ofSteps.includes(property));
+    this.#groups = groupsOf(ofStates, (observation, sharing) =>
+      groupOf(tables, observation, sharing),
+    );
+    this.#steps = groupsOf(ofSteps, (observation, sharing) =>
+      stepGroupOf(tables, observation, sharing),
+    );
+    this.stepping =
+      ofSteps.length === 0 ? null : (store, arrivals) => this.#checkSteps(store, arrivals);
+  }
+
+  /** Whether a property that determines the verdict is violated, so that the search may stop. */
+  get hasSeenEnough(): boolean {
+    return [...this.settled.keys()].some((property) => property.decides && isViolation(property));
+  }
+
+  /** Checks new states. States outside the bounds can violate invariants, but meet no witnesses. */
+  found(store: Store, first: number, outside: readonly number[]): void {
+    // phase: judging
+    let next = outside.length;
+    while (next > 0 && outside[next - 1]! >= first) next--;
+    for (let row = first; row < store.size; row++) {
+      const inside = outside[next] !== row;
+      if (!inside) next++;
+      for (const group of this.#groups) {
+        if ((group.violable | group.meetable) === 0) continue;
+        const holding = group.view.holding(store, row);
+        const settled = (~holding & group.violable) | (inside ? holding & group.meetable : 0);
+        if (settled !== 0) this.#settle(group, settled, row);
+      }
+    }
+  }
+
+  /** Checks action properties on a batch of transitions, before their targets are stored. */
+  #checkSteps(store: Store, { items, pending }: Arrivals): void {
+    // phase: judging
+    const { layout, rows } = store;
+    const { words } = layout;
+    for (const group of this.#steps) {
+      let [seenRow, before] = [-1, -1];
+      for (let at = 0; at < pending && group.violable !== 0; at++) {
+        const base = at * (words + 2);
+        const row = items[base + words + 1]!;
+        if (row < 0) continue;
+        if (!group.view.changes(rows, row * words, items, base, layout)) continue;
+        // The successors of one state are adjacent in the batch, so its observation is reused.
+        if (row !== seenRow) before = group.view.seen(rows, row * words, layout);
+        seenRow = row;
+        const after = group.view.seen(items, base, layout);
+        const violated = ~group.view.holding(before, after) & group.violable;
+        if (violated === 0) continue;
+        group.violable &= ~violated;
+        const settlement = { row, after: columnsAt(items, base, layout) };
+        group.properties.forEach((property, bit) => {
+          if ((violated & (1 << bit)) !== 0) this.settled.set(property, settlement);
+        });
+      }
+    }
+  }
+
+  /** Checks the `atQuiescence` and `noDeadlock` properties on a quiescent state. */
+  quiescent(store: Store, row: number): void {
+    // phase: other
+    this.sawQuiescence = true;
+    for (const group of this.#groups) {
+      if ((group.quiescent | group.deadlock) === 0) continue;
+      const failing = ~group.view.holding(store, row);
+      let settled = failing & group.quiescent;
+      if ((failing & group.deadlock) !== 0 && isDeadlock(this.#tables, store.columns(row)))
+        settled |= failing & group.deadlock;
+      if (settled !== 0) this.#settle(group, settled, row);
+    }
+  }
+
+  /** Discards results from expanding `row` or later states, when a limit cuts the search there. */
+  retracted(row: number): void {
+    for (const [property, settled] of this.settled)
+      if (BY_EXPANSION[propertyScope(property)] && settled.row >= row)
+        this.settled.delete(property);
+  }
+
+  #settle(group: Group, bits: number, row: number): void {
+    group.properties.forEach((property, at) => {
+      if ((bits & (1 << at)) !== 0) this.settled.set(property, { row, after: null });
+    });
+    group.violable &= ~bits;
+    group.meetable &= ~bits;
+    group.quiescent &= ~bits;
+    group.deadlock &= ~bits;
+  }
+}
+
+/** Whether each kind of property is evaluated when a state is expanded, not when discovered. */
+const BY_EXPANSION: Readonly<Record<PropertyScope, boolean>> = {
+  state: false,
+  final: true,
+  deadlock: true,
+  step: true,
+  run: true,
+};
+
+const groupsOf = <G>(
+  properties: readonly CheckedProperty[],
+  groupOf: (observation: Observation, properties: readonly CheckedProperty[]) => G,
+): readonly G[] => {
+  const byObservation = new Map<Observation, CheckedProperty[]>();
+  for (const property of properties) {
+    const { observation } = property.definition;
+    byObservation.set(observation, [...(byObservation.get(observation) ?? []), property]);
+  }
+  return [...byObservation].flatMap(([observation, sharing]) =>
+    chunks(sharing, MAX_PREDICATES).map((some) => groupOf(observation, some)),
+  );
+};
+
+const predicatesOf = (properties: readonly CheckedProperty[]): readonly Predicate[] =>
+  properties.map(({ name, definition: property }) => ({
+    name: `property ${name}`,
+    holds: (...seen) => property.holds(...seen),
+  }));
+
+const stepGroupOf = (
+  tables: Tables,
+  observation: Observation,
+  properties: readonly CheckedProperty[],
+): StepGroup => ({
+  view: new StepView(tables, observation, predicatesOf(properties)),
+  properties,
+  violable: 2 ** properties.length - 1,
+});
+
+const groupOf = (
+  tables: Tables,
+  observation: Observation,
+  properties: readonly CheckedProperty[],
+): Group => {
+  const bitsOf = (scope: PropertyScope, isWitness = false): number =>
+    properties.reduce((bits, { definition: property }, at) => {
+      const rules = KINDS[property.kind];
+      const isOne = rules.scope === scope && rules.isWitness === isWitness;
+      return isOne ? bits | (1 << at) : bits;
+    }, 0);
+  return {
+    view: new View(tables, observation, predicatesOf(properties)),
+    properties,
+    violable: bitsOf("state"),
+    meetable: bitsOf("state", true),
+    quiescent: bitsOf("final"),
+    deadlock: bitsOf("deadlock"),
+  };
+};
+
+const chunks = <T>(items: readonly T[], size: number): readonly (readonly T[])[] =>
+  Array.from({ length: Math.ceil(items.length / size) }, (_, at) =>
+    items.slice(at * size, (at + 1) * size),
+  );

@@ -1,0 +1,76 @@
+/** Evaluates properties and the state constraint on unstored states, as in random simulation. */
+import type { Successor } from "../states/path.ts";
+import { mayEndIn } from "../states/quiescence.ts";
+import type { Tables } from "../states/tables.ts";
+import { isViolation, type CheckedProperty } from "../../model/properties/checked-property.ts";
+import { PropertyChecker } from "./property-checker.ts";
+import { InFlightLimits } from "./in-flight-limits.ts";
+import { StatePredicate } from "./state-predicate.ts";
+
+/** One state of a run, with its predecessor and its enabled actions. */
+export interface RunState {
+  /** The previous state vector; null in the initial state. */
+  readonly before: readonly number[] | null;
+  readonly columns: readonly number[];
+  /** The successor state of each enabled action. */
+  readonly moves: readonly Successor[];
+}
+
+/** Whether a state is outside the scenario's bounds, a possible end of a run, or neither. */
+export type StateStatus = "outside" | "end" | "inside";
+
+export class StateChecker {
+  readonly #tables: Tables;
+  readonly #checkers: readonly PropertyChecker[];
+  readonly #within: StatePredicate | null;
+  readonly #caps: InFlightLimits | null;
+
+  constructor(tables: Tables, properties: readonly CheckedProperty[]) {
+    const { within, caps } = tables.instance.scenario;
+    this.#tables = tables;
+    this.#within = within === undefined ? null : new StatePredicate(tables, "within", within);
+    this.#caps = caps === undefined ? null : new InFlightLimits(tables, caps);
+    this.#checkers = properties.map((property) => new PropertyChecker(tables, property));
+  }
+
+  /** Whether a state is outside the scenario's bounds. */
+  isOutside(columns: readonly number[]): boolean {
+    return (
+      this.#caps?.holds((node) => columns[node]!) === false ||
+      this.#within?.holds(columns) === false
+    );
+  }
+
+  /**
+   * Returns the properties that a state or the step into it violates, and the witnesses it meets.
+   */
+  settled({ before, columns, moves }: RunState): readonly CheckedProperty[] {
+    const isOutside = this.isOutside(columns);
+    return this.#checkers
+      .filter(
+        (one) =>
+          one.byState(columns, isOutside, () => mayEndIn(this.#tables, columns, moves)) ||
+          (before !== null && one.byStep(before, columns)),
+      )
+      .map(({ property }) => property);
+  }
+
+  /** Returns the first verdict-determining property that a state violates, or null. */
+  violated(columns: readonly number[], status: StateStatus): CheckedProperty | null {
+    const first = this.#checkers.find(
+      (one) =>
+        one.property.decides &&
+        isViolation(one.property) &&
+        one.byState(columns, status === "outside", () => status === "end"),
+    );
+    return first?.property ?? null;
+  }
+
+  /** Returns the first verdict-determining action property that a step violates, or null. */
+  violatedByStep(before: readonly number[], after: readonly number[]): CheckedProperty | null {
+    const first = this.#checkers.find(
+      (one) => one.property.decides && isViolation(one.property) && one.byStep(before, after),
+    );
+    return first?.property ?? null;
+  }
+}

@@ -1,0 +1,94 @@
+/**
+ * Checks `alwaysPossible` (AG EF goal in CTL) by backward reachability from the goal states, over
+ * all actions except faults. A state that is never reached violates the property.
+ */
+import { FAULT, UNFAIR } from "../store/entries.ts";
+import { View } from "../evaluation/view.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import type { Search } from "../search/search.ts";
+import { LimitBlockedActions } from "./limit-blocked.ts";
+import { truncationReason, type LivenessResult } from "./result.ts";
+import { sweep, type IsOver } from "./sweeps.ts";
+import type { FoundStates } from "../search/found.ts";
+
+const REACHES_GOAL = 1;
+/** Marks a state that may reach the goal beyond the scenario's bounds or a limit. */
+const TRUNCATED = 2;
+
+export const checkAlwaysPossible = async (
+  { found, tables }: Search,
+  { name, definition: property }: CheckedProperty,
+  isOver: IsOver,
+): Promise<LivenessResult> => {
+  const predicate = {
+    name: `property ${name}`,
+    holds: (...seen: readonly object[]) => property.holds(...seen),
+  };
+  const view = new View(tables, property.observation, [predicate]);
+  const marks = new Uint8Array(found.size).fill(TRUNCATED, found.expanded);
+  for (let row = 0; row < found.expanded; row++)
+    marks[row] = found.holding(view, row) * REACHES_GOAL;
+  for (const row of found.outside) marks[row] = TRUNCATED;
+  const propagateBackwards = (mark: number): Promise<void> =>
+    sweep(
+      found,
+      "down",
+      {
+        shouldVisit: (row) => marks[row] === 0,
+        visit: (row, { to, flags, begin, end }) => {
+          for (let at = begin; at < end; at++) {
+            // A successor that a search limit kept from being stored counts as unexplored.
+            if (isFault(flags[at]!) || (to[at]! < 0 ? TRUNCATED : marks[to[at]!]) !== mark)
+              continue;
+            marks[row] = mark;
+            return true;
+          }
+          return false;
+        },
+      },
+      isOver,
+    );
+  await propagateBackwards(REACHES_GOAL);
+  // States outside the bounds are marked as truncated, so they never violate the property.
+  if (!marks.includes(0)) return { status: "holds" };
+  const blocked = new LimitBlockedActions(tables, false);
+  let firstBlocked = -1;
+  for (let row = marks.indexOf(0); row >= 0; row = marks.indexOf(0, row + 1))
+    if (blocked.actions(found.columns(row)).length > 0) {
+      marks[row] = TRUNCATED;
+      if (firstBlocked < 0) firstBlocked = row;
+    }
+  // Needed even if no state is marked truncated: a search limit leaves edges to unstored states.
+  await propagateBackwards(TRUNCATED);
+  const row = marks.indexOf(0);
+  if (row < 0)
+    return { status: "undecided", reason: truncationReason(found, blocked, firstBlocked) };
+  assertGoalUnreachable(found, row, (one) => found.holding(view, one) === 1);
+  return { status: "violated", row };
+};
+
+const isFault = (flags: number): boolean => (flags & (FAULT | UNFAIR)) === FAULT;
+
+/**
+ * Confirms by forward DFS that the goal is unreachable from a state. The replay in the interpreter
+ * can confirm that only for small subgraphs.
+ * @throws Error if the DFS reaches the goal or an unexplored state, which is an engine bug.
+ */
+const assertGoalUnreachable = (
+  found: FoundStates,
+  first: number,
+  isGoal: (row: number) => boolean,
+): void => {
+  const isSeen = new Uint8Array(found.size).fill(1, first, first + 1);
+  const stack = [first];
+  for (let row = stack.pop(); row !== undefined; row = stack.pop()) {
+    if (row < 0 || row >= found.expanded || found.isOutside(row) || isGoal(row))
+      throw new Error("a state reported as unable to reach the goal may reach it");
+    const { to, flags, begin, end } = found.edges(row);
+    for (let at = begin; at < end; at++) {
+      if (isFault(flags[at]!) || isSeen[to[at]!] === 1) continue;
+      isSeen[to[at]!] = 1;
+      stack.push(to[at]!);
+    }
+  }
+};

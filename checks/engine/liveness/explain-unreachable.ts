@@ -1,0 +1,117 @@
+/** Explains an `alwaysPossible` violation: the rules that still fire, and paths to the goal. */
+import { eventOf, traceOf } from "../../semantics/traces/counterexample.ts";
+import type { Interpreter } from "../../semantics/interpreter/interpreter.ts";
+import { isFault, isTraitorControlled, type Action } from "../../semantics/actions.ts";
+import { successors, type Path, type Successor } from "../states/path.ts";
+import type { Tables } from "../states/tables.ts";
+import { isSame } from "../states/quiescence.ts";
+import { StatePredicate } from "../evaluation/state-predicate.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import type { UnreachableGoalReport } from "../../results/trace.ts";
+import type { Search } from "../search/search.ts";
+import { componentsOf } from "../../base/scc.ts";
+
+/** The maximum number of states explored for each part of the explanation. */
+const MAX_STATES = 5_000;
+
+/** @param path from an initial state to the first state from which the goal is unreachable. */
+export const explainUnreachableGoal = (
+  search: Search,
+  property: CheckedProperty,
+  interpreter: Interpreter,
+  path: Path,
+): UnreachableGoalReport => {
+  const { tables } = search;
+  const states = statesOn(tables, path);
+  const after = path.actions.length - 1;
+  const before = states?.at(-2);
+  const goal = new StatePredicate(tables, `property ${property.name}`, property.definition);
+  const route =
+    before === undefined
+      ? null
+      : pathToGoal(search, before, goal, (columns) => stepsWithoutFaults(tables, columns));
+  const detour = route && { ...path, actions: [...path.actions.slice(0, -1), ...route] };
+  return {
+    goesOn: states === null ? [] : rulesOfLoops(tables, states.at(-1)!),
+    wayOut: detour ? { after, steps: traceOf(interpreter, detour).steps.slice(after) } : null,
+    ...(states !== null && escapeFrom(search, states.at(-1)!, goal)),
+  };
+};
+
+/** Determines whether a fault or a traitor's message could still make the goal reachable. */
+const escapeFrom = (
+  search: Search,
+  from: readonly number[],
+  goal: StatePredicate,
+): Pick<UnreachableGoalReport, "escape"> => {
+  const route = pathToGoal(search, from, goal, (columns) => successors(search.tables, columns));
+  if (route === null) return { escape: "none" };
+  if (route === undefined) return {};
+  if (route.some(isFault)) return { escape: "fault" };
+  return route.some(isTraitorControlled) ? { escape: "lie" } : {};
+};
+
+/** Returns the states along a path; null if it continues a trace and has no action indices. */
+const statesOn = (tables: Tables, path: Path): readonly (readonly number[])[] | null => {
+  const states = [path.columns];
+  for (const number of path.numbers ?? []) {
+    const next = [...successors(tables, states.at(-1)!)][number]!;
+    states.push(next.columns);
+  }
+  return path.numbers === null ? null : states;
+};
+
+/** BFS for a shortest path to the goal; null if there is none, undefined if inconclusive. */
+const pathToGoal = (
+  { found }: Search,
+  from: readonly number[],
+  goal: StatePredicate,
+  stepsFrom: (columns: readonly number[]) => Iterable<Successor>,
+): readonly Action[] | null | undefined => {
+  const routes = new Map([[from.join(), { columns: from, route: [] as readonly Action[] }]]);
+  let isExhaustive = true;
+  for (const { columns, route } of routes.values()) {
+    const row = found.rowOf(columns);
+    if (row >= 0 && goal.holds(columns)) return route;
+    if (routes.size > MAX_STATES) return undefined;
+    // Stay within the expanded states: beyond them, rules may throw and states may be infinite.
+    if (row < 0 || row >= found.expanded || found.isOutside(row)) {
+      isExhaustive = false;
+      continue;
+    }
+    for (const { action, columns: next } of stepsFrom(columns)) {
+      const key = next.join();
+      if (!routes.has(key)) routes.set(key, { columns: next, route: [...route, action] });
+    }
+  }
+  return isExhaustive ? null : undefined;
+};
+
+/** Returns the rules that fire on cycles reachable from a state without faults or lies. */
+const rulesOfLoops = (tables: Tables, from: readonly number[]): readonly string[] => {
+  const indices = new Map([[from.join(), 0]]);
+  const states = [from];
+  const edges: { readonly from: number; readonly to: number; readonly rule: string }[] = [];
+  for (const [index, columns] of states.entries()) {
+    if (states.length > MAX_STATES) break;
+    for (const { action, columns: next } of stepsWithoutFaults(tables, columns)) {
+      const key = next.join();
+      if (!indices.has(key)) indices.set(key, states.push(next) - 1);
+      const rule = eventOf(tables, action)?.name ?? action.kind;
+      edges.push({ from: index, to: indices.get(key)!, rule });
+    }
+  }
+  const begins = new Int32Array(states.length + 1);
+  for (const edge of edges) begins[edge.from + 1]!++;
+  for (let index = 0; index < states.length; index++) begins[index + 1]! += begins[index]!;
+  // The edges are already sorted by source state, as the adjacency array requires.
+  const components = componentsOf({ begins, to: Int32Array.from(edges, ({ to }) => to) });
+  const onLoops = edges.filter((edge) => components[edge.from] === components[edge.to]);
+  return [...new Set(onLoops.map(({ rule }) => rule))];
+};
+
+const stepsWithoutFaults = (tables: Tables, columns: readonly number[]): readonly Successor[] =>
+  [...successors(tables, columns)].filter(
+    ({ action, columns: next }) =>
+      !isFault(action) && !isTraitorControlled(action) && !isSame(columns, next),
+  );

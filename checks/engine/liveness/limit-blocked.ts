@@ -1,0 +1,111 @@
+/**
+ * Finds the timers and joint steps that are disabled only by an exhausted action limit. A run that
+ * stutters or cycles only for that reason is no counterexample to a liveness property.
+ */
+import { InvalidModel } from "../../base/errors.ts";
+import { actionOf, kindOf, subjectOf, type Action } from "../../semantics/actions.ts";
+import { entriesOf, type ReadEntry } from "../store/entries.ts";
+import { attempt } from "../transitions/offers.ts";
+import { afterEntry, sendsOf } from "../states/path.ts";
+import { isSame } from "../states/quiescence.ts";
+import type { Tables } from "../states/tables.ts";
+import { NONE } from "../../semantics/network/events.ts";
+
+export class LimitBlockedActions {
+  readonly #tables: Tables;
+  /** The budget indices of the limits on fair timers and fair joint steps. */
+  readonly #pools: ReadonlySet<number>;
+  /** Memo by environment id: whether the limit of any fair action is exhausted. */
+  readonly #isExhausted: boolean[] = [];
+  readonly #mayLose: boolean;
+
+  /** @param mayLose whether the runs under consideration may lose the blocked actions' messages. */
+  constructor(tables: Tables, mayLose: boolean) {
+    this.#tables = tables;
+    this.#mayLose = mayLose;
+    const { nodes, joint } = tables.instance;
+    const inputs = nodes.flatMap(({ index, inputs }) =>
+      inputs.map(({ kind }, subject): Action => ({ kind, node: index, subject })),
+    );
+    const steps = joint.map(({ node }, subject): Action => ({ kind: "joint", node, subject }));
+    const pools = [...inputs, ...steps].map((action) => tables.fairness.limitOf(action));
+    this.#pools = new Set(pools.filter((pool) => pool >= 0));
+  }
+
+  /** Returns the actions that would change the state if their limits were not exhausted. */
+  actions(columns: readonly number[]): readonly Action[] {
+    const env = columns[this.#tables.cells.length]!;
+    this.#isExhausted[env] ??= this.#tables.environment
+      .value(env)
+      .left.some((amount, pool) => amount === 0 && this.#pools.has(pool));
+    return this.#isExhausted[env] ? [...this.#timers(columns), ...this.#jointSteps(columns)] : [];
+  }
+
+  /** Returns the fairness classes that would be enabled if no action limit were exhausted. */
+  classes(columns: readonly number[]): readonly string[] {
+    return this.actions(columns).flatMap((action) => this.#tables.fairness.classesOf(action));
+  }
+
+  /** Returns the names of the exhausted limits that disable an action in a state. */
+  tags(columns: readonly number[]): readonly string[] {
+    const { instance, fairness } = this.#tables;
+    const pools = new Set(this.actions(columns).map((action) => fairness.limitOf(action)));
+    return [...pools].map((pool) => instance.budgets.pools[pool]!.unusedName);
+  }
+
+  *#timers(columns: readonly number[]): Generator<Action> {
+    const { cells, lists, environment } = this.#tables;
+    for (const node of cells.keys())
+      for (const entry of entriesOf(lists.pool.words, lists.listAt(node, columns))) {
+        if (kindOf(entry.action) !== "timer" || entry.gate === null) continue;
+        if (!environment.isShutBy(columns[cells.length]!, entry.gate, this.#pools)) continue;
+        // A transition entry without a step stands for a rule that throws; assume it changes state.
+        if (entry.step === NONE || this.#changes(columns, node, entry))
+          yield { kind: "timer", node, subject: subjectOf(entry.action) };
+      }
+  }
+
+  /** Transition lists omit joint steps whose limit is exhausted, so they are enumerated here. */
+  *#jointSteps(columns: readonly number[]): Generator<Action> {
+    const { cells, environment, instance } = this.#tables;
+    const env = cells.length;
+    for (const [subject, { node, links, budget }] of instance.joint.entries()) {
+      const gate = environment.gate({ open: links, ...(budget >= 0 && { spends: [budget] }) });
+      if (!environment.isShutBy(columns[env]!, gate, this.#pools)) continue;
+      if (this.#changes(columns, env, { ...JOINT_ENTRY, action: actionOf("joint", subject) }))
+        yield { kind: "joint", node, subject };
+    }
+  }
+
+  /**
+   * Whether a blocked action would change anything but its remaining budget. A result outside the
+   * state schema counts as a change: schemas often allow exactly as many steps as the limit does.
+   */
+  #changes(columns: readonly number[], place: number, entry: ReadEntry): boolean {
+    const tables = this.#tables;
+    const changes = attempt(() => {
+      const isLost =
+        this.#mayLose && sendsOf(tables, columns, entry).every(tables.fairness.isRepeatable);
+      const after = afterEntry(tables, columns, place, { ...entry, gate: null });
+      if (after === null) return false;
+      return isLost
+        ? !isSame(this.#withoutInboxes(columns), this.#withoutInboxes(after))
+        : !isSame(columns, after);
+    });
+    return changes instanceof InvalidModel || changes;
+  }
+
+  #withoutInboxes(columns: readonly number[]): readonly number[] {
+    return columns.map((id, column) => this.#tables.cells[column]?.packedState(id) ?? id);
+  }
+}
+
+const JOINT_ENTRY = {
+  at: 0,
+  delta: 0,
+  step: NONE,
+  gate: null,
+  isRecorded: false,
+  isJoint: true,
+  sends: [],
+};

@@ -1,0 +1,155 @@
+/**
+ * Marks the states in which the goal of a liveness property is false: whether an obligation is
+ * pending in each, and whether a run can cycle or stutter from there without reaching the goal.
+ */
+import { FAULT, UNFAIR } from "../store/entries.ts";
+import { View } from "../evaluation/view.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import type { FoundStates } from "../search/found.ts";
+import { sweep, type IsOver } from "./sweeps.ts";
+
+/** Bit flags for a state in which the liveness goal is false. */
+export const Mark = {
+  unmet: 1,
+  /** The state triggers the obligation: for P ~> Q, P holds in it. */
+  triggered: 2,
+  /** The obligation is pending: triggered here or earlier on some path, and not met since. */
+  obligated: 4,
+  /** In the worklist: the pending obligation is not yet propagated to the successors. */
+  queued: 8,
+  /** A cycle is reachable from this state through states in which the goal is false. */
+  reachesCycle: 16,
+  /** No fair action changes this state, so a fair run may stutter in it forever. */
+  canStutter: 32,
+  /** Some successors are unexplored, because of the scenario's bounds or a search limit. */
+  truncated: 64,
+} as const;
+
+export class LivenessMarks {
+  /** Whether any state triggers the liveness property; if none does, it holds vacuously. */
+  isEverTriggered = false;
+  readonly #marks: Uint8Array;
+  readonly #found: FoundStates;
+  readonly #isSymmetric: boolean;
+  /** Whether a self-loop in the state graph may be a real step instead of stuttering. */
+  readonly #countsSelfLoops: boolean;
+
+  /** @param isPendingAtStart if the search continues a trace, whether that left an obligation. */
+  constructor(
+    found: FoundStates,
+    tables: ConstructorParameters<typeof View>[0],
+    checked: CheckedProperty,
+    isPendingAtStart?: boolean,
+  ) {
+    const { definition: property, name } = checked;
+    this.#found = found;
+    const { traitors, scenario } = tables.instance;
+    this.#isSymmetric = tables.symmetry !== null;
+    this.#countsSelfLoops = this.#isSymmetric || traitors > 0 || scenario.countsVotes === true;
+    this.#marks = new Uint8Array(found.size);
+    const predicates = [(...seen: readonly object[]) => property.holds(...seen)];
+    if (property.kind === "leadsTo") predicates.push((...seen) => property.due(...seen));
+    const view = new View(
+      tables,
+      property.observation,
+      predicates.map((holds) => ({ name: `property ${name}`, holds })),
+    );
+    const triggers = (row: number, bits: number): boolean => {
+      if (row < found.starts.length && (isPendingAtStart ?? property.kind === "eventually"))
+        return true;
+      if (property.kind === "eventually") return false;
+      return property.kind === "infinitelyOften" || (bits & 2) !== 0;
+    };
+    for (let row = 0; row < found.size; row++) {
+      const bits = found.holding(view, row);
+      const isTrigger = triggers(row, bits);
+      this.isEverTriggered ||= isTrigger;
+      if ((bits & 1) === 0)
+        this.#marks[row] = Mark.unmet | Mark.reachesCycle | (isTrigger ? Mark.triggered : 0);
+    }
+    for (const row of found.outside) this.#truncate(row);
+    for (let row = found.expanded; row < found.size; row++) this.#truncate(row);
+  }
+
+  #truncate(row: number): void {
+    if (this.has(row, Mark.unmet))
+      this.#marks[row] = (this.#marks[row]! & ~Mark.reachesCycle) | Mark.truncated;
+  }
+
+  /** Whether a state has all the given marks; false for an unstored state (index -1). */
+  has(row: number, marks: number): boolean {
+    return row >= 0 && (this.#marks[row]! & marks) === marks;
+  }
+
+  /** Whether any state has at least one of the given marks. */
+  hasAny(marks: number): boolean {
+    return this.#marks.some((known) => (known & marks) !== 0);
+  }
+
+  /** Returns the first state that has all the given marks and satisfies the predicate, or -1. */
+  find(marks: number, predicate: (row: number) => boolean = () => true): number {
+    for (const row of this.rowsWith(marks)) if (predicate(row)) return row;
+    return -1;
+  }
+
+  *rowsWith(marks: number): Generator<number> {
+    for (let row = 0; row < this.#marks.length; row++) if (this.has(row, marks)) yield row;
+  }
+
+  mark(row: number, mark: number): void {
+    this.#marks[row]! |= mark;
+  }
+
+  /** Trims states that cannot reach a goal-free cycle, to a fixpoint; marks stuttering states. */
+  async trimAcyclic(isOver: IsOver): Promise<void> {
+    const marks = this.#marks;
+    await sweep(
+      this.#found,
+      "down",
+      {
+        shouldVisit: (row) => (marks[row]! & Mark.reachesCycle) !== 0,
+        visit: (row, { to, flags, begin, end }) => {
+          let [canStutter, reachesCycle] = [true, false];
+          for (let at = begin; at < end; at++) {
+            const next = to[at]!;
+            if (next === row && !this.#countsSelfLoops) continue;
+            // Under symmetry reduction, a self-loop may lead to another state of the same orbit.
+            const changes = next !== row || this.#isSymmetric;
+            if (changes && (flags[at]! & (FAULT | UNFAIR)) === 0) canStutter = false;
+            if (next < 0) this.mark(row, Mark.truncated);
+            else if ((marks[next]! & Mark.reachesCycle) !== 0) reachesCycle = true;
+          }
+          if (canStutter) this.mark(row, Mark.canStutter);
+          if (!reachesCycle) marks[row]! &= ~Mark.reachesCycle;
+          return !reachesCycle;
+        },
+      },
+      isOver,
+    );
+  }
+
+  /** Propagates pending obligations forward from their triggers, while the goal is false. */
+  async propagateObligations(isOver: IsOver): Promise<void> {
+    const marks = this.#marks;
+    for (const row of this.rowsWith(Mark.triggered)) this.mark(row, Mark.obligated | Mark.queued);
+    await sweep(
+      this.#found,
+      "up",
+      {
+        shouldVisit: (row) => (marks[row]! & Mark.queued) !== 0,
+        visit: (row, { to, begin, end }) => {
+          marks[row]! &= ~Mark.queued;
+          let hasPropagated = false;
+          for (let at = begin; at < end; at++) {
+            const next = to[at]!;
+            if (!this.has(next, Mark.unmet) || this.has(next, Mark.obligated)) continue;
+            this.mark(next, Mark.obligated | Mark.queued);
+            hasPropagated = true;
+          }
+          return hasPropagated;
+        },
+      },
+      isOver,
+    );
+  }
+}

@@ -1,0 +1,74 @@
+/** The result of checking one liveness property on the state graph. */
+import type { NumberedAction } from "../states/path.ts";
+import type { FoundStates } from "../search/found.ts";
+import type { LimitBlockedActions } from "./limit-blocked.ts";
+import { firedBy } from "../../semantics/traces/counterexample.ts";
+import type { Fallback } from "../../results/report.ts";
+import type { Search } from "../search/search.ts";
+import { stepsFrom } from "./steps.ts";
+
+export type LivenessResult =
+  /** The property holds vacuously: no reachable state triggers it. */
+  | { readonly status: "never-due" }
+  | { readonly status: "holds" }
+  /** The reduced state graph cannot decide the property; an unreduced search has to. */
+  | { readonly status: "inconclusive"; readonly fallback: Fallback }
+  /** Some runs leave the bounds, or exhaust an action limit, with the obligation still pending. */
+  | { readonly status: "undecided"; readonly reason: string }
+  | LivenessViolation;
+
+export interface LivenessViolation {
+  readonly status: "violated";
+  /**
+   * The first state of the lasso's cycle, or the first state from which the goal is unreachable.
+   */
+  readonly row: number;
+  /** Absent for an `alwaysPossible` violation, whose counterexample is a finite path. */
+  readonly lasso?: Lasso;
+}
+
+/** A lasso-shaped counterexample to a liveness property: a finite prefix, then a cycle. */
+export interface Lasso {
+  /** The states from the trigger to the cycle. The BFS tree supplies the path to the trigger. */
+  readonly prefix: readonly number[];
+  /** The cycle from the last state of the prefix back to it; empty if the run stutters there. */
+  readonly loop: readonly NumberedAction[];
+}
+
+/** Explains an undecided liveness result, given the state at which a run is truncated. */
+export const truncationReason = (
+  found: FoundStates,
+  blocked: LimitBlockedActions,
+  row: number,
+): string =>
+  row < 0 || row >= found.expanded || found.isOutside(row)
+    ? "some runs leave the scenario's bounds before reaching the goal"
+    : `some runs end at ${limitsText(blocked.tags(found.columns(row)))} before reaching the goal`;
+
+/** Explains an undecided result: a cycle is fair only because an action limit is exhausted. */
+export const limitedCycleReason = (
+  search: Search,
+  blocked: LimitBlockedActions,
+  rows: readonly number[],
+): string => {
+  const inside = new Set(rows);
+  const steps = rows
+    .slice(0, MAX_NAMED)
+    .flatMap((row) => stepsFrom(search, row).filter(({ to }) => inside.has(to)));
+  const rules = new Set(
+    steps.map(({ action }) => firedBy(search.tables, action)?.name ?? action.kind),
+  );
+  // An action limit may disable its action in only some states of the cycle.
+  const tags = [...new Set(rows.flatMap((row) => blocked.tags(search.found.columns(row))))];
+  return (
+    `past ${limitsText(tags)}, a run can repeat ${[...rules].join(", ")} forever. ` +
+    "A higher limit may only delay this cycle: to decide it, remove the limit (the network " +
+    `"latest" keeps the states finite), or list ${tags.join(" and ")} in unfair`
+  );
+};
+
+/** The maximum number of a cycle's states that are scanned for rule names to report. */
+const MAX_NAMED = 1_000;
+
+const limitsText = (tags: readonly string[]): string =>
+  tags.map((tag) => `the limit of ${tag}`).join(" and ");

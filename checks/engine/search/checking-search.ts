@@ -1,0 +1,31 @@
+/** A breadth-first search that checks properties on every state it finds. */
+import type { Host } from "../../base/host/host.ts";
+import type { Observer } from "../memos/observer.ts";
+import { tablesOf } from "../states/tables.ts";
+import { PropertyMonitor } from "../evaluation/property-monitor.ts";
+import type { Instance } from "../../model/instance.ts";
+import { readsHistory, type CheckedProperty } from "../../model/properties/checked-property.ts";
+import type { Limits } from "./budget.ts";
+import { Search } from "./search.ts";
+
+export class CheckingSearch extends Search {
+  readonly monitor: PropertyMonitor;
+
+  /**
+   * @param others observers besides the property monitor.
+   * @param isSymmetric whether to apply symmetry reduction.
+   */
+  constructor(
+    instance: Instance,
+    properties: readonly CheckedProperty[],
+    limits: Limits,
+    host: Host,
+    others: readonly Observer[] = [],
+    isSymmetric = false,
+  ) {
+    const tables = tablesOf(instance, readsHistory(instance, properties), isSymmetric);
+    const monitor = new PropertyMonitor(tables, properties);
+    super(tables, [monitor, ...others], limits, host);
+    this.monitor = monitor;
+  }
+}

@@ -1,0 +1,59 @@
+/**
+ * Indexes each operation's support: the operations that can make it legal, as a write does for a
+ * read of its value. If any superset of a set of operations has a valid order, then one within the
+ * transitive closure of its support does.
+ */
+import { groupedBy } from "../../../base/grouped.ts";
+import type { Json } from "../../../results/trace.ts";
+import { isPendingDequeue, isReadOnly } from "../validate.ts";
+import type { Operation, HistorySpec } from "../history.ts";
+import { isAppendable } from "../objects.ts";
+import { observedBy, textOf, writtenBy } from "../values.ts";
+import { forEachKey, type GroupsOf } from "./sources.ts";
+
+export const supportIn = (
+  all: readonly Operation[],
+  { object, initial }: HistorySpec,
+  writersOf: GroupsOf,
+): GroupsOf =>
+  forEachKey(all, (part) => {
+    if (object === "queue") return byElement(part);
+    if (object === "lock") return byHolder(part);
+    return object === "counter" ? bySum(part) : byValue(part, initial, writersOf);
+  });
+
+const byValue = (part: readonly Operation[], initial: Json, writersOf: GroupsOf): GroupsOf => {
+  const changes = part.filter((operation) => !isReadOnly(operation));
+  const isAllText = [initial, ...changes.map(writtenBy)].every(isAppendable);
+  // With appends, any string may have been built up from a write of the empty string.
+  const emptying = changes.some(({ call }) => call.do === "append")
+    ? changes.filter((change) => (writtenBy(change) ?? "") === "")
+    : [];
+  return (operation) => {
+    const { call, answer } = operation;
+    // Any write may have replaced a value that blocks an append, or made a compare-and-set fail.
+    if (call.do === "append") return isAllText ? [] : [changes];
+    if (call.do === "compare-and-set" && answer === false) return [changes];
+    return observedBy(operation) === undefined ? [] : [...writersOf(operation), emptying];
+  };
+};
+
+/** A queue operation's support: all operations on equal elements, and all pending dequeues. */
+const byElement = (part: readonly Operation[]): GroupsOf => {
+  const elementOf = (one: Operation): Json => writtenBy(one) ?? one.answer ?? null;
+  const elements = groupedBy(part, (one) => textOf(elementOf(one)));
+  const pendingDequeues = part.filter(isPendingDequeue);
+  return (one) =>
+    elementOf(one) === null ? [] : [elements.get(textOf(elementOf(one)))!, pendingDequeues];
+};
+
+/** A lock operation's support is its own client's operations: others release only their holds. */
+const byHolder = (part: readonly Operation[]): GroupsOf => {
+  const byClient = groupedBy(part, ({ client }) => client);
+  return ({ client }) => [byClient.get(client)!];
+};
+
+const bySum = (part: readonly Operation[]): GroupsOf => {
+  const added = part.filter(({ call }) => call.do === "add");
+  return ({ call }) => (call.do === "read" ? [added] : []);
+};

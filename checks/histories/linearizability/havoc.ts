@@ -1,0 +1,47 @@
+/** Adds an "unknown" state to sequential objects, so that the search can skip part of a history. */
+import type { Call, ObjectKind, Operation } from "./history.ts";
+import type { AnyObject } from "./objects.ts";
+import { observedBy } from "./values.ts";
+
+/** A synthetic havoc operation: it leaves a single-key object in an arbitrary state. */
+export const HAVOC: Call = { do: "anything" };
+
+/** Extends a single-key object with the `HAVOC` operation, which makes its state unknown. */
+export const withHavoc = (object: AnyObject, kind: ObjectKind): AnyObject =>
+  kind === "queue" ? withAnyElements(object) : withAnyState(object);
+
+const ANY_STATE = { is: "any" };
+
+/** In the unknown state every response is legal, until an operation determines the state. */
+const withAnyState = (object: AnyObject): AnyObject => ({
+  ...object,
+  apply: (state, operation) => {
+    const { call, answer } = operation;
+    if (call === HAVOC) return { state: ANY_STATE, answer };
+    const before = state === ANY_STATE ? stateBefore(operation) : state;
+    return before === undefined ? { state, answer } : object.apply(before, operation);
+  },
+});
+
+/**
+ * A pre-state consistent with an operation's response; undefined unless all such pre-states lead to
+ * the same post-state.
+ */
+const stateBefore = (operation: Operation): unknown => {
+  const { call, client } = operation;
+  if (call.do === "write" || call.do === "put" || call.do === "acquire") return null;
+  return call.do === "release" ? client : observedBy(operation);
+};
+
+/** Represents an unknown queue by a lower bound on its length. Once empty, it is known again. */
+const withAnyElements = (queue: AnyObject): AnyObject => ({
+  ...queue,
+  apply: (state, operation) => {
+    const { call, answer } = operation;
+    if (call === HAVOC) return { state: 0, answer };
+    if (typeof state !== "number") return queue.apply(state, operation);
+    if (call.do === "enqueue") return { state: state + 1, answer };
+    if (answer !== null) return { state: Math.max(0, state - 1), answer };
+    return state === 0 ? { state: queue.initial, answer } : null;
+  },
+});

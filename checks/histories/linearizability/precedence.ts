@@ -1,0 +1,119 @@
+/** The precedence order of a history, which determines the operations that may linearize next. */
+import { groupedBy } from "../../base/grouped.ts";
+import { isReadOnly, dependsOnClient } from "./validate.ts";
+import type { Operation } from "./history.ts";
+import { textOf } from "./values.ts";
+
+/**
+ * A history's precedence order, over operation indices. Completed operations are partitioned into
+ * totally ordered chains, so one position per chain identifies the set already linearized.
+ */
+export interface PrecedenceOrder {
+  readonly chains: readonly (readonly number[])[];
+  /** For each operation, whether it is read-only. */
+  readonly readOnly: readonly boolean[];
+  /** For each operation, whether the search may omit it even though it completed. */
+  readonly optional: readonly boolean[];
+  /**
+   * Invocation and completion times: an operation precedes all that start after it ends. For
+   * sequential consistency, which ignores real time, every end is infinite.
+   */
+  readonly starts: readonly number[];
+  readonly ends: readonly number[];
+  /** Pending operations (no response), grouped if identical: only the first unused one is tried. */
+  readonly pending: readonly (readonly PendingOperation[])[];
+}
+
+interface PendingOperation {
+  readonly operation: number;
+  /** Program order: the first `position` operations of this chain must be linearized first. */
+  readonly chain: number;
+  readonly position: number;
+}
+
+/** The maximum size of a group of identical pending operations, so that counts fit in a byte. */
+const MAX_GROUP_SIZE = 255;
+
+export type IsOptional = (operation: Operation) => boolean;
+
+/** Real-time order, for linearizability: an operation precedes all invoked after it completes. */
+export const realTimeOrder = (
+  operations: readonly Operation[],
+  isOptional: IsOptional,
+): PrecedenceOrder => {
+  const { completed, incomplete } = partsOf(operations);
+  const chains: number[][] = [];
+  const ends: number[] = [];
+  for (const index of completed) {
+    const { start, end } = operations[index]!;
+    const free = ends.findIndex((last) => last < start);
+    const chain = free === -1 ? chains.length : free;
+    (chains[chain] ??= []).push(index);
+    ends[chain] = end!;
+  }
+  return {
+    chains,
+    readOnly: operations.map(isReadOnly),
+    optional: operations.map(isOptional),
+    starts: operations.map(({ start }) => start),
+    ends: operations.map(({ end }) => end ?? Infinity),
+    pending: groupIdentical(incomplete, (index) => {
+      const operation = operations[index]!;
+      const { client, call } = operation;
+      return textOf([dependsOnClient(operation) ? client : null, call]);
+    }).map((equal) => equal.map((operation) => ({ operation, chain: 0, position: 0 }))),
+  };
+};
+
+/** Program order, for sequential consistency: one chain per client, ignoring real time. */
+export const programOrder = (
+  operations: readonly Operation[],
+  isOptional: IsOptional,
+): PrecedenceOrder => {
+  const { completed, incomplete } = partsOf(operations);
+  const clients = [...new Set(operations.map(({ client }) => client))];
+  const chains = clients.map((client) =>
+    completed.filter((index) => operations[index]!.client === client),
+  );
+  const pendingOf = (operation: number): PendingOperation => {
+    const { client, start } = operations[operation]!;
+    const chain = clients.indexOf(client);
+    const later = chains[chain]!.findIndex((index) => operations[index]!.start > start);
+    const position = later === -1 ? chains[chain]!.length : later;
+    return { operation, chain, position };
+  };
+  return {
+    chains,
+    readOnly: operations.map(isReadOnly),
+    optional: operations.map(isOptional),
+    starts: operations.map(() => 0),
+    ends: operations.map(() => Infinity),
+    pending: groupIdentical(incomplete, (index) => {
+      const { client, key, call } = operations[index]!;
+      return textOf([client, key, call]);
+    }).map((equal) => equal.map(pendingOf)),
+  };
+};
+
+/** Splits operations into completed and pending, each in invocation order. */
+const partsOf = (operations: readonly Operation[]) => {
+  const indexes = operations.map((_, index) => index);
+  const ordered = indexes.toSorted(
+    (one, other) => operations[one]!.start - operations[other]!.start,
+  );
+  const isPending = (index: number): boolean => operations[index]!.end === null;
+  return {
+    completed: ordered.filter((index) => !isPending(index)),
+    incomplete: ordered.filter(isPending),
+  };
+};
+
+const groupIdentical = (
+  indexes: readonly number[],
+  textOfCall: (index: number) => string,
+): number[][] =>
+  [...groupedBy(indexes, textOfCall).values()].flatMap((equal) =>
+    Array.from({ length: Math.ceil(equal.length / MAX_GROUP_SIZE) }, (_, part) =>
+      equal.slice(part * MAX_GROUP_SIZE, (part + 1) * MAX_GROUP_SIZE),
+    ),
+  );

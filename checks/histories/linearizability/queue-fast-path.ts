@@ -1,0 +1,99 @@
+/**
+ * Fast path: checks a queue for linearizability without search if all enqueued values are distinct.
+ * After Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs" (2013): there are
+ * four kinds of violation, each visible in the intervals of a few operations.
+ */
+import { isPendingDequeue } from "./validate.ts";
+import { byInvocation, type Operation } from "./history.ts";
+import { textOf } from "./values.ts";
+
+/** An operation's interval from invocation to completion. The end is infinite while pending. */
+interface Span {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** A queue element: the intervals of its enqueue and of its dequeue (`out`), if any. */
+interface Element extends Span {
+  out: Span | null;
+}
+
+/** Whether a queue history is linearizable; null if a value is enqueued twice. */
+export const isQueueLinearizable = (operations: readonly Operation[]): boolean | null => {
+  const elements = new Map<string, Element>();
+  for (const { call, start, end } of operations) {
+    if (call.do !== "enqueue") continue;
+    const text = textOf(call["value"]!);
+    if (elements.has(text)) return null;
+    elements.set(text, { start, end: end ?? Infinity, out: null });
+  }
+  const empty: Operation[] = [];
+  for (const operation of operations) {
+    const { call, answer, start, end } = operation;
+    if (call.do !== "dequeue" || end === null) continue;
+    if (answer === null) {
+      empty.push(operation);
+      continue;
+    }
+    const element = elements.get(textOf(answer!));
+    if (element === undefined || element.out !== null || end < element.start) return false;
+    element.out = { start, end };
+  }
+  const all = [...elements.values()];
+  matchPendingDequeues(all, operations);
+  return !violatesFifo(all) && !hasFalseEmpty(all, empty);
+};
+
+/**
+ * Matches pending dequeues to the elements never dequeued, earliest to oldest. Greedy matching
+ * suffices: an older element blocks every operation that a younger one does.
+ */
+const matchPendingDequeues = (
+  elements: readonly Element[],
+  operations: readonly Operation[],
+): void => {
+  const left = elements
+    .filter(({ out, end }) => out === null && end < Infinity)
+    .toSorted((one, other) => one.end - other.end);
+  const pendingDequeues = byInvocation(operations.filter(isPendingDequeue));
+  for (const [at, { start }] of pendingDequeues.slice(0, left.length).entries())
+    left[at]!.out = { start, end: Infinity };
+};
+
+/** Detects a FIFO violation: an element was dequeued before one that was enqueued earlier. */
+const violatesFifo = (elements: readonly Element[]): boolean => {
+  const latestOut = latestStart(
+    elements.map(({ end, out }) => ({ start: out?.start ?? Infinity, end })),
+  );
+  return elements.some(({ start, out }) => out !== null && latestOut(start) > out.end);
+};
+
+/** Whether a dequeue returned "empty" although the queue was non-empty throughout its interval. */
+const hasFalseEmpty = (elements: readonly Element[], empty: readonly Operation[]): boolean => {
+  const filled: { readonly from: number; to: number }[] = [];
+  const inside = elements.map(({ end, out }) => ({ from: end, to: out?.start ?? Infinity }));
+  for (const { from, to } of inside.toSorted((one, other) => one.from - other.from)) {
+    if (from >= to) continue;
+    const last = filled.at(-1);
+    if (last !== undefined && from < last.to) last.to = Math.max(last.to, to);
+    else filled.push({ from, to });
+  }
+  const filledUntil = latestStart(filled.map(({ from, to }) => ({ start: to, end: from })));
+  return empty.some(({ start, end }) => filledUntil(start) > end!);
+};
+
+/** Returns a lookup: the latest start among the intervals that end before a given time. */
+const latestStart = (operations: readonly Span[]): ((time: number) => number) => {
+  const ended = operations.toSorted((one, other) => one.end - other.end);
+  const starts: number[] = [];
+  for (const { start } of ended) starts.push(Math.max(start, starts.at(-1) ?? -Infinity));
+  return (time) => {
+    let [low, high] = [0, ended.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (ended[middle]!.end < time) low = middle + 1;
+      else high = middle;
+    }
+    return starts[low - 1] ?? -Infinity;
+  };
+};

@@ -1,0 +1,106 @@
+/** Validates a history's operations against the object's interface before checking starts. */
+import { UsageError } from "../../base/errors.ts";
+import type { Json } from "../../results/trace.ts";
+import type { ObjectKind, Operation } from "./history.ts";
+
+type Kind = "value" | "text" | "number" | "boolean" | "null";
+
+interface Form {
+  readonly fields: Readonly<Record<string, Kind>>;
+  readonly answer: Kind;
+}
+
+const read: Form = { fields: {}, answer: "value" };
+const write: Form = { fields: { value: "value" }, answer: "null" };
+const swap: Form = { fields: { from: "value", to: "value" }, answer: "boolean" };
+const done: Form = { fields: {}, answer: "null" };
+
+const FORMS: Readonly<Record<ObjectKind, Readonly<Record<string, Form>>>> = {
+  register: { read, write, "compare-and-set": swap },
+  store: {
+    get: read,
+    put: write,
+    append: { fields: { value: "text" }, answer: "null" },
+    "compare-and-set": swap,
+  },
+  queue: { enqueue: write, dequeue: read },
+  lock: { acquire: done, release: done },
+  counter: {
+    add: { fields: { amount: "number" }, answer: "null" },
+    read: { fields: {}, answer: "number" },
+  },
+};
+
+export const callsOf = (object: ObjectKind): readonly string[] => Object.keys(FORMS[object]);
+
+export const isRead = (name: string): boolean => name === "read" || name === "get";
+
+/** Whether an operation is read-only, wherever it is linearized. */
+export const isReadOnly = ({ call, answer }: Operation): boolean =>
+  isRead(call.do) ||
+  (call.do === "dequeue" && answer === null) ||
+  (call.do === "compare-and-set" && (answer === false || call["from"] === call["to"]));
+
+/** Whether an operation is a pending dequeue (no response), which may have removed any element. */
+export const isPendingDequeue = ({ call, end }: Operation): boolean =>
+  call.do === "dequeue" && end === null;
+
+/** Whether an operation's effect depends on the client: only a lock's holder can release it. */
+export const dependsOnClient = ({ call }: Operation): boolean =>
+  call.do === "acquire" || call.do === "release";
+
+/** @throws UsageError for the first operation that is invalid for this type of object. */
+export const validateOperations = (operations: readonly Operation[], object: ObjectKind): void => {
+  const isKeyed = operations.some(({ key }) => key !== null);
+  for (const operation of operations) {
+    const error = keyErrorOf(operation, object, isKeyed) ?? errorOf(operation, object);
+    if (error !== null) throw new UsageError(`line ${operation.line}: ${error}`);
+  }
+};
+
+/**
+ * Reports a missing key. Otherwise a misspelt `key` field would silently put all operations on one
+ * value.
+ * @param isKeyed whether any operation has a key.
+ */
+const keyErrorOf = (
+  { key, call }: Operation,
+  object: ObjectKind,
+  isKeyed: boolean,
+): string | null => {
+  if (key !== null) return null;
+  if (isKeyed) return `${call.do} without a "key", which other calls have`;
+  if (object !== "store" || !callsOf(object).includes(call.do)) return null;
+  return `${call.do} without a "key": an object of one value has the calls read and write`;
+};
+
+const errorOf = ({ call, answer, start, end }: Operation, object: ObjectKind): string | null => {
+  const forms = FORMS[object];
+  const form = Object.hasOwn(forms, call.do) ? forms[call.do] : undefined;
+  if (form === undefined)
+    return `a ${object} has no "${call.do}": expected ${Object.keys(forms).join(", ")}`;
+  for (const [field, kind] of Object.entries(form.fields))
+    if (!fits(call[field], kind)) return `${call.do} without a ${kind} as "${field}"`;
+  if (answer !== undefined && !fits(answer, form.answer))
+    return `${call.do} returned ${JSON.stringify(answer)}: ${adviceOn(answer, form.answer)}`;
+  if (object === "queue" && call["value"] === null)
+    return "enqueue of null, which is reserved for a dequeue from an empty queue";
+  if ((answer === undefined) !== (end === null))
+    return `${call.do} has ${end === null ? "an answer but no end" : "an end but no answer"}`;
+  return end !== null && end < start ? `${call.do} ends before it starts` : null;
+};
+
+/** The hint for a response of the wrong type, such as "OK" or true where null is expected. */
+const adviceOn = (answer: Json, expected: Kind): string => {
+  if (expected !== "null") return `expected a ${expected}`;
+  return answer === false
+    ? 'write "outcome": "failed" if it did not take effect'
+    : 'write "answer": null if it is done';
+};
+
+const fits = (value: Json | undefined, kind: Kind): boolean => {
+  if (value === undefined) return false;
+  if (kind === "value") return true;
+  if (kind === "null") return value === null;
+  return typeof value === (kind === "text" ? "string" : kind);
+};

@@ -1,0 +1,54 @@
+/**
+ * Cache of visited configurations, with subsumption: a configuration is skipped if a visited one
+ * has the same state and completed operations, and used only a subset of its pending operations.
+ */
+import { ByteTable, grown } from "../../base/memory/byte-table.ts";
+
+export class VisitedConfigurations {
+  readonly #keys = new ByteTable();
+  readonly #width: number;
+  /** For each cache entry, the number of operations used from each group of pending operations. */
+  #used = new Uint8Array(1 << 10);
+  /** Linked lists of entries per key: `#last` holds heads, `#before` links; both as index + 1. */
+  #last = new Int32Array(1 << 8);
+  #before = new Int32Array(1 << 8);
+  #size = 0;
+
+  /** @param width the number of groups of identical pending operations. */
+  constructor(width: number) {
+    this.#width = width;
+  }
+
+  get bytes(): number {
+    const lists = this.#used.length + 4 * (this.#last.length + this.#before.length);
+    return this.#keys.bytes + lists;
+  }
+
+  /** Returns true if a visited configuration subsumes this one; otherwise records it. */
+  checkAndAdd(key: Uint8Array, used: Int32Array): boolean {
+    const known = this.#keys.size;
+    const id = this.#keys.intern(key);
+    if (this.#width === 0) return id < known;
+    if (id >= this.#last.length) this.#last = grown(this.#last, id + 1);
+    for (let entry = this.#last[id]!; entry !== 0; entry = this.#before[entry - 1]!)
+      if (this.#subsumes(entry - 1, used)) return true;
+    this.#append(id, used);
+    return false;
+  }
+
+  #subsumes(entry: number, used: Int32Array): boolean {
+    const row = entry * this.#width;
+    for (let kind = 0; kind < this.#width; kind++)
+      if (this.#used[row + kind]! > used[kind]!) return false;
+    return true;
+  }
+
+  #append(id: number, used: Int32Array): void {
+    const row = this.#size * this.#width;
+    if (row + this.#width > this.#used.length) this.#used = grown(this.#used, row + this.#width);
+    if (this.#size >= this.#before.length) this.#before = grown(this.#before, this.#size + 1);
+    this.#used.set(used, row);
+    this.#before[this.#size] = this.#last[id]!;
+    this.#last[id] = ++this.#size;
+  }
+}

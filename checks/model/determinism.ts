@@ -1,0 +1,101 @@
+/**
+ * Detects protocol code that depends on the clock or on randomness, by replacing `Date`,
+ * `performance.now` and `Math.random` while it runs. Running it twice would not suffice, since both
+ * runs may fall within one millisecond.
+ */
+import { InvalidModel, type DefectLocation } from "../base/errors.ts";
+import { firstDifference } from "./difference.ts";
+import { compareByValue } from "./by-value.ts";
+
+const [SECOND, HOUR, DAY] = [1e3, 3.6e6, 864e5];
+/** Clock offsets in ms, chosen so that every date component (second, weekday, ...) varies. */
+const CLOCK_OFFSETS: readonly number[] = [
+  [1, 2, 3, 5, 7, 500],
+  [1, 7, 30, 60, 420, 1800].map((seconds) => seconds * SECOND),
+  [1, 12].map((hours) => hours * HOUR),
+  [1, 2, 3, 4, 5, 6, 17, 366, 7 * 366].map((days) => days * DAY),
+  [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11].map((months) => months * 30.5 * DAY),
+].flat();
+const timer = Object.getPrototypeOf(performance) as { now: () => number };
+
+let depth = 0;
+let read: string | null = null;
+/** Index + 1 of the active clock offset; 0 selects the real clock and real randomness. */
+let moment = 0;
+const originals = { Date, random: Math.random, now: timer.now };
+
+const time = (): number => {
+  read = "the clock";
+  return originals.Date.now() + (CLOCK_OFFSETS[moment - 1] ?? 0);
+};
+const replacements = {
+  Date: new Proxy(Date, {
+    apply: () => new originals.Date(time()).toString(),
+    construct: (target, given: [], of) =>
+      Reflect.construct(target, given.length === 0 ? [time()] : given, of) as Date,
+    get: (target, name, of) => (name === "now" ? time : (Reflect.get(target, name, of) as unknown)),
+  }),
+  random: (): number => {
+    read = "Math.random";
+    if (moment === 0) return originals.random();
+    // Spread the fake random values evenly over [0, 1).
+    return Math.min((moment - 1) / (CLOCK_OFFSETS.length - 1), 1 - Number.EPSILON);
+  },
+  now: (): number => {
+    read = "the clock";
+    return originals.now.call(performance) + (CLOCK_OFFSETS[moment - 1] ?? 0);
+  },
+};
+
+/**
+ * Call before running protocol code: replaces the clock and `Math.random` with versions that record
+ * their use. May be nested; always pair with `leaveModel`.
+ */
+export const enterModel = (): void => {
+  if (depth++ > 0) return;
+  read = null;
+  compareByValue(true);
+  [originals.Date, originals.random, originals.now] = [Date, Math.random, timer.now];
+  [globalThis.Date, Math.random, timer.now] = [
+    replacements.Date,
+    replacements.random,
+    replacements.now,
+  ];
+};
+
+export const leaveModel = (): void => {
+  if (--depth > 0) return;
+  compareByValue(false);
+  [globalThis.Date, Math.random, timer.now] = [originals.Date, originals.random, originals.now];
+};
+
+/** Whether the protocol code that ran last read the clock or `Math.random`. */
+export const hasReadHost = (): boolean => read !== null && moment === 0;
+
+/**
+ * Repeats a call with shifted clocks and different random numbers. Code that only logs the time
+ * passes.
+ * @throws InvalidModel if any result differs.
+ */
+export const expectDeterministic = (
+  result: unknown,
+  call: () => unknown,
+  place: DefectLocation,
+): void => {
+  const what = read;
+  try {
+    for (moment = 1; moment <= CLOCK_OFFSETS.length; moment++) {
+      enterModel();
+      let other: unknown;
+      try {
+        other = call();
+      } finally {
+        leaveModel();
+      }
+      if (firstDifference(result, other) !== null)
+        throw new InvalidModel(`it is not deterministic: its result depends on ${what}`, place);
+    }
+  } finally {
+    moment = 0;
+  }
+};

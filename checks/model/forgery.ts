@@ -1,0 +1,123 @@
+/** Enforces unforgeable signatures: no rule of a model may sign on behalf of another node. */
+import type { NodeId, Outcome } from "../../models/language/protocol.ts";
+import { InvalidModel, type DefectLocation } from "../base/errors.ts";
+import { accepts } from "./schema/explain.ts";
+import { hasSignatures, type Shape } from "./schema/shape.ts";
+import { type AnyRule, checkedOutcome } from "./apply.ts";
+import type { Signatures, SignedValue } from "./signatures.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+interface Handler {
+  readonly name: string;
+  readonly rule: AnyRule;
+}
+
+/** The fields of a node that the signature forgery check needs. */
+interface Signing {
+  readonly id: NodeId;
+  readonly shape: Shape;
+  readonly receives: readonly (Handler & { readonly shape: Shape })[];
+  readonly tagNumber: ReadonlyMap<string, number>;
+  readonly inputs: readonly Handler[];
+  readonly roundEnd: Handler | null;
+}
+
+interface Parts<Node extends Signing = Signing> {
+  readonly signatures: Signatures;
+  readonly nodes: readonly Node[];
+  readonly indexOf: ReadonlyMap<string, number>;
+}
+
+/** Wraps each node's rules to throw if they send or store a forged signature. */
+export const withForgeryChecks = <Node extends Signing>(parts: Parts<Node>): readonly Node[] => {
+  if (parts.signatures.isEmpty) return parts.nodes;
+  return parts.nodes.map((node) => {
+    const guarded = <T extends Handler>(handler: T, event: Shape | null): T => ({
+      ...handler,
+      rule: withForgeryCheck(parts, node, handler, event),
+    });
+    return {
+      ...node,
+      receives: node.receives.map((message) => guarded(message, message.shape)),
+      inputs: node.inputs.map((input) => guarded(input, null)),
+      roundEnd: node.roundEnd && guarded(node.roundEnd, null),
+    };
+  });
+};
+
+const withForgeryCheck = (
+  parts: Parts,
+  node: Signing,
+  { name, rule }: Handler,
+  eventShape: Shape | null,
+): AnyRule => {
+  const { signatures } = parts;
+  const place = { rule: name };
+  const checked: AnyRule = (state, event, context) => {
+    const outcome = checkedOutcome(rule(state, event, context), place);
+    if (outcome === null) return null;
+    const given = (): readonly SignedValue[] => [
+      ...signatures.within(node.shape, state),
+      ...(eventShape === null ? [] : signatures.within(eventShape, event)),
+    ];
+    assertNoForgery(parts, context.self, { state, given }, outcome, place);
+    return outcome;
+  };
+  const { written = rule } = rule as { readonly written?: AnyRule };
+  return Object.assign(checked, {
+    ...(rule.section && { section: rule.section }),
+    written,
+    unchecked: rule,
+  });
+};
+
+/** Unwraps a rule, removing the check for forged signatures. */
+export const uncheckedOf = (rule: AnyRule): AnyRule =>
+  (rule as { readonly unchecked?: AnyRule }).unchecked ?? rule;
+
+/**
+ * Checks that a step forges no signature.
+ * @param before the node's previous state, and the signed values that it has received.
+ * @param signers the nodes that may sign in this step; several in a joint step.
+ * @throws InvalidModel if the node sends or stores a signature that it neither made nor received.
+ */
+export const assertNoForgery = (
+  { signatures, nodes, indexOf }: Parts,
+  self: NodeId,
+  before: { readonly state?: object; readonly given: () => readonly SignedValue[] },
+  { state, sends }: Outcome<object>,
+  place: DefectLocation,
+  signers: readonly NodeId[] = [self],
+): void => {
+  if (signatures.isEmpty) return;
+  let keys: ReadonlySet<string> | undefined;
+  const has = (key: string): boolean =>
+    (keys ??= new Set(before.given().map(signatures.keyOf))).has(key);
+  const expect = (field: string, shape: Shape | undefined, value: unknown): void => {
+    // Skip values that violate their schema: the encoder reports those.
+    if (shape === undefined || !accepts(shape, value)) return;
+    const isOwn = (id: string): boolean => signers.some((signer) => signer === id);
+    const forged = signatures.missing(shape, value, isOwn, has);
+    if (forged === null) return;
+    const message = `${self} forges a signature: it has no ${signatures.lacking(forged)}`;
+    throw new InvalidModel(`${message}, or only of another schema`, { ...place, field });
+  };
+  const { shape } = nodes[indexOf.get(self)!]!;
+  const [old, next] = [before.state, state] as readonly (Fields | undefined)[];
+  // Check only the changed fields: signatures in the others were already verified.
+  if (shape.kind === "struct" && !hasSignatures(shape)) {
+    for (const field of shape.fields)
+      if (next?.[field.name] !== old?.[field.name])
+        expect("state", field.shape, next?.[field.name]);
+  } else expect("state", shape, state);
+  for (const [at, { to, tag, payload }] of sends.entries()) {
+    const receiver = nodes[indexOf.get(to[0] ?? "") ?? -1];
+    const number = receiver?.tagNumber.get(tag);
+    expect(
+      `sends[${at}]`,
+      number === undefined ? undefined : receiver?.receives[number]?.shape,
+      payload,
+    );
+  }
+};

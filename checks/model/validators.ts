@@ -1,0 +1,122 @@
+/**
+ * Validator combinators for user input. An invalid, missing or unknown field is rejected with its
+ * path; otherwise it would be ignored, or fail far from its cause.
+ */
+import { isRecord } from "../base/records.ts";
+import { UsageError } from "../base/errors.ts";
+import { unknownName } from "../base/names.ts";
+import { described } from "./schema/print.ts";
+import { assertSchema } from "./assert-schema.ts";
+
+/**
+ * Validates one value.
+ * @param of the enclosing context for error messages, such as `lock: scenario two`; may be empty.
+ * @param part the value's name in that context.
+ * @throws UsageError
+ */
+export type Validator = (value: unknown, of: string, part: string) => void;
+
+/** Wraps the validator of a field that may be absent. */
+interface Optional {
+  readonly optional: Validator;
+}
+export const optional = (form: Validator): Optional => ({ optional: form });
+
+/** One validator per field of `T`. Fields that are optional in `T` must be optional here. */
+export type Parts<T> = {
+  readonly [K in keyof T]-?: Record<never, never> extends Pick<T, K>
+    ? Optional
+    : Validator | Optional;
+};
+
+const placeOf = (of: string, part: string): string => (of === "" ? part : `${of}: ${part}`);
+
+/** @throws UsageError with the expected and the actual value. */
+const refuse = (value: unknown, place: string, expected: string): never => {
+  throw new UsageError(`${place}: expected ${expected}, actual ${described(value)}`);
+};
+
+/** Returns a checker that throws a `UsageError`, prefixed with `where`, for an unknown name. */
+export const nameCheckerIn =
+  (where: string) =>
+  (what: string, part: string, known: readonly string[]): void => {
+    if (!known.includes(part)) throw new UsageError(`${where}: ${unknownName(what, part, known)}`);
+  };
+
+const form =
+  (isValid: (value: unknown) => boolean, expected: string): Validator =>
+  (value, of, part) => {
+    if (!isValid(value)) refuse(value, placeOf(of, part), expected);
+  };
+
+/** Accepts any value. For fields that are validated later, against the rest of the model. */
+export const anything: Validator = () => undefined;
+export const text: Validator = form((value) => typeof value === "string", "a text");
+export const count: Validator = form(
+  (value) => Number.isInteger(value) && Number(value) >= 0,
+  "a whole number",
+);
+export const callable: Validator = form((value) => typeof value === "function", "a function");
+export const schema: Validator = (value, of, part) => assertSchema(placeOf(of, part), value);
+export const table: Validator = form(isRecord, "a record such as { name: ... }");
+/** Accepts a string or a record. */
+export const textOrTable: Validator = (value, of, part) => {
+  if (typeof value !== "string") table(value, of, part);
+};
+export const names: Validator = form(
+  (value) => Array.isArray(value) && value.every((name) => typeof name === "string"),
+  "a list of names",
+);
+
+export const oneOf =
+  (...known: readonly unknown[]): Validator =>
+  (value, of, part) =>
+    form((one) => known.includes(one), known.join(" or "))(value, of, part);
+
+/**
+ * Validates a record that has exactly the given fields.
+ * @param made the function call that builds such a record, to suggest in error messages.
+ */
+export const record =
+  <T>(parts: Parts<T>, made?: string): Validator =>
+  (value, of, part) => {
+    const entries = Object.entries<Validator | Optional>(parts);
+    const known = entries.map(([name]) => name);
+    const place = placeOf(of, part);
+    if (!isRecord(value)) return refuse(value, place, made ?? `{ ${known.join(", ")} }`);
+    for (const name of Object.keys(value)) nameCheckerIn(place)("part", name, known);
+    for (const [name, needed] of entries) {
+      const given = value[name];
+      if (given !== undefined)
+        (typeof needed === "function" ? needed : needed.optional)(given, place, name);
+      else if (typeof needed === "function")
+        throw new UsageError(`${place}: it has no ${name}${made ? `; write ${made}` : ""}`);
+    }
+  };
+
+/**
+ * Validates every value of a record with arbitrary keys.
+ * @param what the noun for an entry, such as `scenario`. Default: errors show a path,
+ * `limits.Tick`.
+ */
+export const each =
+  (one: Validator, what?: string): Validator =>
+  (value, of, part) => {
+    table(value, of, part);
+    for (const [name, given] of Object.entries(value as object))
+      one(given, of, what === undefined ? `${part}.${name}` : `${what} ${name}`);
+  };
+
+/** Applies several validators in order. */
+export const all =
+  (...forms: readonly Validator[]): Validator =>
+  (value, of, part) => {
+    for (const one of forms) one(value, of, part);
+  };
+
+/** Wraps a validator so that it also accepts undefined. */
+export const orUndefined =
+  (one: Validator): Validator =>
+  (value, of, part) => {
+    if (value !== undefined) one(value, of, part);
+  };

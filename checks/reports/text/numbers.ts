@@ -1,0 +1,34 @@
+/** Formats counts, durations, rates and memory sizes for display. */
+import { counted, grouped } from "../../base/counted.ts";
+import type { Method } from "../../results/report.ts";
+
+/** Formats a number of lies: `no lies`, `1 lie`, `2 lies`. */
+export const liesText = (lies: number): string => {
+  if (lies === 0) return "no lies";
+  return lies === 1 ? "1 lie" : `${grouped(lies)} lies`;
+};
+
+/** Formats a number of states or, for a compositional check, of outcome vectors. */
+export const statesText = (states: number, method: Method): string =>
+  counted(states, method === "search" ? "state" : "outcome vector");
+
+/**
+ * Formats a metric of a model. Integers and values of at least 1,000 are rounded to integers; all
+ * others have four significant digits: `12,345`, `0.2000`, `0.0005914`, `3.100e-9`.
+ */
+export const metricText = (value: number): string =>
+  Number.isInteger(value) || Math.abs(value) >= 1000
+    ? grouped(Math.round(value))
+    : value.toPrecision(4);
+
+export const secondsText = (seconds: number): string => {
+  if (seconds < 10) return `${seconds.toFixed(2)} s`;
+  if (seconds < 120) return `${seconds.toFixed(0)} s`;
+  return `${Math.floor(seconds / 60)} min ${Math.floor(seconds % 60)} s`;
+};
+
+/** Formats a search rate, to three digits; empty if the time is too short to measure. */
+export const rateText = (states: number, seconds: number): string =>
+  seconds < 0.001 ? "" : `${grouped(Number((states / seconds).toPrecision(3)))} states/s`;
+
+export const memoryText = (bytes: number): string => `${grouped(Math.round(bytes / 2 ** 20))} MiB`;

@@ -1,0 +1,18 @@
+/** Describes an unbounded channel (messages accumulate in flight), and how to bound it. */
+import type { UnboundedChannel } from "../../results/report.ts";
+import { grouped } from "../../base/counted.ts";
+import { sanitize } from "./terminal.ts";
+
+/** Warns of an unbounded channel during the search, since the search may never finish. */
+export const warnOfUnboundedChannel = (model: string, pile: UnboundedChannel): void => {
+  process.stderr.write(`${sanitize(`${model}: ${unboundedChannelText(pile)}`)}\n`);
+};
+
+export const unboundedChannelText = ({ tag, most, rule, limits }: UnboundedChannel): string => {
+  const sent = rule === null ? "" : `, sent by ${rule}${limits === null ? "" : " without limit"}`;
+  const own = limits === null ? "" : `limits: { ${limits}: 3 }, `;
+  return (
+    `up to ${grouped(most)} ${tag} messages are in flight${sent}; a scenario bounds them with ` +
+    `${own}caps: { inFlight: 6 } or network: "latest"`
+  );
+};

@@ -1,0 +1,80 @@
+/** The causal past of steps, and vector clocks of nodes. */
+import type { Counterexample, Step } from "../../results/trace.ts";
+import { actorsOf } from "./causality.ts";
+
+/** Returns the causal past of the given steps, including these steps, in ascending order. */
+export const pastOf = (
+  targets: Iterable<number>,
+  predecessors: readonly (readonly number[])[],
+): readonly number[] => {
+  const past = new Set(targets);
+  // Predecessors have smaller numbers, so one backward pass suffices.
+  for (let step = predecessors.length; step > 0; step--)
+    if (past.has(step)) for (const earlier of predecessors[step - 1]!) past.add(earlier);
+  return [...past].toSorted((a, b) => a - b);
+};
+
+/** Returns the 1-based number of each node's last step, for the nodes that took a step. */
+export const lastStepsOf = (steps: readonly Step[]): ReadonlyMap<string, number> =>
+  new Map(steps.flatMap((step, at) => actorsOf(step).map((node) => [node, at + 1] as const)));
+
+/**
+ * Returns each node's final vector clock: the last step of every other node in its causal past, or
+ * 0. Traitors take no steps.
+ */
+export const finalClocks = (
+  { initial, steps }: Pick<Counterexample, "initial" | "steps">,
+  predecessors: readonly (readonly number[])[],
+): Readonly<Record<string, Readonly<Record<string, number>>>> => {
+  const nodes = Object.keys(initial);
+  const place = new Map(nodes.map((node, at) => [node, at]));
+  const clocks = clocksOf(
+    nodes.length,
+    steps.map((step, index) => ({
+      places: actorsOf(step).map((actor) => place.get(actor)!),
+      number: index + 1,
+      follows: predecessors[index]!,
+    })),
+  );
+  const last = lastStepsOf(steps);
+  return Object.fromEntries(
+    nodes.map((node) => {
+      const clock = clocks[(last.get(node) ?? 0) - 1];
+      const others = nodes.filter((other) => other !== node);
+      return [
+        node,
+        Object.fromEntries(others.map((other) => [other, clock?.[place.get(other)!] ?? 0])),
+      ];
+    }),
+  );
+};
+
+/**
+ * An event at one or more processes. `follows` holds the 1-based indices of its direct
+ * predecessors.
+ */
+interface Event {
+  readonly places: readonly number[];
+  /** The event's logical timestamp, which must increase along each process. */
+  readonly number: number;
+  readonly follows: readonly number[];
+}
+
+/**
+ * Returns the vector clock of each event: per process, the timestamp of its last event in the
+ * causal past.
+ */
+export const clocksOf = (places: number, events: readonly Event[]): readonly Int32Array[] => {
+  const clocks: Int32Array[] = [];
+  for (const event of events) {
+    const clock = new Int32Array(places);
+    for (const earlier of event.follows) raise(clock, clocks[earlier - 1]!);
+    for (const at of event.places) clock[at] = event.number;
+    clocks.push(clock);
+  }
+  return clocks;
+};
+
+const raise = (clock: Int32Array, other: Int32Array): void => {
+  for (const [at, step] of other.entries()) clock[at] = Math.max(clock[at]!, step);
+};

@@ -1,0 +1,122 @@
+/**
+ * Blame analysis: finds the nodes responsible for violating a property, or for satisfying a
+ * witness.
+ */
+import { InvalidModel } from "../../base/errors.ts";
+import { evaluatePredicate } from "../../model/predicate.ts";
+import { KINDS } from "../../model/kinds.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import {
+  observedValues,
+  predicateInput,
+  type ObservedValue,
+  type Snapshot,
+} from "../../model/properties/evaluate.ts";
+import { textOf } from "../../model/observed.ts";
+import { watched, type ListReads } from "./watched-lists.ts";
+
+/**
+ * The maximum number of earlier global states tried when testing which nodes a violation depends
+ * on.
+ */
+const MAX_MOMENTS = 200;
+
+export interface Culprits {
+  /**
+   * The observed values of a minimal set of nodes that violate the property (or satisfy the
+   * witness) on their own, plus the history variable. If the empty set suffices and there is no
+   * history variable, the property is about all nodes (such as "no leader"), and all are listed.
+   */
+  readonly nodes: readonly ObservedValue[];
+  /**
+   * The observed values of the nodes whose last steps the violation depends on: it persists if all
+   * other nodes are rolled back to any earlier point of the trace. For example, all votes may be
+   * needed although only one is wrong.
+   */
+  readonly needed: readonly ObservedValue[];
+}
+
+/**
+ * Finds the nodes responsible for a violation by removing nodes greedily, last to first, while the
+ * predicate's result stays the same. A node is kept if without it the predicate throws or reads
+ * past the end of a list.
+ * @param snapshots the states that properties observe after 0, 1, 2, ... steps.
+ */
+export const culpritsOf = (checked: CheckedProperty, snapshots: readonly Snapshot[]): Culprits => {
+  const { definition: property } = checked;
+  const { scope: asked, isWitness } = KINDS[property.kind];
+  const moments = snapshots.map((snapshot) => observedValues(snapshot, property.observation));
+  const after = moments.at(-1)!;
+  const isOfSteps = asked === "step" && moments.length > 1;
+  const views = isOfSteps ? [moments.at(-2)!, after] : [after];
+  const whole = evaluateWatched(checked, views);
+  const isSettled = (shown: readonly (readonly ObservedValue[])[]): boolean => {
+    const { result, overrun } = evaluateWatched(checked, shown);
+    return result === isWitness && [...overrun].every((role) => whole.overrun.has(role));
+  };
+  const isSettledWithout = (kept: ReadonlySet<number>): boolean =>
+    isSettled(views.map((view) => view.filter((_, place) => kept.has(place))));
+  const isSettledBefore = (kept: ReadonlySet<number>): boolean =>
+    differentMoments(moments, kept).every((moment) =>
+      isSettled(
+        views.map((view) => view.map((one, place) => (kept.has(place) ? one : moment[place]!))),
+      ),
+    );
+  const minimal = minimalSubset(after, isSettledWithout);
+  const needed = minimalSubset(after, (kept) => isSettledWithout(kept) && isSettledBefore(kept));
+  // For a liveness violation, blame every role that the goal reads, even if the goal is false
+  // without any node.
+  const isAwaited = ({ name }: ObservedValue): boolean =>
+    asked === "run" && whole.read.has(name) && !minimal.some((one) => one.name === name);
+  const nodes = after.filter((one) => minimal.includes(one) || isAwaited(one));
+  return {
+    nodes: nodes.length === 0 ? after : nodes,
+    needed: needed.length === 0 ? after : needed,
+  };
+};
+
+const minimalSubset = (
+  after: readonly ObservedValue[],
+  isSettledBy: (kept: ReadonlySet<number>) => boolean,
+): readonly ObservedValue[] => {
+  let kept: readonly number[] = [...after.keys()];
+  for (const place of kept.toReversed()) {
+    const others = kept.filter((other) => other !== place);
+    if (after[place]!.node !== null && isSettledBy(new Set(others))) kept = others;
+  }
+  return kept.map((place) => after[place]!);
+};
+
+/** Returns the points of the trace at which the removed nodes have distinct states. */
+const differentMoments = (
+  moments: readonly (readonly ObservedValue[])[],
+  kept: ReadonlySet<number>,
+): readonly (readonly ObservedValue[])[] => {
+  const found = new Map<string, readonly ObservedValue[]>();
+  for (const moment of moments) {
+    const key = textOf(moment.flatMap(({ value }, at) => (kept.has(at) ? [] : [value])));
+    if (!found.has(key)) found.set(key, moment);
+    if (found.size === MAX_MOMENTS) break;
+  }
+  return [...found.values()];
+};
+
+/**
+ * Evaluates a property's predicate and records what it reads. The result is null if it throws,
+ * since it may rely on nodes that were removed.
+ */
+const evaluateWatched = (
+  { name, definition: property }: CheckedProperty,
+  views: readonly (readonly ObservedValue[])[],
+): ListReads & { readonly result: boolean | null } => {
+  const reads: ListReads = { read: new Set(), overrun: new Set() };
+  const inputs = views.map((observed) => predicateInput(property.observation, observed));
+  const holds = (...seen: readonly object[]): boolean =>
+    property.holds(...seen.map((input) => watched(input, reads)));
+  try {
+    return { ...reads, result: evaluatePredicate(holds, inputs, `property ${name}`) };
+  } catch (error) {
+    if (error instanceof InvalidModel) return { ...reads, result: null };
+    throw error;
+  }
+};

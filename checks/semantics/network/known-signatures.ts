@@ -1,0 +1,102 @@
+/**
+ * The list of signatures that traitors have collected from loyal nodes. In synchronous models each
+ * loyal node stores such a list next to its inbox, since it determines what can be forged for the
+ * node. Asynchronous models have one global list.
+ *
+ * Most votes matter only as parts of one anonymous certificate. Once traitors have a quorum of
+ * them, the certificate replaces the votes in the list, which merges states.
+ */
+import type { Instance, Message } from "../../model/instance.ts";
+import { hasSignatures, partsOf, type Shape } from "../../model/schema/shape.ts";
+import type { EnvelopeTable } from "./envelopes.ts";
+import type { Inbox } from "./inbox.ts";
+
+/**
+ * Adds a signed value to a list. Of two values that differ only in their round, the earlier is
+ * kept.
+ */
+export const withEarliest = (known: Inbox, value: number, envelopes: EnvelopeTable): Inbox => {
+  const before = [...known].find((other) => envelopes.hasSameContent(other, value));
+  if (before !== undefined && envelopes.round(before) <= envelopes.round(value)) return known;
+  return [...[...known].filter((other) => other !== before), value];
+};
+
+/** A quorum certificate, as an interned id, and the number of votes that it needs. */
+interface Proof {
+  readonly certificate: number;
+  readonly needed: number;
+}
+
+export class SignatureLearner {
+  readonly #instance: Instance;
+  readonly #envelopes: EnvelopeTable;
+  /**
+   * Maps the schema of a vote, or of its certificate, to the only certificate that such votes can
+   * be used in.
+   */
+  readonly #schemas = new Map<number, { readonly schema: number; readonly needed: number }>();
+  /** Memo from a signed value to the certificate that it counts towards. */
+  readonly #proofs = new Map<number, Proof | null>();
+
+  constructor(instance: Instance, envelopes: EnvelopeTable) {
+    this.#instance = instance;
+    this.#envelopes = envelopes;
+    if (instance.signatures.isEmpty) return;
+    const { certificates } = instance.signatures;
+    const shown = new Set(instance.nodes.flatMap((node) => node.receives.flatMap(this.#shownIn)));
+    for (const { schema, votes, needed, isMixed } of certificates) {
+      const isOnly = certificates.every(
+        (other) => other.votes !== votes || other.schema === schema,
+      );
+      if (isMixed || !isOnly || shown.has(votes)) continue;
+      this.#schemas.set(votes, { schema, needed }).set(schema, { schema, needed });
+    }
+  }
+
+  /** Adds a signed value to a sorted list, replacing a quorum of votes by their certificate. */
+  readonly learn = (known: readonly number[], value: number): readonly number[] => {
+    const proof = this.#proofOf(value);
+    if (proof === null) return known.includes(value) ? known : ascending([...known, value]);
+    const { certificate, needed } = proof;
+    if (known.includes(certificate)) return known;
+    const isVote = (one: number): boolean => this.#proofOf(one)?.certificate === certificate;
+    const votes = new Set(known.filter(isVote)).add(value);
+    const isProved = value === certificate || votes.size + this.#instance.traitors >= needed;
+    const rest = known.filter((one) => !isVote(one));
+    return ascending([...rest, ...(isProved ? [certificate] : votes)]);
+  };
+
+  #proofOf(value: number): Proof | null {
+    const known = this.#proofs.get(value);
+    if (known !== undefined) return known;
+    const signed = this.#envelopes.known(value);
+    const found = this.#schemas.get(signed.schema);
+    const proof = found === undefined ? null : this.#proofBy(value, found);
+    this.#proofs.set(value, proof);
+    return proof;
+  }
+
+  #proofBy(value: number, { schema, needed }: { schema: number; needed: number }): Proof {
+    const receiver = this.#envelopes.receiver(value);
+    const { by: _, ...contents } = this.#envelopes.known(value).value as { readonly by?: string };
+    const certificate = this.#envelopes.internKnown(receiver, { schema, value: contents }, 0);
+    return { certificate, needed };
+  }
+
+  /**
+   * Returns the schemas of the votes that a message carries individually, not as a certificate.
+   * Excludes votes counted in one step, which `Forwarding` relays.
+   */
+  readonly #shownIn = ({ shape, votes }: Message): readonly number[] => {
+    const { signatures } = this.#instance;
+    const isCounted = votes !== null && typeof votes.has === "object";
+    const within = (inner: Shape): readonly number[] => [
+      ...(hasSignatures(inner) && inner.needed === undefined ? [signatures.schemaOf(inner)] : []),
+      ...partsOf(inner).flatMap(within),
+    ];
+    return isCounted ? partsOf(shape).flatMap(partsOf).flatMap(within) : within(shape);
+  };
+}
+
+const ascending = (values: readonly number[]): readonly number[] =>
+  values.toSorted((a, b) => a - b);

@@ -1,0 +1,56 @@
+/**
+ * Counts the adversary strategies that a search will cover, before it starts. A run without
+ * traitors shows which messages are expected, and a traitor can choose any content for each of its
+ * own.
+ */
+import { loyalRun } from "./run.ts";
+import { combinations, initialOutcomes } from "../../model/initial.ts";
+import type { Instance } from "../../model/instance.ts";
+import { domainOf } from "../../model/schema/domain.ts";
+import { coalitionsOf } from "../adversary/coalitions.ts";
+
+/**
+ * A message of a run without traitors, and the number of values that a traitor could send instead.
+ */
+interface MessageSlot {
+  readonly from: number;
+  readonly to: number;
+  readonly values: number;
+}
+
+/**
+ * Returns the number of adversary strategies, summed over all sets of traitors and initial states;
+ * null if the run without traitors does not terminate.
+ */
+export const countStrategies = (instance: Instance): number | null => {
+  const choices = initialOutcomes(instance);
+  const coalitions = coalitionsOf(instance);
+  let sum = 0;
+  for (const chosen of combinations(choices.map(({ length }) => length))) {
+    const outcomes = choices.map((some, node) => some[chosen[node]!]!);
+    const spoken = slotsIn(instance, outcomes);
+    if (spoken === null) return null;
+    for (const traitors of coalitions) {
+      // A traitor's own initial state is not part of its strategy: count only the first.
+      if ([...traitors].some((node) => chosen[node] !== 0)) continue;
+      const open = spoken.filter(({ from, to }) => traitors.has(from) && !traitors.has(to));
+      sum += open.reduce((product, { values }) => product * values, 1);
+    }
+  }
+  return sum;
+};
+
+const slotsIn = (
+  instance: Instance,
+  outcomes: ReturnType<typeof initialOutcomes>[number],
+): readonly MessageSlot[] | null => {
+  const run = loyalRun(instance, outcomes);
+  if (!run.hasEnded) return null;
+  return run.turns.flatMap(({ node: to, heard }) =>
+    heard.flatMap(({ from, envelope }) => {
+      if (envelope === null) return [];
+      const { slot } = instance.nodes[to]!.receives[run.envelopes.tag(envelope)]!;
+      return [{ from, to, values: domainOf(slot.contents, instance.setting.everyone).length }];
+    }),
+  );
+};

@@ -1,0 +1,49 @@
+/** Renders a counterexample for a protocol page, with the commands that reproduce it. */
+import type { CheckReport, Counterexample } from "../../checks/results/report.ts";
+import { liesText } from "../../checks/reports/text/numbers.ts";
+import { counted } from "../../checks/base/counted.ts";
+import { block, folded, named } from "../../checks/reports/text/markdown.ts";
+import { storyOf } from "../../checks/reports/trace/story.ts";
+import type { Protocol } from "./protocol.ts";
+
+/**
+ * Returns a counterexample and its commands as Markdown paragraphs.
+ * @param choices options of the `check` that found it, such as `--bug NAME`.
+ */
+export const counterexampleText = (
+  { model, commands }: Protocol,
+  { counterexample, property }: CheckReport,
+  choices: readonly string[],
+): readonly string[] => {
+  if (counterexample === null) return [];
+  const inRounds = model.vocabulary.synchronous === true;
+  const words = { title: "counterexample", end: `violates ${property ?? "nothing"}` };
+  const story = block("text", storyOf(counterexample, words, inRounds));
+  const lines = [
+    commands.of("check", model.name, ...choices),
+    ...commands.again(counterexample, choices),
+  ];
+  const { lies, length } = counterexample;
+  const cost = `${lies === 0 ? "" : `${liesText(lies)}, `}${amountText(length, inRounds)}`;
+  const summary = `Counterexample: ${cost}`;
+  return [folded(summary, story).join("\n"), block("sh", lines.join("\n")).join("\n")];
+};
+
+/** Formats the verdict of a violated scenario: ``violates `atomicity` after 5 actions``. */
+export const violationText = (
+  { property, counterexample }: CheckReport,
+  inRounds: boolean,
+): string => {
+  const violates = `violates ${named(property ?? "nothing")}`;
+  return counterexample === null ? violates : `${violates} ${lengthText(counterexample, inRounds)}`;
+};
+
+/** Formats the length of a counterexample: `after 5 actions`, `with 1 lie, after 2 messages`. */
+export const lengthText = ({ length, lies }: Counterexample, inRounds: boolean): string =>
+  `${lies === 0 ? "" : `with ${liesText(lies)}, `}after ${amountText(length, inRounds)}`;
+
+/**
+ * Formats a trace length: in actions, or for synchronous rounds in messages read by loyal nodes.
+ */
+export const amountText = (length: number, inRounds: boolean): string =>
+  counted(length, inRounds ? "message" : "action");

@@ -1,0 +1,74 @@
+/** Renders the index of all protocol pages. */
+import { pluralOf } from "../../checks/base/counted.ts";
+import type { Verdict } from "../../checks/results/report.ts";
+import { escaped, prose, tableOf } from "../../checks/reports/text/markdown.ts";
+import { sanitize } from "../../checks/reports/text/terminal.ts";
+import { countOf } from "./nodes.ts";
+import { GENERATED } from "./page.ts";
+import type { Protocol } from "./protocol.ts";
+import { firstSentenceOf, headerCommentOf } from "../../checks/reports/text/source-comments.ts";
+
+interface Group {
+  /** The purpose of this group of protocols, used as the section title. */
+  readonly purpose: string;
+  readonly protocols: readonly Protocol[];
+}
+
+export const indexOf = (groups: readonly Group[]): string =>
+  `${["# Protocols", INTRODUCTION, ...groups.flatMap(sectionOf), "---", GENERATED].join("\n\n")}\n`;
+
+const sectionOf = ({ purpose, protocols }: Group): readonly string[] => {
+  const rows = protocols.map((protocol) => [
+    linkOf(protocol),
+    escaped(sanitize(protocol.model.source)),
+    rolesText(protocol),
+    verdictsText(protocol),
+    String(Object.keys(protocol.model.bugs).length),
+  ]);
+  const summaries = protocols.map((protocol) => {
+    const { summary } = headerCommentOf(protocol.source);
+    return `- ${linkOf(protocol)}: ${prose(firstSentenceOf(summary))}`;
+  });
+  return [
+    `## ${purpose}`,
+    summaries.join("\n"),
+    tableOf(["protocol", "source", "nodes", "scenarios", "bugs"], rows, 1).join("\n"),
+  ];
+};
+
+const INTRODUCTION =
+  "The catalogue, and what the checker finds in it. Each page has the nodes, the rules with " +
+  "their sections of the paper, the properties, the scenarios with their state counts, and the " +
+  "counterexample of every bug. [One table](../COMPARISON.md) compares the agreement protocols.";
+
+const linkOf = ({ model: { name } }: Protocol): string =>
+  `[${escaped(sanitize(name))}](${encodeURIComponent(name)}.md)`;
+
+/** Formats the number of nodes per role: `1 coordinator, 2 to 3 participants`. */
+const rolesText = ({ model }: Protocol): string =>
+  Object.keys(model.vocabulary.roles)
+    .map((role) => {
+      const count = countOf(model, role);
+      return `${count} ${escaped(sanitize(count === "1" ? role : pluralOf(role)))}`;
+    })
+    .join(", ");
+
+/** Counts a model's scenarios by verdict: `3 hold, 1 violated`. */
+const verdictsText = ({ model, scenarios }: Protocol): string => {
+  const verdicts = scenarios.map(({ report }) => report.verdict);
+  const parts = Object.entries(VERDICTS).flatMap(([verdict, [one, many]]) => {
+    const { length } = verdicts.filter((it) => it === verdict);
+    return length === 0 ? [] : [`${length} ${length === 1 ? one : many}`];
+  });
+  const nightly = Object.keys(model.scenarios).length - scenarios.length;
+  return [...parts, ...(nightly === 0 ? [] : [`${nightly} with \`--nightly\``])].join(", ");
+};
+
+/** Singular and plural label of each verdict, in listing order. */
+const VERDICTS: Readonly<Record<Verdict, readonly [string, string]>> = {
+  "holds-within-bounds": ["holds", "hold"],
+  violated: ["violated", "violated"],
+  "budget-exceeded": ["unknown", "unknown"],
+  vacuous: ["vacuous", "vacuous"],
+  "invalid-model": ["invalid", "invalid"],
+};

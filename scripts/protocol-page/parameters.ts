@@ -1,0 +1,62 @@
+/** Renders the parameters of a protocol, and the command that checks which values are safe. */
+import type { Model } from "../../models/language/protocol.ts";
+import { rangesOf, withDefaults } from "../../checks/model/parameters.ts";
+import { suggestedAxes } from "../../checks/analyses/bounds/suggested-axes.ts";
+import { block, escaped, named, prose, tableOf } from "../../checks/reports/text/markdown.ts";
+import { sanitize } from "../../checks/reports/text/terminal.ts";
+import { print } from "../../checks/model/schema/print.ts";
+import type { Protocol } from "./protocol.ts";
+import { commentOfParameter } from "../../checks/reports/text/source-comments.ts";
+
+/** Returns the "Parameters" section as Markdown paragraphs; empty if the model has none. */
+export const parametersText = (protocol: Protocol): readonly string[] => {
+  const { model, source } = protocol;
+  const parameters = rangesOf(model);
+  if (parameters.length === 0) return [];
+  const meanings = parameters.map(({ name }) => commentOfParameter(source, name));
+  const hasMeanings = meanings.some((meaning) => meaning !== null);
+  const rows = parameters.map((parameter, at) => [
+    named(parameter.name),
+    escaped(sanitize(parameter.range)),
+    parameter.default ? defaultText(model, parameter.name) : "none: each scenario gives it",
+    ...(hasMeanings ? [prose(meanings[at] ?? "")] : []),
+  ]);
+  const heads = ["parameter", "range", "default", ...(hasMeanings ? ["meaning"] : [])];
+  return ["### Parameters", tableOf(heads, rows).join("\n"), ...boundsText(protocol)];
+};
+
+/**
+ * Suggests a `bounds` command if the model predicts verdicts and the page shows no grid already.
+ */
+const boundsText = ({ model, grid, commands }: Protocol): readonly string[] => {
+  const axes = model.predicts === undefined || grid !== null ? null : suggestedAxes(model);
+  if (axes === null) return [];
+  return [
+    "Theory predicts for which values all properties hold. This checks a range of them, and " +
+      "prints a table of the verdicts:",
+    block("sh", commands.of("bounds", model.name, ...axes)).join("\n"),
+  ];
+};
+
+/**
+ * Describes the default of a parameter: a constant, or the one other parameter that it equals in
+ * all scenarios.
+ */
+const defaultText = (model: Model, name: string): string => {
+  const value = model.defaults?.[name];
+  if (value?.length === 0) return named(print(value({})));
+  const given = Object.values(model.scenarios).map(({ parameters }) => {
+    const { [name]: _, ...open } = parameters as Readonly<Record<string, unknown>>;
+    return withDefaults(model, open);
+  });
+  const defaults = Object.keys(model.defaults ?? {});
+  const later = new Set(defaults.slice(defaults.indexOf(name)));
+  const found = rangesOf(model).filter(
+    (other) =>
+      !later.has(other.name) && given.every((values) => values[name] === values[other.name]),
+  );
+  const [only] = found;
+  return only !== undefined && found.length === 1
+    ? `the value of ${named(only.name)}`
+    : "derived from other parameters";
+};

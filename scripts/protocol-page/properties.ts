@@ -1,0 +1,74 @@
+/** Renders the properties of a protocol, with their status in each scenario. */
+import type { Property } from "../../models/language/protocol.ts";
+import { groupedBy } from "../../checks/base/grouped.ts";
+import type { PropertyReport } from "../../checks/results/report.ts";
+import { named, prose, tableOf } from "../../checks/reports/text/markdown.ts";
+import { propertyLink } from "./links.ts";
+import { nightlyCaveat, inScenarios } from "./rules.ts";
+import { commentAbove } from "../../checks/reports/text/source-comments.ts";
+import { hasNightlyScenario, type Protocol } from "./protocol.ts";
+
+/** Returns the "Properties" section as Markdown paragraphs. */
+export const propertiesText = (protocol: Protocol): readonly string[] => {
+  const { model, source } = protocol;
+  const properties = Object.entries(model.properties);
+  const used = Object.keys(KINDS).filter((kind) => properties.some(([, it]) => it.kind === kind));
+  const rows = properties.map(([name, { kind }]) => [
+    propertyLink(model, name),
+    kind,
+    prose(commentAbove(source, "properties", name) ?? ""),
+    statusText(protocol, name),
+  ]);
+  return [
+    "## Properties",
+    used.map((kind) => `- ${named(kind)}: ${KINDS[kind as Kind]}`).join("\n"),
+    ...(hasNightlyScenario(model)
+      ? [`The last column gives the status in each scenario${nightlyCaveat(model)}.`]
+      : []),
+    tableOf(["property", "kind", "in words", "in the scenarios"], rows).join("\n"),
+  ];
+};
+
+type Kind = Property["kind"];
+
+const KINDS: Readonly<Record<Kind, string>> = {
+  always: "invariant: true in every reachable state",
+  alwaysStep: "action property: true of every transition",
+  sometimes: "witness: true in some reachable state; guards against a vacuous pass",
+  atQuiescence: "true in every quiescent state, where only a fault can still happen",
+  noDeadlock: "deadlock freedom: a run may stop only in a valid final state",
+  alwaysPossible: "from every reachable state, a goal state is reachable without further faults",
+  eventually: "liveness: eventually true in every fair run",
+  infinitelyOften: "liveness: true infinitely often in every fair run",
+  leadsTo: "liveness: in every fair run, each trigger is eventually followed by the goal",
+};
+
+/** Groups scenarios by status, the rarest first: `violated in one; holds in the others`. */
+const statusText = ({ scenarios }: Protocol, name: string): string => {
+  const all = scenarios.map(({ complete }) => complete.scenario);
+  const found = scenarios.flatMap(({ complete: { scenario, properties } }) =>
+    properties
+      .filter((it) => it.name === name)
+      .map(({ status }) => ({ scenario, status: STATUSES[status] })),
+  );
+  const groups = [...groupedBy(found, ({ status }) => status)];
+  return groups
+    .toSorted(([, a], [, b]) => a.length - b.length)
+    .map(([status, of], at) => {
+      const names = of.map(({ scenario }) => scenario);
+      const isRest = groups.length > 1 && at === groups.length - 1;
+      return `${status} ${isRest ? "in the others" : inScenarios(names, all)}`;
+    })
+    .join("; ");
+};
+
+const STATUSES: Readonly<Record<PropertyReport["status"], string>> = {
+  holds: "holds",
+  violated: "**violated**",
+  met: "met",
+  "not-met": "**not met**",
+  "out-of-reach": "out of reach",
+  undecided: "undecided",
+  unknown: "unknown",
+  "not-judged": "not checked",
+};

@@ -1,0 +1,88 @@
+/** Renders every rule with its section of the paper, its source, and the scenarios that fire it. */
+import type { Model } from "../../models/language/protocol.ts";
+import { isPreceding } from "../../checks/model/before-message.ts";
+import { listed } from "../../checks/reports/text/listed.ts";
+import { escaped, named, tableOf } from "../../checks/reports/text/markdown.ts";
+import { sanitize } from "../../checks/reports/text/terminal.ts";
+import { lineLink } from "./links.ts";
+import { hasNightlyScenario, type Protocol } from "./protocol.ts";
+
+/** Returns the "Rules" section as Markdown paragraphs. */
+export const rulesText = (protocol: Protocol): readonly string[] => {
+  const { rules, joint = {} } = protocol.model;
+  const shared = Object.entries(joint).map(([tag, { rule }]) => ({
+    tag,
+    rule,
+    what: "joint step",
+  }));
+  return [
+    "## Rules",
+    `The last column lists the scenarios in which a rule fires${nightlyCaveat(protocol.model)}.`,
+    ...Object.entries(rules).flatMap(([role, table]) => {
+      const written = Object.entries(table).map(([tag, rule]) => {
+        return { tag, rule, what: kindOf(protocol.model, role, tag) };
+      });
+      return [`### Rules of ${escaped(sanitize(role))}`, tableText(protocol, role, written)];
+    }),
+    ...(shared.length === 0
+      ? []
+      : ["### Joint steps: atomic across several nodes", tableText(protocol, "joint", shared)]),
+  ];
+};
+
+/** Returns a clause that excludes nightly scenarios from a statement; empty if there are none. */
+export const nightlyCaveat = (model: Model): string =>
+  hasNightlyScenario(model) ? ", excluding `--nightly` scenarios" : "";
+
+interface RuleRow {
+  readonly tag: string;
+  readonly what: string;
+  readonly rule: object & { readonly section?: string };
+}
+
+const tableText = (protocol: Protocol, role: string, written: readonly RuleRow[]): string =>
+  tableOf(
+    ["event", "kind", "section", "source", "fires"],
+    written.map(({ tag, what, rule }) => [
+      named(tag),
+      what,
+      rule.section === undefined ? "" : escaped(sanitize(rule.section)),
+      lineLink(rule, protocol.file),
+      what === PRECEDING ? "with each message" : firesText(protocol, `${role}.${tag}`),
+    ]),
+  ).join("\n");
+
+const PRECEDING = "before each message";
+
+const kindOf = ({ vocabulary }: Model, role: string, tag: string): string => {
+  const declared = vocabulary.roles[role]!;
+  const { receives = {}, timers = {}, requests = {} } = declared;
+  if (isPreceding(declared, tag)) return PRECEDING;
+  if (tag in receives) return "message";
+  if (tag in timers) return "timer";
+  if (tag in requests) return "request";
+  return tag === "Round" ? "end of a turn" : "restart";
+};
+
+const firesText = ({ scenarios }: Protocol, rule: string): string => {
+  const all = scenarios.map(({ complete }) => complete);
+  const firing = all.filter(({ rules }) => rules.some((it) => it.rule === rule && it.fired));
+  return inScenarios(
+    firing.map(({ scenario }) => scenario),
+    all.map(({ scenario }) => scenario),
+  );
+};
+
+/**
+ * Names a subset of scenarios, or its complement if that is shorter: ``in all scenarios but
+ * `crashes` ``.
+ */
+export const inScenarios = (some: readonly string[], all: readonly string[]): string => {
+  const others = all.filter((name) => !some.includes(name));
+  if (some.length === 0) return "in no scenario";
+  if (others.length === 0)
+    return all.length === 1 ? `in ${named(all[0] ?? "")}` : "in all scenarios";
+  return others.length < some.length
+    ? `in all scenarios but ${listed(others.map(named))}`
+    : `in ${listed(some.map(named))}`;
+};

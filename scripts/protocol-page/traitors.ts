@@ -1,0 +1,46 @@
+/**
+ * Renders the verdict grid of a protocol: usually how many traitors a number of nodes tolerates,
+ * and why no other decision rule tolerates more.
+ */
+import { gridBody } from "../../checks/reports/grid/grid-markdown.ts";
+import { capitalised, listed } from "../../checks/reports/text/listed.ts";
+import { block, escaped, folded } from "../../checks/reports/text/markdown.ts";
+import { scenesResultText } from "../../checks/reports/scenes/scenes-text.ts";
+import { sanitize } from "../../checks/reports/text/terminal.ts";
+import type { Protocol } from "./protocol.ts";
+import { print } from "../../checks/model/schema/print.ts";
+
+/** Returns the verdict grid and the impossibility proof as Markdown paragraphs. */
+export const traitorsText = (protocol: Protocol): readonly string[] => [
+  ...gridText(protocol),
+  ...scenesText(protocol),
+];
+
+const gridText = ({ model, grid, commands }: Protocol): readonly string[] =>
+  grid === null
+    ? []
+    : [
+        `## ${capitalised(listed(grid.axes))}`,
+        model.traitors === undefined
+          ? "Each verdict comes from a separate search:"
+          : "Verdicts over all sets of traitors, and all messages that they can send:",
+        gridBody(grid),
+        block("sh", commands.of("bounds", model.name)).join("\n"),
+      ];
+
+const scenesText = ({ model, scenes, commands }: Protocol): readonly string[] => {
+  if (scenes === null) return [];
+  const sizes = Object.entries(scenes.parameters);
+  const given = sizes.map(([name, value]) => `${name} = ${print(value)}`).join(", ");
+  const { nodes, traitors } = scenes.parameters;
+  const size = ["--nodes", print(nodes), "--traitors", print(traitors)];
+  return [
+    "### Whether another decision rule would work",
+    `In the smallest size that fails, ${escaped(sanitize(given))}:`,
+    folded(
+      "Runs (scenes) that a node cannot distinguish",
+      block("text", scenesResultText(scenes)),
+    ).join("\n"),
+    block("sh", commands.of("scenes", model.name, ...size)).join("\n"),
+  ];
+};

@@ -1,0 +1,106 @@
+/** Tests that errors in a model's source are rejected or warned about, with a line and a fix. */
+import { describe, expect, it } from "vitest";
+import { strategos, temporaryFolder, write } from "./strategos.ts";
+
+/** A correct model with each part on its own line, into which the tests inject errors. */
+const LINES = [
+  'import * as language from "strategos/model";',
+  "const { always, become, certificate, eventually, int, leadsTo, list } = language;",
+  "const { mixedCertificate, position, Schema: S, signed, sometimes, vocabulary } = language;",
+  "const Vote = signed({ value: int(0, 1) });",
+  "const { model, observe, rules, to } = vocabulary({",
+  "  parameters: S.Struct({ traitors: int(0, 1) }),",
+  "  roles: { node: { state: S.Struct({ n: int(0, 2) }), timers: { Start: {} },",
+  "    receives: { Go: {}, Vote: { vote: Vote } } } },",
+  "});",
+  "const seen = observe({ node: ({ n }) => n });",
+  "const began = ({ node }) => node.every((n) => n > 0);",
+  "export default model({",
+  '  name: "toy", source: "none", traitors: "traitors",',
+  "  population: () => ({ node: 3 }),",
+  "  initial: { node: () => [become({ n: 0 })] },",
+  "  rules: { node: {",
+  '    Start: ({ n }, _, { peers }) => (n === 0 ? become({ n: 1 }, to(peers, "Go")) : null),',
+  "    Go: ({ n }) => (n === 1 ? become({ n: 2 }) : null),",
+  "    Vote: () => null,",
+  "  } },",
+  "  obsolete: { node: { Go: ({ n }) => n === 2 } },",
+  "  properties: { begins: eventually(seen, began) },",
+  "  scenarios: { one: { parameters: { traitors: 1 } } },",
+  "});",
+];
+
+const checked = (right: string, wrong: string, ...options: readonly string[]) => {
+  const cwd = temporaryFolder();
+  write(cwd, "toy.js", LINES.join("\n").replace(right, wrong));
+  return strategos(["check", "toy.js", ...options], { cwd });
+};
+
+const FIELDS = "signed({ value: int(0, 1) })";
+const GOAL = "eventually(seen, began)";
+const SCENARIO = "parameters: { traitors: 1 }";
+
+describe("a model error that prevents checking is reported", () => {
+  it.each([
+    [
+      FIELDS,
+      "signed(S.Struct({ value: int(0, 1) }))",
+      "toy.js:4: signed takes fields, not a schema",
+    ],
+    [FIELDS, "signed({ value: 1 })", "toy.js:4: expected a schema: write signed({ value: int"],
+    [
+      FIELDS,
+      "certificate({ value: int(0, 1) })",
+      "toy.js:4: expected a schema: write certificate(",
+    ],
+    [FIELDS, "mixedCertificate({}, 2)", "toy.js:4: expected a schema: write mixedCertificate("],
+    [FIELDS, "list({ value: int(0, 1) }, 2)", "toy.js:4: expected a schema: write list(S.Struct("],
+    [FIELDS, "position({ value: int(0, 1) })", "toy.js:4: expected a schema: write position("],
+    [FIELDS, "signed({ note: S.String })", "toy.js:19: node.Vote: note: a traitor cannot choose"],
+    ["Start: {}", "Start: { note: S.String }", "node.Start: every value is tried, and note has no"],
+    ["{ vote: Vote }", "Vote", "receives.Vote: expected fields, actual a schema; write {"],
+    [GOAL, `always(${GOAL})`, "cannot be nested; write infinitelyOften("],
+    [GOAL, "always(seen, sometimes(seen, began))", "toy.js:11: property begins: always(some"],
+    [SCENARIO, `${SCENARIO}, fair: ["Start"]`, '"fair"; leave it out: all messages, timers and'],
+    [SCENARIO, `${SCENARIO}, lossless: true`, '"lossless"; "lossy" means the opposite'],
+    [SCENARIO, `${SCENARIO}, asymmetric: true`, '"asymmetric"; "symmetric" means the opposite'],
+  ])("if %s is replaced by %s", async (right, wrong, message) => {
+    const { status, err } = await checked(right, wrong);
+    expect([status, err]).toEqual([2, expect.stringContaining(message)]);
+  });
+});
+
+describe("a model error that does not affect the verdict", () => {
+  const warningsOf = async (right: string, wrong: string): Promise<readonly string[]> => {
+    const { status, out } = await checked(right, wrong, "--json");
+    expect(status).toBe(0);
+    return JSON.parse(out).warnings;
+  };
+
+  it("is not reported for the correct model", async () => {
+    expect(await warningsOf("", "")).toEqual([]);
+    expect(await warningsOf(GOAL, "leadsTo(seen, () => true, began)")).toEqual([]);
+  });
+
+  it.each([
+    [GOAL, "eventually(seen, ({ node }) => node.includes(0))", "22: property begins holds triv"],
+    [GOAL, "leadsTo(seen, began, ({ node }) => !node.includes(0))", "22: property begins holds"],
+    [SCENARIO, `${SCENARIO}, network: "fifo"`, "21: obsolete.node.Go has no effect"],
+    ["=> n === 2 }", "=> { n === 2; } }", "21: obsolete.node.Go returns undefined"],
+    ["{ node: 3 }", "{ node: 3, nodes: 4 }", '14: population: unknown role "nodes"'],
+    ["{ vote: Vote }", "{ from: int(0, 1) }", "19: node.Vote reads the sender in place of its"],
+    ["Vote: () => null", "Vote: (_, __, all) => all.quorumm ?? null", "19: context has no quorumm"],
+  ])("causes a warning if %s is replaced by %s", async (right, wrong, message) => {
+    expect(await warningsOf(right, wrong)).toEqual([expect.stringContaining(`toy.js:${message}`)]);
+  });
+
+  it.each([
+    [[], "  warning: toy.js:14: population"],
+    [["--all"], "warn  toy one  toy.js:14: population"],
+    [["--all", "--reporter", "markdown"], "- warning: `toy one  toy.js:14: population"],
+  ])("is shown with the options %j", async (options, message) => {
+    expect((await checked("{ node: 3 }", "{ node: 3, nodes: 4 }", ...options)).out).toContain(
+      message,
+    );
+  });
+});

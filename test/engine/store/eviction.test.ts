@@ -1,0 +1,99 @@
+/** Transition lists are evicted when their arena is full, and recomputed on demand. */
+import { Schema as S } from "@effect/schema";
+import { expect, it } from "vitest";
+import { become, int, vocabulary, within } from "../../../models/language/protocol.ts";
+import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
+import { host } from "../../../checks/base/host/host.ts";
+import { instanceOf } from "../../../checks/model/instance.ts";
+import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
+import { sized } from "../../support/night.ts";
+
+const notes = sized(8, 12);
+const values = sized(40, 1_100);
+/** The arena limit in words: tiny in the default test run, the real limit nightly. */
+const capacity = sized(2 ** 12, 2 ** 25);
+const minutes = 20;
+const { model, observe, rules, to } = vocabulary({
+  parameters: S.Struct({}),
+  roles: {
+    sender: {
+      state: S.Struct({ posted: S.ReadonlySet(int(1, notes)) }),
+      requests: { Post: { n: int(1, notes) } },
+    },
+    dial: {
+      state: S.Struct({ on: S.Boolean }),
+      receives: { Note: { n: int(1, notes) } },
+      requests: { Turn: { to: int(1, values) } },
+    },
+    clock: { state: S.Struct({ at: int(0, minutes) }), timers: { Tick: {} } },
+  },
+});
+
+/**
+ * A model with many large transition lists: a dial has two (state, inbox) cells for each set of
+ * notes, each visited twice. The first two recur at every clock tick, long after their eviction.
+ */
+const house = model({
+  name: "house",
+  source: "none",
+  population: () => ({ sender: 1, dial: 1, clock: 1 }),
+  initial: {
+    sender: () => [become({ posted: new Set<number>() })],
+    dial: () => [become({ on: false })],
+    clock: () => [become({ at: 0 })],
+  },
+  rules: {
+    sender: rules.sender({
+      Post: ({ posted }, { n }, { nodes }) =>
+        posted.has(n)
+          ? null
+          : become({ posted: new Set([...posted, n]) }, to(nodes.dial, "Note", { n })),
+    }),
+    dial: rules.dial({ Note: () => null, Turn: ({ on }) => become({ on: !on }) }),
+    clock: rules.clock({ Tick: ({ at }) => (at < minutes ? become({ at: at + 1 }) : null) }),
+  },
+  properties: {},
+  scenarios: {
+    only: {
+      parameters: {},
+      within: within(
+        observe({ sender: ({ posted }) => posted.size, clock: ({ at }) => at }),
+        ({ sender: [posted], clock: [at] }) => posted === 0 || at! < 2,
+      ),
+    },
+  },
+  bugs: {},
+});
+
+it("counts stay exact when transition lists are evicted from memory", async () => {
+  const instance = instanceOf(house, {});
+  const limits = {
+    maxStates: Infinity,
+    maxDepth: Infinity,
+    maxMemory: Infinity,
+    timeout: Infinity,
+  };
+  const search = new CheckingSearch(instance, propertiesOf(instance, [], true), limits, host);
+  const { pool } = search.tables.lists;
+  pool.softLimit = Math.min(pool.softLimit, capacity);
+  const { onEvict: onForget } = pool;
+  let evictions = 0;
+  pool.onEvict = () => {
+    evictions++;
+    onForget();
+  };
+  await search.run({});
+  const cells = 2 * 2 ** notes;
+  const states = 2 * (cells - 2) + 2 * (minutes + 1);
+  // States outside the bounds: notes posted when the clock reaches 2, or a first note after that.
+  const cut = cells - 2 + 2 * notes * (minutes - 2);
+  const posts = 2 * (2 * notes * 2 ** (notes - 1) - 2 * notes) + 2 * (minutes + 1) * notes;
+  expect(values * 4 * cells).toBeGreaterThan(capacity);
+  expect(evictions).toBeGreaterThan(0);
+  expect(search.found.outside.length).toBe(cut);
+  const generated = 1 + states * (values + 1) - 2 + posts;
+  expect(search).toMatchObject({ states, generated });
+  // Coverage includes the counts of evicted transition lists.
+  const taken = search.tables.steps.coverage.kinds.flatMap((kinds) => [...kinds.values()]);
+  expect(taken.reduce((sum, times) => sum + times, 1)).toBe(generated);
+});

@@ -1,0 +1,109 @@
+/** Differential test of liveness checking: the engine against a brute-force oracle. */
+import type { CheckReport } from "../../../checks/results/report.ts";
+import {
+  alwaysPossible,
+  eventually,
+  infinitelyOften,
+  leadsTo,
+  type Model,
+  type Property,
+} from "../../../models/language/protocol.ts";
+import type { Engine } from "../compare.ts";
+import { observationOf, verdictOf } from "../conditions.ts";
+import type { Prng } from "../prng.ts";
+import { modelOf } from "../interpret.ts";
+import { randomRecipe } from "../models.ts";
+import { SCENARIO } from "../names.ts";
+import type { Condition } from "../recipe.ts";
+import { goalOf } from "../scenarios.ts";
+import { systemOf, withDrops } from "../semantics.ts";
+import { checkAlwaysPossible, checkLeadsTo } from "./brute-force.ts";
+import { graphFor, statesOf } from "./graph.ts";
+
+/** The maximum number of states that the brute-force liveness oracle accepts. */
+const MAX_STATES = 200;
+
+export interface Comparison {
+  /** The compared results, such as `eventually violated`, for feature coverage. */
+  readonly verdicts: readonly string[];
+  readonly differences: readonly string[];
+}
+
+/** Compares the engine's liveness verdicts with the oracle's; null if the model is too large. */
+export const compareLiveness = async (model: Model, engine: Engine): Promise<Comparison | null> => {
+  const scenario = withDrops(model.scenarios[SCENARIO]!, model);
+  const bounds = scenario.within ? [scenario.within] : [];
+  const system = systemOf(model, scenario, [...Object.values(model.properties), ...bounds]);
+  const states = statesOf(system, scenario, MAX_STATES);
+  if (states === null || states.length === 0) return null;
+  const expected = new Map(
+    Object.entries(model.properties).map(([name, property]) => {
+      const graph = graphFor(property, system, states);
+      if (property.kind === "alwaysPossible") return [name, checkAlwaysPossible(graph)];
+      return [
+        name,
+        graph.some(({ isTrigger: isDue }) => isDue) ? checkLeadsTo(graph) : "never triggered",
+      ];
+    }),
+  );
+  const verdicts = [...expected].map(
+    ([name, verdict]) => `${model.properties[name]!.kind} ${verdict}`,
+  );
+  try {
+    const actual = verdictsOf(await engine(model, { goOn: true }));
+    const differences = [...expected].flatMap(([name, verdict]) =>
+      actual.get(name) === verdict
+        ? []
+        : [`${name}: brute force ${verdict}, engine ${actual.get(name)}`],
+    );
+    return { verdicts, differences };
+  } catch (error) {
+    return { verdicts, differences: [`the engine throws: ${String(error)}`] };
+  }
+};
+
+const verdictsOf = ({ properties, vacuity, problem }: CheckReport): ReadonlyMap<string, string> =>
+  new Map(
+    properties.map(({ name, status }) => {
+      const isNeverTriggered = vacuity.includes(`${name} is never triggered`);
+      return [name, isNeverTriggered ? "never triggered" : (problem?.message ?? status)];
+    }),
+  );
+
+/** Generates a random model that has only liveness properties. */
+export const randomLivenessModel = (prng: Prng): Model => {
+  // Omit the meter role: liveness checking tries steps beyond a limit, which overflow its schema.
+  const recipe = { ...randomRecipe(prng), meter: null };
+  const model = modelOf(recipe);
+  const looks = { prng, roles: recipe.roles, remembers: recipe.recorded.length > 0 };
+  const names = Array.from({ length: 1 + prng.below(4) }, (_, at) => `liveness-${at + 1}`);
+  const tags = [...Object.keys(recipe.fields), ...recipe.joint.map(({ name }) => name)];
+  const { outOfReach: _, ...scenario } = model.scenarios[SCENARIO]!;
+  const known = tags.filter((tag) =>
+    Object.values(model.vocabulary.roles).some(
+      ({ receives, timers, requests }) => tag in { ...receives, ...timers, ...requests },
+    ),
+  );
+  const unfair = prng.some([...known, "restart", "heal"], 0.12);
+  return {
+    ...model,
+    properties: Object.fromEntries(
+      names.map((name) => [name, livenessPropertyOf(prng, () => goalOf(looks))]),
+    ),
+    scenarios: { [SCENARIO]: { ...scenario, unfair } },
+  };
+};
+
+const livenessPropertyOf = (prng: Prng, goal: () => Condition): Property => {
+  const kind = prng.pick([alwaysPossible, eventually, infinitelyOften, null]);
+  if (kind !== null) {
+    const condition = goal();
+    return kind(observationOf(condition), verdictOf(condition));
+  }
+  const [trigger, response] = [goal(), goal()];
+  const observation = observationOf({
+    ...trigger,
+    clauses: [...trigger.clauses, ...response.clauses],
+  });
+  return leadsTo(observation, verdictOf(trigger), verdictOf(response));
+};

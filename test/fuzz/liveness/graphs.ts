@@ -1,0 +1,102 @@
+/** Liveness test models: walkers on a given or random graph whose edges are timers and requests. */
+import { Schema as S } from "@effect/schema";
+import {
+  alwaysPossible,
+  become,
+  eventually,
+  infinitelyOften,
+  int,
+  leadsTo,
+  vocabulary,
+  within,
+  type Model,
+  type Scenario,
+} from "../../../models/language/protocol.ts";
+import type { Prng } from "../prng.ts";
+import { SCENARIO } from "../names.ts";
+
+const PLACES = 7;
+const TIMERS = ["Walk", "Run", "Rest"] as const;
+type Timer = (typeof TIMERS)[number];
+
+const { model, observe, rules } = vocabulary({
+  parameters: S.Struct({}),
+  roles: {
+    walker: {
+      state: S.Struct({ at: int(0, PLACES - 1) }),
+      timers: { Walk: {}, Run: {}, Rest: {} },
+      requests: { Call: { to: int(0, PLACES - 1) } },
+      durable: ["at"],
+    },
+  },
+});
+/** Observes each walker's vertex, or -1 if it has crashed. */
+export const seen = observe({ walker: ({ at }, { up }) => (up ? at : -1) });
+
+export const isIn =
+  (...places: readonly number[]) =>
+  ({ walker }: { readonly walker: readonly number[] }): boolean =>
+    walker.every((at) => places.includes(at));
+
+interface Walk {
+  /** Each timer's target vertex by source vertex; absent or null where the timer is disabled. */
+  readonly edges: { readonly [T in Timer]?: Readonly<Record<number, number | null>> };
+  /** The target vertices of client requests, by source vertex. */
+  readonly calls?: Readonly<Record<number, readonly number[]>>;
+  readonly walkers?: number;
+  readonly properties: Model["properties"];
+  readonly scenario?: Partial<Scenario>;
+}
+
+/** Builds a model of graph walkers that start at vertex 0. */
+export const walkOn = ({ edges, calls = {}, walkers = 1, properties, scenario }: Walk): Model => {
+  const expire = (timer: Timer) => (state: { readonly at: number }) => {
+    const to = edges[timer]?.[state.at] ?? null;
+    return to === null ? null : become({ at: to });
+  };
+  const walk: Model = model({
+    name: "walk",
+    source: "a drawing",
+    population: () => ({ walker: walkers }),
+    initial: { walker: () => [become({ at: 0 })] },
+    rules: {
+      walker: rules.walker({
+        Walk: expire("Walk"),
+        Run: expire("Run"),
+        Rest: expire("Rest"),
+        Call: ({ at }, { to }) => (calls[at]?.includes(to) ? become({ at: to }) : null),
+      }),
+    },
+    properties,
+    scenarios: {},
+    bugs: {},
+  });
+  return { ...walk, scenarios: { [SCENARIO]: { parameters: {}, ...scenario } } };
+};
+
+export const randomGraph = (prng: Prng): Model => {
+  const places = Array.from({ length: PLACES }, (_, at) => at);
+  const edge = (): number | null => (prng.chance(0.45) ? prng.below(PLACES) : null);
+  const [goal, start] = [prng.some(places, 0.3), prng.some(places, 0.3)];
+  const inside = prng.some(places, 0.85);
+  const isInside = ({ walker }: { readonly walker: readonly number[] }): boolean =>
+    walker.every((at) => at < 0 || inside.includes(at));
+  const stops = { crash: prng.pick([1, Infinity]), restart: prng.pick([0, 1, Infinity]) };
+  return walkOn({
+    edges: Object.fromEntries(TIMERS.map((timer) => [timer, places.map(edge)])),
+    calls: places.map(() => prng.some(places, 0.08)),
+    walkers: prng.chance(0.8) ? 1 : 2,
+    properties: {
+      possible: alwaysPossible(seen, isIn(...goal)),
+      kept: eventually(seen, isIn(...goal)),
+      "kept-again": infinitelyOften(seen, isIn(...goal)),
+      answered: leadsTo(seen, isIn(...start), isIn(...goal)),
+    },
+    scenario: {
+      unfair: prng.some([...TIMERS, "Call", "restart"], 0.15),
+      ...(prng.chance(0.2) && { limits: { [prng.pick(TIMERS)]: prng.below(3) } }),
+      ...(prng.chance(0.2) && { within: within(seen, isInside) }),
+      ...(prng.chance(0.2) && { faults: stops }),
+    },
+  });
+};

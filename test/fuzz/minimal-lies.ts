@@ -1,0 +1,190 @@
+/**
+ * Brute-force oracle for the minimal number of lies that violate a property. Each state, in which
+ * traitors (Byzantine nodes) are stateless, is paired with a shadow state in which they follow the
+ * protocol for any number of steps. Messages sent in the shadow state are truthful; delivering any
+ * other message from a traitor counts as one lie.
+ */
+import type { Model, Scenario } from "../../models/language/protocol.ts";
+import type { Properties } from "./conclude.ts";
+import { isViolatedAtEnd, isViolatedByStep, isViolatedOrMetIn, isWithin } from "./evaluate.ts";
+import { arenaOf, cellOf, withCell, type Arena, type Sent } from "./semantics/arena.ts";
+import { afterDelivery, deliverable, post } from "./semantics/network.ts";
+import { copiesOf, steps } from "./semantics/steps.ts";
+import { isTraitor } from "./semantics/traitors.ts";
+import { keyOfWorld, startsOf, systemOf, type Action, type World } from "./semantics.ts";
+import { keyOf } from "./values.ts";
+
+interface StatePair {
+  readonly world: World;
+  readonly shadow: World;
+}
+
+interface SearchNode extends StatePair {
+  readonly isViolated: boolean;
+}
+interface Successor extends SearchNode {
+  readonly lies: number;
+}
+
+/**
+ * Returns the minimal number of lies; null if nothing is violated or the state limit is exceeded.
+ */
+export const minimalLies = (
+  model: Model,
+  scenario: Scenario,
+  checked: Properties,
+  most: number,
+): number | null => {
+  const observed = [...Object.values(checked), ...(scenario.within ? [scenario.within] : [])];
+  const [arena, system] = [arenaOf(model, scenario, observed), systemOf(model, scenario, observed)];
+  const properties = Object.entries(checked)
+    .filter(([name, { kind }]) => kind !== "sometimes" || scenario.outOfReach?.includes(name))
+    .map(([, property]) => property);
+  let now: SearchNode[] = startsOf(arena).map((start) => ({
+    ...withShadow(arena, start),
+    isViolated: false,
+  }));
+  const seen = new Set<string>();
+  for (let lies = 0; now.length > 0; lies++) {
+    const later: SearchNode[] = [];
+    // 0-1 BFS: successors that cost no lie are appended to this list during the iteration.
+    for (const { world, shadow, isViolated } of now) {
+      if (isViolated) return lies;
+      const key = `${keyOfWorld(world)}\n${keyOfWorld(shadow)}`;
+      if (seen.has(key)) continue;
+      if (seen.add(key).size > most) return null;
+      const isInside = isWithin(system, scenario, world);
+      const actions = isInside ? system.actions(world) : [];
+      const isEnd = properties.some(
+        (property) =>
+          isViolatedOrMetIn(system, property, world, isInside) ||
+          (isInside && isViolatedAtEnd(system, property, world, actions)),
+      );
+      if (isEnd) return lies;
+      if (!isInside) continue;
+      for (const successor of successorsOf(arena, { world, shadow }, actions)) {
+        const breaks = properties.some((it) =>
+          isViolatedByStep(system, it, world, successor.world),
+        );
+        (successor.lies === 0 ? now : later).push({ ...successor, isViolated: breaks });
+      }
+    }
+    now = later;
+  }
+  return null;
+};
+
+/** Pairs an initial state with its shadow state, which holds the messages from and to traitors. */
+const withShadow = (
+  arena: Arena,
+  { world, chosen }: ReturnType<typeof startsOf>[number],
+): StatePair => {
+  const isLiar = (at: number): boolean => isTraitor(world, arena.nodes[at]!.self);
+  const cells = world.cells.map(({ up }, at) =>
+    cellOf(isLiar(at) ? chosen[at]!.state : {}, [], up),
+  );
+  const start: World = { cells, left: {}, cut: world.cut, history: {}, traitors: [] };
+  const shadow = chosen.reduce((before, { sends }, at) => {
+    const { self } = arena.nodes[at]!;
+    const told = copiesOf(sends).filter(({ to }) => isLiar(at) || isTraitor(world, to));
+    return world.cells[at]!.up ? post(arena, before, self, told) : before;
+  }, start);
+  return { world, shadow };
+};
+
+const successorsOf = (
+  arena: Arena,
+  pair: StatePair,
+  actions: readonly Action[],
+): readonly Successor[] => [
+  ...arena.nodes.flatMap(({ self }, at) =>
+    isTraitor(pair.world, self)
+      ? shadowSteps(arena, pair, at)
+      : truthfulDeliveries(arena, pair, at),
+  ),
+  ...actions.map((action) => afterAction(arena, pair, action)),
+];
+
+const NO_FAULTS: Pick<Scenario, "faults" | "limits"> = { faults: {}, limits: {} };
+
+/** Steps of a traitor's shadow (its protocol-following copy), which cost no lie. */
+const shadowSteps = (
+  arena: Arena,
+  { world, shadow }: StatePair,
+  at: number,
+): readonly Successor[] => {
+  const free = { ...arena, scenario: { ...arena.scenario, ...NO_FAULTS }, remembers: false };
+  return steps(free, shadow, at).map(({ next }) => ({
+    world,
+    shadow: next,
+    lies: 0,
+    isViolated: false,
+  }));
+};
+
+/** Steps in which a correct node receives or discards a truthful message from a traitor. */
+const truthfulDeliveries = (
+  arena: Arena,
+  { world, shadow }: StatePair,
+  at: number,
+): readonly Successor[] => {
+  const [{ self }, cell] = [arena.nodes[at]!, world.cells[at]!];
+  const { inbox } = shadow.cells[at]!;
+  const honest = { ...withCell(world, at, cellOf(cell.state, inbox, cell.up)), traitors: [] };
+  return steps(arena, honest, at)
+    .filter(({ kind }) => kind === "deliver" || kind === "discard")
+    .map(({ next, sends }) => {
+      const { state, inbox: rest } = next.cells[at]!;
+      const changed = withCell(world, at, cellOf(state, cell.inbox, cell.up));
+      // Messages that the node sent to itself belong to the real state, not the shadow state.
+      const left = inbox.filter((it) => rest.includes(it));
+      const told = withCell(shadow, at, cellOf({}, left, cell.up));
+      return {
+        world: post(arena, { ...changed, history: next.history }, self, sends),
+        shadow: post(arena, told, self, toTraitors(arena, world, sends)),
+        lies: 0,
+        isViolated: false,
+      };
+    });
+};
+
+/**
+ * Selects the sends addressed to traitors. Drops replies to forged messages that the traitor's role
+ * has no rule for.
+ */
+const toTraitors = (
+  { nodes, model }: Arena,
+  world: World,
+  sends: readonly Sent[],
+): readonly Sent[] =>
+  sends.filter(({ to, tag }) => {
+    const { role } = nodes.find(({ self }) => self === to)!;
+    return isTraitor(world, to) && model.rules[role]?.[tag] !== undefined;
+  });
+
+/**
+ * Applies an action to the real and the shadow state. A traitor's message may be truthful even if
+ * its receiver crashes while handling it.
+ */
+const afterAction = (arena: Arena, { world, shadow }: StatePair, action: Action): Successor => {
+  const { kind, node, from, tag, payload, sends, next } = action;
+  const at = arena.nodes.findIndex(({ self }) => self === node);
+  const isFromTraitor = kind === "deliver" && isTraitor(world, from!);
+  const truth = isFromTraitor
+    ? deliverable(arena, shadow, at).find(
+        (it) => it.from === from && it.tag === tag && keyOf(it.payload) === keyOf(payload),
+      )
+    : undefined;
+  const read = truth ? afterDelivery(arena, shadow.cells[at]!, truth) : null;
+  const cells = shadow.cells.map(({ state, inbox }, place) =>
+    cellOf(state, place === at && read ? read : inbox, next.cells[place]!.up),
+  );
+  const told = toTraitors(arena, world, sends);
+  const after = { ...shadow, cells, cut: next.cut };
+  return {
+    world: next,
+    shadow: node === null ? after : post(arena, after, node, told),
+    lies: isFromTraitor && truth === undefined ? 1 : 0,
+    isViolated: false,
+  };
+};

@@ -1,0 +1,56 @@
+/** Fault budgets and action limits, as counters: one in total, or one per role or message type. */
+import type { Faults, Scenario } from "../../../models/language/protocol.ts";
+import type { World } from "./arena.ts";
+
+export interface Pool {
+  /** The counter's name in reports, such as `budget of crash`. */
+  readonly pool: string;
+  /** The counter's name in a scenario's `unused` list. */
+  readonly name: string;
+  readonly amount: number;
+}
+type Left = World["left"];
+
+export const poolsOf = ({ faults = {}, limits = {} }: Scenario): readonly Pool[] => [
+  ...Object.entries(faults).flatMap(([name, budget]: [string, Faults[keyof Faults]]) => {
+    const pool = `budget of ${name}`;
+    if (typeof budget !== "object") return [{ pool, name, amount: budget ?? 0 }];
+    if (areSides(name)) return [{ pool, name, amount: Number(Object(budget).times) }];
+    return Object.entries(budget).map(([of, amount]) => ({
+      pool: `${pool} for ${of}`,
+      name,
+      amount: Number(amount ?? 0),
+    }));
+  }),
+  ...Object.entries(limits).flatMap(([name, amount]) =>
+    amount === undefined ? [] : [{ pool: `limit of ${name}`, name, amount }],
+  ),
+];
+
+/** Lists the budget counters that a step decremented. */
+export const spentBetween = (before: Left, after: Left): readonly string[] =>
+  Object.keys(before).filter((pool) => before[pool] !== after[pool]);
+
+const areSides = (fault: string): boolean => fault === "partition" || fault === "oneWay";
+
+/** Charges one fault, for the named role or message type, to its budget; null if exhausted. */
+export const chargeFault = (
+  { faults = {} }: Scenario,
+  left: Left,
+  fault: keyof Faults,
+  name: string,
+): Left | null => {
+  const isSplit = typeof faults[fault] === "object" && !areSides(fault);
+  const pool = `budget of ${fault}${isSplit ? ` for ${name}` : ""}`;
+  return take(left, pool, 0);
+};
+
+/** Charges one timer, request or joint step to its limit; null if exhausted. */
+export const chargeLimit = (left: Left, name: string): Left | null =>
+  take(left, `limit of ${name}`, Infinity);
+
+const take = (left: Left, pool: string, defaultAmount: number): Left | null => {
+  const amount = left[pool] ?? defaultAmount;
+  if (amount === Infinity) return left;
+  return amount > 0 ? { ...left, [pool]: amount - 1 } : null;
+};

@@ -1,0 +1,120 @@
+/** Reference semantics of the faults at one node, and of restarts. */
+import type { Faults } from "../../../models/language/protocol.ts";
+import { keyOf } from "../values.ts";
+import {
+  cellOf,
+  NOTHING,
+  withCell,
+  type Action,
+  type Arena,
+  type Cell,
+  type Envelope,
+  type World,
+} from "./arena.ts";
+import { chargeFault } from "./budgets.ts";
+import { kindOf, nextIn, post, duplicated, without } from "./network.ts";
+import {
+  crashesMidStep,
+  fire,
+  fireSpontaneous,
+  isDetectorDisabled,
+  recordHistory,
+  stopped,
+} from "./steps.ts";
+
+export const faults = (arena: Arena, world: World, at: number): readonly Action[] => {
+  if (!world.cells[at]!.up) return restarts(arena, world, at);
+  return [
+    ...messageFaults(arena, world, at, "drop"),
+    ...messageFaults(arena, world, at, "duplicate"),
+    ...suspicions(arena, world, at),
+    ...stops(arena, world, at, "crash"),
+    ...stops(arena, world, at, "powerLoss"),
+    ...crashesMidStep(arena, world, at),
+  ];
+};
+
+/** Lists the actions that drop or duplicate a message in a node's inbox. */
+const messageFaults = (
+  arena: Arena,
+  world: World,
+  at: number,
+  kind: "drop" | "duplicate",
+): readonly Action[] => {
+  const cell = world.cells[at]!;
+  const change = kind === "drop" ? without : duplicated;
+  const hasCopies = ({ tag }: Envelope): boolean =>
+    ["bag", "fifo", "queue"].includes(kindOf(arena, tag));
+  return nextIn(arena, world, at).flatMap((envelope): readonly Action[] => {
+    const { from, tag, payload } = envelope;
+    const left = chargeFault(arena.scenario, world.left, kind, tag);
+    if (left === null || (kind === "duplicate" && !hasCopies(envelope))) return [];
+    const inbox = change(cell, envelope);
+    const next = withCell({ ...world, left }, at, cellOf(cell.state, inbox, true));
+    return [{ ...NOTHING, kind, node: arena.nodes[at]!.self, from, tag, payload, next }];
+  });
+};
+
+/** Lists false suspicions: firings of failure detector timers that are otherwise disabled. */
+const suspicions = (arena: Arena, world: World, at: number): readonly Action[] => {
+  const { self: node, spontaneous: unasked } = arena.nodes[at]!;
+  return unasked.flatMap((timer): readonly Action[] => {
+    if (!isDetectorDisabled(arena, world, at, timer)) return [];
+    const { tag, payload } = timer;
+    const left = chargeFault(arena.scenario, world.left, "suspect", tag);
+    const fired = left && fireSpontaneous(arena, { ...world, left }, at, timer);
+    if (!fired) return [];
+    const { rule, sends } = fired;
+    const next = post(arena, fired.world, node, sends);
+    return [{ ...NOTHING, kind: "suspect", node, tag, payload, rule, sends, next }];
+  });
+};
+
+const stops = (
+  arena: Arena,
+  world: World,
+  at: number,
+  fault: "crash" | "powerLoss",
+): readonly Action[] => {
+  const { self: node, role } = arena.nodes[at]!;
+  const left = chargeFault(arena.scenario, world.left, fault, role);
+  if (left === null || (fault === "powerLoss" && !mayLose(arena, role))) return [];
+  const kept = world.cells[at]!;
+  const cell = fault === "crash" ? kept : rolledBack(arena, at, kept);
+  const next = withCell({ ...world, left }, at, stopped(arena, cell));
+  return [{ ...NOTHING, kind: fault === "crash" ? "crash" : "power-loss", node, next }];
+};
+
+/** Whether a role has unsynced fields. Without them a power loss would just be a crash. */
+const mayLose = ({ model }: Arena, role: string): boolean =>
+  Object.keys(model.vocabulary.roles[role]!.unsynced ?? {}).length > 0;
+
+/** Rolls unsynced fields back to their on-disk values. */
+const rolledBack = ({ model, nodes }: Arena, at: number, { state, inbox, up }: Cell): Cell => {
+  const { unsynced = {} } = model.vocabulary.roles[nodes[at]!.role]!;
+  const onDisk = Object.entries(unsynced).map(([field, disk]) => [field, Object(state)[disk]]);
+  return cellOf({ ...state, ...Object.fromEntries(onDisk) }, inbox, up);
+};
+
+/** Lists restart actions: one per distinct recovered state, before the Restart rule runs. */
+const restarts = (arena: Arena, world: World, at: number): readonly Action[] => {
+  const { self: node, role, context } = arena.nodes[at]!;
+  const { state, inbox } = world.cells[at]!;
+  const { durable } = arena.model.vocabulary.roles[role]!;
+  const left = chargeFault(arena.scenario, world.left, "restart" satisfies keyof Faults, role);
+  if (left === null || durable === undefined) return [];
+  const kept = Object.fromEntries(durable.map((field) => [field, Object(state)[field]]));
+  const starts = arena.model.initial[role]!(context).map((start) => ({ ...start.state, ...kept }));
+  const distinct = new Map<string, object>(starts.map((start) => [keyOf(start), start]));
+  const rule = arena.model.rules[role]!["Restart"] === undefined ? null : `${role}.Restart`;
+  const event = { ...NOTHING, kind: "restart", node, tag: "Restart", payload: {}, rule } as const;
+  return [...distinct.values()].flatMap((start): readonly Action[] => {
+    const restarted = withCell({ ...world, left }, at, cellOf(start, inbox, true));
+    const step = { at, tag: "Restart", event: {}, before: state };
+    if (rule === null) return [{ ...event, next: recordHistory(arena, restarted, step) }];
+    const fired = fire(arena, restarted, step);
+    if (fired === null) return [];
+    const next = post(arena, fired.world, node, fired.sends);
+    return [{ ...event, sends: fired.sends, next }];
+  });
+};

@@ -1,0 +1,207 @@
+/** Reference semantics of single-node steps, including crashes in the middle of a step. */
+import type { NodeId, Recorder } from "../../../models/language/protocol.ts";
+import { firstNodeField } from "../values.ts";
+import {
+  cellOf,
+  NOTHING,
+  subsets,
+  withCell,
+  type Action,
+  type Arena,
+  type Cell,
+  type Sent,
+  type SpontaneousEvent,
+  type World,
+} from "./arena.ts";
+import { chargeFault, chargeLimit } from "./budgets.ts";
+import { afterDelivery, isDiscarding, linkOf, deliverable, post, without } from "./network.ts";
+import { isTraitor } from "./traitors.ts";
+
+/** The result of firing a rule, before its messages enter the network. */
+export interface Fired {
+  readonly rule: string;
+  readonly world: World;
+  readonly sends: readonly Sent[];
+}
+
+export const fire = (arena: Arena, world: World, step: Step): Fired | null => {
+  const { at, tag, event } = step;
+  const { role, context } = arena.nodes[at]!;
+  const cell = world.cells[at]!;
+  const outcome = arena.model.rules[role]![tag]!(cell.state, event, context);
+  if (outcome === null) return null;
+  const changed = withCell(world, at, cellOf(outcome.state, cell.inbox, cell.up));
+  return {
+    rule: `${role}.${tag}`,
+    world: recordHistory(arena, changed, { before: cell.state, ...step }),
+    sends: copiesOf(outcome.sends),
+  };
+};
+
+interface Step {
+  readonly at: number;
+  readonly tag: string;
+  readonly event: object;
+  /** The node's previous state, if it differs from the rule's input, as after a restart. */
+  readonly before?: object;
+}
+
+/** Updates the history variable after a step, if the step has a recorder. */
+export const recordHistory = (
+  arena: Arena,
+  world: World,
+  { at, tag, event, before }: Required<Step>,
+): World => {
+  const { context } = arena.nodes[at]!;
+  const record = recorderOf(arena, at, tag);
+  if (record === undefined) return world;
+  const step = { ...context, before, after: world.cells[at]!.state, tag };
+  return { ...world, history: record(world.history, event, step) };
+};
+
+const recorderOf = (
+  { model, nodes, remembers }: Arena,
+  at: number,
+  tag: string,
+): Recorder | undefined => {
+  const given = remembers ? model.history?.record[nodes[at]!.role] : undefined;
+  return typeof given === "function" ? given : given?.[tag];
+};
+
+/** Expands multicast sends into one message per receiver, in order. */
+export const copiesOf = (
+  sends: readonly { readonly to: readonly NodeId[]; readonly tag: string; payload: object }[],
+): readonly Sent[] =>
+  sends.flatMap(({ to, tag, payload }) => to.map((receiver) => ({ to: receiver, tag, payload })));
+
+/** An event that a rule accepts, with its effect on the inbox and limits already applied. */
+interface Event {
+  readonly kind: "deliver" | "timer" | "request";
+  readonly from: NodeId | null;
+  readonly tag: string;
+  readonly payload: object;
+  readonly isInduced?: boolean;
+  readonly fired: Fired;
+}
+
+/** Lists a node's enabled events: deliveries, forged messages, timers, then requests. */
+const eventsOf = (arena: Arena, world: World, at: number): readonly Event[] => [
+  ...deliverable(arena, world, at).flatMap((envelope): readonly Event[] => {
+    const { from, tag, payload } = envelope;
+    const cell = world.cells[at]!;
+    const inbox = afterDelivery(arena, cell, envelope);
+    const taken = withCell(world, at, cellOf(cell.state, inbox, true));
+    const fired = fire(arena, taken, { at, tag, event: { ...payload, from } });
+    return fired === null ? [] : [{ kind: "deliver", from, tag, payload, fired }];
+  }),
+  ...lies(arena, world, at),
+  ...arena.nodes[at]!.spontaneous.flatMap((input): readonly Event[] => {
+    if (!world.cells[at]!.up || isDetectorDisabled(arena, world, at, input)) return [];
+    const fired = fireSpontaneous(arena, world, at, input);
+    // A timer is traitor-induced if it would be disabled were its peer correct and up.
+    const cells = world.cells.map((cell) => ({ ...cell, up: true }));
+    const isInduced =
+      world.traitors.length > 0 &&
+      isDetectorDisabled(arena, { ...world, cells, traitors: [] }, at, input) &&
+      !isDetectorDisabled(arena, { ...world, cells }, at, input);
+    return fired === null ? [] : [{ ...input, from: null, fired, ...(isInduced && { isInduced }) }];
+  }),
+];
+
+/** Lists the Byzantine messages that have an effect: a state change, a send or a history update. */
+const lies = (arena: Arena, world: World, at: number): readonly Event[] => {
+  const { self, forgeable: sayable } = arena.nodes[at]!;
+  const cell = world.cells[at]!;
+  if (!cell.up) return [];
+  const open = world.traitors.filter((from) => !world.cut.includes(linkOf(from, self)));
+  return open.flatMap((from) =>
+    sayable.flatMap(({ tag, payload }): readonly Event[] => {
+      const fired = fire(arena, world, { at, tag, event: { ...payload, from } });
+      if (fired === null) return [];
+      const isChanged = fired.world.cells[at]!.key !== cell.key || fired.sends.length > 0;
+      const matters = isChanged || recorderOf(arena, at, tag) !== undefined;
+      return matters ? [{ kind: "deliver", from, tag, payload, fired }] : [];
+    }),
+  );
+};
+
+/** Fires a timer or request, and charges it to its limit. */
+export const fireSpontaneous = (
+  arena: Arena,
+  world: World,
+  at: number,
+  { tag, payload }: SpontaneousEvent,
+): Fired | null => {
+  const left = chargeLimit(world.left, tag);
+  return left && fire(arena, { ...world, left }, { at, tag, event: payload });
+};
+
+/**
+ * Whether a failure detector timer is disabled: its peer is up or has a message in flight to the
+ * node. A Byzantine peer never disables it, nor does a partitioned peer disable a `silence` timer.
+ */
+export const isDetectorDisabled = (
+  { model, scenario, nodes }: Arena,
+  { cells, cut, traitors }: World,
+  at: number,
+  { kind, tag, payload }: SpontaneousEvent,
+): boolean => {
+  const isOfSilence = scenario.silence?.includes(tag) === true;
+  if (kind !== "timer" || !(isOfSilence || scenario.perfect?.includes(tag))) return false;
+  const field = firstNodeField(model.vocabulary.roles[nodes[at]!.role]!.timers![tag]!);
+  const peer: unknown = Object(payload)[field];
+  if (isTraitor({ traitors }, peer as NodeId)) return false;
+  if (isOfSilence && cut.includes(linkOf(peer as NodeId, nodes[at]!.self))) return false;
+  const isUp = cells[nodes.findIndex(({ self }) => self === peer)]!.up;
+  return isUp || cells[at]!.inbox.some(({ from }) => from === peer);
+};
+
+export const steps = (arena: Arena, world: World, at: number): readonly Action[] => {
+  const node = arena.nodes[at]!.self;
+  return [
+    ...eventsOf(arena, world, at).map(({ fired, ...event }) => {
+      const next = post(arena, fired.world, node, fired.sends);
+      return { ...NOTHING, ...event, node, rule: fired.rule, sends: fired.sends, next };
+    }),
+    ...discards(arena, world, at),
+  ];
+};
+
+/**
+ * Lists discards of declined messages at the head of a FIFO queue, which would otherwise block it.
+ */
+const discards = (arena: Arena, world: World, at: number): readonly Action[] => {
+  const cell = world.cells[at]!;
+  const node = arena.nodes[at]!.self;
+  return deliverable(arena, world, at).flatMap((envelope): readonly Action[] => {
+    const { from, tag, payload } = envelope;
+    if (!isDiscarding(arena, tag)) return [];
+    if (fire(arena, world, { at, tag, event: { ...payload, from } }) !== null) return [];
+    const next = withCell(world, at, cellOf(cell.state, without(cell, envelope), true));
+    return [{ ...NOTHING, kind: "discard", node, from, tag, payload, next }];
+  });
+};
+
+/**
+ * Lists mid-step crashes: the node takes a step, sends any subset of its messages, and goes down.
+ */
+export const crashesMidStep = (arena: Arena, world: World, at: number): readonly Action[] => {
+  const { self: node, role } = arena.nodes[at]!;
+  const suffered = chargeFault(arena.scenario, world.left, "crashMidStep", role);
+  if (suffered === null) return [];
+  const before = { ...world, left: suffered };
+  return eventsOf(arena, before, at).flatMap(({ fired, ...event }): readonly Action[] => {
+    const places = [...fired.sends.keys()];
+    return subsets(places).map((leaving) => {
+      const sends = leaving.map((place) => fired.sends[place]!);
+      const unsent = fired.sends.filter((_, place) => !leaving.includes(place));
+      const sent = post(arena, fired.world, node, sends);
+      const next = withCell(sent, at, stopped(arena, sent.cells[at]!));
+      return { ...NOTHING, ...event, node, rule: fired.rule, sends, unsent, next };
+    });
+  });
+};
+
+/** Marks a node as crashed. It keeps its state, and its inbox unless crashes reset links. */
+export const stopped = ({ scenario }: Arena, { state, inbox }: Cell): Cell =>
+  cellOf(state, scenario.resetsLinks ? [] : inbox, false);

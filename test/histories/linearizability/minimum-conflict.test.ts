@@ -1,0 +1,63 @@
+import * as fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { Subsets } from "../../../checks/histories/linearizability/conflicts/subsets.ts";
+import {
+  GUARANTEES,
+  OBJECTS,
+  type Operation,
+  type HistorySpec,
+} from "../../../checks/histories/linearizability/history.ts";
+import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
+import { sized } from "../../support/night.ts";
+import { holdsByBruteForce, ORDERS, specOf, subsetsOf } from "./orders.ts";
+import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
+
+type Operations = readonly Operation[];
+
+/** Brute force: the subsets that include their reads' source writes and have no valid superset. */
+const conflictsOf = (all: Operations, spec: HistorySpec): readonly Operations[] => {
+  const kept = subsetsOf(all).filter((some) => holdsByBruteForce(some, spec));
+  const subsets = new Subsets(all, spec);
+  return subsetsOf(all).filter(
+    (some) =>
+      some
+        .flatMap((one) => subsets.sourcesOf(one))
+        .every((group) => group.some((source) => some.includes(source))) &&
+      !kept.some((larger) => some.every((one) => larger.includes(one))),
+  );
+};
+
+const expectFewest = async (histories: fc.Arbitrary<Operations>, spec: HistorySpec) => {
+  let [found, ofSeveral] = [0, 0];
+  await fc.assert(
+    fc.asyncProperty(histories, async (all) => {
+      const { conflict, isFewest } = await checkHistory(all, spec);
+      if (conflict === null) return;
+      found++;
+      if (conflict.length > 1) ofSeveral++;
+      const conflicts = conflictsOf(all, spec);
+      expect(conflicts).toContainEqual(conflict);
+      expect({ size: conflict.length, isFewest }).toEqual({
+        size: Math.min(...conflicts.map(({ length }) => length)),
+        isFewest: true,
+      });
+    }),
+    { numRuns: sized(400, 20_000), seed: sized(1, Date.now()) },
+  );
+  expect(found).toBeGreaterThan(30);
+  expect(ofSeveral).toBeGreaterThan(0);
+};
+
+describe("the reported conflict has minimum size across all keys", () => {
+  describe.each(ORDERS)("%s", (guarantee) => {
+    it.each(OBJECTS)("%s", (object) =>
+      expectFewest(historyOf(object, { most: 6, clients: 3 }), specOf(object, guarantee)),
+    );
+  });
+
+  it.each(GUARANTEES.slice(2))("%s", (guarantee) => {
+    const histories = historyOf("register", { most: 7, clients: 2, isDistinct: true });
+    const spec = { object: "store", guarantee, initial: 0 } as const;
+    return expectFewest(histories.map(onlyReadsAndWrites).map(inStore), spec);
+  });
+});

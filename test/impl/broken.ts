@@ -1,4 +1,0 @@
-/** Thrown when a simulated cluster violates a safety invariant of its protocol. */
-export class Broken extends Error {
-  override name = "InvariantViolation";
-}

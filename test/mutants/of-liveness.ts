@@ -1,0 +1,71 @@
+/** Mutants in liveness checking. Most are known bugs of other model checkers. */
+import type { Mutant } from "./mutant.ts";
+
+const tests = ["test/engine/liveness/results.test.ts", "test/engine/liveness/random.test.ts"];
+
+export const LIVENESS: readonly Mutant[] = [
+  {
+    name: "terminating-run-satisfies-liveness",
+    class: "wrong liveness verdict",
+    file: "checks/engine/liveness/marks.ts",
+    find: "if (canStutter) this.mark(row, Mark.canStutter);",
+    replace: "",
+    tests,
+  },
+  {
+    name: "step-leaving-a-cycle-satisfies-fairness",
+    class: "wrong liveness verdict",
+    file: "checks/engine/liveness/fair-cycles.ts",
+    find: "const served = inside.flatMap",
+    replace: "const served = steps.flatMap",
+    tests,
+  },
+  {
+    name: "stuttering-counts-as-progress",
+    class: "wrong liveness verdict",
+    file: "checks/engine/liveness/marks.ts",
+    find: "const changes = next !== row || this.#isSymmetric;",
+    replace: "const changes = true;",
+    tests,
+  },
+  {
+    name: "cycles-may-pass-through-the-goal",
+    class: "wrong liveness verdict",
+    file: "checks/engine/liveness/marks.ts",
+    find: "if ((bits & 1) === 0)",
+    replace: "",
+    tests,
+  },
+  {
+    name: "exhausted-limit-ends-a-fair-run",
+    class: "wrong liveness verdict",
+    file: "checks/engine/liveness/limit-blocked.ts",
+    find: "amount === 0 && this.#pools.has(pool)",
+    replace: "amount < 0 && this.#pools.has(pool)",
+    tests,
+  },
+  {
+    name: "reported-cycle-may-be-unfair",
+    class: "wrong liveness verdict",
+    file: "checks/engine/liveness/lasso.ts",
+    find: "while (starved.length > 0)",
+    replace: "while (starved.length < 0)",
+    tests,
+  },
+  {
+    name: "goal-is-reachable-through-faults",
+    class: "wrong liveness verdict",
+    file: "checks/engine/liveness/always-possible.ts",
+    find: "if (isFault(flags[at]!) || (to",
+    replace: "if ((to",
+    tests,
+  },
+  {
+    name: "symmetric-nodes-share-their-fairness",
+    class: "wrong liveness verdict",
+    file: "checks/engine/liveness/check.ts",
+    find: '? inconclusive("symmetric", property)\n      : { status: "holds" };\n\n  const limited',
+    replace: '? { status: "holds" }\n      : { status: "holds" };\n\n  const limited',
+    tests,
+  },
+];
