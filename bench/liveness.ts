@@ -37,8 +37,8 @@ const measure = async (
   const { search, searching } = await timedSearch(model, scenario);
   const before = process.memoryUsage().arrayBuffers;
   const judging: Record<string, number> = {};
-  for (const [kind, property] of Object.entries(properties)) {
-    const checked = { name: kind, definition: property, outOfReach: false, decides: true };
+  for (const [kind, definition] of Object.entries(properties)) {
+    const checked = { name: kind, definition, outOfReach: false, decides: true };
     const began = cpuSeconds();
     await checkLivenessProperty(search, checked, () => Promise.resolve(false));
     judging[kind] = cpuSeconds() - began;

@@ -16,13 +16,7 @@ const { CLI_PAGE, cliPage } = await import("./command-reference.ts");
 const { COMPARISON, comparisonPage } = await import("./comparison-page.ts");
 const { GALLERY, galleryPage } = await import("./gallery-page.ts");
 const { SPLIT_BRAIN, splitBrainPage } = await import("./split-brain-page.ts");
-const {
-  checkProtocols: askedProtocols,
-  PAGES,
-  pagesOf,
-  TRACES,
-  tracesOf,
-} = await import("./protocol-pages.ts");
+const { checkProtocols, PAGES, pagesOf, TRACES, tracesOf } = await import("./protocol-pages.ts");
 
 const names = process.argv.slice(2);
 if (names.length === 0) {
@@ -39,7 +33,7 @@ if (names.length === 0) {
   console.log("docs/COMPARISON.md: written");
 }
 
-const protocols = await askedProtocols(undefined, names.length === 0 ? undefined : names);
+const protocols = await checkProtocols(undefined, names.length === 0 ? undefined : names);
 for (const [folder, end, texts] of [
   [PAGES, ".md", pagesOf(protocols)],
   [TRACES, ".txt", tracesOf(protocols)],

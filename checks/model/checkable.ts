@@ -5,7 +5,7 @@ import type { PropertyReport } from "../results/report.ts";
 import { KINDS } from "./kinds.ts";
 
 /** Whether a property can be checked: some kinds are unsupported in synchronous rounds. */
-export const isJudgeable = ({ vocabulary }: Model, { kind }: Property): boolean =>
+export const isSupported = ({ vocabulary }: Model, { kind }: Property): boolean =>
   KINDS[kind].supportedIn === "all" || !vocabulary.synchronous;
 
 /**
@@ -16,7 +16,7 @@ export const checkableProperties = (model: Model, chosen: readonly string[] | un
   const selected = Object.entries(model.properties).filter(
     ([name]) => chosen?.includes(name) ?? true,
   );
-  const known = selected.filter(([, property]) => isJudgeable(model, property));
+  const known = selected.filter(([, property]) => isSupported(model, property));
   const [first] = selected;
   if (known.length > 0 || first === undefined) return known;
   assertCheckable(model, first[0]);
@@ -30,7 +30,7 @@ export const uncheckableNames = (model: Model, chosen?: readonly string[]): read
 /** @throws UsageError if the checker does not support the property for this model. */
 export const assertCheckable = (model: Model, name: string): void => {
   const property = model.properties[name]!;
-  if (isJudgeable(model, property)) return;
+  if (isSupported(model, property)) return;
   const what = `property "${name}" of ${model.name}`;
   throw new UsageError(`${what}: ${property.kind} cannot be checked yet in synchronous rounds`);
 };
@@ -45,6 +45,6 @@ export const withUnchecked = (
     const report = checked.find((one) => one.name === name);
     if (report !== undefined) return [report];
     const isSelected = chosen?.includes(name) ?? true;
-    if (!isSelected || isJudgeable(model, property)) return [];
+    if (!isSelected || isSupported(model, property)) return [];
     return [{ name, kind: property.kind, status: "not-judged", depth: null }];
   });

@@ -19,9 +19,11 @@ import type { MatcherOutcome } from "./outcome.ts";
 import { caveatNotes } from "../reports/text/caveats.ts";
 
 export const failureText = (outcome: MatcherOutcome, isNot: boolean): string => {
-  const { model, expectation: asked, isSatisfied: isSo } = outcome;
-  const found = isSo === null ? inconclusiveText(outcome) : outcome.found;
-  const headline = sanitize(`expected ${model.name} ${isNot ? "not " : ""}to ${asked}: ${found}`);
+  const { model, expectation, isSatisfied } = outcome;
+  const found = isSatisfied === null ? inconclusiveText(outcome) : outcome.found;
+  const headline = sanitize(
+    `expected ${model.name} ${isNot ? "not " : ""}to ${expectation}: ${found}`,
+  );
   const again = rerunCommand(outcome);
   const parts = [
     [headline],

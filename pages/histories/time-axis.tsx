@@ -15,10 +15,10 @@ export const TimeAxis = ({ axis: { clients, calls, moments }, name }: Props) => 
           {client}
         </b>
       ))}
-      {calls.map(({ client, text, from, to, hasResponse: isAnswered }) => (
+      {calls.map(({ client, text, from, to, hasResponse }) => (
         <span
           key={from}
-          class={isAnswered ? "call" : "call open"}
+          class={hasResponse ? "call" : "call open"}
           style={{ gridRow: clients.indexOf(client) + 1, gridColumn: `${from + 2} / ${to + 2}` }}
         >
           {text}
@@ -39,11 +39,11 @@ export const Calls = ({ axis: { calls }, name }: Props) => (
       </tr>
     </thead>
     <tbody>
-      {calls.map(({ client, text, line, from, hasResponse: isAnswered }) => (
+      {calls.map(({ client, text, line, from, hasResponse }) => (
         <tr key={from}>
           <td>{line}</td>
           <td>{client}</td>
-          <td>{isAnswered ? text : `${text} (no response)`}</td>
+          <td>{hasResponse ? text : `${text} (no response)`}</td>
         </tr>
       ))}
     </tbody>

@@ -39,12 +39,8 @@ describe("the report of a model's default scenario", () => {
 });
 
 const expected = (options: CheckOptions, scenario: string) => {
-  const {
-    verdict,
-    property,
-    counts: figures,
-  } = expectationOf(twoPhaseCommit, { options }, scenario);
-  return { verdict, property, figures: Object.keys(figures) };
+  const { verdict, property, counts } = expectationOf(twoPhaseCommit, { options }, scenario);
+  return { verdict, property, figures: Object.keys(counts) };
 };
 
 describe("the expected result", () => {
@@ -112,8 +108,8 @@ describe("a result", () => {
   });
 
   it("of a compositional check is compared by trace length, since it has no state count", () => {
-    const figures = { states: 6, length: 3 };
-    const violated: Expectation = { verdict: "violated", counts: figures, of: "" };
+    const counts = { states: 6, length: 3 };
+    const violated: Expectation = { verdict: "violated", counts, of: "" };
     const found = { verdict: "violated", counterexample: { length: 2 } } as Partial<CheckReport>;
     expect(differencesOf(violated, reportWith({ ...found, method: "composition" }))).toEqual([
       "length: expected 3, actual 2",

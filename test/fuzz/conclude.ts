@@ -67,12 +67,9 @@ const unmetWitnesses = (properties: Readonly<Record<string, string>>): readonly 
     status === "not-met" ? [`${name} is never met`] : [],
   );
 
-const neverChecked = (
-  checked: Properties,
-  { hasQuiescentState: rests }: SearchFacts,
-): readonly string[] =>
+const neverChecked = (checked: Properties, { hasQuiescentState }: SearchFacts): readonly string[] =>
   Object.entries(checked).flatMap(([name, { kind }]) =>
-    kind === "atQuiescence" && !rests
+    kind === "atQuiescence" && !hasQuiescentState
       ? [`${name} is never checked: no reachable state is quiescent`]
       : [],
   );
@@ -81,9 +78,9 @@ const neverChecked = (
 const noStepReasons = (
   checked: Properties,
   { unused = [] }: Scenario,
-  { hasTransitions: moves, isCutOff, isInside, pools }: SearchFacts,
+  { hasTransitions, isCutOff, isInside, pools }: SearchFacts,
 ): readonly string[] => {
-  if (moves) return isCutOff ? ["every action leads outside the bounds"] : [];
+  if (hasTransitions) return isCutOff ? ["every action leads outside the bounds"] : [];
   const steps = Object.entries(checked).filter(([, { kind }]) => kind === "alwaysStep");
   const zeroLimits = pools.filter(
     ({ pool, name, amount }) =>

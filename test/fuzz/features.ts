@@ -124,8 +124,8 @@ const TABLE: Readonly<Record<string, (recipe: Recipe, result: ReferenceResult) =
         properties.some((it) => it.name === property && it.kind === kind),
     ]),
   ),
-  "continues after a violation": ({ continues: goesOn }, { verdict }) =>
-    goesOn && verdict === "violated",
+  "continues after a violation": ({ continues }, { verdict }) =>
+    continues && verdict === "violated",
   "violated after 3 actions or more": (_, { length }) => (length ?? 0) >= 3,
   "vacuous: a witness is missed": (_, { vacuity }) =>
     vacuity.some((it) => it.endsWith("never met")),

@@ -65,12 +65,12 @@ const nodeGraphsOf = (
     const following = system.actions(world).map(({ next }) => next);
     queue.push(...following);
     for (const [at, { states, messages, next }] of graphs.entries()) {
-      const { self, forgeable: sayable } = nodes[at]!;
+      const { self, forgeable } = nodes[at]!;
       if (isTraitor(world, self)) continue;
       const { state, inbox } = world.cells[at]!;
       const before = keyOf(state);
       states.set(before, state);
-      const said = world.traitors.flatMap((from) => sayable.map((it) => ({ ...it, from })));
+      const said = world.traitors.flatMap((from) => forgeable.map((it) => ({ ...it, from })));
       for (const { tag, from, payload } of [...inbox, ...said]) {
         const event = { from, ...payload };
         messages.set(`${tag} ${keyOf(event)}`, { tag, event });

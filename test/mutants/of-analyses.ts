@@ -25,7 +25,7 @@ export const ANALYSES: readonly Mutant[] = [
     name: "missed-witness-is-not-vacuous",
     class: "witness not collected",
     file: "checks/analyses/check/vacuity.ts",
-    find: "...missedWitnesses(properties, (property) => judge.settled.has(property)),",
+    find: "...missedWitnesses(properties, (property) => monitor.settled.has(property)),",
     replace: "",
     tests: ["test/analyses/check/properties.test.ts"],
   },

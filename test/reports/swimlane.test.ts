@@ -141,10 +141,10 @@ describe("a swimlane diagram", () => {
   });
 
   it("breaks words that are wider than the column of the sentence", () => {
-    const said = { tag: "Word", payload: { note: "z".repeat(150) } };
+    const message = { tag: "Word", payload: { note: "z".repeat(150) } };
     const lines = drawn(
       many(9),
-      many(9).map((node) => received(node, "lieutenant1", { message: said })),
+      many(9).map((node) => received(node, "lieutenant1", { message })),
       60,
     );
     expect(lines.join("").match(/z/g)).toHaveLength(9 * 150);

@@ -39,7 +39,7 @@ export const boundsWith = async (
   model: Model,
   options: BoundsOptions,
 ): Promise<BoundsReport> => {
-  const { axes, isNodesByTraitors: isUsual, cells: plans } = planGrid(model, options);
+  const { axes, isNodesByTraitors, cells: plans } = planGrid(model, options);
   const nonEmpty = plans.filter(({ isEmpty }) => !isEmpty);
   const checks = nonEmpty.map((plan) => checkOf(model, plan, options, axes));
   const results = new Map<CellPlan, Cell>();
@@ -55,7 +55,7 @@ export const boundsWith = async (
     if (isEmpty) return blank;
     return results.get(plan) ?? { ...blank, verdict: "budget-exceeded", interrupted: true };
   });
-  const varied = isUsual ? {} : { axes };
+  const varied = isNodesByTraitors ? {} : { axes };
   return { version: 1, model: model.name, bug: options.bug ?? null, ...varied, cells };
 };
 

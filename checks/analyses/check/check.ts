@@ -166,11 +166,11 @@ const checkInstance = async (
  * one of these is needed and the search is small, it is repeated without symmetry.
  */
 const hasComparablePaths = (
-  { monitor: judge, generated, tables: { instance, symmetry } }: CheckingSearch,
+  { monitor, generated, tables: { instance, symmetry } }: CheckingSearch,
   { counterexamples = 1, from }: CheckOptions,
 ): boolean =>
   symmetry === null ||
-  !judge.hasSeenEnough ||
+  !monitor.hasSeenEnough ||
   (counterexamples === 1 && from === undefined && !hasCountedLies(instance)) ||
   generated * symmetry.permutations.length > MAX_COMPARED;
 
@@ -201,9 +201,9 @@ const unexplored = (
   properties: readonly CheckedProperty[],
 ): Partial<CheckReport> => ({
   verdict: "budget-exceeded",
-  properties: properties.map(({ name, definition: property }) => ({
+  properties: properties.map(({ name, definition }) => ({
     name,
-    kind: property.kind,
+    kind: definition.kind,
     status: "unknown",
     depth: null,
   })),

@@ -29,7 +29,7 @@ export const checkLivenessProperties = async (
   searchWithout: (reductions: readonly Reduction[]) => Promise<CheckingSearch>,
   watching: Watching,
 ): Promise<readonly LivenessOutcome[]> => {
-  const judge = async (
+  const checkOne = async (
     property: CheckedProperty,
     fallbacks: readonly Fallback[],
   ): Promise<LivenessOutcome> => {
@@ -40,12 +40,12 @@ export const checkLivenessProperties = async (
     if (result?.status !== "inconclusive") return { property, search, result, fallbacks };
     // The reduced search already hit a limit, so a larger, unreduced search would hit it too.
     if (!search.isComplete) return { property, search, result: null, fallbacks };
-    return judge(property, [...fallbacks, result.fallback]);
+    return checkOne(property, [...fallbacks, result.fallback]);
   };
   const outcomes: LivenessOutcome[] = [];
   if (first.monitor.hasSeenEnough && !first.isComplete) return outcomes;
   for (const property of properties)
-    if (propertyScope(property) === "run") outcomes.push(await judge(property, []));
+    if (propertyScope(property) === "run") outcomes.push(await checkOne(property, []));
   return outcomes;
 };
 

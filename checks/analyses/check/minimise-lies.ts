@@ -80,8 +80,8 @@ const minimiseInRounds = async (
   const hasUnboundedRounds = minRounds(instance) >= MAX_ROUNDS;
   // Each loyal node takes one turn per round, so the BFS depth bounds the number of rounds.
   const loyal = instance.nodes.length - instance.traitors;
-  const mostRounds = hasUnboundedRounds ? Math.floor(Math.max(0, depth - 2) / loyal) : Infinity;
-  const within = { maxRounds: mostRounds };
+  const maxRounds = hasUnboundedRounds ? Math.floor(Math.max(0, depth - 2) / loyal) : Infinity;
+  const within = { maxRounds };
   const found = await unlessInterrupted(() => cheapest(tables, properties, stop, within));
   return found && { found, minimal: !hasUnboundedRounds, within };
 };

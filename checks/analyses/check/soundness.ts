@@ -23,7 +23,7 @@ export const verifyReductions = async (
   liveness: readonly LivenessOutcome[],
   options: CheckOptions,
 ): Promise<readonly string[]> => {
-  const { tables, found, monitor: judge } = search;
+  const { tables, found, monitor } = search;
   const { lossy, countsVotes } = tables.instance.scenario;
   if (lossy !== true && countsVotes !== true) return [];
   if (
@@ -34,12 +34,12 @@ export const verifyReductions = async (
       "an observation reads inboxEmpty",
     );
   const isSettled = (property: CheckedProperty): boolean =>
-    judge.settled.has(property) ||
+    monitor.settled.has(property) ||
     liveness.some((one) => one.property === property && one.result?.status === "violated");
   const reliesOnCompleteness = search.isComplete && !properties.every(isSettled);
   verifyLossy(search, reliesOnCompleteness);
   if (countsVotes !== true) return [];
-  for (const [property, { row, after }] of judge.settled)
+  for (const [property, { row, after }] of monitor.settled)
     confirmPath(tables, property, found.pathTo(row, after));
   for (const { property, search: other, result } of liveness) {
     if (result?.status !== "violated") continue;

@@ -13,18 +13,18 @@ export const vacuityOf = (
   search: CheckingSearch,
 ): readonly string[] => {
   const { budgets, scenario } = instance;
-  const { isComplete, monitor: judge, tables } = search;
+  const { isComplete, monitor, tables } = search;
   if (!isComplete) return [];
   const unchecked = properties.filter(
-    (property) => property.decides && propertyScope(property) === "final" && !judge.sawQuiescence,
+    (property) => property.decides && propertyScope(property) === "final" && !monitor.sawQuiescence,
   );
   const excused: ReadonlySet<string> = new Set(scenario.unused);
   const { spent } = tables.environment;
   const unused = budgets.pools.filter(
-    ({ amount, unusedName: excuse }, at) => amount > 0 && !excused.has(excuse) && !spent.has(at),
+    ({ amount, unusedName }, at) => amount > 0 && !excused.has(unusedName) && !spent.has(at),
   );
   return [
-    ...missedWitnesses(properties, (property) => judge.settled.has(property)),
+    ...missedWitnesses(properties, (property) => monitor.settled.has(property)),
     ...unchecked.map(({ name }) => `${name} is never checked: no reachable state is quiescent`),
     ...unused.map(({ name }) => `${name} is never used`),
     ...stoppedSteps(instance).map(
@@ -53,7 +53,7 @@ const inactivityReasons = (
   );
   const excused: ReadonlySet<string> = new Set(scenario.unused);
   const disabled = budgets.pools.filter(
-    ({ amount, unusedName: excuse }) => amount === 0 && !excused.has(excuse),
+    ({ amount, unusedName }) => amount === 0 && !excused.has(unusedName),
   );
   return [
     ...stepProperties.map(({ name }) => `${name} is never checked: no action is ever enabled`),

@@ -55,9 +55,9 @@ const warnOfHiddenFields = ({ model, inRounds, parameters }: Instance): void => 
 export const warnOfTrivialGoals = (liveness: readonly LivenessOutcome[]): void => {
   for (const { property, search, result } of liveness) {
     const { name, definition } = property;
-    const { found, tables, isComplete, continuesTrace: goesOn } = search;
+    const { found, tables, isComplete, continuesTrace } = search;
     const isResponse = definition.kind === "leadsTo";
-    if (result?.status !== "holds" || !isComplete || goesOn) continue;
+    if (result?.status !== "holds" || !isComplete || continuesTrace) continue;
     if (!isResponse && definition.kind !== "eventually") continue;
     const isPending = (...seen: readonly object[]): boolean =>
       !definition.holds(...seen) && (!isResponse || definition.due(...seen));

@@ -58,12 +58,12 @@ export class SingleVotes {
    * Expands an action into events: a vote is preceded by the other votes counted in the same step.
    */
   #eventsIn(node: Node, cell: number, event: number): readonly number[] {
-    const { ballots, cells, envelopes } = this.#tables;
+    const { voteGroups, cells, envelopes } = this.#tables;
     const isVote = (event & 1) === 0 && node.receives[envelopes.tag(event >> 1)]!.votes !== null;
     if (!isVote) return [event];
     const table = cells[node.index]!;
     const sent = table.envelopesIn(table.inbox(cell)).slice();
-    const votes = ballots.matching(event >> 1, sent, traitorsOfCell(this.#tables, node, cell));
+    const votes = voteGroups.matching(event >> 1, sent, traitorsOfCell(this.#tables, node, cell));
     return votes.slice(0, votes.indexOf(event >> 1) + 1).map(messageEvent);
   }
 

@@ -131,7 +131,7 @@ const caseOf = (
   /** Returns a record's entries, sorted by node index. */
   const inOrder = <T>(record: Readonly<Record<string, T>>): readonly (readonly [string, T])[] =>
     Object.entries(record).toSorted(([a], [b]) => ids.indexOf(a) - ids.indexOf(b));
-  const ballots = inOrder(votes).map(([id, { counts, decides }]) => {
+  const tallies = inOrder(votes).map(([id, { counts, decides }]) => {
     const counted = toJsonRecord(Object.fromEntries(inOrder(counts)));
     return [id, { counts: counted, decides: toJson(decides) }] as const;
   });
@@ -139,6 +139,6 @@ const caseOf = (
     runs,
     traitors: ids.filter((id) => traitors.has(id)),
     order: order === null || typeof order === "string" ? order : print(order),
-    votes: Object.fromEntries(ballots),
+    votes: Object.fromEntries(tallies),
   };
 };

@@ -152,16 +152,16 @@ const chainIn = async (
 
 const ownRule = (
   properties: readonly CheckedProperty[],
-  { monitor: judge }: CheckingSearch,
+  { monitor }: CheckingSearch,
 ): Pick<ScenesReport, "verdict" | "failing"> => {
   const namesOf = (some: readonly CheckedProperty[]): readonly string[] =>
     some.map(({ name }) => name);
   const violated = properties.filter(
-    (property) => isViolation(property) && judge.settled.has(property),
+    (property) => isViolation(property) && monitor.settled.has(property),
   );
   if (violated.length > 0) return { verdict: "violated", failing: namesOf(violated) };
   const missed = properties.filter(
-    (property) => isWitness(property) && !judge.settled.has(property),
+    (property) => isWitness(property) && !monitor.settled.has(property),
   );
   const verdict = missed.length > 0 ? "vacuous" : "holds-within-bounds";
   return { verdict, failing: namesOf(missed) };

@@ -68,16 +68,16 @@ export class BiasedPicker {
    * Returns the class of a move, for weighting. In synchronous models all moves of a state are
    * turns of one node, and are classed by their number of lies.
    */
-  #kindOf({ action, faultsAndLies: wrongs }: Move): string {
-    return this.#instance.inRounds ? String(wrongs) : nameOf(this.#instance, action);
+  #kindOf({ action, faultsAndLies }: Move): string {
+    return this.#instance.inRounds ? String(faultsAndLies) : nameOf(this.#instance, action);
   }
 
   /**
    * @param count the number of moves of this kind. They share one weight, since a lie or a crash
    * has many variants.
    */
-  #weightOfMove({ action, faultsAndLies: wrongs }: Move, kind: string, count: number): number {
-    if (this.#instance.inRounds) return this.#lieWeight ** wrongs / count;
+  #weightOfMove({ action, faultsAndLies }: Move, kind: string, count: number): number {
+    if (this.#instance.inRounds) return this.#lieWeight ** faultsAndLies / count;
     if (isFault(action))
       return (this.#isScheduled(kind) ? FAULT_WEIGHT.due : FAULT_WEIGHT.early) / count;
     const ruleWeight = action.kind === "deliver" ? 1 : this.#weightOf(kind, PENALTY_BITS.rule);

@@ -79,7 +79,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const liveness = checkedProperties
     .filter((one) => isLiveness(one) && (one.decides || settled.length === 0))
     .toSorted((a, b) => Number(b.decides) - Number(a.decides));
-  const { violation: broken, tooLarge } = checkLiveness(
+  const { violation, tooLarge } = checkLiveness(
     walker,
     stateChecker,
     walked,
@@ -87,7 +87,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   );
   const property = decided ?? violated[0] ?? settled[0] ?? null;
   const header = { ...identityOf(model, choice), parameters: toJsonRecord(instance.parameters) };
-  if (broken !== null) return { ...header, outcome: "violates", ...broken };
+  if (violation !== null) return { ...header, outcome: "violates", ...violation };
   const notChecked =
     violated.length > 0 ? [] : [...uncheckableNames(model, properties), ...tooLarge];
   return {

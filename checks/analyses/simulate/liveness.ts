@@ -42,8 +42,8 @@ export class LivenessChecker {
 
   constructor(walker: PathWalker, stateChecker: StateChecker, checked: CheckedProperty) {
     const { instance, properties, tables } = walker;
-    const { name, definition: property } = checked;
-    const { observation } = property;
+    const { name, definition } = checked;
+    const { observation } = definition;
     this.property = checked;
     this.#walker = walker;
     this.#stateChecker = stateChecker;
@@ -52,12 +52,12 @@ export class LivenessChecker {
       readsHistory(instance, properties),
       tables.envelopes,
     );
-    this.#goal = new StatePredicate(tables, `property ${name}`, property);
+    this.#goal = new StatePredicate(tables, `property ${name}`, definition);
     this.#trigger =
-      property.kind === "leadsTo"
+      definition.kind === "leadsTo"
         ? new StatePredicate(tables, `property ${name}`, {
             observation,
-            holds: (...seen) => property.due(...seen),
+            holds: (...seen) => definition.due(...seen),
           })
         : null;
   }

@@ -38,7 +38,7 @@ const isBefore = (a: WalkedPath, b: WalkedPath): boolean => {
 };
 
 export const countFaultsAndLies = ({ moves }: WalkedPath): number =>
-  moves.reduce((sum, { faultsAndLies: wrongs }) => sum + wrongs, 0);
+  moves.reduce((sum, { faultsAndLies }) => sum + faultsAndLies, 0);
 
 /**
  * Shrink candidates for asynchronous models: remove all faults; remove one block of actions, with
@@ -46,9 +46,9 @@ export const countFaultsAndLies = ({ moves }: WalkedPath): number =>
  * that become disabled are dropped in a first pass, and replaced by similar actions in a second.
  */
 function* byActions({ moves }: WalkedPath): Generator<readonly PickMove[]> {
-  if (moves.some(({ faultsAndLies: wrongs }) => wrongs > 0))
+  if (moves.some(({ faultsAndLies }) => faultsAndLies > 0))
     yield moves
-      .filter(({ faultsAndLies: wrongs }) => wrongs === 0)
+      .filter(({ faultsAndLies }) => faultsAndLies === 0)
       .map(({ action }) => sameAction(action));
   for (const instead of [sameAction, similarAction])
     for (let size = moves.length; size >= 1; size >>= 1)
@@ -69,8 +69,8 @@ const first: PickMove = (possible) => possible[0] ?? null;
 function* inRounds({ moves }: WalkedPath): Generator<readonly PickMove[]> {
   for (let left = moves.length >> 1; left < moves.length; left = (left + moves.length + 1) >> 1)
     yield moves.slice(0, left).map(sameTurn);
-  for (const [at, { faultsAndLies: wrongs }] of moves.entries())
-    if (wrongs > 0)
+  for (const [at, { faultsAndLies }] of moves.entries())
+    if (faultsAndLies > 0)
       yield moves.map((move, other) => (other === at ? mostTruthful : sameTurn(move)));
 }
 
@@ -79,10 +79,10 @@ function* inRounds({ moves }: WalkedPath): Generator<readonly PickMove[]> {
  * different turn, so if the number of lies differs, picks the turn with the fewest lies instead.
  */
 const sameTurn =
-  ({ action, faultsAndLies: wrongs }: Move): PickMove =>
+  ({ action, faultsAndLies }: Move): PickMove =>
   (possible) => {
     const same = possible.find(
-      (one) => isSameTurn(one.action, action) && one.faultsAndLies === wrongs,
+      (one) => isSameTurn(one.action, action) && one.faultsAndLies === faultsAndLies,
     );
     return same ?? mostTruthful(possible);
   };

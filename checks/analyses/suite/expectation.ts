@@ -65,8 +65,8 @@ const ofScenario = (model: Model, name: string, overridden: boolean): Expectatio
     const { verdict, property, length } = expect;
     return { verdict, property, counts: length === undefined ? {} : { length }, of };
   }
-  const { verdict, ...figures } = expect;
-  return { verdict, counts: figures, of };
+  const { verdict, ...counts } = expect;
+  return { verdict, counts, of };
 };
 
 const ofBug = (model: Model, name: string, scenario: string): Expectation => {
@@ -76,8 +76,8 @@ const ofBug = (model: Model, name: string, scenario: string): Expectation => {
   // A bug that breaks a `sometimes` makes it unreachable, so there is no trace length to compare.
   if (isWitnessIn(model, bug.breaks, scenario))
     return { verdict: "vacuous", missed: bug.breaks, counts: {}, of };
-  const figures = bug.in === scenario ? { length: bug.length } : {};
-  return { verdict: "violated", property: bug.breaks, counts: figures, of };
+  const counts = bug.in === scenario ? { length: bug.length } : {};
+  return { verdict: "violated", property: bug.breaks, counts, of };
 };
 
 /** Lists the differences between the expected and actual result, one line each. */

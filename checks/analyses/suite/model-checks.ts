@@ -1,6 +1,6 @@
 /** Lists the checks of a model: one for each scenario, and one for each bug. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { isJudgeable } from "../../model/checkable.ts";
+import { isSupported } from "../../model/checkable.ts";
 import type { NightlyCheck } from "../../results/check-all-report.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 
@@ -59,5 +59,5 @@ const allChecksOf = ({ scenarios, bugs }: Model): readonly ModelCheck[] => [
 
 const isCheckable = (model: Model, { breaks }: ModelCheck): boolean => {
   const property = breaks === undefined ? undefined : model.properties[breaks];
-  return property === undefined || isJudgeable(model, property);
+  return property === undefined || isSupported(model, property);
 };

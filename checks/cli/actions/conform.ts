@@ -154,10 +154,10 @@ const conformed = async (
 ): Promise<ConformResult> => {
   const { conform } = await import("../../analyses/conform/conform.ts");
   const { model, loaded } = request;
-  const { show, showText: tell, clear } = progressLine(`${model.name}, ${options.scenario}`);
+  const { show, showText, clear } = progressLine(`${model.name}, ${options.scenario}`);
   const { random } = options;
   const onRuns = (done: number, seconds: number): void =>
-    tell?.(`${done} of ${random?.runs} runs`, seconds);
+    showText?.(`${done} of ${random?.runs} runs`, seconds);
   try {
     return await conform(model, loaded.adapter, {
       ...options,

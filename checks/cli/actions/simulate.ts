@@ -118,12 +118,12 @@ const choicesOf = (
 const simulated = async (model: Model, options: SimulateOptions): Promise<SimulateReport> => {
   const { simulate } = await import("../../analyses/simulate/simulate.ts");
   const { signal, stopListening } = onInterrupt();
-  const { showText: tell, clear } = progressLine(model.name);
+  const { showText, clear } = progressLine(model.name);
   try {
     return await simulate(model, {
       ...options,
       signal,
-      onRuns: (done, seconds) => tell?.(`${done} schedules`, seconds),
+      onRuns: (done, seconds) => showText?.(`${done} schedules`, seconds),
     });
   } finally {
     clear();

@@ -158,10 +158,10 @@ class Pool {
     return this.#signal.aborted || this.#next >= this.#checks.length ? null : this.#next++;
   }
 
-  async #runHere(at: number, ask: () => Promise<CheckOutcome | null>): Promise<void> {
+  async #runHere(at: number, request: () => Promise<CheckOutcome | null>): Promise<void> {
     const { resolve, reject } = this.#slots[at]!;
     try {
-      const outcome = await ask();
+      const outcome = await request();
       if (outcome === null) this.#oversized.push(at);
       else resolve(outcome);
     } catch (error) {

@@ -17,8 +17,11 @@ import type { Setup } from "./strategy.ts";
  * @throws UsageError
  */
 export const rejectUnsupported = (properties: readonly CheckedProperty[]): void => {
-  for (const { name, definition: property } of properties)
-    if (!IS_SUPPORTED[KINDS[property.kind].scope] || property.observation["history"] !== undefined)
+  for (const { name, definition } of properties)
+    if (
+      !IS_SUPPORTED[KINDS[definition.kind].scope] ||
+      definition.observation["history"] !== undefined
+    )
       throw new UsageError(`property "${name}" cannot be checked by composition: it needs a path`);
 };
 
@@ -37,7 +40,7 @@ const IS_SUPPORTED: Readonly<Record<PropertyScope, boolean>> = {
  */
 export const settles = (
   setup: Pick<Setup, "roles" | "starts">,
-  { definition: property, name }: CheckedProperty,
+  { definition, name }: CheckedProperty,
   part: Part,
   outcome: readonly number[],
 ): boolean => {
@@ -48,16 +51,16 @@ export const settles = (
     loyal.map((node, at) => [node, starts.lieutenant[outcome[at]!]!]),
   );
   if (part.commander === "loyal") states.set(commander, starts.commander[part.order]!);
-  const seen = Object.entries(property.observation).map(([role, look]) => {
+  const seen = Object.entries(definition.observation).map(([role, look]) => {
     const nodes = [...states].filter(([node]) => node.role === role);
     return [role, nodes.map(([node, state]) => observed(look as ObserveFunction, node, state))];
   });
   const holds = evaluatePredicate(
-    (...it) => property.holds(...it),
+    (...it) => definition.holds(...it),
     [Object.fromEntries(seen) as object],
     `property ${name}`,
   );
-  return holds === KINDS[property.kind].isWitness;
+  return holds === KINDS[definition.kind].isWitness;
 };
 
 const observed = (look: ObserveFunction, { role, context }: Node, state: object): Observed => {

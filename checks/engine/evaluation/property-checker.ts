@@ -28,8 +28,8 @@ export class PropertyChecker {
    * @param isQuiescent whether only faults could still change the state.
    */
   byState(columns: readonly number[], isOutside: boolean, isQuiescent: () => boolean): boolean {
-    const { scope: asked, isWitness } = KINDS[this.property.definition.kind];
-    switch (asked) {
+    const { scope, isWitness } = KINDS[this.property.definition.kind];
+    switch (scope) {
       case "state":
         if (isWitness) return !isOutside && this.#predicate.holds(columns);
         return !this.#predicate.holds(columns);

@@ -172,9 +172,9 @@ const groupsOf = <G>(
 };
 
 const predicatesOf = (properties: readonly CheckedProperty[]): readonly Predicate[] =>
-  properties.map(({ name, definition: property }) => ({
+  properties.map(({ name, definition }) => ({
     name: `property ${name}`,
-    holds: (...seen) => property.holds(...seen),
+    holds: (...seen) => definition.holds(...seen),
   }));
 
 const stepGroupOf = (
@@ -193,8 +193,8 @@ const groupOf = (
   properties: readonly CheckedProperty[],
 ): Group => {
   const bitsOf = (scope: PropertyScope, isWitness = false): number =>
-    properties.reduce((bits, { definition: property }, at) => {
-      const rules = KINDS[property.kind];
+    properties.reduce((bits, { definition }, at) => {
+      const rules = KINDS[definition.kind];
       const isOne = rules.scope === scope && rules.isWitness === isWitness;
       return isOne ? bits | (1 << at) : bits;
     }, 0);

@@ -34,16 +34,16 @@ export class WalkAny implements Walk {
    */
   #row(row: number): number {
     const { lists: memo, store, batch, counts, stepper, pace } = this.#sources;
-    const { pool: lists, firstForgeryPlace: firstTold } = memo;
+    const { pool: lists, firstForgeryPlace } = memo;
     const { firsts } = lists;
     const { words, word, shift, mask } = store.layout;
     const base = row * words;
     const places = firsts.length;
     let quiet = true;
     for (let place = 0; place < places; place++) {
-      const column = place < firstTold ? place : place - firstTold;
+      const column = place < firstForgeryPlace ? place : place - firstForgeryPlace;
       const number =
-        place < firstTold
+        place < firstForgeryPlace
           ? (store.rows[base + word[column]!]! >>> shift[column]!) & mask[column]!
           : stepper.forgeryListNumber(place, row);
       let at = lists.starts[firsts[place]! + number]!;

@@ -17,14 +17,14 @@ const TRUNCATED = 2;
 
 export const checkAlwaysPossible = async (
   { found, tables }: Search,
-  { name, definition: property }: CheckedProperty,
+  { name, definition }: CheckedProperty,
   isOver: IsOver,
 ): Promise<LivenessResult> => {
   const predicate = {
     name: `property ${name}`,
-    holds: (...seen: readonly object[]) => property.holds(...seen),
+    holds: (...seen: readonly object[]) => definition.holds(...seen),
   };
-  const view = new View(tables, property.observation, [predicate]);
+  const view = new View(tables, definition.observation, [predicate]);
   const marks = new Uint8Array(found.size).fill(TRUNCATED, found.expanded);
   for (let row = 0; row < found.expanded; row++)
     marks[row] = found.holding(view, row) * REACHES_GOAL;

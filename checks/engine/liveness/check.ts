@@ -53,13 +53,13 @@ const DEPENDS_ON = {
  * if the search began in the initial states.
  */
 const isPendingAfterTrace = (
-  { continuesTrace: goesOn, found, tables }: Search,
+  { continuesTrace, found, tables }: Search,
   property: CheckedProperty,
 ): boolean | undefined => {
-  if (!goesOn) return undefined;
+  if (!continuesTrace) return undefined;
   const interpreter = new Interpreter(tables.instance, tables.history.isKept, tables.envelopes);
   const worlds = follow(interpreter, found.pathTo(0)).map(({ world }) => world);
-  return obligationAfter(interpreter, property, worlds).isOwed;
+  return obligationAfter(interpreter, property, worlds).isPending;
 };
 
 /**

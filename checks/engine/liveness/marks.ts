@@ -41,24 +41,24 @@ export class LivenessMarks {
     checked: CheckedProperty,
     isPendingAtStart?: boolean,
   ) {
-    const { definition: property, name } = checked;
+    const { definition, name } = checked;
     this.#found = found;
     const { traitors, scenario } = tables.instance;
     this.#isSymmetric = tables.symmetry !== null;
     this.#countsSelfLoops = this.#isSymmetric || traitors > 0 || scenario.countsVotes === true;
     this.#marks = new Uint8Array(found.size);
-    const predicates = [(...seen: readonly object[]) => property.holds(...seen)];
-    if (property.kind === "leadsTo") predicates.push((...seen) => property.due(...seen));
+    const predicates = [(...seen: readonly object[]) => definition.holds(...seen)];
+    if (definition.kind === "leadsTo") predicates.push((...seen) => definition.due(...seen));
     const view = new View(
       tables,
-      property.observation,
+      definition.observation,
       predicates.map((holds) => ({ name: `property ${name}`, holds })),
     );
     const triggers = (row: number, bits: number): boolean => {
-      if (row < found.starts.length && (isPendingAtStart ?? property.kind === "eventually"))
+      if (row < found.starts.length && (isPendingAtStart ?? definition.kind === "eventually"))
         return true;
-      if (property.kind === "eventually") return false;
-      return property.kind === "infinitelyOften" || (bits & 2) !== 0;
+      if (definition.kind === "eventually") return false;
+      return definition.kind === "infinitelyOften" || (bits & 2) !== 0;
     };
     for (let row = 0; row < found.size; row++) {
       const bits = found.holding(view, row);

@@ -36,7 +36,7 @@ export const confirmPath = (
 };
 
 const isConfirmed = (
-  { instance, envelopes, history, ballots }: Tables,
+  { instance, envelopes, history, voteGroups }: Tables,
   property: CheckedProperty,
   path: Path,
   loop: number | undefined,
@@ -52,7 +52,7 @@ const isConfirmed = (
   }
   if (loop === undefined) return canReach(plain, property, run.world, MAX_FOLLOWING) === false;
   const repeated = path.actions.slice(loop);
-  if (repeated.some(({ kind, subject }) => kind === "deliver" && ballots.of(subject) !== null))
+  if (repeated.some(({ kind, subject }) => kind === "deliver" && voteGroups.of(subject) !== null))
     return false;
   const prefixLength = run.actions.length;
   run.advance();

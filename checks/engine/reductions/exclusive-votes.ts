@@ -21,7 +21,7 @@ export class ExclusiveVotes {
   readonly #later = new Map<number, ReadonlySet<number>>();
 
   constructor(tables: Tables, starts: readonly Start[]) {
-    const { instance, steps, cells, ballots } = tables;
+    const { instance, steps, cells, voteGroups } = tables;
     this.#tables = tables;
     this.#edges = instance.nodes.map(() => new Map());
     const owns = instance.nodes.map((): number[] => []);
@@ -44,7 +44,7 @@ export class ExclusiveVotes {
       cells.flatMap((table, node) => [...table.envelopesIn(table.inbox(columns[node]!))]),
     );
     this.#initial = new Set(
-      sent.flatMap((one) => (ballots.of(one) === null ? [] : [ballots.direct(one)])),
+      sent.flatMap((one) => (voteGroups.of(one) === null ? [] : [voteGroups.direct(one)])),
     );
   }
 

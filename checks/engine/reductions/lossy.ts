@@ -12,14 +12,14 @@ import type { CheckingSearch } from "../search/checking-search.ts";
  * @throws NotReducible
  */
 export const verifyLossy = (
-  { tables, found, monitor: judge }: CheckingSearch,
+  { tables, found, monitor }: CheckingSearch,
   reportsAbsence: boolean,
 ): void => {
   const { lossy, caps } = tables.instance.scenario;
   if (lossy !== true) return;
   if (caps !== undefined && found.outside.length > 0 && reportsAbsence)
     throw new NotReducible("lossy", "lost messages would count against the caps");
-  for (const [property, { row }] of judge.settled)
+  for (const [property, { row }] of monitor.settled)
     if (propertyScope(property) === "final" && isRetransmitting(tables, found.columns(row)))
       throw new NotReducible("lossy", "a node that repeats a lost message is not quiescent");
 };

@@ -39,14 +39,14 @@ export class VoteContexts {
   readonly #ignored: readonly RejectionCache[];
 
   constructor(tables: Tables, node: Node) {
-    const { cells, ballots, steps, envelopes } = tables;
+    const { cells, voteGroups, steps, envelopes } = tables;
     this.#tables = tables;
     this.node = node;
     const table = cells[node.index]!;
     for (let cell = 0; cell < table.size; cell++) {
       if (!table.isLoyal(cell)) continue;
       const inbox = [...table.envelopesIn(table.inbox(cell))].filter(
-        (one) => ballots.of(one) !== null,
+        (one) => voteGroups.of(one) !== null,
       );
       const key = `${table.coalition(cell)} ${table.local(cell)}`;
       const known = this.#sent.get(key) ?? new Map<string, SentVotes>();
@@ -54,7 +54,7 @@ export class VoteContexts {
       if (!known.has(inbox.join()))
         known.set(inbox.join(), {
           inbox,
-          direct: new Set(inbox.map((one) => ballots.direct(one))),
+          direct: new Set(inbox.map((one) => voteGroups.direct(one))),
         });
     }
     for (const [local, event] of steps.inputs(node.index)) {
@@ -98,13 +98,13 @@ export class VoteContexts {
   }
 
   #derive(local: number): Events {
-    const { ballots } = this.#tables;
+    const { voteGroups } = this.#tables;
     const tried = (this.#tried.get(local) ?? []).toSorted((a, b) => a - b);
     const messages = tried.filter((event) => (event & 1) === 0).map((event) => event >> 1);
     const obsolete = this.#perishable.filter((envelope) => this.isObsolete(local, envelope));
     for (const envelope of obsolete) this.#expectObsoleteCopies(local, envelope);
     const uncounted = new Set([
-      ...messages.filter((envelope) => ballots.of(envelope) === null),
+      ...messages.filter((envelope) => voteGroups.of(envelope) === null),
       ...obsolete,
     ]);
     return {
@@ -112,16 +112,16 @@ export class VoteContexts {
         ...tried.filter((event) => (event & 1) === 1),
         ...[...uncounted].filter((envelope) => !this.#isIgnored(local, envelope)).map(messageEvent),
       ],
-      voteValues: [...new Set(messages.flatMap((envelope) => ballots.of(envelope) ?? []))],
+      voteValues: [...new Set(messages.flatMap((envelope) => voteGroups.of(envelope) ?? []))],
     };
   }
 
   /** Asserts that the copies of an obsolete vote that traitors could forward are obsolete too. */
   #expectObsoleteCopies(local: number, vote: number): void {
-    const { instance, ballots, envelopes } = this.#tables;
-    if (instance.traitors === 0 || !ballots.isCast(vote)) return;
+    const { instance, voteGroups, envelopes } = this.#tables;
+    if (instance.traitors === 0 || !voteGroups.isCast(vote)) return;
     const copies = instance.nodes.flatMap(({ index }) =>
-      index === this.node.index ? [] : (ballots.forwardedBy(index, vote) ?? []),
+      index === this.node.index ? [] : (voteGroups.forwardedBy(index, vote) ?? []),
     );
     if (copies.every((copy) => this.isObsolete(local, copy))) return;
     const { name } = this.node.receives[envelopes.tag(vote)]!;

@@ -104,21 +104,23 @@ export class VoteSimulation {
 
   /** Whether a vote may have been dropped as obsolete, in its direct or its forwarded form. */
   #mayHaveLeft(pair: Pair, vote: number): boolean {
-    const { ballots } = this.#tables;
-    const forwarded = this.#traitorsOf(pair).flatMap((by) => ballots.forwardedBy(by, vote) ?? []);
+    const { voteGroups } = this.#tables;
+    const forwarded = this.#traitorsOf(pair).flatMap(
+      (by) => voteGroups.forwardedBy(by, vote) ?? [],
+    );
     return [vote, ...forwarded].some((form) => this.#contexts.isObsolete(pair.counted, form));
   }
 
   /** Returns the deliverable votes: sent by loyal nodes, or cast or forwarded by traitors. */
   #deliverable(pair: Pair, inboxes: readonly SentVotes[]): readonly number[] {
-    const { ballots } = this.#tables;
+    const { voteGroups } = this.#tables;
     const traitors = this.#traitorsOf(pair);
     const sent = [...new Set(inboxes.flatMap(({ inbox }) => inbox))];
     const own = this.#contexts
       .events(pair.counted)
-      .voteValues.flatMap((one) => ballots.castByAll(traitors, one));
+      .voteValues.flatMap((one) => voteGroups.castByAll(traitors, one));
     const forwarded = traitors.flatMap((by) =>
-      [...sent, ...own].flatMap((vote) => ballots.forwardedBy(by, vote) ?? []),
+      [...sent, ...own].flatMap((vote) => voteGroups.forwardedBy(by, vote) ?? []),
     );
     return [...new Set([...sent, ...own, ...forwarded])];
   }
@@ -147,10 +149,10 @@ export class VoteSimulation {
   }
 
   #afterVote(before: Pair, inboxes: readonly SentVotes[], vote: number): readonly Pair[] {
-    const { ballots, steps } = this.#tables;
+    const { voteGroups, steps } = this.#tables;
     const step = this.#step(before, messageEvent(vote));
     if (step === NONE) return [];
-    const received = [...new Set([...before.received, ballots.direct(vote)])].toSorted(
+    const received = [...new Set([...before.received, voteGroups.direct(vote)])].toSorted(
       (a, b) => a - b,
     );
     const pair = { ...before, received };
@@ -241,15 +243,15 @@ export class VoteSimulation {
    * Returns the vote-counting steps enabled in a local state by an inbox and by traitors' votes.
    */
   #counts(pair: Pair, { inbox }: SentVotes, local: number) {
-    const { ballots, lists } = this.#tables;
+    const { voteGroups, lists } = this.#tables;
     const traitors = this.#traitorsOf(pair);
     const isLive = (vote: number): boolean => !this.#contexts.isObsolete(local, vote);
     const live = inbox.filter(isLive);
     const values = new Set(
-      [...live, ...pair.received.filter(isLive)].map((vote) => ballots.of(vote)!),
+      [...live, ...pair.received.filter(isLive)].map((vote) => voteGroups.of(vote)!),
     );
     return [...values]
-      .map((value) => ballots.matching(value, live, traitors))
+      .map((value) => voteGroups.matching(value, live, traitors))
       .filter(({ length }) => length > 0)
       .map((votes) => ({
         votes,

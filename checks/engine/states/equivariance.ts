@@ -20,7 +20,7 @@ import type { Node } from "../../model/instance.ts";
 
 type Sources = ImageSources & {
   readonly joint: JointMemo;
-  readonly ballots: VoteGroups;
+  readonly voteGroups: VoteGroups;
   readonly lists: { readonly votes: CountedVotes };
 };
 
@@ -175,7 +175,7 @@ class GroupGenerator {
     cast: readonly number[],
     traitors: readonly number[],
   ): boolean {
-    const { instance, ballots, lists, steps, history } = this.#sources;
+    const { instance, voteGroups, lists, steps, history } = this.#sources;
     const { permutation } = this.images;
     const others = traitors.map((one) => permutation[one]!).toSorted((a, b) => a - b);
     const votes = cast
@@ -185,7 +185,7 @@ class GroupGenerator {
     const images = lists.votes.voteStepsOf(
       instance.nodes[permutation[node.index]!]!,
       this.images.localOf(node.index, local),
-      ballots.matching(votes[0]!, votes, others),
+      voteGroups.matching(votes[0]!, votes, others),
       others,
     ).counted;
     const isImage = ({ step, local: after }: Counted, at: number): boolean =>

@@ -146,10 +146,10 @@ class Shadows {
    */
   #marked(move: Move, before: readonly number[]): Move {
     const { kind, node, subject, said } = move.action;
-    const { envelopes, cells, ballots } = this.#tables;
+    const { envelopes, cells, voteGroups } = this.#tables;
     if (kind !== "deliver" || !this.#traitors.includes(envelopes.sender(subject))) return move;
     const inbox = cells[node]!.envelopesIn(cells[node]!.inbox(before[node]!));
-    const isSent = said === undefined || (inbox.includes(subject) && ballots.isCast(subject));
+    const isSent = said === undefined || (inbox.includes(subject) && voteGroups.isCast(subject));
     return isSent ? { ...move, action: { ...move.action, said: "truth" } } : move;
   }
 }

@@ -26,7 +26,7 @@ import { Forwarding } from "../../semantics/adversary/forwarding.ts";
 export interface Tables {
   readonly instance: Instance;
   readonly envelopes: EnvelopeTable;
-  readonly ballots: VoteGroups;
+  readonly voteGroups: VoteGroups;
   readonly steps: StepMemo;
   /** The intern table of (state, inbox) cells for each node. */
   readonly cells: readonly CellTable[];
@@ -117,7 +117,7 @@ const tablesOver = (
   const parts = {
     instance,
     envelopes,
-    ballots: new VoteGroups(instance, envelopes),
+    voteGroups: new VoteGroups(instance, envelopes),
     steps,
     cells,
     coalitions,

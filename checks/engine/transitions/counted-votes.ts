@@ -16,7 +16,7 @@ import type { StepMemo } from "../memos/steps.ts";
 
 interface Sources {
   readonly envelopes: EnvelopeTable;
-  readonly ballots: VoteGroups;
+  readonly voteGroups: VoteGroups;
   readonly steps: StepMemo;
   readonly history: History;
   readonly cells: readonly CellTable[];
@@ -52,13 +52,13 @@ export const traitorsOfCell = (
 
 /** Lists the votes in a node's inbox, grouped by value, with the traitors' votes for each value. */
 export const votesSentTo = (
-  sources: Pick<Sources, "ballots" | "cells" | "coalitions">,
+  sources: Pick<Sources, "voteGroups" | "cells" | "coalitions">,
   node: Node,
   cell: number,
 ): readonly (readonly number[])[] => {
   const table = sources.cells[node.index]!;
   const sent = table.envelopesIn(table.inbox(cell)).slice();
-  return sources.ballots.sorted(sent, traitorsOfCell(sources, node, cell));
+  return sources.voteGroups.sorted(sent, traitorsOfCell(sources, node, cell));
 };
 
 export class CountedVotes {
@@ -93,13 +93,13 @@ export class CountedVotes {
    * @param said the messages that one traitor can forge; all traitors can cast the same votes.
    */
   among(said: readonly number[], node: Node, cell: number): readonly VoteSteps[] {
-    const { ballots, cells } = this.#sources;
-    const cast = said.filter(ballots.isCast);
+    const { voteGroups, cells } = this.#sources;
+    const cast = said.filter(voteGroups.isCast);
     if (cast.length === 0) return NOTHING;
     const traitors = traitorsOfCell(this.#sources, node, cell);
     const local = cells[node.index]!.local(cell);
     return cast
-      .map((vote) => this.voteStepsOf(node, local, ballots.castByAll(traitors, vote), traitors))
+      .map((vote) => this.voteStepsOf(node, local, voteGroups.castByAll(traitors, vote), traitors))
       .filter(({ counted }) => counted.length > 0);
   }
 
@@ -133,7 +133,7 @@ export class CountedVotes {
       const [{ size }, key] = [this.#announced, [node.index, group, ...traitors].join()];
       if (this.#announced.add(key).size > size) this.onInput(node, local, cast, traitors);
     }
-    return { number: this.#sources.ballots.of(cast[0]!)!, counted };
+    return { number: this.#sources.voteGroups.of(cast[0]!)!, counted };
   }
 
   /** Interns a local state together with a list of votes. */
@@ -149,12 +149,12 @@ export class CountedVotes {
 
   /** Runs the rule on each prefix of the votes, and returns the steps with distinct effects. */
   #stepsOn(node: Node, local: number, cast: readonly number[]): readonly Counted[] {
-    const { envelopes, ballots, steps, history } = this.#sources;
+    const { envelopes, voteGroups, steps, history } = this.#sources;
     const { votes } = node.receives[envelopes.tag(cast[0]!)]!;
     const state = steps.state(node.index, local);
     const found = new Map<string, Counted>();
     for (const last of cast) {
-      const heard = ballots.before(cast, last);
+      const heard = voteGroups.before(cast, last);
       const before = steps.internState(node.index, withVotes(state, votes!, heard));
       const step = steps.stepOnLie(node.index, before, last);
       if (step === NONE) continue;

@@ -140,11 +140,11 @@ export class ForgeryTable {
     if (one === 0 || other === 0) return one + other;
     const known = this.#sums.get(one, other);
     if (known >= 0) return known;
-    const [{ lies, voteSteps: ballots }, more] = [this.#forgeries[one]!, this.#forgeries[other]!];
-    const numbers = new Set(ballots.map(({ number }) => number));
+    const [{ lies, voteSteps }, more] = [this.#forgeries[one]!, this.#forgeries[other]!];
+    const numbers = new Set(voteSteps.map(({ number }) => number));
     const sum = this.#intern({
       lies: distinct([...lies, ...more.lies]),
-      voteSteps: [...ballots, ...more.voteSteps.filter(({ number }) => !numbers.has(number))],
+      voteSteps: [...voteSteps, ...more.voteSteps.filter(({ number }) => !numbers.has(number))],
     });
     this.#sums.set(one, other, sum);
     return sum;
@@ -152,9 +152,9 @@ export class ForgeryTable {
 
   /** Interns a set of forged messages; sets that cause the same steps share an id. */
   #intern(forgeries: Forgeries): number {
-    const { lies, voteSteps: ballots } = forgeries;
-    if (lies.length + ballots.length === 0) return 0;
-    const steps = [...lies, ...ballots.flatMap(({ counted }) => counted)].map(({ step }) => step);
+    const { lies, voteSteps } = forgeries;
+    if (lies.length + voteSteps.length === 0) return 0;
+    const steps = [...lies, ...voteSteps.flatMap(({ counted }) => counted)].map(({ step }) => step);
     const key = steps.join();
     const known = this.#known.get(key) ?? this.#forgeries.push(forgeries) - 1;
     this.#known.set(key, known);

@@ -15,7 +15,7 @@ import type { Forwarding } from "../../semantics/adversary/forwarding.ts";
 
 export interface ListSources extends WriterSources {
   readonly instance: Instance;
-  readonly ballots: VoteGroups;
+  readonly voteGroups: VoteGroups;
   readonly cells: readonly CellTable[];
   readonly coalitions: readonly ReadonlySet<number>[];
   readonly environment: Environment;

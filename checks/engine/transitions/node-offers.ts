@@ -53,8 +53,8 @@ export class NodeOffers {
    * Lists deliveries of forged messages. Skips those that the traitor's loyal shadow has really
    * sent, and votes for values that already have a vote in the inbox.
    */
-  forgeries(node: Node, cell: number, { lies, voteSteps: ballots }: Forgeries): readonly Offer[] {
-    if (lies.length === 0 && ballots.length === 0) return [];
+  forgeries(node: Node, cell: number, { lies, voteSteps }: Forgeries): readonly Offer[] {
+    if (lies.length === 0 && voteSteps.length === 0) return [];
     const { envelopes, cells } = this.#sources;
     const table = cells[node.index]!;
     const inbox = table.inbox(cell);
@@ -68,7 +68,7 @@ export class NodeOffers {
         return { step, action, inbox, gate: this.#linkTo(node, envelope) };
       });
     const others = new Set(this.#votes.sentTo(node, cell).map(({ number }) => number));
-    const cast = ballots.filter(({ number }) => !others.has(number));
+    const cast = voteSteps.filter(({ number }) => !others.has(number));
     return [...made, ...this.#votes.offers(node, cell, cast)];
   }
 

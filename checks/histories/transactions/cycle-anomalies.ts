@@ -95,5 +95,5 @@ const reasonOf = ({ kind, list, seen, to }: Edge, before: string, after: string)
 };
 
 /** An element that the given transaction appended and that no read observed. */
-const unseenOf = ({ appenders, positionOf: placeOf }: List, appender: number): Name | undefined =>
-  [...appenders].find(([element, by]) => by === appender && !placeOf.has(element))?.[0];
+const unseenOf = ({ appenders, positionOf }: List, appender: number): Name | undefined =>
+  [...appenders].find(([element, by]) => by === appender && !positionOf.has(element))?.[0];

@@ -69,10 +69,10 @@ class Graph implements Dependencies {
 }
 
 const addList = (graph: Graph, list: List, isCommitted: (by: number) => boolean): void => {
-  const { versions, positionOf: placeOf, reads, appenders, lastOf } = list;
+  const { versions, positionOf, reads, appenders, lastOf } = list;
   const unseen = new Set<number>();
   for (const [element, by] of appenders)
-    if (!placeOf.has(element) && isCommitted(by)) unseen.add(by);
+    if (!positionOf.has(element) && isCommitted(by)) unseen.add(by);
   const later = new Group(graph, [...unseen]);
   const addNext = (from: number, kind: Kind, seen: number): void => {
     const next = versions[seen];
@@ -80,10 +80,10 @@ const addList = (graph: Graph, list: List, isCommitted: (by: number) => boolean)
     else graph.add(from, next.by, kind, list, seen);
   };
   for (const [at, { by }] of versions.entries()) addNext(by, "ww", at + 1);
-  for (const { by, elements, isPrefix: isBeginning, isOwn } of reads) {
+  for (const { by, elements, isPrefix, isOwn } of reads) {
     const last = elements.at(-1);
-    const position = last === undefined ? -1 : placeOf.get(last);
-    if (position === undefined || !isBeginning || isOwn) continue;
+    const position = last === undefined ? -1 : positionOf.get(last);
+    if (position === undefined || !isPrefix || isOwn) continue;
     if (position >= 0) graph.add(versions[position]!.by, by, "wr", list, position + 1);
     addNext(by, "rw", position + 1);
     const isLatest = position + 1 === versions.length;

@@ -90,15 +90,10 @@ const incompatible = ({ by, elements }: Read, { name, longest, longestBy }: List
 };
 
 /** Finds appends of one transaction that were read out of order, or with an earlier one missing. */
-const disordered = ({
-  name,
-  appenders,
-  positionOf: placeOf,
-  longest,
-}: List): readonly Finding[] => {
+const disordered = ({ name, appenders, positionOf, longest }: List): readonly Finding[] => {
   const before = new Map<number, { readonly element: Name; readonly place: number }>();
   return [...appenders].flatMap(([element, by]): readonly Finding[] => {
-    const place = placeOf.get(element) ?? Infinity;
+    const place = positionOf.get(element) ?? Infinity;
     const last = before.get(by);
     before.set(by, { element, place });
     if (last === undefined || last.place <= place) return [];
@@ -113,8 +108,8 @@ const disordered = ({
 const lostUpdates = (list: List): readonly Finding[] => {
   const updaters = new Map<number, number>();
   return list.reads.flatMap((read): readonly Finding[] => {
-    const { by, elements, isOwn, isPrefix: isBeginning } = read;
-    if (!list.lastOf.has(by) || isOwn || !isBeginning) return [];
+    const { by, elements, isOwn, isPrefix } = read;
+    if (!list.lastOf.has(by) || isOwn || !isPrefix) return [];
     const other = updaters.get(elements.length);
     updaters.set(elements.length, other ?? by);
     if (other === undefined || other === by) return [];

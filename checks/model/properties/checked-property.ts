@@ -28,21 +28,21 @@ export const propertiesOf = (
 ): readonly CheckedProperty[] => {
   for (const name of chosen ?? []) named("property", model.properties, name, model);
   const beyond = new Set(replaced ? [] : scenario.outOfReach);
-  return checkableProperties(model, chosen).map(([name, property]) => ({
+  return checkableProperties(model, chosen).map(([name, definition]) => ({
     name,
-    definition: property,
+    definition,
     outOfReach: beyond.has(name),
     decides: chosen !== undefined || bug === null || bug.breaks === name,
   }));
 };
 
 /** Where a property is evaluated: on every state, on steps, on quiescent states, and so on. */
-export const propertyScope = ({ definition: property }: CheckedProperty): PropertyScope =>
-  KINDS[property.kind].scope;
+export const propertyScope = ({ definition }: CheckedProperty): PropertyScope =>
+  KINDS[definition.kind].scope;
 
 /** Whether a property is a witness: a goal that must be reached within the bounds. */
-export const isWitness = ({ definition: property, outOfReach }: CheckedProperty): boolean =>
-  KINDS[property.kind].isWitness && !outOfReach;
+export const isWitness = ({ definition, outOfReach }: CheckedProperty): boolean =>
+  KINDS[definition.kind].isWitness && !outOfReach;
 
 /** Whether a state that decides this property is a violation, rather than a reached goal. */
 export const isViolation = (property: CheckedProperty): boolean => !isWitness(property);
@@ -54,6 +54,6 @@ export const readsHistory = (
   { scenario }: Instance,
   properties: readonly CheckedProperty[],
 ): boolean =>
-  [...properties.map(({ definition: property }) => property), scenario.within].some(
+  [...properties.map(({ definition }) => definition), scenario.within].some(
     (condition) => condition?.observation["history"] !== undefined,
   );

@@ -32,8 +32,8 @@ export const settles = (
   checked: CheckedProperty,
   before?: Snapshot,
 ): boolean => {
-  const { definition: property } = checked;
-  const { scope, isWitness } = KINDS[property.kind];
+  const { definition } = checked;
+  const { scope, isWitness } = KINDS[definition.kind];
   const of = `property ${checked.name}`;
   const seen = observe(snapshot, checked);
   if (scope === "step") {
@@ -41,11 +41,11 @@ export const settles = (
     const earlier = observe(before, checked);
     return (
       firstDifference(earlier, seen) !== null &&
-      !evaluatePredicate((...both) => property.holds(...both), [earlier, seen], of)
+      !evaluatePredicate((...both) => definition.holds(...both), [earlier, seen], of)
     );
   }
   if (!isInScope(snapshot, scope)) return false;
-  const holds = evaluatePredicate((...it) => property.holds(...it), [seen], of);
+  const holds = evaluatePredicate((...it) => definition.holds(...it), [seen], of);
   return holds === isWitness;
 };
 
@@ -55,10 +55,10 @@ export const isTriggered = (
   checked: CheckedProperty,
   isFirst: boolean,
 ): boolean => {
-  const { definition: property, name } = checked;
-  if (property.kind !== "leadsTo") return property.kind !== "eventually" || isFirst;
+  const { definition, name } = checked;
+  if (definition.kind !== "leadsTo") return definition.kind !== "eventually" || isFirst;
   const seen = observe(snapshot, checked);
-  return evaluatePredicate((...it) => property.due(...it), [seen], `property ${name}`);
+  return evaluatePredicate((...it) => definition.due(...it), [seen], `property ${name}`);
 };
 
 /** Whether the predicate applies to this state: one for quiescent states may throw in others. */
@@ -75,8 +75,8 @@ const isInScope = (snapshot: Snapshot, scope: PropertyScope): boolean => {
   }
 };
 
-const observe = (snapshot: Snapshot, { definition: property }: CheckedProperty): object =>
-  predicateInput(property.observation, observedValues(snapshot, property.observation));
+const observe = (snapshot: Snapshot, { definition }: CheckedProperty): object =>
+  predicateInput(definition.observation, observedValues(snapshot, definition.observation));
 
 /** The value that a property observes of one node, or of the history variable. */
 export interface ObservedValue {

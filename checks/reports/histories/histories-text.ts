@@ -34,11 +34,11 @@ const linesOf = (report: HistoryReport): readonly string[] => {
   const hints = hint === null ? [] : [wrapped(INDENT, hint)];
   if (conflict === null) return [heading, ...hints];
   const axis = timeAxisOf(conflict);
-  const rows = axis.calls.map(({ line, client, text, hasResponse: isAnswered }, at) => [
+  const rows = axis.calls.map(({ line, client, text, hasResponse }, at) => [
     String(at + 1),
     String(line),
     client,
-    isAnswered ? text : `${text} (no response)`,
+    hasResponse ? text : `${text} (no response)`,
   ]);
   return [
     heading,

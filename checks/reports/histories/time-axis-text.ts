@@ -85,8 +85,8 @@ const laneText = (
 ): string => {
   let line = "";
   for (const call of calls) {
-    const { from, to, hasResponse: isAnswered } = call;
-    const [fill, end] = isAnswered ? ["─", "┤"] : ["╌", " "];
+    const { from, to, hasResponse } = call;
+    const [fill, end] = hasResponse ? ["─", "┤"] : ["╌", " "];
     const label = `├ ${labelOf(call)} `;
     line = line.padEnd(columns[from]!) + label;
     line = line.padEnd(columns[to]!, fill) + end;

@@ -144,7 +144,7 @@ const kindText = (kind: string): string => {
 
 const violationOf = (
   report: CheckReport,
-  { inRounds, continuesTrace: goesOn }: CheckTextOptions,
+  { inRounds, continuesTrace }: CheckTextOptions,
 ): string => {
   const { property, counterexample, properties } = report;
   const kind = properties.find(({ name }) => name === property)?.kind ?? "property";
@@ -154,7 +154,7 @@ const violationOf = (
   const steps = length === null ? `some ${unit}s` : counted(length, unit);
   if (counterexample?.loop !== undefined) {
     const loop = loopText(counterexample.length, counterexample.loop) || ", followed by stuttering";
-    const prefix = goesOn || counterexample.loop === 0 ? "" : " Its prefix is minimal.";
+    const prefix = continuesTrace || counterexample.loop === 0 ? "" : " Its prefix is minimal.";
     return `${fails} in a fair infinite run: a lasso of ${steps}${loop}.${prefix}`;
   }
   if (counterexample?.trap !== undefined && minimal)
@@ -195,9 +195,9 @@ const stopOf = (report: CheckReport, limits: CheckTextOptions["limits"]): string
 
 const propertiesOf = (
   { properties, property, method, verdict }: CheckReport,
-  { inRounds, continuesTrace: goesOn }: CheckTextOptions,
+  { inRounds, continuesTrace }: CheckTextOptions,
 ): readonly string[] => {
-  const unit = inRounds ? "turn" : goesOn ? "more action" : "action";
+  const unit = inRounds ? "turn" : continuesTrace ? "more action" : "action";
   const rows = properties.map(({ name, kind, status, depth, lasso }) => {
     // A compositional check has no search depth to report.
     const length = depth === null || method === "composition" ? null : (lasso?.length ?? depth - 1);

@@ -43,11 +43,11 @@ export interface Culprits {
  * @param snapshots the states that properties observe after 0, 1, 2, ... steps.
  */
 export const culpritsOf = (checked: CheckedProperty, snapshots: readonly Snapshot[]): Culprits => {
-  const { definition: property } = checked;
-  const { scope: asked, isWitness } = KINDS[property.kind];
-  const moments = snapshots.map((snapshot) => observedValues(snapshot, property.observation));
+  const { definition } = checked;
+  const { scope, isWitness } = KINDS[definition.kind];
+  const moments = snapshots.map((snapshot) => observedValues(snapshot, definition.observation));
   const after = moments.at(-1)!;
-  const isOfSteps = asked === "step" && moments.length > 1;
+  const isOfSteps = scope === "step" && moments.length > 1;
   const views = isOfSteps ? [moments.at(-2)!, after] : [after];
   const whole = evaluateWatched(checked, views);
   const isSettled = (shown: readonly (readonly ObservedValue[])[]): boolean => {
@@ -67,7 +67,7 @@ export const culpritsOf = (checked: CheckedProperty, snapshots: readonly Snapsho
   // For a liveness violation, blame every role that the goal reads, even if the goal is false
   // without any node.
   const isAwaited = ({ name }: ObservedValue): boolean =>
-    asked === "run" && whole.read.has(name) && !minimal.some((one) => one.name === name);
+    scope === "run" && whole.read.has(name) && !minimal.some((one) => one.name === name);
   const nodes = after.filter((one) => minimal.includes(one) || isAwaited(one));
   return {
     nodes: nodes.length === 0 ? after : nodes,
@@ -106,13 +106,13 @@ const differentMoments = (
  * since it may rely on nodes that were removed.
  */
 const evaluateWatched = (
-  { name, definition: property }: CheckedProperty,
+  { name, definition }: CheckedProperty,
   views: readonly (readonly ObservedValue[])[],
 ): ListReads & { readonly result: boolean | null } => {
   const reads: ListReads = { read: new Set(), overrun: new Set() };
-  const inputs = views.map((observed) => predicateInput(property.observation, observed));
+  const inputs = views.map((observed) => predicateInput(definition.observation, observed));
   const holds = (...seen: readonly object[]): boolean =>
-    property.holds(...seen.map((input) => watched(input, reads)));
+    definition.holds(...seen.map((input) => watched(input, reads)));
   try {
     return { ...reads, result: evaluatePredicate(holds, inputs, `property ${name}`) };
   } catch (error) {

@@ -30,8 +30,8 @@ export const truthsOf = (
     if (property === outOfReach?.property)
       return truth(snapshots.map((_, at) => at < outOfReach.since));
     if (kind === "alwaysPossible") return [];
-    const { isWitness, scope: asked } = KINDS[kind];
-    if (asked === "run")
+    const { isWitness, scope } = KINDS[kind];
+    if (scope === "run")
       return truth(pendingIn(snapshots, property).map((isPending) => !isPending));
     // A witness (reachability property) is true where it is satisfied; any other property is true
     // unless violated.

@@ -100,7 +100,7 @@ export const violatesLiveness = (
 ): boolean => {
   const { worlds, loop } = run;
   const { instance } = interpreter;
-  const { kept: lastGoal, isOwed: isPending } = obligationAfter(interpreter, property, worlds);
+  const { kept: lastGoal, isPending } = obligationAfter(interpreter, property, worlds);
   const closes = worlds[loop] !== undefined && isSameWorld(instance, worlds[loop], worlds.at(-1)!);
   return isPending && lastGoal < loop && closes && isFair(interpreter, run);
 };
@@ -119,7 +119,7 @@ export const obligationAfter = (
   const isPending = seen.some(
     (snapshot, at) => at > lastGoal && isTriggered(snapshot, property, at === 0),
   );
-  return { kept: lastGoal, isOwed: isPending };
+  return { kept: lastGoal, isPending };
 };
 
 /**

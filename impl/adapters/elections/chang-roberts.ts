@@ -15,10 +15,10 @@ const node: StartNode = ({ self, everyone }, initial) => {
   };
 };
 
-const phaseOf = ({ isAwake, isCandidate: isInTheRace, isElected }: Station): string => {
+const phaseOf = ({ isAwake, isCandidate, isElected }: Station): string => {
   if (!isAwake) return "asleep";
   if (isElected) return "leader";
-  return isInTheRace ? "candidate" : "lost";
+  return isCandidate ? "candidate" : "lost";
 };
 
 const adapter: Adapter = { roles: { node } };

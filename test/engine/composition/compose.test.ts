@@ -89,8 +89,8 @@ describe("properties checked by composition", () => {
   const all = Object.keys(model.properties);
   const statuses = async (instance = generals({ nodes: 4, traitors: 1 }), names = all) =>
     Object.fromEntries(
-      (await composed(instance, names)).statuses.map(({ property: claim, settled, lies }) => [
-        claim.name,
+      (await composed(instance, names)).statuses.map(({ property, settled, lies }) => [
+        property.name,
         [settled, lies],
       ]),
     );
@@ -136,9 +136,9 @@ describe("properties checked by composition", () => {
     const [claim] = propertiesOf(instance, ["ic1"], true);
     const past = { ...claim!.definition, observation: { history: () => 0 } };
     const step = { ...claim!.definition, kind: "alwaysStep" as const };
-    for (const property of [past, step])
+    for (const definition of [past, step])
       await expect(
-        compose(instance, [{ ...claim!, definition: property }], UNLIMITED, host),
+        compose(instance, [{ ...claim!, definition }], UNLIMITED, host),
       ).rejects.toMatchObject({ name: "UsageError", message: expect.stringContaining("ic1") });
   });
 

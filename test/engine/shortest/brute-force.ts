@@ -102,14 +102,14 @@ export interface Minimum {
 
 /** Returns the minimal cost of all violating or witness paths; null if there are too many. */
 export const bruteForce = (model: Model, query: Query): Minimum | null => {
-  const { property, length, checked: judged, maxStates: most = Infinity, ...choice } = query;
+  const { property, length, checked, maxStates: maxStates = Infinity, ...choice } = query;
   const instance = instanceOf(model, choice);
-  const claims = propertiesOf(instance, judged, false);
+  const claims = propertiesOf(instance, checked, false);
   const claim = claims.find(({ name }) => name === property)!;
   const trial: Trial = {
     claim,
     interpreter: new Interpreter(instance, readsHistory(instance, claims)),
-    left: most,
+    left: maxStates,
   };
   let best: Cost | null = null;
   let found = 0;

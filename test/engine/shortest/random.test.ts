@@ -22,10 +22,10 @@ interface Tried {
  * Compares one random model with brute force; null if it has no short violation or is too large.
  */
 const tried = async (run: number): Promise<Tried | null> => {
-  const { checked: judged, continues: goesOn, ...recipe } = randomRecipe(prngOf(11, run));
-  const model = modelOf({ checked: judged, continues: goesOn, ...recipe });
-  const properties = judged === null ? {} : { properties: judged };
-  const goOn = goesOn ? { goOn: true } : {};
+  const { checked, continues, ...recipe } = randomRecipe(prngOf(11, run));
+  const model = modelOf({ checked, continues, ...recipe });
+  const properties = checked === null ? {} : { properties: checked };
+  const goOn = continues ? { goOn: true } : {};
   const report = await check(model, { maxStates: 1_000, ...properties, ...goOn });
   const { property, counterexample } = report;
   if (property === null || counterexample === null) return null;
@@ -36,7 +36,7 @@ const tried = async (run: number): Promise<Tried | null> => {
     property,
     length,
     maxStates: MAX_WORLDS,
-    ...(judged === null ? {} : { checked: judged }),
+    ...(checked === null ? {} : { checked }),
   };
   const minimum = bruteForce(model, query);
   if (minimum === null) return null;

@@ -76,11 +76,11 @@ it("counts stay exact when transition lists are evicted from memory", async () =
   const search = new CheckingSearch(instance, propertiesOf(instance, [], true), limits, host);
   const { pool } = search.tables.lists;
   pool.softLimit = Math.min(pool.softLimit, capacity);
-  const { onEvict: onForget } = pool;
+  const { onEvict } = pool;
   let evictions = 0;
   pool.onEvict = () => {
     evictions++;
-    onForget();
+    onEvict();
   };
   await search.run({});
   const cells = 2 * 2 ** notes;

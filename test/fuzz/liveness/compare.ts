@@ -42,7 +42,7 @@ export const compareLiveness = async (model: Model, engine: Engine): Promise<Com
       if (property.kind === "alwaysPossible") return [name, checkAlwaysPossible(graph)];
       return [
         name,
-        graph.some(({ isTrigger: isDue }) => isDue) ? checkLeadsTo(graph) : "never triggered",
+        graph.some(({ isTrigger }) => isTrigger) ? checkLeadsTo(graph) : "never triggered",
       ];
     }),
   );

@@ -57,8 +57,8 @@ const messageFaults = (
 
 /** Lists false suspicions: firings of failure detector timers that are otherwise disabled. */
 const suspicions = (arena: Arena, world: World, at: number): readonly Action[] => {
-  const { self: node, spontaneous: unasked } = arena.nodes[at]!;
-  return unasked.flatMap((timer): readonly Action[] => {
+  const { self: node, spontaneous } = arena.nodes[at]!;
+  return spontaneous.flatMap((timer): readonly Action[] => {
     if (!isDetectorDisabled(arena, world, at, timer)) return [];
     const { tag, payload } = timer;
     const left = chargeFault(arena.scenario, world.left, "suspect", tag);

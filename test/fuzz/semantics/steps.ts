@@ -110,12 +110,12 @@ const eventsOf = (arena: Arena, world: World, at: number): readonly Event[] => [
 
 /** Lists the Byzantine messages that have an effect: a state change, a send or a history update. */
 const lies = (arena: Arena, world: World, at: number): readonly Event[] => {
-  const { self, forgeable: sayable } = arena.nodes[at]!;
+  const { self, forgeable } = arena.nodes[at]!;
   const cell = world.cells[at]!;
   if (!cell.up) return [];
   const open = world.traitors.filter((from) => !world.cut.includes(linkOf(from, self)));
   return open.flatMap((from) =>
-    sayable.flatMap(({ tag, payload }): readonly Event[] => {
+    forgeable.flatMap(({ tag, payload }): readonly Event[] => {
       const fired = fire(arena, world, { at, tag, event: { ...payload, from } });
       if (fired === null) return [];
       const isChanged = fired.world.cells[at]!.key !== cell.key || fired.sends.length > 0;

@@ -5,9 +5,9 @@ import type { Snapshot } from "../../../checks/model/properties/evaluate.ts";
 import type { Property } from "../../../models/language/protocol.ts";
 import { counter } from "../../support/toys.ts";
 
-export const checkedProperty = (property: Property, name = "claimed"): CheckedProperty => ({
+export const checkedProperty = (definition: Property, name = "claimed"): CheckedProperty => ({
   name,
-  definition: property,
+  definition,
   outOfReach: false,
   decides: true,
 });

@@ -18,21 +18,21 @@ describe.each([
   ["rounds", oralMessages],
 ])("a path of %s", (_, model) => {
   const instance = instanceOf(model, {});
-  const claims = propertiesOf(instance, undefined, false);
+  const properties = propertiesOf(instance, undefined, false);
   const tables = tablesOf(instance, false);
   const path = pathFrom(distinctStarts(tables)[0]!, 0, []);
 
   it("can be reported even if it violates nothing", () => {
-    const { steps, initial } = replayerOf(tables, claims).traceOf(path);
+    const { steps, initial } = replayerOf(tables, properties).traceOf(path);
     expect(steps).toEqual([]);
     expect(Object.keys(initial)).toEqual(instance.nodes.map(({ id }) => id));
   });
 
   it("is rejected as a counterexample if it does not violate the property", () => {
-    const claim = claims.find(({ definition: property }) => property.kind === "always")!;
-    const shown = { property: claim, properties: claims, minimal: true };
-    expect(() => counterexampleOf(replayerOf(tables, claims), path, shown)).toThrow(
-      `the trace found for "${claim.name}" does not reproduce the result`,
+    const property = properties.find(({ definition }) => definition.kind === "always")!;
+    const shown = { property, properties, minimal: true };
+    expect(() => counterexampleOf(replayerOf(tables, properties), path, shown)).toThrow(
+      `the trace found for "${property.name}" does not reproduce the result`,
     );
   });
 });
