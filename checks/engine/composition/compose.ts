@@ -3,7 +3,7 @@
  * with its minimal number of lies, from the outcomes of the sub-instances.
  */
 import type { Strategy } from "../../semantics/adversary/strategy.ts";
-import type { Limits } from "../search/budget.ts";
+import type { Limits } from "../search/limits.ts";
 import type { Watching } from "../search/search.ts";
 import type { Host } from "../../base/host/host.ts";
 import type { Instance } from "../../model/instance.ts";

@@ -2,7 +2,7 @@
 import type { Host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import type { CheckReport } from "../../results/report.ts";
-import type { Limits } from "../search/budget.ts";
+import type { Limits } from "../search/limits.ts";
 import type { Watching } from "../search/search.ts";
 import type { Outcomes } from "./outcomes.ts";
 

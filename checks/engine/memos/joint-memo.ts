@@ -13,6 +13,7 @@ import { JointGuards } from "./joint-guards.ts";
 import type { ObsoleteMessages } from "./obsolete.ts";
 import { SAMPLE_SIZE, Sample } from "./sample.ts";
 import type { StepMemo } from "./steps.ts";
+import { charge, RULE_COST } from "./work-meter.ts";
 
 /** The effect of a joint step: its participants' local states before and after, and their sends. */
 export interface JointEffect {
@@ -105,7 +106,7 @@ export class JointMemo {
   }
 
   #derive(step: JointStep, locals: readonly number[]): JointEffect | null {
-    this.#sources.steps.onRun();
+    charge(RULE_COST);
     const result = this.#run(step, locals);
     if (this.#sources.steps.repeats.takesNext(true))
       expectSame(step, result, this.#run(step, locals));

@@ -21,16 +21,12 @@ import { PairMap } from "../../base/memory/pair-map.ts";
 import { Repeats, SAMPLE_SIZE, Sample } from "./sample.ts";
 import { equal } from "../../../models/language/protocol.ts";
 import { uncheckedOf } from "../../model/forgery.ts";
+import { charge, RULE_COST } from "./work-meter.ts";
 
 /** The capacity of each node's cache of decoded local states. */
 const KEPT_STATES = 1 << 12;
 
 export class StepMemo {
-  /**
-   * Called before each rule call. Expanding one state can take very many calls, so the callback may
-   * throw `Interrupted` to abort.
-   */
-  onRun: () => void = () => {};
   /** Called after each new memo entry. */
   onInput: ((node: number, local: number, event: number) => void) | null = null;
   readonly #instance: Instance;
@@ -210,7 +206,7 @@ export class StepMemo {
   }
 
   #run(node: Node, local: number, event: number): number {
-    this.onRun();
+    charge(RULE_COST);
     const place = this.#placeOf(node, event);
     const { rule: call } = this.handler(node, event);
     const result = this.#call(call, node, local, event, place);

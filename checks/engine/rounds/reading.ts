@@ -11,6 +11,7 @@ import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
 import type { MenuEffects } from "./menu-effects.ts";
 import type { Learning, Steps } from "./tables.ts";
+import { charge } from "../memos/work-meter.ts";
 
 export interface ReadingSources {
   readonly instance: Instance;
@@ -40,11 +41,6 @@ export interface TurnInput {
 
 export class Reader {
   readonly #sources: ReadingSources;
-  /**
-   * Called with the number of partial results built. May throw to abort at a limit, since a single
-   * turn can have millions of them.
-   */
-  onWork: (drafts: number) => void = () => {};
 
   constructor(sources: ReadingSources) {
     this.#sources = sources;
@@ -118,7 +114,7 @@ export class Reader {
     for (let place = 0; place < menu.offers.length; place++) {
       const { envelope } = menu.offers[place]!;
       const steps = some.map(({ local }) => effects.of(node, local, menu)[place]!);
-      this.onWork(some.length);
+      charge(some.length);
       const isTrue = truths.includes(envelope);
       if (!isTrue && steps.every((step) => step === NONE)) continue;
       some = this.#offer({ envelope, isTrue }, some, steps, (draft, said) =>

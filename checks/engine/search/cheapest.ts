@@ -11,6 +11,7 @@ import { mayEndIn } from "../states/quiescence.ts";
 import { distinctStarts, type Start } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
 import { movesIn, type Move } from "../states/moves.ts";
+import { metered, type WorkMeter } from "../memos/work-meter.ts";
 
 export interface Cheapest {
   readonly property: CheckedProperty;
@@ -38,6 +39,8 @@ interface CostLimits {
   /** A filter on the transitions that the search follows. */
   readonly allows?: (from: SearchNode, move: Move) => boolean;
   readonly maxNodes?: number;
+  /** Enforces time and memory limits within the expansion of one state. */
+  readonly meter?: WorkMeter | null;
 }
 
 /**
@@ -140,7 +143,7 @@ export const firstByCost = async <T>(
   tables: Tables,
   { isOutside, visit, visitStep }: Visitor<T>,
   stop: () => Promise<boolean>,
-  { allows = () => true, maxNodes = MAX_NODES }: CostLimits = {},
+  { allows = () => true, maxNodes = MAX_NODES, meter = null }: CostLimits = {},
 ): Promise<T | null> => {
   const queue = new Queue();
   const seen = new Set<string>();
@@ -163,7 +166,7 @@ export const firstByCost = async <T>(
     if (seen.has(key)) continue;
     seen.add(key);
     const isLeftOut = isOutside(node);
-    const next = isLeftOut ? [] : movesIn(tables, node.columns);
+    const next = isLeftOut ? [] : metered(meter, () => movesIn(tables, node.columns));
     const mayEnd = !isLeftOut && mayEndIn(tables, node.columns, next);
     const result = visit(node, isLeftOut ? "outside" : mayEnd ? "end" : "inside");
     if (result !== null) return result;

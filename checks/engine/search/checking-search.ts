@@ -5,7 +5,7 @@ import { tablesOf } from "../states/tables.ts";
 import { PropertyMonitor } from "../evaluation/property-monitor.ts";
 import type { Instance } from "../../model/instance.ts";
 import { readsHistory, type CheckedProperty } from "../../model/properties/checked-property.ts";
-import type { Limits } from "./budget.ts";
+import type { Limits } from "./limits.ts";
 import { Search } from "./search.ts";
 
 export class CheckingSearch extends Search {

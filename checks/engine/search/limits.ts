@@ -1,7 +1,15 @@
 /** Resolves the limits of a search from the user's options, with a default for memory. */
-import type { Limits } from "./budget.ts";
 import type { Host } from "../../base/host/host.ts";
 import type { LimitOptions } from "../../results/report.ts";
+
+export interface Limits {
+  readonly maxStates: number;
+  readonly maxDepth: number;
+  /** The memory limit for the whole process, in bytes. */
+  readonly maxMemory: number;
+  /** The time limit, in seconds. */
+  readonly timeout: number;
+}
 
 /** The share of free memory that a search may take by default. */
 const SHARE_OF_FREE = 3 / 4;

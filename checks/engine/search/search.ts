@@ -12,7 +12,8 @@ import { Expander } from "../expand/expander.ts";
 import type { Observer } from "../memos/observer.ts";
 import { FoundStates } from "./found.ts";
 import { lowerBound } from "./levels.ts";
-import { pacing, type Limits } from "./budget.ts";
+import type { Limits } from "./limits.ts";
+import { metered, type WorkMeter } from "../memos/work-meter.ts";
 import { inOrder, startsOf, type Start } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
 
@@ -20,8 +21,6 @@ export type Watching = Pick<CheckOptions, "onProgress" | "signal" | "goOn">;
 
 type Yield = () => Promise<void>;
 
-/** The work charged for a rule call between limit checks, relative to one partial turn result. */
-const RULE_COST = 1 << 6;
 /** The number of states to reserve memory for: the maximum added between two memory checks. */
 const ROWS_AHEAD = MEMORY_INTERVAL * BATCH;
 
@@ -34,6 +33,7 @@ export class Search {
   readonly #expander: Expander;
   readonly #limits: Limits;
   readonly #pacer: Pacer;
+  readonly #meter: WorkMeter = { isOver: () => this.#isExhausted(), work: 0 };
 
   /** @param observers may end the search, but never affect what is explored. */
   constructor(tables: Tables, observers: readonly Observer[], limits: Limits, host: Host) {
@@ -93,14 +93,14 @@ export class Search {
   async deepen(watching: Watching): Promise<boolean> {
     if (!this.#canContinue) return false;
     // Code that read the state graph may have interned ids that need wider columns.
-    this.#withinMemory(() => this.#expander.widen());
+    this.#withinLimits(() => this.#expander.widen());
     await this.#work(watching, (yieldNow) => this.#expandLevel(yieldNow));
     return true;
   }
 
   /**
-   * Runs a phase of the search with limit checks and yielding installed. Afterwards it reruns a
-   * sample of the memoised calls, to detect nondeterministic rules.
+   * Runs a part of the search. Afterwards it reruns a sample of the memoised calls, to detect
+   * nondeterministic rules.
    */
   async #work(
     { onProgress, signal }: Watching,
@@ -111,13 +111,8 @@ export class Search {
       await this.#pacer.host.pause();
       if (signal?.aborted === true) this.stopped ??= "interrupt";
     };
-    const { steps, turns, joint, history, obsolete } = this.tables;
-    const work = pacing(() => this.#isExhausted());
-    turns.reader.onWork = work;
-    steps.onRun = () => work(RULE_COST);
+    const { steps, joint, history, obsolete } = this.tables;
     await body(yieldNow);
-    turns.reader.onWork = () => {};
-    steps.onRun = () => {};
     // Verify after a state or depth limit too, since a violation found before it is reported.
     if (this.stopped === null || this.stopped === "states" || this.stopped === "depth") {
       for (const memo of [steps, joint, history]) memo.rerunSample();
@@ -131,7 +126,7 @@ export class Search {
     if (from === undefined) await this.#findStarts(yieldNow);
     else this.found.starts = [from];
     this.found.levels.push(0);
-    this.#withinMemory(() => {
+    this.#withinLimits(() => {
       for (const { columns } of this.found.starts) this.#expander.addInitial(columns);
     });
     if (this.found.size < this.found.starts.length) this.stopped ??= "states";
@@ -147,10 +142,10 @@ export class Search {
     const to = this.found.size;
     if (this.found.levels.length >= this.#limits.maxDepth) this.#closeFrontier(to);
     while (this.found.expanded < to && this.stopped === null) {
-      this.#withinMemory(() => this.#expandSlice(to));
+      this.#withinLimits(() => this.#expandSlice(to));
       if (this.#pacer.wasSliceOver) await this.#nextSlice(yieldNow);
     }
-    if (this.stopped !== null) this.#withinMemory(() => this.#expander.finish());
+    if (this.stopped !== null) this.#withinLimits(() => this.#expander.finish());
     if (this.#expander.continuesAtLimit && this.#expander.refused) this.stopped ??= "depth";
     if (this.found.size > to) this.found.levels.push(to);
   }
@@ -190,10 +185,10 @@ export class Search {
   /** Whether time or memory has run out, measured now instead of at the next periodic check. */
   isSpent = (): boolean => this.#pacer.exhausted(true) !== null;
 
-  /** Runs work, and treats a failed allocation as reaching the memory limit. */
-  #withinMemory(work: () => void): void {
+  /** Runs work within the limits. A failed allocation counts as reaching the memory limit. */
+  #withinLimits(work: () => void): void {
     try {
-      work();
+      metered(this.#meter, work);
     } catch (error) {
       this.#endedBy(error);
     }
