@@ -136,7 +136,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "property-holds-after-an-incomplete-search",
     class: "outcome dropped",
-    file: "checks/analyses/check/search-report.ts",
+    file: "checks/analyses/check/decide.ts",
     find: "propertyReport(property, depth, search.isComplete)",
     replace: "propertyReport(property, depth, search.stopped === null)",
     tests: ["test/analyses/check/step-properties.test.ts"],

@@ -186,7 +186,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "a-budget-loses-a-symmetric-violation",
     class: "unsound verdict",
-    file: "checks/analyses/check/check.ts",
+    file: "checks/analyses/check/minimise.ts",
     find: "plain.monitor.hasSeenEnough ? plain : search",
     replace: "plain",
     tests: runs,

@@ -7,24 +7,17 @@ import {
 import type { CheckReport } from "../../results/report.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { grouped } from "../../base/counted.ts";
-import type { LivenessOutcome } from "./liveness.ts";
+import type { Decision } from "./decide.ts";
 
-interface Findings {
-  readonly liveness: readonly LivenessOutcome[];
-  /** Assumptions about state-space reductions that could not be verified. */
-  readonly unverified: readonly string[];
-  /** Whether at least one property is reported to hold. */
-  readonly holdsAny: boolean;
-  /** The violated property that determines the verdict, if any. */
-  readonly violated: CheckedProperty | undefined;
-}
-
+/** @param violated the violated property that determines the verdict, if any. */
 export const caveatsOf = (
   { tables, stopped }: CheckingSearch,
   properties: readonly CheckedProperty[],
-  { liveness, unverified, holdsAny, violated }: Findings,
+  { liveness, unverified, fields }: Decision,
+  violated: CheckedProperty | undefined,
 ): Pick<CheckReport, "assumptions" | "fallbacks" | "sampled"> => {
   const holds = violated === undefined && stopped === null;
+  const holdsAny = fields.properties.some(({ status }) => status === "holds");
   const violationAssumptions =
     violated === undefined ? [] : assumptionsOfObsolete(tables, properties, violated);
   const holdingAssumptions =

@@ -1,13 +1,12 @@
-/** Checks the liveness properties of a model, after the safety search has built its state space. */
+/** The phase of `check` that checks liveness properties, on the state graph of the search. */
 import type { LivenessResult } from "../../engine/liveness/result.ts";
 import { livenessCounterexample } from "../../engine/liveness/counterexample.ts";
 import { checkLivenessProperty } from "../../engine/liveness/check.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
-import type { Watching } from "../../engine/search/search.ts";
 import type { FoundViolation } from "./found-violation.ts";
 import type { Fallback } from "../../results/report.ts";
-import type { Reduction } from "../../results/trace.ts";
+import type { CheckTask, Explored } from "./search.ts";
 
 export interface LivenessOutcome {
   readonly property: CheckedProperty;
@@ -19,22 +18,17 @@ export interface LivenessOutcome {
   readonly fallbacks: readonly Fallback[];
 }
 
-/**
- * Checks each liveness property, unless a safety violation ended the search early.
- * @param searchWithout repeats the search without the given reductions.
- */
-export const checkLivenessProperties = async (
-  properties: readonly CheckedProperty[],
-  first: CheckingSearch,
-  searchWithout: (reductions: readonly Reduction[]) => Promise<CheckingSearch>,
-  watching: Watching,
+/** Checks each liveness property, unless a safety violation ended the search early. */
+export const checkLiveness = async (
+  { properties, options }: CheckTask,
+  { search: first, searchWithout }: Explored,
 ): Promise<readonly LivenessOutcome[]> => {
   const checkOne = async (
     property: CheckedProperty,
     fallbacks: readonly Fallback[],
   ): Promise<LivenessOutcome> => {
     const search = await searchWithout(fallbacks.map(({ reduction }) => reduction));
-    const result = await search.finish(watching, (isOver) =>
+    const result = await search.finish(options, (isOver) =>
       checkLivenessProperty(search, property, isOver),
     );
     if (result?.status !== "inconclusive") return { property, search, result, fallbacks };

@@ -4,7 +4,7 @@ import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { liesIn } from "../../engine/states/shadows.ts";
 import { unlessInterrupted } from "../../base/errors.ts";
 import { cheapest, cheapestOf, type Cheapest } from "../../engine/search/cheapest.ts";
-import { pacing } from "../../engine/search/budget.ts";
+import type { WorkMeter } from "../../engine/memos/work-meter.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { isSameAction } from "../../semantics/actions.ts";
 import type { Path } from "../../engine/states/path.ts";
@@ -36,12 +36,12 @@ export const minimiseLies = async (
   { count, watching }: CounterexampleRequest,
 ): Promise<FoundViolation> => {
   const tables = countingTables(search.tables);
-  tables.turns.reader.onWork = pacing(search.isSpent);
+  const meter = { isOver: search.isSpent, work: 0 };
   const stop = (): Promise<boolean> => search.isOver(watching);
   const settled = search.monitor.settled.get(property)!;
   const path = search.found.pathTo(settled.row, settled.after);
   const best = instance.inRounds
-    ? await minimiseInRounds(tables, properties, search.found.depthOf(settled), stop)
+    ? await minimiseInRounds(tables, properties, search.found.depthOf(settled), { stop, meter })
     : await minimiseByActions(tables, properties, path, { stop, states: search.states });
   if (best === null) {
     const shown = { property, properties, minimal: false };
@@ -74,14 +74,14 @@ const minimiseInRounds = async (
   tables: Tables,
   properties: readonly CheckedProperty[],
   depth: number,
-  stop: Stop,
+  { stop, meter }: { readonly stop: Stop; readonly meter: WorkMeter },
 ): Promise<MinimalRun | null> => {
   const { instance } = tables;
   const hasUnboundedRounds = minRounds(instance) >= MAX_ROUNDS;
   // Each loyal node takes one turn per round, so the BFS depth bounds the number of rounds.
   const loyal = instance.nodes.length - instance.traitors;
   const maxRounds = hasUnboundedRounds ? Math.floor(Math.max(0, depth - 2) / loyal) : Infinity;
-  const within = { maxRounds };
+  const within = { maxRounds, meter };
   const found = await unlessInterrupted(() => cheapest(tables, properties, stop, within));
   return found && { found, minimal: !hasUnboundedRounds, within };
 };

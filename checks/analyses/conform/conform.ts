@@ -5,7 +5,7 @@
 import type { Adapter } from "../../../impl/adapter.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
-import { problemOf } from "../check/check.ts";
+import { problemOf } from "../check/problem.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";

@@ -2,7 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { selectionOf, identityOf } from "../check/identity.ts";
-import { problemOf } from "../check/check.ts";
+import { problemOf } from "../check/problem.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { instanceOf } from "../../model/instance.ts";

@@ -1,25 +1,60 @@
-/** Runs the searches of one check: the main search, and reruns with reductions disabled. */
+/** The phase of `check` that explores the state space and checks safety properties. */
 import { OutsideSchema } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { distinctStarts, type Start } from "../../engine/states/starts.ts";
 import { tablesOf } from "../../engine/states/tables.ts";
 import { type Instance, instanceWithout } from "../../model/instance.ts";
 import { type CheckedProperty, readsHistory } from "../../model/properties/checked-property.ts";
-import type { CheckOptions, Progress } from "../../results/report.ts";
+import type { CheckOptions, CheckReport, Progress } from "../../results/report.ts";
 import type { Reduction } from "../../results/trace.ts";
-import type { Limits } from "../../engine/search/budget.ts";
+import type { Limits } from "../../engine/search/limits.ts";
 import { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Watching } from "../../engine/search/search.ts";
 import { startAtEndOf } from "./continue-trace.ts";
 import { findUnboundedChannel } from "./unbounded.ts";
+import { coverageOf, rulesOf } from "./coverage.ts";
+import { vacuityOf } from "./vacuity.ts";
 
-/** Returns a memoised function that runs the search with the given reductions disabled. */
-export const searches = (
-  instance: Instance,
-  properties: readonly CheckedProperty[],
-  limits: Limits,
-  options: CheckOptions,
-) => {
+/** The inputs of every phase of a check. */
+export interface CheckTask {
+  readonly instance: Instance;
+  readonly properties: readonly CheckedProperty[];
+  readonly limits: Limits;
+  readonly options: CheckOptions;
+}
+
+/** A finished search. Later phases reuse its memos, so its statistics are snapshots. */
+export interface Explored {
+  readonly search: CheckingSearch;
+  readonly counts: Pick<CheckReport, "states" | "initial" | "generated" | "cut" | "depth">;
+  readonly coverage: Pick<CheckReport, "vacuity" | "rules" | "coverage">;
+  /** Repeats the search with the given reductions disabled; memoised. */
+  readonly searchWithout: (reductions: readonly Reduction[]) => Promise<CheckingSearch>;
+}
+
+export const search = async (task: CheckTask): Promise<Explored> => {
+  const searchWithout = searches(task);
+  const first = await searchWithout([]);
+  const { states, generated, found } = first;
+  const { starts, outside, depth } = found;
+  return {
+    search: first,
+    counts: { states, initial: starts.length, generated, cut: outside.length, depth },
+    coverage: {
+      vacuity: vacuityOf(task.instance, task.properties, first),
+      rules: rulesOf(first),
+      coverage: coverageOf(first),
+    },
+    searchWithout,
+  };
+};
+
+const searches = ({
+  instance,
+  properties,
+  limits,
+  options,
+}: CheckTask): Explored["searchWithout"] => {
   const known = new Map<string, Promise<CheckingSearch>>();
   const searched = async (reductions: readonly Reduction[]): Promise<CheckingSearch> => {
     const plain =

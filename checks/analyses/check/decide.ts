@@ -1,0 +1,46 @@
+/** The phase of `check` that verifies the reductions, and gives each property its status. */
+import type { CheckReport } from "../../results/report.ts";
+import type { LivenessOutcome } from "./liveness.ts";
+import type { CheckTask, Explored } from "./search.ts";
+import { verifyReductions } from "./soundness.ts";
+import { livenessReport, propertyReport, unviolatedVerdict, vacuousLiveness } from "./statuses.ts";
+import { warnOfTrivialGoals } from "./warnings.ts";
+
+export interface Decision {
+  readonly liveness: readonly LivenessOutcome[];
+  /** Assumptions about state-space reductions that could not be verified. */
+  readonly unverified: readonly string[];
+  /** Report fields. The verdict is the one that applies if there is no counterexample. */
+  readonly fields: Explored["counts"] &
+    Explored["coverage"] &
+    Pick<CheckReport, "verdict" | "properties" | "seconds" | "stopped">;
+}
+
+/** @throws NotReducible if a reduction may have changed the status of a property. */
+export const decide = async (
+  { properties, options }: CheckTask,
+  { search, counts, coverage }: Explored,
+  liveness: readonly LivenessOutcome[],
+): Promise<Decision> => {
+  const unverified = await verifyReductions(search, properties, liveness, options);
+  warnOfTrivialGoals(liveness);
+  const vacuity = [...coverage.vacuity, ...vacuousLiveness(liveness)];
+  const stopped =
+    search.stopped ?? liveness.find((one) => one.search.stopped)?.search.stopped ?? null;
+  const fields = {
+    verdict: unviolatedVerdict(stopped, vacuity),
+    properties: properties.map((property) => {
+      const outcome = liveness.find((one) => one.property === property);
+      if (outcome !== undefined) return livenessReport(outcome);
+      const settled = search.monitor.settled.get(property);
+      const depth = settled === undefined ? null : search.found.depthOf(settled);
+      return propertyReport(property, depth, search.isComplete);
+    }),
+    ...counts,
+    seconds: search.seconds,
+    stopped,
+    ...coverage,
+    vacuity,
+  };
+  return { liveness, unverified, fields };
+};

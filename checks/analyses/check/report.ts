@@ -1,0 +1,91 @@
+/** The last phase of `check`: assembles the fields of the report. */
+import { memoryLimitOf } from "../../engine/search/limits.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { UNSTOPPED, type CheckOptions, type CheckReport } from "../../results/report.ts";
+import { caveatsOf } from "./caveats.ts";
+import { unfiredRules } from "./coverage.ts";
+import type { Decision } from "./decide.ts";
+import type { FoundViolation } from "./found-violation.ts";
+import type { Traces } from "./minimise.ts";
+import type { CheckTask, Explored } from "./search.ts";
+import { vacuousLiveness } from "./statuses.ts";
+
+export const report = (
+  { properties, limits, options }: CheckTask,
+  { search }: Explored,
+  decision: Decision,
+  { violation, samples }: Traces,
+): Partial<CheckReport> => ({
+  ...decision.fields,
+  ...(isPartial(options) && withoutVacuity(decision)),
+  ...caveatsOf(search, properties, decision, violation?.property),
+  samples,
+  ...(violation !== null && violationOf(violation)),
+  memoryLimit: memoryLimitOf(limits, decision.fields.stopped),
+});
+
+/** The report fields to overwrite when a property is violated. */
+const violationOf = ({ property, counterexample, others, notLeast }: FoundViolation) => ({
+  verdict: "violated" as const,
+  property: property.name,
+  counterexample,
+  notLeast,
+  others,
+});
+
+/** Whether the check covers only part of the scenario: it seeks a witness or continues a trace. */
+const isPartial = ({ seek, from }: CheckOptions): boolean =>
+  seek !== undefined || from !== undefined;
+
+/**
+ * Suppresses vacuity for a partial check, where unmet witnesses and unfired rules are expected. An
+ * undecided liveness property still makes the verdict vacuous.
+ */
+const withoutVacuity = ({ fields, liveness }: Decision): Partial<CheckReport> => {
+  const vacuity = vacuousLiveness(liveness.filter(({ result }) => result?.status === "undecided"));
+  const isExcused = fields.verdict === "vacuous" && vacuity.length === 0;
+  return { vacuity, verdict: isExcused ? "holds-within-bounds" : fields.verdict };
+};
+
+/** Report fields for a check that stops before the search starts. */
+export const unexplored = (
+  instance: Instance,
+  properties: readonly CheckedProperty[],
+): Partial<CheckReport> => ({
+  verdict: "budget-exceeded",
+  properties: properties.map(({ name, definition }) => ({
+    name,
+    kind: definition.kind,
+    status: "unknown",
+    depth: null,
+  })),
+  rules: unfiredRules(instance),
+});
+
+/** Default report fields, which are also those reported for an invalid model. */
+export const BLANK = {
+  parameters: {},
+  method: "search",
+  adversary: null,
+  verdict: "invalid-model",
+  property: null,
+  properties: [],
+  states: 0,
+  initial: 0,
+  generated: 0,
+  cut: 0,
+  depth: 0,
+  seconds: 0,
+  ...UNSTOPPED,
+  rules: [],
+  misread: [],
+  warnings: [],
+  vacuity: [],
+  coverage: null,
+  counterexample: null,
+  notLeast: null,
+  others: [],
+  samples: [],
+  problem: null,
+} satisfies Partial<CheckReport>;
