@@ -1,0 +1,17 @@
+/** Replaces `checks/base/host/host.ts` in a page, which has no source locations or memory gauges. */
+import type * as node from "../../checks/base/host/host.ts";
+
+export const host: node.Host = {
+  now: () => performance.now() / 1000,
+  memory: () => 0,
+  freeMemory: () => 2 ** 31,
+  isHeapFull: () => false,
+  pause: () => new Promise((resolve) => setTimeout(resolve)),
+};
+
+export const collectGarbage: typeof node.collectGarbage = () => {};
+export const digestOf: typeof node.digestOf = () => "";
+export const fileOf: typeof node.fileOf = () => null;
+export const locateProperty: typeof node.locateProperty = () => null;
+export const locateRules: typeof node.locateRules = (rules) => rules.map(() => null);
+export const throwLocation: typeof node.throwLocation = () => null;
