@@ -2,33 +2,37 @@ import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { TEST_TIMEOUT_MS } from "./test/support/processes.ts";
 
-/** For the project's own code: see `test/support/native-source.mjs`. */
+/** Lets Node load the project's own code natively: see `test/support/native-source.mjs`. */
 const asNodeImportsIt = {
   execArgv: [
     "--enable-source-maps",
     "--import",
     "./test/support/native-source.mjs",
-    // In MiB: searches leave much garbage, and fewer collections of more save some percent.
+    // In MiB: searches allocate heavily, and a larger young generation saves a few percent.
     "--max-semi-space-size=64",
   ],
   server: { deps: { external: [/\/(?:checks|impl|models)\/.*\.ts$/] } },
 };
 
-export default defineConfig({
+/** `--mode` selects a tier of tests: see `test/support/tiers.ts`. */
+const tierOf = (mode: string): string => (mode === "full" || mode === "nightly" ? mode : "quick");
+
+export default defineConfig(({ mode }) => ({
   test: {
     include: ["test/**/*.test.ts"],
+    exclude: tierOf(mode) === "quick" ? ["**/*.full.test.ts"] : [],
     globalSetup: "test/support/folders.ts",
     // Workers and signals behave in a forked process as they do for users.
     pool: "forks",
     maxWorkers: availableParallelism(),
     isolate: false,
-    // Whoever watches needs Vitest's own module system, which knows what a change concerns.
+    // Watch mode needs Vitest's own module system, which tracks the dependents of a change.
     ...(process.argv.includes("run") && asNodeImportsIt),
-    // Texts are compared as they are in a pipe, whatever the terminal of the tests asks for.
-    env: { FORCE_COLOR: "0" },
-    // Ends what hangs, and nothing that is slow: a machine may be busy with other things.
+    // Output is compared without colours, whatever the terminal supports.
+    env: { FORCE_COLOR: "0", STRATEGOS_TIER: tierOf(mode) },
+    // Long enough to catch only hangs, even on a busy machine.
     testTimeout: TEST_TIMEOUT_MS,
     hookTimeout: TEST_TIMEOUT_MS,
     coverage: { include: ["models/**/*.ts", "checks/**/*.ts"], reporter: ["text-summary", "html"] },
   },
-});
+}));

@@ -4,7 +4,6 @@
  * @typedef {object} Stage
  * @property {readonly string[]} args arguments for Node.
  * @property {readonly string[]} smoke extra arguments that make the stage finish within seconds.
- * @property {Readonly<Record<string, string>>} [env]
  */
 
 const CHECK = ["dist/checks/cli/main.js", "check"];
@@ -21,11 +20,10 @@ export const STAGES = {
     args: [...CHECK, "test/reference/paxos.ts", "--scenario", "clients-3"],
     smoke: FEW_STATES,
   },
-  // The normal tests with larger sizes (test/support/night.ts).
+  // The normal tests with larger sizes (test/support/tiers.ts).
   tests: {
-    args: ["node_modules/vitest/vitest.mjs", "run"],
-    env: { STRATEGOS_NIGHT: "1" },
-    smoke: ["test/support/night.test.ts"],
+    args: ["node_modules/vitest/vitest.mjs", "run", "--mode", "nightly"],
+    smoke: ["test/support/tiers.test.ts"],
   },
   fuzz: {
     args: ["--import", "tsx", "test/fuzz/main.ts", "--runs", "20000"],

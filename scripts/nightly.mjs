@@ -33,7 +33,6 @@ const failed = stages.filter(([name, stage]) => {
   const { status, signal, error } = spawnSync(process.execPath, args, {
     cwd: root,
     stdio: "inherit",
-    env: { ...process.env, ...stage.env },
   });
   const outcome = error?.message ?? signal ?? `exit status ${status}`;
   console.log(`nightly: ${name}: ${outcome} after ${minutesSince(since)}`);

@@ -58,4 +58,4 @@ if (!isInstalled()) {
   else run("npm ci", "npm", args);
 }
 
-run("the build (tsc -b)", process.execPath, [`${root}scripts/build.mjs`]);
+run("the build", process.execPath, [`${root}scripts/build.mjs`]);

@@ -16,7 +16,7 @@ jobs:
   check:
     name: Node ${{ matrix.node }} on ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 30
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
@@ -30,6 +30,8 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
+      - run: brew install spin
+        if: ${{ runner.os == 'macOS' }}
       - run: bash .ci/run
 
   package:
@@ -88,8 +90,8 @@ jobs:
           pattern: shard-*
           path: shards
           merge-multiple: true
-      # Annotates failures for all shards, which would only say them twice: a rule that fires nowhere
-      # is known here alone.
+      # Failures are annotated here and not in each shard: only the merged result shows a rule that
+      # never fires.
       - run: npx strategos merge shards/*.json --reporter github
       - run: npx strategos merge shards/*.json --reporter markdown >> "$GITHUB_STEP_SUMMARY"
         if: ${{ !cancelled() }}
@@ -101,16 +103,3 @@ jobs:
           name: junit
           path: junit.xml
           if-no-files-found: error
-
-  browser:
-    name: The pages in a browser
-    runs-on: ubuntu-latest
-    timeout-minutes: 15
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 20
-          cache: npm
-      # The runners of Ubuntu have Google Chrome; without any browser the tests fail.
-      - run: npm run test:browser

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { measurementOf, withSpin, type PromelaModel } from "../../bench/spin.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 const PROMELA_FOLDER = fileURLToPath(new URL("../../bench/spin", import.meta.url));
 const OUTPUT = `

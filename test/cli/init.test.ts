@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { Project } from "../docs/project.ts";
 import { root, strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 const project = (manifest: string, more: readonly string[] = []): Project => {
   const made = new Project();

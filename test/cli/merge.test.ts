@@ -15,7 +15,7 @@ import {
 } from "./merge-fixtures.ts";
 import { strategosHere as strategos } from "./strategos.ts";
 import { folder, run, timeless } from "./reporter-fixtures.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 describe("shards of one run", () => {
   it("are balanced, and interleave to the original order of checks", () => {

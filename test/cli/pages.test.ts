@@ -11,7 +11,7 @@ import {
 import { join } from "node:path";
 import { describe, expect, inject, it } from "vitest";
 import type { BoundsPage } from "../../checks/reports/page/document.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 import { strategosHere, temporaryFolder, write } from "./strategos.ts";
 import { pageIn } from "../pages/page-in.ts";
 

@@ -1,6 +1,6 @@
 /** Tests that a process that ends before it has a result fails with a one-line error. */
 import { describe, expect, it } from "vitest";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 import { counter } from "./counter.ts";
 import { strategos, temporaryFolder, write } from "./strategos.ts";
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { rangesOf } from "../../checks/model/parameters.ts";
 import { catalogue } from "../../models/index.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 import { root, strategosHere } from "./strategos.ts";
 
 describe("bounds rejects", () => {

@@ -6,7 +6,7 @@ import { catalogue } from "../../models/index.ts";
 import { checkProtocols, PAGES, pagesOf, tracesOf } from "../../scripts/protocol-pages.ts";
 import { root } from "../cli/strategos.ts";
 import { cachedCheck } from "../support/cached-check.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 const names = ["README.md", ...catalogue.map(({ name }) => `${name}.md`)];
 

@@ -8,7 +8,7 @@ import { FEATURES } from "./rounds/features.ts";
 import type { Recipe } from "./rounds/recipe.ts";
 import type { ReferenceResult } from "./rounds/reference.ts";
 import { runAll } from "./rounds/runs.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 import { textOf } from "./rounds/text.ts";
 
 const RUNS = { seed: 1, from: 1, compared: sized(80, 2_000), engine: check };

@@ -6,7 +6,7 @@ import { runAll } from "./runs.ts";
 import { FEATURES } from "./features.ts";
 import { cellOf } from "./semantics/arena.ts";
 import type { Action, World } from "./semantics.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 import { textOf } from "./text.ts";
 
 const RUNS = { seed: 1, from: 1, compared: sized(90, 2_000), engine: check };

@@ -5,7 +5,7 @@ import { modelOf } from "./interpret.ts";
 import { randomRecipe, randomByzantineRecipe } from "./models.ts";
 import { withObsolete } from "./obsolete.ts";
 import type { Recipe } from "./recipe.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 const KINDS = [
   ["", randomRecipe],

@@ -15,7 +15,7 @@ import {
 import paxos from "../reference/paxos.ts";
 import twoPhase from "../reference/two-phase.ts";
 import { referenceResultIn, referenceResult } from "./reference-results.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 /** Nodes that count up to `most`, by one per request. */
 const { model, observe, rules } = vocabulary({

@@ -5,7 +5,7 @@ import { prngOf } from "./prng.ts";
 import { modelOf } from "./interpret.ts";
 import { randomRecipe, randomByzantineRecipe } from "./models.ts";
 import { SCENARIO } from "./names.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 const KINDS = [
   ["", randomRecipe],

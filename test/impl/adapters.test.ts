@@ -6,7 +6,7 @@ import { implementations } from "../../impl/index.ts";
 import { catalogue } from "../../models/index.ts";
 import type { Scenario } from "../../models/language/protocol.ts";
 import { root } from "../cli/strategos.ts";
-import { isNightly, sized } from "../support/night.ts";
+import { isNightly, sized } from "../support/tiers.ts";
 
 const folder = join(root, "impl/adapters");
 /** The adapter files. Files in deeper folders are helpers of the adapter with the folder's name. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { prngOf } from "../fuzz/prng.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 import { Cluster } from "./service/cluster.ts";
 import { PaxosReplica, RaftReplica } from "./service/replica.ts";
 

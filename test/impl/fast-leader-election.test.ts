@@ -12,7 +12,7 @@ import {
 import { Quorums } from "../../impl/elections/quorums.ts";
 import { NOTHING, type Output, send } from "../../impl/output.ts";
 import model from "../../models/elections/fast-leader-election.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 /** Builds quorums of voters 1, 2, ... with the given weights, in groups of `size` servers. */
 const voting = (weights: readonly number[], size = weights.length): Quorums =>

@@ -8,7 +8,7 @@ import {
   type Options,
 } from "../../impl/replication/gossip-digests.ts";
 import { prngOf } from "../fuzz/prng.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 import { PacketSimulator, type PacketSimulatorOptions } from "./packet-simulator.ts";
 
 const valuesIn = (site: Gossip): readonly string[] =>

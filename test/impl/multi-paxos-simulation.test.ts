@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { prngOf } from "../fuzz/prng.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 import { PARTITIONS_ONLY, Simulator } from "./multi-paxos/simulator.ts";
 
 const RUNS = sized(30, 2_000);

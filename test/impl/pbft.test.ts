@@ -21,7 +21,7 @@ import {
 } from "../../impl/traitors/pbft/signing.ts";
 import { State } from "../../impl/traitors/pbft/state.ts";
 import { prngOf } from "../fuzz/prng.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 import { Cluster, keysFor, Log } from "./pbft/cluster.ts";
 
 const group = { replicas: 4, faulty: 1, window: 4, interval: 2, batchLengthMax: 100 };

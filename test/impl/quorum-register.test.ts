@@ -16,7 +16,7 @@ import {
   Schema as S,
 } from "../../models/language/protocol.ts";
 import { prngOf } from "../fuzz/prng.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 import { PacketSimulator, type PacketSimulatorOptions } from "./packet-simulator.ts";
 
 const OPTIONS: Options = { replicas: [3, 4, 5], read: 2, write: 2, repair: "before" };

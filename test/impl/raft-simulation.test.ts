@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Options } from "../../impl/consensus/raft/options.ts";
 import { prngOf } from "../fuzz/prng.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 import { PARTITIONS_ONLY, Simulator } from "./raft/simulator.ts";
 
 const RUNS = sized(20, 1_000);

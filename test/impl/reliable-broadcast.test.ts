@@ -6,7 +6,7 @@ import {
   ReliableBroadcast,
   type Value,
 } from "../../impl/traitors/reliable-broadcast.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 const group = { sites: 4, source: 0, faulty: 1 };
 const kindsOf = ({ messages }: { readonly messages: readonly Message[] }): readonly string[] =>

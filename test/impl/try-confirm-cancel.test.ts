@@ -9,7 +9,7 @@ import {
 } from "../../impl/commit/try-confirm-cancel.ts";
 import { NOTHING, type Output, send } from "../../impl/output.ts";
 import { prngOf } from "../fuzz/prng.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 import { PacketSimulator, type PacketSimulatorOptions } from "./packet-simulator.ts";
 
 const transaction = "order 7";

@@ -4,7 +4,7 @@ import { bounds, check, type Trace } from "../../checks/index.ts";
 import { replayTrace } from "../../checks/semantics/traces/replay.ts";
 import fastLeaderElection from "../../models/elections/fast-leader-election.ts";
 import { statusOf } from "../support/toys.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 type Step = Trace["counterexample"]["steps"][number];
 

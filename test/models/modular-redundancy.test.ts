@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { bounds } from "../../checks/index.ts";
 import model from "../../models/traitors/modular-redundancy.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 const SIGNS: Readonly<Record<string, string>> = { "holds-within-bounds": "+", violated: "-" };
 

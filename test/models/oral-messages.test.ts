@@ -5,7 +5,7 @@ import { countStrategies as strategiesOfRun } from "../../checks/semantics/round
 import { instanceOf } from "../../checks/model/instance.ts";
 import { planOf } from "../../checks/analyses/check/plan.ts";
 import model from "../../models/traitors/oral-messages.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 type Size = readonly [nodes: number, traitors: number, m: number];
 const parameters = ([nodes, traitors, m]: Size) => ({ nodes, traitors, m });

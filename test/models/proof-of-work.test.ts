@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { bounds, check } from "../../checks/index.ts";
 import model from "../../models/traitors/proof-of-work.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 const [exact, approximated] = Object.values(model.figures!);
 

@@ -8,7 +8,7 @@ import { instanceOf } from "../../checks/model/instance.ts";
 import raftAtomic from "../../models/consensus/raft-atomic.ts";
 import raft from "../../models/consensus/raft.ts";
 import type { Model, Scenario } from "../../models/language/protocol.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 /** The part of a server's state that both Raft models share. */
 interface Server {

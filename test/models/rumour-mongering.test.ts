@@ -6,7 +6,7 @@ import { initialOutcomes } from "../../checks/model/initial.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import model from "../../models/replication/rumour-mongering.ts";
 import { expected, type Rumour } from "../../models/replication/shared/rumours.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 const phasesIn = ({ states }: World): readonly string[] =>
   (states as readonly { readonly phase: string }[]).map(({ phase }) => phase);

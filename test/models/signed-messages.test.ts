@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import model from "../../models/traitors/signed-messages.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 const sizes = [3, 4, 5]
   .slice(0, sized(2, 3))

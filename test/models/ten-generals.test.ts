@@ -10,7 +10,7 @@ import model from "../../models/traitors/ten-generals.ts";
 import { boundsReportOf } from "../../scripts/protocol-pages.ts";
 import { cachedCheck } from "../support/cached-check.ts";
 import { finished, majority, votingOf } from "../engine/composition/votes.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 
 type Size = readonly [nodes: number, traitors: number];
 

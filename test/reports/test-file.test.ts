@@ -8,7 +8,7 @@ import { testFileText, type Pinned } from "../../checks/reports/trace/test-file.
 import { catalogue } from "../../models/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { cachedCheck } from "../support/cached-check.ts";
-import { isInThisRun } from "../support/night.ts";
+import { isInThisRun } from "../support/tiers.ts";
 
 const recorded = async (model: Model, options: CheckOptions): Promise<Trace> => {
   const trace = recordedOf(await cachedCheck(model, options), Object.keys(model.properties));

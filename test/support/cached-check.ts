@@ -11,7 +11,7 @@ import { inject } from "vitest";
 import { check, type CheckOptions, type CheckReport } from "../../checks/index.ts";
 import { catalogue } from "../../models/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
-import { isInThisRun } from "./night.ts";
+import { isInThisRun, isNightly } from "./tiers.ts";
 
 const PAUSE_MS = 20;
 
@@ -23,7 +23,7 @@ export const cachedCheck = async (
   model: Model,
   options: CheckOptions = {},
 ): Promise<CheckReport> => {
-  if (!isInThisRun(model, options))
+  if (isNightly(model, options) && !isInThisRun(model, options))
     throw new Error(`${model.name} ${options.bug ?? options.scenario} runs only nightly`);
   const file = fileOf(model, options);
   while (!existsSync(file))

@@ -9,7 +9,7 @@ import {
 } from "../../../models/language/protocol.ts";
 import { catalogue } from "../../../models/index.ts";
 import { cachedCheck } from "../../support/cached-check.ts";
-import { isInThisRun, sized } from "../../support/night.ts";
+import { isInThisRun, sized } from "../../support/tiers.ts";
 import twoPhase from "../../reference/two-phase.ts";
 import { avoids, counted, counter, graph, mail, seen } from "../../support/toys.ts";
 

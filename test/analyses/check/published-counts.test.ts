@@ -1,7 +1,7 @@
 /** The engine reproduces exactly the state counts published for TLC and Stateright. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import fastVoting from "../../reference/fast-voting.ts";
 import paxos from "../../reference/paxos.ts";
 import tryConfirmCancel from "../../reference/try-confirm-cancel.ts";

@@ -5,7 +5,7 @@ import { instanceOf } from "../../../checks/model/instance.ts";
 import { differenceText } from "../../../checks/reports/terminal/conform-difference.ts";
 import type { Faults, Model } from "../../../models/language/protocol.ts";
 import { keepers, keepersAdapter, type File, type RestartBehaviour } from "./keepers.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import { askers, differenceIn, questions, withBug } from "./toys.ts";
 import { pairsOfWorlds } from "./worlds.ts";
 

@@ -3,7 +3,7 @@ import { scenes, UsageError, type Scene, type ScenesReport } from "../../../chec
 import model from "../../../models/traitors/oral-messages.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
 import { referenceCounts } from "./reference.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import signals from "./signals.ts";
 
 const of = (nodes: number, traitors: number, m: number = traitors): Promise<ScenesReport> =>

@@ -5,7 +5,7 @@ import { catalogue } from "../../../models/index.ts";
 import { counter, graph } from "../../support/toys.ts";
 import { violations } from "../../semantics/explanation/violations.ts";
 import { cachedCheck } from "../../support/cached-check.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 
 /**
  * The catalogue's counterexamples. Scenarios that are slow to search but fast by composition run

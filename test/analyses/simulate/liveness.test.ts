@@ -29,7 +29,7 @@ import pbft from "../../../models/traitors/pbft.ts";
 import { prngOf } from "../../fuzz/prng.ts";
 import { SCENARIO } from "../../fuzz/names.ts";
 import { isIn, randomGraph, seen, walkOn } from "../../fuzz/liveness/graphs.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 
 type Edges = Parameters<typeof walkOn>[0]["edges"];
 

@@ -6,7 +6,7 @@ import { follow } from "../../../checks/analyses/simulate/follow.ts";
 import { simulate } from "../../../checks/analyses/simulate/simulate.ts";
 import { catalogue } from "../../../models/index.ts";
 import { always, atQuiescence, within, type Model } from "../../../models/language/protocol.ts";
-import { isInThisRun, sized } from "../../support/night.ts";
+import { isInThisRun, sized } from "../../support/tiers.ts";
 import { avoids, counted, counter, graph, seen } from "../../support/toys.ts";
 
 const named = (name: string): Model => catalogue.find((one) => one.name === name)!;

@@ -12,7 +12,7 @@ import {
   slotsOf,
   type Tree,
 } from "./brute-force.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import {
   finished,
   majority,

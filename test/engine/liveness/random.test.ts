@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import { runAllLiveness } from "../../fuzz/liveness/runs.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 
 const RESULTS = ["alwaysPossible", "eventually", "infinitelyOften", "leadsTo"].flatMap((kind) =>
   ["holds", "violated", "undecided"].map((status) => `${kind} ${status}`),

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import reliableBroadcast from "../../../models/traitors/reliable-broadcast.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 
 const { "counted-votes": counted, "four-nodes": delivered } = reliableBroadcast.scenarios;
 

@@ -8,7 +8,7 @@ import { propertiesOf } from "../../../checks/model/properties/checked-property.
 import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
 import { always, become, int, vocabulary, type Model } from "../../../models/language/protocol.ts";
 import { catalogue } from "../../../models/index.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import { binary, counter, graph } from "../../support/toys.ts";
 
 const NONE = { maxStates: Infinity, maxDepth: Infinity, maxMemory: Infinity, timeout: Infinity };

@@ -5,7 +5,7 @@ import { follow } from "../../../checks/analyses/simulate/follow.ts";
 import { prngOf } from "../../fuzz/prng.ts";
 import { modelOf } from "../../fuzz/interpret.ts";
 import { randomRecipe } from "../../fuzz/models.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import { bruteForce, costOf } from "./brute-force.ts";
 
 /** Bounds on states and trace length, beyond which brute force takes too long. */

@@ -6,7 +6,7 @@ import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts
 import { host } from "../../../checks/base/host/host.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 
 const notes = sized(8, 12);
 const values = sized(40, 1_100);

@@ -12,7 +12,7 @@ import {
   vocabulary,
 } from "../../../models/language/protocol.ts";
 import { check } from "../../../checks/index.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import { counted, counter, graph, seen, statusOf, stepsOf } from "../../support/toys.ts";
 
 describe("a packed state of more than two words", () => {

@@ -5,7 +5,7 @@ import { prngOf } from "../prng.ts";
 import { referenceResult } from "./compare.ts";
 import { randomRecipe } from "./models.ts";
 import { enumerate } from "./reference.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 
 const MOST = 10_000_000;
 

@@ -8,7 +8,7 @@ import {
 } from "../../../checks/histories/linearizability/history.ts";
 import { orderSearch, searchFor } from "../../../checks/histories/linearizability/dispatch.ts";
 import type { Json } from "../../../checks/results/trace.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import { holdsByBruteForce, ORDERS, specOf } from "./orders.ts";
 
 const changes = (name: string, field: string, ...values: readonly Json[]) =>

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { OBJECTS, type Operation } from "../../../checks/histories/linearizability/history.ts";
 import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import { INITIAL, isLinearizable, isSequential, stepOfKeys, STEPS } from "./orders.ts";
 import { historyOf, onTwoKeys } from "./random.ts";
 

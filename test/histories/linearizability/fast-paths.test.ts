@@ -10,7 +10,7 @@ import { checkHistory } from "../../../checks/histories/linearizability/check-hi
 import { orderSearch } from "../../../checks/histories/linearizability/dispatch.ts";
 import { isRegisterLinearizable } from "../../../checks/histories/linearizability/zones.ts";
 import type { Json } from "../../../checks/results/trace.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import { holdsByBruteForce, isLinearizable, specOf, STEPS } from "./orders.ts";
 import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
 import { holdsByDefinition } from "./sessions.ts";

@@ -11,7 +11,7 @@ import {
 } from "../../../checks/histories/linearizability/history.ts";
 import { HAVOC } from "../../../checks/histories/linearizability/havoc.ts";
 import { orderSearch } from "../../../checks/histories/linearizability/dispatch.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import { holdsByBruteForce, ORDERS, specOf, subsetsOf } from "./orders.ts";
 import { historyOf } from "./random.ts";
 import { inTurn } from "./simulated.ts";

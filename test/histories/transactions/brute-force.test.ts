@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { transactions } from "../../../checks/index.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import { isSerializable, isSnapshotIsolated, type Tried } from "./brute-force.ts";
 
 const LISTS = ["x", "y", "z"];

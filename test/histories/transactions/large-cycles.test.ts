@@ -1,7 +1,7 @@
 /** Stress tests: dependency graphs with SCCs of thousands of transactions and few short cycles. */
 import { expect, it } from "vitest";
 import { transactions, type TransactionsReport } from "../../../checks/index.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 
 type Step = readonly [does: "append" | "r", list: string, elements: number | readonly number[]];
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { transactions } from "../../../checks/index.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 
 const CLIENTS = 10;
 const LONGEST = 50;

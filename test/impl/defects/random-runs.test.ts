@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { temporaryFolder } from "../../cli/strategos.ts";
 import { argumentsFor, conform } from "./conform.ts";
 import type { Shows } from "./defect.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import { TABLES } from "./tables.ts";
 
 const folder = temporaryFolder();

@@ -9,7 +9,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
 import { strategosHere, temporaryFolder, write } from "../../cli/strategos.ts";
 import { askers, questions } from "../../analyses/conform/toys.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import { malformedVariants } from "./replaced.ts";
 import { whole } from "./whole.ts";
 

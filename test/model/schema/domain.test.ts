@@ -6,7 +6,7 @@ import { codecOf } from "../../../checks/model/schema/codec.ts";
 import { compareBytes } from "../../../checks/model/schema/compare.ts";
 import { domainOf } from "../../../checks/model/schema/domain.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import { thrownBy, nodes } from "./rich.ts";
 
 const Order = S.Literal("attack", "retreat");

@@ -13,7 +13,7 @@ import { fromJson } from "../../../checks/model/schema/json.ts";
 import { toJson, toJsonRecord } from "../../../checks/model/schema/to-json.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { cachedCheck } from "../../support/cached-check.ts";
-import { isInThisRun } from "../../support/night.ts";
+import { IS_QUICK, isInThisRun, sized } from "../../support/tiers.ts";
 import { sampleOf } from "./sample.ts";
 import { asymmetricRules, usesOrderInSteps } from "./symmetry.ts";
 
@@ -25,6 +25,8 @@ export interface Subject {
   readonly scenarios?: readonly string[];
   /** Rules that need no citation, because the model's source does not specify its clients. */
   readonly uncitable?: readonly string[];
+  /** Rules that fire only in nightly scenarios. */
+  readonly nightlyRules?: readonly string[];
 }
 
 export const describeModel = (subject: Subject): void => {
@@ -34,7 +36,8 @@ export const describeModel = (subject: Subject): void => {
   const searched = names.filter((scenario) => isInThisRun(model, { scenario }));
   describe(model.name, () => {
     describeScenarios(model, searched, checked);
-    describeRules(names.length === searched.length ? searched : [], checked);
+    // In the quick tier a rule may fire only in a large scenario, which the full tier searches.
+    if (!IS_QUICK || names.length === searched.length) describeRules(subject, searched, checked);
     describeBugs(model, checked);
     describeBehaviour(model, searched);
     describeText(subject);
@@ -57,17 +60,18 @@ const describeScenarios = (model: Model, names: readonly string[], checked: Chec
   });
 };
 
-/**
- * Tests that every rule fires in some scenario.
- * @param names all scenarios; empty if a nightly one is skipped, since a rule may fire only there.
- */
-const describeRules = (names: readonly string[], checked: Checked): void => {
-  it.skipIf(names.length === 0)("fires every rule in some scenario", async () => {
+const describeRules = (
+  { nightlyRules = [] }: Subject,
+  names: readonly string[],
+  checked: Checked,
+): void => {
+  it("fires every rule in some scenario", async () => {
     const all = await Promise.all(names.map((scenario) => checked({ scenario })));
     const fired = new Set(
       all.flatMap(({ rules }) => rules.filter((rule) => rule.fired)).map(({ rule }) => rule),
     );
-    expect(all[0]!.rules.map(({ rule }) => rule).filter((rule) => !fired.has(rule))).toEqual([]);
+    const unfired = all[0]!.rules.map(({ rule }) => rule).filter((rule) => !fired.has(rule));
+    expect(unfired).toEqual(sized(nightlyRules, []));
   });
 };
 

@@ -8,7 +8,7 @@ import { shapeOfFields } from "../../../checks/model/schema/read.ts";
 import type { Shape } from "../../../checks/model/schema/shape.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import type { RuleCall } from "./rule-call.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import { callsInRounds } from "./sample-rounds.ts";
 
 const WALKS = sized(10, 25);

@@ -11,7 +11,7 @@ import {
   registerOf,
   type SharedObject,
 } from "../../../models/language/protocol.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 import { isLinearizable, type Operation } from "./brute-force.ts";
 
 const clients = ["client1", "client2", "client3"].map((name) => S.decodeSync(NodeId)(name));

@@ -33,7 +33,7 @@ import {
   sometimes,
 } from "../../../models/language/protocol.ts";
 import { type Election, election, observe, seals } from "./signed-toys.ts";
-import { sized } from "../../support/night.ts";
+import { sized } from "../../support/tiers.ts";
 
 const NONE = { maxStates: Infinity, maxDepth: Infinity, maxMemory: Infinity, timeout: Infinity };
 

@@ -3,7 +3,7 @@ import type { CheckReport, Counterexample } from "../../../checks/index.ts";
 import { catalogue } from "../../../models/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { cachedCheck } from "../../support/cached-check.ts";
-import { isInThisRun } from "../../support/night.ts";
+import { isInThisRun } from "../../support/tiers.ts";
 
 export type Choice = { readonly bug: string } | { readonly scenario: string };
 

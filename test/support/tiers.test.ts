@@ -1,15 +1,19 @@
-/** Tests that scenarios and bugs marked `nightly` are excluded from the default test run. */
+/** Tests which scenarios and bugs each tier of tests includes. */
 import { describe, expect, it } from "vitest";
 import { avoids, graph } from "./toys.ts";
 import { cachedCheck } from "./cached-check.ts";
-import { isInThisRun, isNightly, sized } from "./night.ts";
+import { IS_QUICK, isInThisRun, isNightly, sized } from "./tiers.ts";
 
 const walk = graph({ a: ["b"] }, { properties: { never: avoids("c") } });
 const bug = { breaks: "never", in: "long", length: 1 } as const;
 const model = {
   ...walk,
   name: "nightly-walk",
-  scenarios: { short: { parameters: {} }, long: { parameters: {}, nightly: true as const } },
+  scenarios: {
+    short: { parameters: {} },
+    long: { parameters: {}, nightly: true as const },
+    large: { parameters: {}, expect: { verdict: "holds-within-bounds" as const, states: 50_001 } },
+  },
   bugs: { quick: bug, slow: { ...bug, in: "short", nightly: true as const } },
 };
 
@@ -22,7 +26,15 @@ describe("the nightly flag", () => {
     [{ scenario: "short", bug: "slow" }, true],
   ])("of %j is %s", (selection, expected) => {
     expect(isNightly(model, selection)).toBe(expected);
-    expect(isInThisRun(model, selection)).toBe(sized(!expected, true));
+    if (expected) expect(isInThisRun(model, selection)).toBe(sized(false, true));
+  });
+
+  it.each([
+    [{ scenario: "short" }, true],
+    [{ scenario: "large" }, !IS_QUICK],
+    [{ bug: "quick" }, !IS_QUICK],
+  ])("is absent from %j, which this tier includes: %s", (selection, expected) => {
+    expect(isInThisRun(model, selection)).toBe(expected);
   });
 
   it("makes a test that ignores it throw in the default test run", async () => {

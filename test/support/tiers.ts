@@ -1,0 +1,35 @@
+/**
+ * The tiers of tests, each a superset of the one before: `quick` (`npm test`), `full`
+ * (`npm run test:full`) and `nightly`. Files named `*.full.test.ts` are left out of the first.
+ */
+import type { Model } from "../../models/language/protocol.ts";
+
+/** Set by `vitest.config.ts`, from Vitest's `--mode`. */
+const TIER = process.env["STRATEGOS_TIER"] ?? "quick";
+
+export const IS_QUICK = TIER === "quick";
+
+/** Scenarios that pin more states than this are left out of the quick tier, with their bugs. */
+const MAX_QUICK_STATES = 50_000;
+
+/** Returns the second size in the nightly tier, and the first in the others. */
+export const sized = <Size>(byDefault: Size, inNightly: Size): Size =>
+  TIER === "nightly" ? inNightly : byDefault;
+
+interface Selection {
+  readonly scenario?: string;
+  readonly bug?: string;
+}
+
+/** Whether the given bug is marked `nightly`; without a bug, whether the scenario is. */
+export const isNightly = ({ scenarios, bugs }: Model, { scenario = "", bug }: Selection): boolean =>
+  (bug === undefined ? scenarios[scenario] : bugs[bug])?.nightly === true;
+
+export const isLarge = ({ scenarios, bugs }: Model, { scenario = "", bug }: Selection): boolean => {
+  const { nightly = false, expect } = scenarios[bugs[bug ?? ""]?.in ?? scenario] ?? {};
+  return nightly || (expect?.states ?? 0) > MAX_QUICK_STATES;
+};
+
+/** Whether tests that iterate over the catalogue include a scenario or bug in the current tier. */
+export const isInThisRun = (model: Model, selection: Selection): boolean =>
+  sized(!isNightly(model, selection) && !(IS_QUICK && isLarge(model, selection)), true);
