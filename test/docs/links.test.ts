@@ -1,5 +1,5 @@
 /** Tests that the documentation has no broken links and names no missing files. */
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { describe, expect, it } from "vitest";
 import { root } from "../cli/strategos.ts";
@@ -71,5 +71,36 @@ describe("a link in the documentation", () => {
     const known = new Set(linksOf("docs/README.md").map(({ target }) => target));
     const missing = pages.filter((page) => /^docs\/(?!README)[^/]+\.md$/.test(page));
     expect(missing.filter((page) => !known.has(page))).toEqual([]);
+  });
+});
+
+/** Translates an entry of `files` in `package.json`: a file, a folder, or a glob with `*` and `**`. */
+const patternOf = (entry: string): RegExp => {
+  const source = entry
+    .replace(/^!/, "")
+    .replaceAll(".", "\\.")
+    .replaceAll(/\*\*\/|\*/g, (wildcard) => (wildcard === "*" ? "[^/]*" : "(?:.*/)?"));
+  return new RegExp(`^${source}(?:/|$)`);
+};
+
+const { files }: { files: readonly string[] } = JSON.parse(pageAt("package.json"));
+
+/** Whether the npm package has a file, or any file of a folder. The last matching entry decides. */
+const isShipped = (path: string): boolean => {
+  if (statSync(join(root, path), { throwIfNoEntry: false })?.isDirectory())
+    return readdirSync(join(root, path)).some((name) => isShipped(join(path, name)));
+  const entry = ["package.json", ...files].findLast((one) => patternOf(one).test(path));
+  return entry !== undefined && !entry.startsWith("!");
+};
+
+describe("the npm package", () => {
+  it("has every page, but not the gallery or the tests", () => {
+    expect(pages.filter((page) => !isShipped(page))).toEqual([]);
+    expect(["docs/gallery.html", "test"].filter(isShipped)).toEqual([]);
+  });
+
+  it.for(pages)("has the target of every relative link: %s", (path) => {
+    const dead = linksOf(path).filter(({ target }) => !isShipped(target));
+    expect(dead.map(({ link }) => link)).toEqual([]);
   });
 });

@@ -32,6 +32,10 @@ export const blocksOf = (page: string): readonly Block[] =>
     return { language, name, isTemporary: back !== undefined, text, start };
   });
 
+/** Lists the texts of a page's code blocks in one language. */
+export const textsOf = (page: string, language: string): readonly string[] =>
+  blocksOf(page).flatMap((block) => (block.language === language ? [block.text] : []));
+
 /** Runs a page's commands, and returns the page with their actual output substituted. */
 export const executePage = async (page: string, project: Project): Promise<string> => {
   let kept: (readonly [name: string, text: string])[] = [];

@@ -1,35 +1,7 @@
-import { join } from "node:path";
+/** Tests the doctest runner that plays the documentation's pages. */
 import { describe, expect, it } from "vitest";
-import { root } from "../cli/strategos.ts";
-import { blocksOf, pageAt, executePage } from "./page.ts";
+import { executePage } from "./page.ts";
 import { Project } from "./project.ts";
-
-const pages = [
-  "docs/READING-A-VERDICT.md",
-  "docs/EXPORTS.md",
-  "docs/HISTORIES.md",
-  "docs/BRING-YOUR-OWN.md",
-  "docs/RECIPES.md",
-  "docs/TRAITORS.md",
-  "docs/VITEST.md",
-  "docs/CI.md",
-  "docs/PROPERTIES-OF-SCHEDULES.md",
-  "docs/TRANSACTIONS.md",
-].map((path) => ({ path, page: pageAt(path), project: new Project() }));
-
-describe("a page with commands", () => {
-  it.concurrent.for(pages)("shows their actual output: $path", async (one, { expect }) => {
-    const { path, page, project } = one;
-    await expect(await executePage(page, project)).toMatchFileSnapshot(join(root, path));
-  });
-
-  it.for(pages)("has no code block that is never run: $path", ({ page }) => {
-    const known = blocksOf(page).filter(
-      ({ language, name }) => language === "console" || name !== "",
-    );
-    expect(known.length).toBe((page.match(/^```/gm)?.length ?? 0) / 2);
-  });
-});
 
 describe("command output on a page", () => {
   const project = new Project();

@@ -1,0 +1,49 @@
+/** Runs the examples of GENERALS and LIBRARY, which are not played as pages. */
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { root, strategos } from "../cli/strategos.ts";
+import { pageAt, textsOf } from "./page.ts";
+import { Project } from "./project.ts";
+
+describe("docs/GENERALS.md", () => {
+  const [grid = "", threeGenerals = "", fourGenerals = ""] = textsOf(
+    pageAt("docs/GENERALS.md"),
+    "text",
+  );
+
+  it("shows the actual verdict grid for the generals, also with a bug or more rounds", async () => {
+    const bounds = (...args: readonly string[]) => strategos(["bounds", "oral-messages", ...args]);
+    const { out, status } = await bounds("--nodes", "3..4", "--traitors", "0..2");
+    expect(out).toContain(`\n${grid.split("\n").slice(0, 4).join("\n")}\n`);
+    expect(status).toBe(0);
+    const four = ["--nodes", "4", "--traitors", "1"];
+    const hasty = await bounds(...four, "--bug", "one-round-too-few");
+    expect(hasty.out).toMatch(/^ +4 +violated: 1 lie$/m);
+    expect((await bounds(...four, "--param", "m=2")).out).toMatch(/^ +4 +violated: 2 lies$/m);
+  });
+
+  it("shows the actual counterexample for three generals", async () => {
+    const { out, status } = await strategos(["check", "oral-messages"]);
+    expect(out).toContain(`\n${threeGenerals}`);
+    expect(status).toBe(0);
+  });
+
+  it("shows the actual case analysis for four generals and one traitor", async () => {
+    const four = ["--nodes", "4", "--traitors", "1"];
+    const { out, status } = await strategos(["scenes", "oral-messages", ...four]);
+    expect(fourGenerals).toContain("case 5");
+    expect(out.endsWith(`\n\n${fourGenerals}`)).toBe(true);
+    expect(status).toBe(0);
+  });
+});
+
+describe("docs/LIBRARY.md", () => {
+  it("has an example that runs against the installed package", async () => {
+    const project = new Project();
+    project.write("lock.ts", textsOf(pageAt("docs/TUTORIAL.md"), "ts")[0] ?? "");
+    project.write("program.ts", textsOf(pageAt("docs/LIBRARY.md"), "ts")[0] ?? "");
+    const loader = join(root, "node_modules/tsx/dist/loader.mjs");
+    const [printed] = await project.run([`node --import '${loader}' program.ts`]);
+    expect(printed?.text).toMatch(/^violated \[/);
+  });
+});
