@@ -14,17 +14,17 @@ const demos = [
     out: ".strategos/bounds",
   },
   {
-    asks: "How do three generals fail with one traitor? The counterexample with the fewest lies:",
+    title: "How do three generals fail with one traitor? The counterexample with the fewest lies:",
     args: ["check", "oral-messages"],
     out: ".strategos/three-generals",
   },
   {
-    asks: "Why? Would another decision rule have done better with the same messages?",
+    title: "Why? Would another decision rule have done better with the same messages?",
     args: ["scenes", "oral-messages", "--nodes", "3", "--traitors", "1"],
     out: ".strategos/scenes",
   },
   {
-    asks:
+    title:
       "Why do four generals tolerate one traitor? Each lieutenant takes the commander's order\n" +
       "   and the orders that the other lieutenants relay, and obeys the majority:",
     args: ["scenes", "oral-messages", "--nodes", "4", "--traitors", "1"],

@@ -108,7 +108,7 @@ const runLiveness = async (request: Request): Promise<boolean> => {
 };
 
 const RUNS = {
-  anyOrder: runAsynchronous,
+  asynchronous: runAsynchronous,
   traitors: runByzantine,
   rounds: runRounds,
   promises: runLiveness,

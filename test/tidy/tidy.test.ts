@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { findCycles, findForbiddenImports, findHostAccess, findNodeInPages } from "./imports.ts";
 import { isProgram, readSources, toCode, type Code } from "./source.ts";
-import { findBannedWords, findDependentComments, findMachinePaths } from "./words.ts";
+import { findBannedWords, findRetiredWords, findMachinePaths } from "./words.ts";
 import { findOldActions } from "./workflows.ts";
 
 const sources = readSources(fileURLToPath(new URL("../..", import.meta.url)));
@@ -42,8 +42,8 @@ describe("this repository", () => {
     expect(findOddNames([file("checks/stateStore.ts")])).toHaveLength(1);
   });
 
-  it("has doc comments that stand alone", () => {
-    expect(findDependentComments(programs)).toEqual([]);
+  it("uses standard terms in its comments", () => {
+    expect(findRetiredWords(programs)).toEqual([]);
   });
 
   it("contains no paths or addresses of a developer's machine", () => {
@@ -222,15 +222,11 @@ describe("the banned words", () => {
     expect(findBannedWords([file("models/paxos.ts", "// throw any: any", `"async"`)])).toEqual([]);
   });
 
-  it.each([
-    ["/** What of it is left. */", "What"],
-    ["/**\n * The same for a node.\n */", "The same"],
-  ])("may not begin a doc comment: %j", (comment, word) => {
-    expect(findDependentComments([file("checks/search.ts", "", comment)])).toEqual([
-      `checks/search.ts:2 a doc comment begins with "${word}": begin with its subject or verb`,
+  it("include paraphrases of standard terms, in comments only", () => {
+    const lines = ['const text = "on its way"; // `judge`', "/** A message on its way. */"];
+    expect(findRetiredWords([file("checks/search.ts", ...lines)])).toEqual([
+      'checks/search.ts:2 "on its way": write in flight',
     ]);
-    const plain = ["/** Whatsoever. */", "// What", "/** Returns what is left. */"];
-    expect(findDependentComments([file("checks/search.ts", ...plain)])).toEqual([]);
   });
 
   const model = (inRule: string, inProperty: string): Code =>

@@ -45,20 +45,38 @@ function after(text: string, pattern: RegExp, start: number): number | null {
   return index === -1 ? null : start + index;
 }
 
-/** First words of a doc comment that depend on the previous line or delay the subject. */
-const DEPENDENT_OPENINGS =
-  "The same|And|But|Or|So|Also|Those|Of|As|What|How|(?:In w|To w|W)hich|Who\\w*|Whatever";
-const OPENING = new RegExp(String.raw`/\*\*[\s*]*(${DEPENDENT_OPENINGS})\b`, "g");
+/** Paraphrases of standard terms, each with the term to use instead. */
+const RETIRED: readonly (readonly [RegExp, string])[] = [
+  [/\b(?:kept|broken) promises?\b|\bpromise is (?:kept|broken)\b/gi, "liveness property"],
+  [/\bowe[ds]?\b|\bputs? off\b/gi, "pending obligation, starved"],
+  [/\bgo(?:es)? round\b|\bendless\b/gi, "cycle, infinite"],
+  [/\balike\b/gi, "symmetric, equal"],
+  [/(?<!-)\bjudge[ds]?\b/gi, "check, evaluate"],
+  [/\bpiles?\b/gi, "unbounded channel"],
+  [/\bat rest\b/gi, "quiescent"],
+  [/\bon (?:its|their) way\b/gi, "in flight"],
+  [/\bwrongs\b/gi, "faults and lies"],
+  [/\bthe least of\b/gi, "minimal"],
+  [/\bbears?\b/gi, "tolerate"],
+  [/\bmend(?:s|ed)?\b/gi, "fix"],
+  [/\bharmless\b/gi, "escaped"],
+  [/\bweather\b/gi, "fault injection"],
+];
 
-/** Editors show a doc comment alone, so each has to be understood without the line above it. */
-export function findDependentComments(files: readonly Source[]): string[] {
-  return files
-    .filter(({ path }) => /^(?:models|checks|impl|pages)\//.test(path))
-    .flatMap((file) =>
-      [...file.text.matchAll(OPENING)].map(({ 1: word, index }) =>
-        at(file, index, `a doc comment begins with "${word}": begin with its subject or verb`),
+/** Finds paraphrases in comments. Names in backticks are exempt, since public ones cannot change. */
+export function findRetiredWords(files: readonly Code[]): string[] {
+  return files.flatMap((file) => {
+    const comments = file.text
+      .replaceAll(/`[^`\n]*`/g, (name) => " ".repeat(name.length))
+      .replaceAll(/\S/g, (character, index: number) =>
+        file.uncommented[index] === " " ? character : " ",
+      );
+    return RETIRED.flatMap(([word, instead]) =>
+      [...comments.matchAll(word)].map(({ 0: found, index }) =>
+        at(file, index, `"${found}": write ${instead}`),
       ),
     );
+  });
 }
 
 // These patterns are written so that this file does not match them.

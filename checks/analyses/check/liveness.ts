@@ -6,7 +6,7 @@ import { propertyScope, type CheckedProperty } from "../../model/properties/chec
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { FoundViolation } from "./found-violation.ts";
 import type { Fallback } from "../../results/report.ts";
-import type { CheckTask, Explored } from "./search.ts";
+import type { CheckTask, Explored } from "./task.ts";
 
 export interface LivenessOutcome {
   readonly property: CheckedProperty;

@@ -8,7 +8,7 @@ import type { FoundViolation } from "./found-violation.ts";
 import { graphOf } from "./graph.ts";
 import { findLivenessViolation } from "./liveness.ts";
 import { samplesOf } from "./samples.ts";
-import type { CheckTask, Explored } from "./search.ts";
+import type { CheckTask, Explored } from "./task.ts";
 
 export interface Traces {
   readonly violation: FoundViolation | null;

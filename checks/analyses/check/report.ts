@@ -8,7 +8,7 @@ import { unfiredRules } from "./coverage.ts";
 import type { Decision } from "./decide.ts";
 import type { FoundViolation } from "./found-violation.ts";
 import type { Traces } from "./minimise.ts";
-import type { CheckTask, Explored } from "./search.ts";
+import type { CheckTask, Explored } from "./task.ts";
 import { vacuousLiveness } from "./statuses.ts";
 
 export const report = (

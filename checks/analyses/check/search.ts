@@ -5,32 +5,15 @@ import { distinctStarts, type Start } from "../../engine/states/starts.ts";
 import { tablesOf } from "../../engine/states/tables.ts";
 import { type Instance, instanceWithout } from "../../model/instance.ts";
 import { type CheckedProperty, readsHistory } from "../../model/properties/checked-property.ts";
-import type { CheckOptions, CheckReport, Progress } from "../../results/report.ts";
+import type { CheckOptions, Progress } from "../../results/report.ts";
 import type { Reduction } from "../../results/trace.ts";
-import type { Limits } from "../../engine/search/limits.ts";
 import { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Watching } from "../../engine/search/search.ts";
 import { startAtEndOf } from "./continue-trace.ts";
 import { findUnboundedChannel } from "./unbounded.ts";
 import { coverageOf, rulesOf } from "./coverage.ts";
 import { vacuityOf } from "./vacuity.ts";
-
-/** The inputs of every phase of a check. */
-export interface CheckTask {
-  readonly instance: Instance;
-  readonly properties: readonly CheckedProperty[];
-  readonly limits: Limits;
-  readonly options: CheckOptions;
-}
-
-/** A finished search. Later phases reuse its memos, so its statistics are snapshots. */
-export interface Explored {
-  readonly search: CheckingSearch;
-  readonly counts: Pick<CheckReport, "states" | "initial" | "generated" | "cut" | "depth">;
-  readonly coverage: Pick<CheckReport, "vacuity" | "rules" | "coverage">;
-  /** Repeats the search with the given reductions disabled; memoised. */
-  readonly searchWithout: (reductions: readonly Reduction[]) => Promise<CheckingSearch>;
-}
+import type { CheckTask, Explored } from "./task.ts";
 
 export const search = async (task: CheckTask): Promise<Explored> => {
   const searchWithout = searches(task);

@@ -1,4 +1,4 @@
-/** Derives each property's status and the overall verdict, for search and composition alike. */
+/** Derives each property's status and the overall verdict, for both search and composition. */
 import {
   isViolation,
   isWitness,

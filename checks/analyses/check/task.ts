@@ -1,0 +1,24 @@
+/** The values that the phases of `check` share: its inputs, and the result of its search. */
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
+import type { Limits } from "../../engine/search/limits.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import type { CheckOptions, CheckReport } from "../../results/report.ts";
+import type { Reduction } from "../../results/trace.ts";
+
+/** The inputs of every phase of a check. */
+export interface CheckTask {
+  readonly instance: Instance;
+  readonly properties: readonly CheckedProperty[];
+  readonly limits: Limits;
+  readonly options: CheckOptions;
+}
+
+/** A finished search. Later phases reuse its memos, so its statistics are snapshots. */
+export interface Explored {
+  readonly search: CheckingSearch;
+  readonly counts: Pick<CheckReport, "states" | "initial" | "generated" | "cut" | "depth">;
+  readonly coverage: Pick<CheckReport, "vacuity" | "rules" | "coverage">;
+  /** Repeats the search with the given reductions disabled; memoised. */
+  readonly searchWithout: (reductions: readonly Reduction[]) => Promise<CheckingSearch>;
+}
