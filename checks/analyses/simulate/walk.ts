@@ -1,5 +1,5 @@
 /** Executes one path through a model, choosing each step with a callback. */
-import type { Action } from "../../semantics/actions.ts";
+import { isSameAction, type Action } from "../../semantics/actions.ts";
 import type { StateChecker, RunState } from "../../engine/evaluation/state-checker.ts";
 import type { Move, WalkedPath, PathWalker } from "./walker.ts";
 
@@ -44,7 +44,7 @@ export const walk = (
 export const sameAction =
   (action: Action): PickMove =>
   (possible) =>
-    possible.find((one) => isSame(one.action, action)) ?? null;
+    possible.find((one) => isSameAction(one.action, action)) ?? null;
 
 /**
  * Picks the given action if enabled, or else the first action of the same kind at the same node.
@@ -58,5 +58,3 @@ export const similarAction =
 
 const isSimilar = (a: Action, b: Action): boolean =>
   a.kind === b.kind && a.node === b.node && a.leaving === b.leaving;
-
-const isSame = (a: Action, b: Action): boolean => isSimilar(a, b) && a.subject === b.subject;
