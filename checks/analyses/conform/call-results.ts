@@ -1,10 +1,8 @@
 /** Validates calls into the implementation under test, which may throw or return anything. */
-import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import type { Send } from "../../../models/language/protocol.ts";
 import { OutsideSchema } from "../../base/errors.ts";
 import { firstDifference } from "../../model/difference.ts";
 import type { Node } from "../../model/instance.ts";
-import { isInOrder } from "../../model/network-kinds.ts";
 import { isPromise } from "../../base/thenable.ts";
 import { throwLocation } from "../../base/host/host.ts";
 import { described } from "../../model/schema/print.ts";
@@ -85,44 +83,6 @@ const isSend = (send: unknown): send is Send =>
   "tag" in send &&
   typeof send.tag === "string" &&
   "payload" in send;
-
-/** Whether two lists are equal as multisets. */
-const sameMembers = (a: readonly number[], b: readonly number[]): boolean => {
-  if (a.length !== b.length) return false;
-  if (a.length < 2) return a[0] === b[0];
-  const [left, right] = [a.toSorted(byValue), b.toSorted(byValue)];
-  return left.every((one, at) => one === right[at]);
-};
-
-const byValue = (a: number, b: number): number => a - b;
-
-/**
- * Whether two lists of outgoing messages are equivalent. Order matters only on FIFO links, and on
- * links where a newer message replaces an older one.
- */
-export const sameSends = (
-  a: readonly number[],
-  b: readonly number[],
-  { kind, receiver, tag }: EnvelopeTable,
-): boolean => {
-  if (!sameMembers(a, b)) return false;
-  const inOrder = (sends: readonly number[]): string => {
-    const links = new Map<string, number[]>();
-    for (const envelope of sends) {
-      const how = kind(envelope);
-      if (!isInOrder(how) && how !== "latest") continue;
-      const link = isInOrder(how)
-        ? `${receiver(envelope)}`
-        : `${receiver(envelope)} ${tag(envelope)}`;
-      links.set(link, [...(links.get(link) ?? []), envelope]);
-    }
-    return [...links]
-      .map(([link, order]) => `${link}: ${order.join()}`)
-      .toSorted()
-      .join("; ");
-  };
-  return a.length < 2 || inOrder(a) === inOrder(b);
-};
 
 /** Returns the path of the first difference in each field, such as `state.votes[0]`. */
 export const fieldsThatDiffer = (what: string, a: object, b: object): readonly string[] => {

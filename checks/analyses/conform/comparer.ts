@@ -7,6 +7,7 @@ import type { Outcome, Send } from "../../../models/language/protocol.ts";
 import { messageOf } from "../../semantics/traces/counterexample.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { NONE } from "../../semantics/network/events.ts";
+import { areSameSends } from "../../semantics/network/same-sends.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import type { Node } from "../../model/instance.ts";
 import { envelopesOf } from "../../model/sends.ts";
@@ -19,7 +20,6 @@ import {
   InvalidResult,
   fieldsThatDiffer,
   pickFields,
-  sameSends,
   sendsIn,
 } from "./call-results.ts";
 import { Disks, durableOf } from "./disks.ts";
@@ -202,7 +202,7 @@ export class Comparer {
     try {
       const sends = this.#internSends(node, sent(), round);
       const agrees =
-        sameSends(sends, expected.sends, this.#sources.envelopes) &&
+        areSameSends(sends, expected.sends, this.#sources.envelopes) &&
         this.isAt(core, node, expected.local);
       return agrees ? null : this.#explained(core, node, expected, sends);
     } catch (error) {
@@ -263,7 +263,7 @@ export class Comparer {
       durable: durable.fields.length === 0 ? null : durable.shown,
       fields: [
         ...fieldsThatDiffer("state", wanted, found),
-        ...(sameSends(sends, expected.sends, this.#sources.envelopes) ? [] : ["sends"]),
+        ...(areSameSends(sends, expected.sends, this.#sources.envelopes) ? [] : ["sends"]),
         ...durable.fields,
       ],
     };
