@@ -141,7 +141,7 @@ const stepsSimulated = (servers: number, bug?: string): number => {
   const seen = new Set<string>();
   let steps = 0;
   for (const [one, other] of pairs)
-    for (const action of atomic.moves(one)) {
+    for (const action of atomic.enabled.faultFree(one)) {
       const after = atomic.take(one, action).world;
       const run = new Simulation(full, other);
       simulate(run, atomic, action, after);

@@ -25,7 +25,7 @@ const chanceInRuns = (rumour: Rumour): number => {
     return chance;
   };
   const meanAfter = (world: World, key: string): number => {
-    const next = [...interpreter.moves(world)]
+    const next = [...interpreter.enabled.faultFree(world)]
       .map((action) => interpreter.take(world, action).world)
       .filter(({ states }) => JSON.stringify(states) !== key);
     if (next.length === 0) return phasesIn(world).includes("susceptible") ? 1 : 0;

@@ -110,8 +110,8 @@ export const TABLES: readonly Mutant[] = [
     name: "fifo-keeps-declined-messages",
     class: "sender skipped",
     file: "checks/engine/transitions/node-offers.ts",
-    find: '!result.error && envelopes.kind(envelope) !== "fifo") continue;',
-    replace: "!result.error) continue;",
+    find: "isDeclined && !discardsDeclined(envelopes.kind(envelope))) continue;",
+    replace: "isDeclined) continue;",
     tests: ["test/semantics/network/networks.test.ts"],
   },
   {

@@ -65,8 +65,8 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "traitor-sends-across-a-partition",
     class: "guard mishandled",
-    file: "checks/analyses/conform/enabled-actions.ts",
-    find: "traitors.filter((from) => !cut.has(from * instance.nodes.length + index));",
+    file: "checks/semantics/interpreter/enabled.ts",
+    find: "traitors.filter((from) => this.#isConnected(world, from, node));",
     replace: "traitors;",
     tests: AT_RANDOM,
   },

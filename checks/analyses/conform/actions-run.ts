@@ -1,21 +1,16 @@
 /** Runs an asynchronous model and all nodes of its implementation in lockstep. */
-import type { Adapter } from "../../../impl/adapter.ts";
+import type { Adapter, Loss } from "../../../impl/adapter.ts";
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { traceOf } from "../../semantics/traces/counterexample.ts";
+import { EnabledActions } from "../../semantics/interpreter/enabled.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import type { World } from "../../semantics/interpreter/world.ts";
 import type { Action } from "../../semantics/actions.ts";
 import { NONE } from "../../semantics/network/events.ts";
+import { discardsDeclined } from "../../semantics/network/inbox.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { eventOfAction } from "./actions-walk.ts";
-import {
-  enabledActions,
-  linkActions,
-  LOSSES,
-  type NodeActions,
-  type Rules,
-} from "./enabled-actions.ts";
 import { Cores } from "./cores.ts";
 import type { Divergence } from "./test-case-runner.ts";
 import type { Sources } from "./sources.ts";
@@ -38,10 +33,18 @@ export interface RunStart {
   readonly traitors: readonly number[];
 }
 
-/** Cache entry: a node's enabled actions, and the global state they were computed for. */
-interface CachedActions extends NodeActions {
+/** Cache entry: a node's enabled actions and declined events, and the global state they are for. */
+interface CachedActions {
   readonly world: World;
+  readonly actions: readonly Action[];
+  readonly declined: readonly number[];
 }
+
+/** The actions that stop a node, and the data lost in each. */
+const LOSSES: Readonly<Partial<Record<Action["kind"], Loss>>> = {
+  crash: "nothing",
+  "power-loss": "unsynced",
+};
 
 export class ActionsRun {
   readonly cores: Cores;
@@ -49,7 +52,7 @@ export class ActionsRun {
   readonly steps: Step[] = [];
   readonly #instance: Instance;
   readonly #interpreter: Interpreter;
-  readonly #rules: Rules;
+  readonly #enabled: EnabledActions;
   readonly #start: RunStart;
   readonly #cached: (CachedActions | undefined)[] = [];
   readonly #actions: Action[] = [];
@@ -62,25 +65,23 @@ export class ActionsRun {
     const states = outcomes.map(({ state }) => state);
     this.cores = new Cores(sources, adapter, states);
     this.#interpreter = new Interpreter(sources.instance, false, sources.envelopes);
-    this.#rules = {
-      sources,
-      interpreter: this.#interpreter,
-      step: (node, event) => this.cores.step(node, event),
-    };
+    this.#enabled = new EnabledActions(
+      sources.instance,
+      sources.envelopes,
+      (_, node, event) => this.cores.step(node, event) !== NONE,
+    );
     this.#world = this.#interpreter.start(outcomes, traitors);
   }
 
   /** Returns the first `count` actions of the run as a trace. */
   trace(count: number): Counterexample {
-    const actions = this.#actions.slice(0, count);
+    const actions = this.#actions.slice(0, count).map(unmarked);
     return traceOf(this.#interpreter, { ...this.#start, actions });
   }
 
   /** Returns a node's enabled actions in canonical order; for null, partitions and heals. */
   enabledAt(node: Node | null): readonly Action[] {
-    return node === null
-      ? linkActions(this.#instance, this.#world)
-      : this.#enabledActions(node).actions;
+    return node === null ? this.#enabled.global(this.#world) : this.#enabledActions(node).actions;
   }
 
   take(action: Action): void {
@@ -111,7 +112,7 @@ export class ActionsRun {
   follow(step: Step): void {
     const node = this.#instance.nodes[step.node] ?? null;
     if (step.kind !== "aside") {
-      const action = this.enabledAt(node).find((one) => isSameAction(one, step));
+      const action = this.enabledAt(node).find((one) => isSimilar(one, step));
       if (action !== undefined) this.take({ ...action, ...leavingOf(step) });
     } else if (this.#enabledActions(node!).declined.includes(step.event)) {
       this.cores.deliver(node!, step.event, this.#actions.length, true);
@@ -119,12 +120,13 @@ export class ActionsRun {
     }
   }
 
-  #enabledActions(node: Node): NodeActions {
+  #enabledActions(node: Node): CachedActions {
     const known = this.#cached[node.index];
     if (known !== undefined && hasSameEnabledActions(known.world, this.#world, node)) return known;
-    const enabled = enabledActions(this.#rules, this.#world, node);
-    this.#cached[node.index] = { ...enabled, world: this.#world };
-    return enabled;
+    const world = this.#world;
+    const actions = this.#enabled.at(world, node);
+    const declined = this.#enabled.declined(world, node);
+    return (this.#cached[node.index] = { world, actions, declined });
   }
 }
 
@@ -144,7 +146,7 @@ const hasSameEnabledActions = (a: World, b: World, { index }: Node): boolean =>
  * Action equality for shrinking: ignores whether a timer fires by false suspicion, and which
  * messages are sent before a mid-step crash.
  */
-const isSameAction = (a: Action, b: Action): boolean =>
+const isSimilar = (a: Action, b: Action): boolean =>
   baseKind(a.kind) === baseKind(b.kind) &&
   a.subject === b.subject &&
   (a.leaving === undefined) === (b.leaving === undefined);
@@ -154,6 +156,12 @@ const baseKind = (kind: Action["kind"]): Action["kind"] => (kind === "suspect" ?
 const leavingOf = ({ leaving }: Action): Pick<Action, "leaving"> =>
   leaving === undefined ? {} : { leaving };
 
+/** Removes the mark of a lie: without a loyal copy of the traitor, a run cannot identify lies. */
+const unmarked = (action: Action): Action => {
+  const { said: _, ...rest } = action;
+  return rest;
+};
+
 /** Returns the step at which the implementation diverged from the model. */
 export const stepOf = (
   { envelopes }: Sources,
@@ -162,9 +170,9 @@ export const stepOf = (
 ): Step => {
   const [index, subject] = [node.index, (event ?? 0) >> 1];
   const isMessage = ((event ?? 0) & 1) === 0;
-  const isQueued = (): boolean =>
-    envelopes.kind(subject) === "fifo" && !traitors.includes(envelopes.sender(subject));
-  if (step === NONE && isMessage && isQueued()) return { kind: "discard", node: index, subject };
+  const isDiscarded = (): boolean =>
+    discardsDeclined(envelopes.kind(subject)) && !traitors.includes(envelopes.sender(subject));
+  if (step === NONE && isMessage && isDiscarded()) return { kind: "discard", node: index, subject };
   if (step === NONE) return { kind: "aside", node: index, event: event ?? 0 };
   return { kind: isMessage ? "deliver" : node.inputs[subject]!.kind, node: index, subject };
 };

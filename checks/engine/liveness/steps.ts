@@ -5,6 +5,7 @@ import { sendsOf, successors, type NumberedAction } from "../states/path.ts";
 import { type Tables, traitorsOf } from "../states/tables.ts";
 import type { Node } from "../../model/instance.ts";
 import { NONE } from "../../semantics/network/events.ts";
+import { discardsDeclined } from "../../semantics/network/inbox.ts";
 import type { Search } from "../search/search.ts";
 
 /** A transition that changes the state, or a self-loop that counts as a step for fairness. */
@@ -54,7 +55,7 @@ const idleLieTo = (tables: Tables, columns: readonly number[], node: Node): Acti
         const step = steps.stepOnLie(node.index, local, subject);
         const isIdle =
           step === NONE
-            ? network === "fifo"
+            ? discardsDeclined(network)
             : steps.after(step) === local &&
               steps.sends(step).length === 0 &&
               !history.records(step);

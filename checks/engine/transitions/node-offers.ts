@@ -1,7 +1,7 @@
 /** Lists the candidate actions of a node, given its state and inbox, excluding faults. */
 import type { Node } from "../../model/instance.ts";
 import { hasPartitions } from "../../model/partitions.ts";
-import { deliverable, isDeliverable } from "../../semantics/network/inbox.ts";
+import { deliverable, discardsDeclined, isDeliverable } from "../../semantics/network/inbox.ts";
 import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
 import { actionOf } from "../../semantics/actions.ts";
 import type { CountedVotes } from "./counted-votes.ts";
@@ -33,7 +33,8 @@ export class NodeOffers {
       const envelope = list[at]!;
       const gate = this.#linkTo(node, envelope);
       const result = stepFor(this.#sources, node, cell, messageEvent(envelope), gate);
-      if (result.step === NONE && !result.error && envelopes.kind(envelope) !== "fifo") continue;
+      const isDeclined = result.step === NONE && !result.error;
+      if (isDeclined && !discardsDeclined(envelopes.kind(envelope))) continue;
       offers.push({
         ...result,
         action: actionOf(result.step === NONE ? "discard" : "deliver", envelope),

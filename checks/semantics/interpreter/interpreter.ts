@@ -4,13 +4,14 @@
  * report relies on memos and packed states alone.
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
-import { isFault, isOptionalAction, type Action } from "../actions.ts";
+import { isOptionalAction, type Action } from "../actions.ts";
+import { canonical } from "../canonical.ts";
 import { EnvelopeTable } from "../network/envelopes.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
-import { applyJointRule, mayInitiate } from "../../model/joint-rule.ts";
-import { deliverable, leave } from "../network/inbox.ts";
+import { deliverable, discardsDeclined, leave } from "../network/inbox.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
+import { EnabledActions } from "./enabled.ts";
 import { RuleRunner, type Fired } from "./rule-runner.ts";
 import {
   deliverAll,
@@ -19,7 +20,7 @@ import {
   inFlight,
   isSameWorld,
   isSilent,
-  isSilentByChoice,
+  mayCrashDuring,
   requireActive,
   requireLinks,
   requireSignatures,
@@ -40,6 +41,7 @@ import { retransmits } from "../retransmission.ts";
 export class Interpreter {
   readonly instance: Instance;
   readonly envelopes: EnvelopeTable;
+  readonly enabled: EnabledActions;
   readonly #rules: RuleRunner;
   readonly #forwarding: Forwarding;
   readonly #keepsHistory: boolean;
@@ -56,6 +58,7 @@ export class Interpreter {
     this.instance = instance;
     this.#keepsHistory = keepsHistory;
     this.envelopes = envelopes;
+    this.enabled = new EnabledActions(instance, envelopes);
     this.#rules = new RuleRunner(instance, envelopes);
     this.#forwarding = new Forwarding({ instance, envelopes });
   }
@@ -69,7 +72,7 @@ export class Interpreter {
         : this.#rules.sends(index, outcomes[index]!, { rule: `initial.${role}` }),
     );
     const quiet: World = {
-      states: nodes.map((node) => this.#rules.canonical(node, outcomes[node.index]!.state)),
+      states: nodes.map((node) => canonical(node, outcomes[node.index]!.state)),
       up: nodes.map(({ startsDown }) => !startsDown),
       inboxes: nodes.map(() => []),
       left: budgets.pools.map(({ amount }) => amount),
@@ -121,35 +124,6 @@ export class Interpreter {
     return this.#sendAll(fired, node, action);
   }
 
-  /** Yields all enabled actions except faults and messages forged by traitors. */
-  *moves(world: World): Generator<Action> {
-    const received = this.instance.nodes.flatMap(({ index: node }) => {
-      const inbox = world.inboxes[node]!;
-      const isLoyal = (at: number) => !world.traitors.includes(this.envelopes.sender(inbox[at]!));
-      return deliverable(inbox, this.envelopes)
-        .filter(isLoyal)
-        .flatMap((at): readonly Action[] => [
-          { kind: "deliver", node, subject: inbox[at]! },
-          { kind: "discard", node, subject: inbox[at]! },
-        ]);
-    });
-    for (const action of [...received, ...this.spontaneous(world)])
-      if (this.#isPossible(world, action)) yield action;
-  }
-
-  /** Lists all timers, requests, restarts, joint steps and the partition heal, enabled or not. */
-  spontaneous(world: World): readonly Action[] {
-    const { nodes, joint } = this.instance;
-    const inputs = nodes.flatMap((node) =>
-      node.inputs.map(({ kind, detects }, subject): Action => {
-        const isInduced = detects !== null && isSilentByChoice(world, this.instance, node, detects);
-        return { kind, node: node.index, subject, ...(isInduced && { isInduced }) };
-      }),
-    );
-    const steps = joint.map(({ node }, subject): Action => ({ kind: "joint", node, subject }));
-    return [...inputs, ...steps, { kind: "heal", node: -1, subject: 0 }];
-  }
-
   /** Returns the view of a global state that properties are evaluated on. */
   snapshot(world: World): Snapshot {
     return {
@@ -161,7 +135,7 @@ export class Interpreter {
       isInboxEmpty: (node) =>
         inFlight(world, this.envelopes).every((sent) => this.envelopes.receiver(sent) !== node),
       isQuiescent: () => this.isQuiescent(world),
-      isDeadlocked: () => this.#requiredMoves(world).next().done === true,
+      isDeadlocked: () => this.#requiredActions(world).next().done === true,
     };
   }
 
@@ -169,8 +143,8 @@ export class Interpreter {
    * Yields the enabled actions that prevent a run from ending: all but faults, traitors' choices
    * and lossy deliveries.
    */
-  *#requiredMoves(world: World): Generator<Action> {
-    for (const action of this.moves(world))
+  *#requiredActions(world: World): Generator<Action> {
+    for (const action of this.enabled.faultFree(world))
       if (!isOptionalAction(action, this.envelopes.isLossy)) yield action;
   }
 
@@ -179,11 +153,13 @@ export class Interpreter {
    * deliveries) can change it.
    */
   isQuiescent(world: World): boolean {
-    for (const action of this.#requiredMoves(world))
+    for (const action of this.#requiredActions(world))
       if (this.transition(world, action).changesState) return false;
     return !(
       this.envelopes.isLossy &&
-      retransmits(Array.from(this.moves(world), (action) => this.transition(world, action)))
+      retransmits(
+        Array.from(this.enabled.faultFree(world), (action) => this.transition(world, action)),
+      )
     );
   }
 
@@ -193,16 +169,6 @@ export class Interpreter {
     return { action, changesState: !isSameWorld(this.instance, world, after), sends };
   }
 
-  #isPossible(world: World, action: Action): boolean {
-    try {
-      this.take(world, action);
-      return true;
-    } catch (error) {
-      if (error instanceof Impossible) return false;
-      throw error;
-    }
-  }
-
   #crash(world: World, node: Node, kind: "crash" | "power-loss"): World {
     const fault = kind === "crash" ? "crash" : "powerLoss";
     const spent = spend(world, node.faults[fault], `${kind} of ${node.id}`);
@@ -210,7 +176,7 @@ export class Interpreter {
     if (kind === "crash") return down;
     const place = { rule: `unsynced fields of ${node.role}` };
     const state = insideSchema("state", place, () =>
-      this.#rules.canonical(node, node.afterPowerLoss(world.states[node.index]!)),
+      canonical(node, node.afterPowerLoss(world.states[node.index]!)),
     );
     return { ...down, states: down.states.with(node.index, state) };
   }
@@ -239,11 +205,16 @@ export class Interpreter {
     const message = node.receives[this.envelopes.tag(subject)]!;
     const link = this.envelopes.sender(subject) * this.instance.nodes.length + node.index;
     requireLinks(world, this.instance, [link]);
-    if (message.votes !== null) return this.#rules.count(world, node, subject, message.votes);
+    if (message.votes !== null) {
+      const counted = this.#rules.count(world, node, subject, message.votes);
+      if (counted instanceof Impossible) throw counted;
+      if (kind === "discard") throw new NotEnabled(message.name, "enabled");
+      return counted;
+    }
     const without = this.#withoutMessage(world, node, subject);
     const fired = this.#rules.fire(without, node, message, this.envelopes.event(subject));
-    const isQueued = this.envelopes.kind(subject) === "fifo";
-    if ((fired !== null) !== (kind === "deliver") || (fired === null && !isQueued))
+    const discards = discardsDeclined(this.envelopes.kind(subject));
+    if ((fired !== null) !== (kind === "deliver") || (fired === null && !discards))
       throw new NotEnabled(message.name, fired === null ? "not enabled" : "enabled");
     return fired ?? { world: without, sends: [] };
   }
@@ -260,15 +231,6 @@ export class Interpreter {
     const place = this.#placeOf(world, node, envelope);
     const rest = leave(world.inboxes[node.index]!, place, this.envelopes);
     return { ...world, inboxes: world.inboxes.with(node.index, rest) };
-  }
-
-  /**
-   * Whether an input can fire without a false suspicion: a perfect failure detector fires only if
-   * its peer is silent.
-   */
-  mayFire(world: World, node: Node, subject: number): boolean {
-    const { detects } = node.inputs[subject]!;
-    return detects === null || isSilent(world, this.instance, node, detects, this.envelopes);
   }
 
   /**
@@ -304,22 +266,10 @@ export class Interpreter {
     requireActive(world, nodes);
     requireLinks(world, this.instance, links);
     const spent = budget < 0 ? world : spend(world, budget, tag);
-    const states = nodes.map(({ index }) => world.states[index]!);
-    const outcomes = mayInitiate(this.instance, step, states[0]!)
-      ? applyJointRule(this.instance, step, states)
-      : null;
-    if (outcomes === null) throw new NotEnabled(name, "not enabled");
-    const place = { rule: name };
-    const after = nodes.map((one, at) =>
-      insideSchema("state", place, () => this.#rules.canonical(one, outcomes[at]!.state)),
-    );
-    const sends = nodes.flatMap(({ index }, at) => this.#rules.sends(index, outcomes[at]!, place));
-    const taken = {
-      ...spent,
-      states: nodes.reduce((all, { index }, at) => all.with(index, after[at]!), spent.states),
-      history: this.#rules.historyTogether(world.history, { step, before: states, after }),
-    };
-    const next = deliverAll(taken, this.instance, sends, this.envelopes);
+    const fired = this.#rules.join(spent, step);
+    if (fired === null) throw new NotEnabled(name, "not enabled");
+    const { sends } = fired;
+    const next = deliverAll(fired.world, this.instance, sends, this.envelopes);
     return { world: next, sends, unsent: [] };
   }
 
@@ -332,7 +282,7 @@ export class Interpreter {
         sends,
         unsent: [],
       };
-    if (!isFault(action) || action.kind === "discard" || action.kind === "suspect")
+    if (!mayCrashDuring(action))
       throw new Impossible(`${node.id} cannot crash in the middle of a ${action.kind}`);
     const spent = spend(world, node.faults.crashMidStep, `crash of ${node.id} in mid-step`);
     const down = withNodeDown(spent, this.instance, node.index);

@@ -1,12 +1,14 @@
 /** Calls rules on plain values, and validates and canonicalises what they return. */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import type { DefectLocation } from "../../base/errors.ts";
+import { canonical } from "../canonical.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import { applyRule, callModel } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import type { AnyRule } from "../../model/apply.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
+import { applyJointRule, mayInitiate } from "../../model/joint-rule.ts";
 import {
   isJointStepRecorded,
   recorded,
@@ -16,11 +18,12 @@ import {
 } from "../../model/recorders.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import { withoutVotes, withVotes, type Votes } from "../../model/votes.ts";
+import { inputEvent } from "../network/events.ts";
 import { VoteGroups } from "../network/votes.ts";
 import { Impossible, NotEnabled, type World } from "./world.ts";
 import { equal } from "../../../models/language/protocol.ts";
 
-/** The effect of a rule on its node, before its messages are sent. */
+/** The effect of a rule on its nodes, before its messages are sent. */
 export interface Fired {
   readonly world: World;
   readonly sends: readonly number[];
@@ -43,6 +46,19 @@ export class RuleRunner {
     this.#voteGroups = new VoteGroups(instance, envelopes);
   }
 
+  /** Whether a node's rule accepts an event: a `messageEvent` or an `inputEvent`. */
+  accepts(world: World, node: Node, event: number): boolean {
+    const subject = event >> 1;
+    if (event === inputEvent(subject)) {
+      const input = node.inputs[subject]!;
+      return this.fire(world, node, input, input.payload) !== null;
+    }
+    const message = node.receives[this.#envelopes.tag(subject)]!;
+    return message.votes === null
+      ? this.fire(world, node, message, this.#envelopes.event(subject)) !== null
+      : !(this.count(world, node, subject, message.votes) instanceof Impossible);
+  }
+
   /** Runs a rule and updates the history variable. Returns null if the rule is not enabled. */
   fire(world: World, node: Node, { rule, name, tag }: Named, event: object): Fired | null {
     const before = world.states[node.index]!;
@@ -50,7 +66,7 @@ export class RuleRunner {
     const outcome = applyRule(rule, before, event, node.context, place);
     if (outcome === null) return null;
     const sends = this.sends(node.index, outcome, place);
-    const after = insideSchema("state", place, () => this.canonical(node, outcome.state));
+    const after = insideSchema("state", place, () => canonical(node, outcome.state));
     const recorder = recorderOf(this.#instance.model, node.role, tag);
     const history =
       recorder === undefined || world.history === undefined
@@ -63,40 +79,49 @@ export class RuleRunner {
 
   /**
    * Runs the rule for a vote as if all earlier votes of the same quorum had already been received.
-   * @throws Impossible if the rule is not enabled.
+   * Returns the reason if the vote is not enabled.
    */
-  count(world: World, node: Node, envelope: number, votes: Votes): Fired {
+  count(world: World, node: Node, envelope: number, votes: Votes): Fired | Impossible {
     const { index } = node;
     const message = node.receives[this.#envelopes.tag(envelope)]!;
     const all = this.#voteGroups.matching(envelope, world.inboxes[index]!, world.traitors);
-    if (!all.includes(envelope)) throw new Impossible(`no node has sent this ${message.tag}`);
+    if (!all.includes(envelope)) return new Impossible(`no node has sent this ${message.tag}`);
     const heard = this.#voteGroups.before(all, envelope);
-    const before = this.canonical(node, withVotes(world.states[index]!, votes, heard));
+    const before = canonical(node, withVotes(world.states[index]!, votes, heard));
     const hearing = { ...world, states: world.states.with(index, before) };
     const fired = this.fire(hearing, node, message, this.#envelopes.event(envelope));
-    if (fired === null) throw new NotEnabled(message.name, "not enabled");
-    const after = this.canonical(node, withoutVotes(node, fired.world.states[index]!));
+    if (fired === null) return new NotEnabled(message.name, "not enabled");
+    const after = canonical(node, withoutVotes(node, fired.world.states[index]!));
     const isIdle = equal(after, world.states[index]) && fired.sends.length === 0;
     if (isIdle && fired.world.history === world.history)
-      throw new NotEnabled(message.name, "without effect, as there are too few votes");
+      return new NotEnabled(message.name, "without effect, as there are too few votes");
     return { ...fired, world: { ...fired.world, states: fired.world.states.with(index, after) } };
   }
 
-  /** Returns the history variable after a joint (multi-node) step. */
-  historyTogether(history: World["history"], taken: RecordedJointStep): World["history"] {
+  /** Runs the rule of a joint (multi-node) step. Returns null if the rule is not enabled. */
+  join(world: World, step: RecordedJointStep["step"]): Fired | null {
+    const nodes = [step.node, ...step.partners].map((index) => this.#instance.nodes[index]!);
+    const before = nodes.map(({ index }) => world.states[index]!);
+    const outcomes = mayInitiate(this.#instance, step, before[0]!)
+      ? applyJointRule(this.#instance, step, before)
+      : null;
+    if (outcomes === null) return null;
+    const place = { rule: step.name };
+    const after = nodes.map((node, at) =>
+      insideSchema("state", place, () => canonical(node, outcomes[at]!.state)),
+    );
+    const sends = nodes.flatMap(({ index }, at) => this.sends(index, outcomes[at]!, place));
+    const states = nodes.reduce((all, { index }, at) => all.with(index, after[at]!), world.states);
+    const history = this.#historyAfterJoint(world.history, { step, before, after });
+    return { world: { ...world, states, history }, sends };
+  }
+
+  #historyAfterJoint(history: World["history"], taken: RecordedJointStep): World["history"] {
     return history === undefined || !isJointStepRecorded(this.#instance, taken.step)
       ? history
       : this.canonicalHistory(`history.${taken.step.name}`, () =>
           recordJointStep(this.#instance, history, taken),
         );
-  }
-
-  /**
-   * Returns a frozen copy of a state with sets and maps in canonical order, as the search passes it
-   * to rules.
-   */
-  canonical(node: Node, state: object): object {
-    return deepFreeze(node.state.decode(node.state.encode(state)) as object);
   }
 
   /**

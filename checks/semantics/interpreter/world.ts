@@ -1,5 +1,6 @@
 /** A global state as plain values, and the effects of actions that run no rule. */
 import { callModel } from "../../model/apply.ts";
+import type { Action } from "../actions.ts";
 import { type Knowledge, learntFrom, missingFor } from "../adversary/knowledge.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import { enter, without, twice, type Envelopes, type Inbox } from "../network/inbox.ts";
@@ -37,7 +38,7 @@ export const withoutSends = (world: World): ActionResult => ({ world, sends: [],
 
 /**
  * Thrown for an action that is not enabled, with the reason as its message. It has no stack trace,
- * which would cost more than most actions: callers try every action to find the enabled ones.
+ * which would cost more than most actions: callers often try actions that are disabled.
  */
 export class Impossible extends Error {
   override readonly name: string = "Impossible";
@@ -70,6 +71,10 @@ export const spend = (world: World, pool: number, what: string): World => {
   if (left === 0) throw new Impossible(`the budget of ${what} is used up`);
   return { ...world, left: world.left.with(pool, left - 1) };
 };
+
+/** Whether a node can crash in the middle of an action. */
+export const mayCrashDuring = ({ kind }: Action): boolean =>
+  kind === "deliver" || kind === "timer" || kind === "request";
 
 /** Takes a node down. With `resetsLinks`, the messages in flight to it are lost. */
 export const withNodeDown = (world: World, { scenario }: Instance, node: number): World => ({
@@ -171,10 +176,7 @@ export const isSilent = (
   { up, inboxes, cut, traitors }: World,
   { indexOf, nodes }: Instance,
   { index }: Node,
-  {
-    peer: id,
-    detectsPartitions: detectsPartitions,
-  }: NonNullable<Node["inputs"][number]["detects"]>,
+  { peer: id, detectsPartitions }: NonNullable<Node["inputs"][number]["detects"]>,
   { sender }: Envelopes,
 ): boolean => {
   const peer = indexOf.get(id)!;
@@ -188,10 +190,7 @@ export const isSilentByChoice = (
   { cut, traitors }: World,
   { indexOf, nodes }: Instance,
   { index }: Node,
-  {
-    peer: id,
-    detectsPartitions: detectsPartitions,
-  }: NonNullable<Node["inputs"][number]["detects"]>,
+  { peer: id, detectsPartitions }: NonNullable<Node["inputs"][number]["detects"]>,
 ): boolean => {
   const peer = indexOf.get(id)!;
   return traitors.includes(peer) && !(detectsPartitions && cut.has(peer * nodes.length + index));

@@ -91,6 +91,12 @@ export const earlierInQueue = (
 export const deliverable = (inbox: Inbox, envelopes: Envelopes): readonly number[] =>
   Array.from(inbox.keys()).filter((at) => isDeliverable(inbox, at, envelopes));
 
+/**
+ * Whether a network discards a message that its rule declines. Only `fifo` does, so that the message
+ * does not block its queue; all others keep it in flight.
+ */
+export const discardsDeclined = (kind: NetworkKind): boolean => kind === "fifo";
+
 /** Returns the inbox after a delivery. A `set` network keeps delivered messages for redelivery. */
 export const leave = (inbox: Inbox, at: number, envelopes: Envelopes): Inbox => {
   if (envelopes.kind(inbox[at]!) === "set") return inbox;

@@ -5,6 +5,7 @@
  */
 import type { Said, Strategy } from "../adversary/strategy.ts";
 import { groupedBy } from "../../base/grouped.ts";
+import { canonical } from "../canonical.ts";
 import { EnvelopeTable } from "../network/envelopes.ts";
 import { applyRule } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
@@ -48,7 +49,7 @@ export class RoundRun {
     this.#inboxes = instance.nodes.map(() => []);
     this.#nextInboxes = instance.nodes.map(() => []);
     this.states = instance.nodes.map((node) =>
-      this.#canonical(node, strategy.outcomes[node.index]!),
+      canonical(node, strategy.outcomes[node.index]!.state),
     );
     for (const { index, role } of instance.nodes) {
       const outcome = strategy.outcomes[index]!;
@@ -220,7 +221,7 @@ export class RoundRun {
     const place = { rule: named.name };
     const outcome = applyRule(named.rule, before, deepFreeze(event), node.context, place);
     if (outcome === null) return null;
-    const after = insideSchema("state", place, () => this.#canonical(node, outcome));
+    const after = insideSchema("state", place, () => canonical(node, outcome.state));
     const intern = this.envelopes.internIn(this.#round + 1);
     const sends = envelopesOf(this.instance, intern, node.index, outcome, place);
     this.states[node.index] = after;
@@ -229,11 +230,6 @@ export class RoundRun {
       this.#nextInboxes[this.envelopes.receiver(envelope)]!.push(envelope);
     const matters = sends.length > 0 || !sameState(node, before, after);
     return { named, sends, matters };
-  }
-
-  /** Returns a state as rules receive it: frozen, with sets and maps in canonical order. */
-  #canonical(node: Node, { state }: { readonly state: object }): object {
-    return deepFreeze(node.state.decode(node.state.encode(state)) as object);
   }
 }
 

@@ -10,6 +10,7 @@ import type { CheckedProperty } from "../../model/properties/checked-property.ts
 import { isTriggered, settles } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import { actionReplayer, follow, traceOf, type PlainPath } from "./counterexample.ts";
+import { inputAction } from "../interpreter/enabled.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
 import { Impossible, isSameWorld, keyOf, type World } from "../interpreter/world.ts";
 
@@ -136,7 +137,9 @@ const isFair = (interpreter: Interpreter, { worlds, actions, loop }: Run): boole
   const starvation = new Starvation();
   for (const [at, world] of worlds.entries()) {
     if (at < loop) continue;
-    const enabled = [...interpreter.moves(world)].flatMap((one) => classify(world, one).enables);
+    const enabled = [...interpreter.enabled.faultFree(world)].flatMap(
+      (one) => classify(world, one).enables,
+    );
     const served = actions[at] === undefined ? [] : classify(world, actions[at]).serves;
     starvation.visit({ enabled, served });
   }
@@ -163,7 +166,15 @@ const limitedIn = (interpreter: Interpreter, world: World, mayLose: boolean): re
       throw error;
     }
   };
-  return interpreter.spontaneous(world).filter((action) => {
+  const inputs = instance.nodes.flatMap((node) =>
+    node.inputs.map((_, subject) => inputAction(world, instance, node, subject)),
+  );
+  const joint = instance.joint.map(({ node }, subject): Action => ({
+    kind: "joint",
+    node,
+    subject,
+  }));
+  return [...inputs, ...joint].filter((action) => {
     const pool = fairness.limitOf(action);
     return world.left[pool] === 0 && changes(action, pool);
   });
@@ -184,7 +195,7 @@ export const canReach = (
     if (!settles(interpreter.snapshot(world), property)) return true;
     if (limitedIn(interpreter, world, false).length > 0) return true;
     if (worlds.size > most) return null;
-    for (const action of interpreter.moves(world)) {
+    for (const action of interpreter.enabled.faultFree(world)) {
       if (isTraitorControlled(action)) continue;
       const next = interpreter.take(world, action).world;
       const key = keyOf(interpreter.instance, next);

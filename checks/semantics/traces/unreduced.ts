@@ -76,7 +76,8 @@ export class UnreducedRun {
     const changes = (action: Action): boolean =>
       this.#plain.transition(this.world, action).changesState;
     for (let left = MAX_VOTES; left > 0; left--) {
-      const next = [...this.#plain.moves(this.world)].find((one) => isVote(one) && changes(one));
+      const enabled = [...this.#plain.enabled.faultFree(this.world)];
+      const next = enabled.find((one) => isVote(one) && changes(one));
       if (next === undefined) return;
       this.#take(next);
     }

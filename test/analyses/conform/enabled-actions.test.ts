@@ -1,13 +1,13 @@
 /** Compares the enabled actions of random runs with an enumeration that tries every action. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { enabledActions, linkActions } from "../../../checks/analyses/conform/enabled-actions.ts";
 import { randomActions } from "../../../checks/analyses/conform/random-actions.ts";
 import { sourcesOf } from "../../../checks/analyses/conform/sources.ts";
+import { EnabledActions } from "../../../checks/semantics/interpreter/enabled.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
-import type { World } from "../../../checks/semantics/interpreter/world.ts";
+import { NONE } from "../../../checks/semantics/network/events.ts";
 import type { Action } from "../../../checks/semantics/actions.ts";
-import { instanceOf, type Instance, type Node } from "../../../checks/model/instance.ts";
+import { instanceOf, type Instance } from "../../../checks/model/instance.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { mail } from "../../support/toys.ts";
 import { keepers, keepersAdapter } from "./keepers.ts";
@@ -43,7 +43,7 @@ describe("random runs choose from exactly the enabled actions", () => {
       // Random runs list one mid-step crash per action, and choose the subset of sent messages
       // later.
       const all = everyAction(drawn.interpreter, world).filter(({ leaving = 0 }) => leaving === 0);
-      expect(sorted(drawn.actions(world))).toEqual(sorted(all));
+      expect(sorted(drawn.enabled.all(world))).toEqual(sorted(all));
     }
     expect(worlds).toBeGreaterThan(2);
   });
@@ -65,16 +65,14 @@ const sorted = (actions: readonly Action[]): readonly string[] =>
     .map(({ kind, node, subject, leaving }) => [kind, node, subject, leaving].join(" "))
     .toSorted();
 
+/** Like a random run, looks up in the step memo whether a rule accepts an event. */
 const drawnFrom = (instance: Instance) => {
-  const sources = sourcesOf(instance);
-  const interpreter = new Interpreter(instance, false, sources.envelopes);
-  const actions = (world: World): readonly Action[] => {
-    const step = ({ index }: Node, event: number): number =>
-      sources.steps.step(index, sources.steps.internState(index, world.states[index]), event);
-    const own = instance.nodes.flatMap(
-      (node) => enabledActions({ sources, interpreter, step }, world, node).actions,
-    );
-    return [...own, ...linkActions(instance, world)];
-  };
-  return { interpreter, actions };
+  const { envelopes, steps } = sourcesOf(instance);
+  const enabled = new EnabledActions(
+    instance,
+    envelopes,
+    ({ states }, { index }, event) =>
+      steps.step(index, steps.internState(index, states[index]), event) !== NONE,
+  );
+  return { interpreter: new Interpreter(instance, false, envelopes), enabled };
 };

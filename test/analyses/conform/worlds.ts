@@ -18,7 +18,7 @@ export interface ReachableState {
 /** Lists every enabled action, faults included. */
 export const everyAction = (interpreter: Interpreter, world: World): readonly Action[] => {
   const { nodes, partitions } = interpreter.instance;
-  const moves = [...interpreter.moves(world)];
+  const moves = [...interpreter.enabled.faultFree(world)];
   const faults = nodes.flatMap(({ index: node, inputs }): readonly Action[] => {
     const inbox = world.inboxes[node]!;
     const there = deliverable(inbox, interpreter.envelopes).map((at) => inbox[at]!);

@@ -103,7 +103,7 @@ const tried = (instance: Instance, traitor: number): ReadonlySet<string> => {
     return { kind: "deliver", node: interpreter.envelopes.receiver(subject), subject };
   });
   for (const world of open)
-    for (const action of [...interpreter.moves(world), ...actions, ...said])
+    for (const action of [...interpreter.enabled.faultFree(world), ...actions, ...said])
       try {
         visit(interpreter.take(world, action).world);
       } catch (error) {

@@ -1,0 +1,211 @@
+/**
+ * The enabled actions of a global state (`ENABLED` in TLA+): those that `Interpreter.take` accepts.
+ * Their order is fixed, since seeded random runs pick actions by index. Two kinds are abridged:
+ * - A mid-step crash is listed once, with `leaving: 0`. Any other subset of the step's messages may
+ *   be sent as well.
+ * - The discard of a forged message is not listed: it changes nothing.
+ *
+ * Listing runs the model's rules, and throws `InvalidModel` if one misbehaves.
+ */
+import type { Instance, Node } from "../../model/instance.ts";
+import type { Action } from "../actions.ts";
+import { forgeriesBy } from "../adversary/signing.ts";
+import type { EnvelopeTable } from "../network/envelopes.ts";
+import { inputEvent, messageEvent } from "../network/events.ts";
+import { deliverable, discardsDeclined } from "../network/inbox.ts";
+import { RuleRunner } from "./rule-runner.ts";
+import { isSilent, isSilentByChoice, mayCrashDuring, type World } from "./world.ts";
+
+/** Whether a node's rule accepts an event: a `messageEvent` or an `inputEvent`. */
+type Guard = (world: World, node: Node, event: number) => boolean;
+
+export class EnabledActions {
+  readonly #instance: Instance;
+  readonly #envelopes: EnvelopeTable;
+  readonly #rules: RuleRunner;
+  readonly #accepts: Guard;
+
+  /** @param accepts replaces running the rules of single nodes, for example by a memo. */
+  constructor(instance: Instance, envelopes: EnvelopeTable, accepts?: Guard) {
+    this.#instance = instance;
+    this.#envelopes = envelopes;
+    this.#rules = new RuleRunner(instance, envelopes);
+    this.#accepts = accepts ?? ((world, node, event) => this.#rules.accepts(world, node, event));
+  }
+
+  /** Lists all enabled actions: those of each node, then the global ones. */
+  all(world: World): readonly Action[] {
+    return [...this.#instance.nodes.flatMap((node) => this.at(world, node)), ...this.global(world)];
+  }
+
+  /**
+   * Lists the actions of one node: deliveries and discards; forged messages; timers, requests and
+   * false suspicions, or restarts if the node is down; drops; duplications; a crash; a power loss;
+   * mid-step crashes. A forged message is marked as a lie, even if a loyal node might have sent it.
+   */
+  at(world: World, node: Node): readonly Action[] {
+    if (!isActive(world, node.index)) return [...this.#inputs(world, node)];
+    const steps = [
+      ...this.#receipts(world, node),
+      ...this.#lies(world, node),
+      ...this.#inputs(world, node, true),
+    ];
+    const interrupted = hasBudget(world, node.faults.crashMidStep) ? steps : [];
+    return [
+      ...steps,
+      ...this.#messageFaults(world, node),
+      ...crashes(world, node),
+      ...interrupted.filter(mayCrashDuring).map((action) => ({ ...action, leaving: 0 })),
+    ];
+  }
+
+  /** Lists the actions that belong to no single node: joint steps, partitions, and the heal. */
+  global(world: World): readonly Action[] {
+    return [...this.#jointSteps(world), ...this.#partitions(world), ...this.#heal(world)];
+  }
+
+  /**
+   * Lazily yields the actions other than faults and forged messages: deliveries and discards first,
+   * then timers, requests and restarts, joint steps, and the heal.
+   */
+  *faultFree(world: World): Generator<Action> {
+    const { nodes } = this.#instance;
+    for (const node of nodes) if (isActive(world, node.index)) yield* this.#receipts(world, node);
+    for (const node of nodes) yield* this.#inputs(world, node);
+    yield* this.#jointSteps(world);
+    yield* this.#heal(world);
+  }
+
+  /**
+   * Lists the events that may reach a running node, but that its rules decline, so that they are no
+   * action: messages, then timers and requests, whatever their budgets.
+   */
+  declined(world: World, node: Node): readonly number[] {
+    if (!isActive(world, node.index)) return [];
+    const kept = this.#arriving(world, node).filter(
+      (envelope) => !discardsDeclined(this.#envelopes.kind(envelope)),
+    );
+    return [
+      ...[...kept, ...this.#forgeable(world, node)].map(messageEvent),
+      ...node.inputs.flatMap(({ kind }, input) => (kind === "restart" ? [] : [inputEvent(input)])),
+    ].filter((event) => !this.#accepts(world, node, event));
+  }
+
+  *#receipts(world: World, node: Node): Generator<Action> {
+    for (const subject of this.#arriving(world, node))
+      if (this.#accepts(world, node, messageEvent(subject)))
+        yield { kind: "deliver", node: node.index, subject };
+      else if (discardsDeclined(this.#envelopes.kind(subject)))
+        yield { kind: "discard", node: node.index, subject };
+  }
+
+  #lies(world: World, node: Node): readonly Action[] {
+    return this.#forgeable(world, node)
+      .filter((envelope) => this.#accepts(world, node, messageEvent(envelope)))
+      .map((subject) => ({ kind: "deliver", node: node.index, subject, said: "lie" }));
+  }
+
+  /** Yields the timers and requests of a running node, or the restarts of a crashed one. */
+  *#inputs(world: World, node: Node, withSuspicions = false): Generator<Action> {
+    const { index, inputs, faults } = node;
+    const isUp = world.up[index]!;
+    if (world.traitors.includes(index) || (!isUp && !hasBudget(world, faults.restart))) return;
+    for (const [subject, { kind, budget, detects }] of inputs.entries()) {
+      if ((kind === "restart") === isUp || !isWithinLimit(world, budget)) continue;
+      const isFalse =
+        detects !== null && !isSilent(world, this.#instance, node, detects, this.#envelopes);
+      if (isFalse && !(withSuspicions && hasBudget(world, detects.suspect))) continue;
+      if (!this.#accepts(world, node, inputEvent(subject))) continue;
+      yield isFalse
+        ? { kind: "suspect", node: index, subject }
+        : inputAction(world, this.#instance, node, subject);
+    }
+  }
+
+  *#messageFaults(world: World, node: Node): Generator<Action> {
+    if (node.receives.every(({ drop, duplicate }) => drop < 0 && duplicate < 0)) return;
+    for (const kind of ["drop", "duplicate"] as const)
+      for (const subject of this.#deliverable(world, node))
+        if (hasBudget(world, node.receives[this.#envelopes.tag(subject)]![kind]))
+          yield { kind, node: node.index, subject };
+  }
+
+  *#jointSteps(world: World): Generator<Action> {
+    for (const [subject, step] of this.#instance.joint.entries())
+      if (
+        [step.node, ...step.partners].every((node) => isActive(world, node)) &&
+        step.links.every((link) => !world.cut.has(link)) &&
+        isWithinLimit(world, step.budget) &&
+        this.#rules.join(world, step) !== null
+      )
+        yield { kind: "joint", node: step.node, subject };
+  }
+
+  *#partitions(world: World): Generator<Action> {
+    for (const [subject, { kind, links, budget }] of this.#instance.partitions.entries())
+      if (hasBudget(world, budget) && links.some((link) => !world.cut.has(link)))
+        yield { kind, node: -1, subject };
+  }
+
+  *#heal({ cut }: World): Generator<Action> {
+    if (this.#instance.partitions.length > 0 && cut.size > 0)
+      yield { kind: "heal", node: -1, subject: 0 };
+  }
+
+  /** Returns the messages of loyal nodes that a node's inbox can deliver next. */
+  #deliverable({ inboxes, traitors }: World, { index }: Node): readonly number[] {
+    const inbox = inboxes[index]!;
+    return deliverable(inbox, this.#envelopes)
+      .map((at) => inbox[at]!)
+      .filter((envelope) => !traitors.includes(this.#envelopes.sender(envelope)));
+  }
+
+  /** Returns the deliverable messages whose link is not cut. */
+  #arriving(world: World, node: Node): readonly number[] {
+    return this.#deliverable(world, node).filter((envelope) =>
+      this.#isConnected(world, this.#envelopes.sender(envelope), node),
+    );
+  }
+
+  /** Returns the messages that traitors can forge for a node, over links that are not cut. */
+  #forgeable(world: World, node: Node): readonly number[] {
+    const { traitors, known } = world;
+    const senders = traitors.filter((from) => this.#isConnected(world, from, node));
+    // Return early: without traitors, message schemas may be too large to enumerate.
+    if (senders.length === 0) return [];
+    const forgeries = forgeriesBy(new Set(traitors), [...known.values()], this.#instance, node);
+    return senders.flatMap((from) =>
+      forgeries.map(({ tag, payload }) => this.#envelopes.intern(from, node.index, tag, payload)),
+    );
+  }
+
+  #isConnected({ cut }: World, from: number, to: Node): boolean {
+    return !cut.has(from * this.#instance.nodes.length + to.index);
+  }
+}
+
+/** Returns the action for one of a node's timers, requests or restarts, enabled or not. */
+export const inputAction = (
+  world: World,
+  instance: Instance,
+  node: Node,
+  subject: number,
+): Action => {
+  const { kind, detects } = node.inputs[subject]!;
+  const isInduced = detects !== null && isSilentByChoice(world, instance, node, detects);
+  return { kind, node: node.index, subject, ...(isInduced && { isInduced }) };
+};
+
+function* crashes(world: World, { index: node, faults }: Node): Generator<Action> {
+  if (hasBudget(world, faults.crash)) yield { kind: "crash", node, subject: 0 };
+  if (hasBudget(world, faults.powerLoss)) yield { kind: "power-loss", node, subject: 0 };
+}
+
+const isActive = ({ up, traitors }: World, node: number): boolean =>
+  up[node]! && !traitors.includes(node);
+
+/** Whether a fault's budget exists and is not used up. */
+const hasBudget = ({ left }: World, pool: number): boolean => pool >= 0 && left[pool]! > 0;
+
+/** Whether the limit of a timer, request or joint step, if it has one, is not used up. */
+const isWithinLimit = (world: World, pool: number): boolean => pool < 0 || hasBudget(world, pool);
