@@ -16,7 +16,7 @@ import { catalogue } from "../../models/index.ts";
 import { modelOf } from "../fuzz/interpret.ts";
 import { randomByzantineRecipe, randomRecipe } from "../fuzz/models.ts";
 import { prngOf, type Prng } from "../fuzz/prng.ts";
-import { sized } from "../support/night.ts";
+import { sized } from "../support/tiers.ts";
 import { election } from "./adversary/signed-toys.ts";
 
 const STEPS = 12;
@@ -30,7 +30,7 @@ describe("the enabled actions are those that the interpreter accepts and the eng
 
   it("in generated models with traitors", () => {
     const seen = [...generated(randomByzantineRecipe, sized(60, 1_000))];
-    expect(seen).toEqual(expect.arrayContaining(["lie", "induced", "equivalent", "idle lie"]));
+    expect(seen).toEqual(expect.arrayContaining(["lie", "induced", "equivalent"]));
   });
 
   it.each([{}, { countsVotes: true as const }])("with signed votes, %j", (counting) => {
@@ -157,7 +157,6 @@ const accepted = (interpreter: Interpreter, world: World): readonly Action[] => 
  * - "stuttering": it changes nothing and sends nothing.
  * - "equivalent": it delivers a forged message or counts votes, and the engine lists another such
  *   action of that node with the same successor state and the same messages sent.
- * - "idle lie": it is a mid-step crash during a forged message that changes and sends nothing.
  */
 const omissions = (
   interpreter: Interpreter,
@@ -183,10 +182,8 @@ const omissions = (
   return listed
     .filter((action) => !theirs.has(textOf(action)))
     .map((action) => {
-      const { leaving: _, ...whole } = action;
       if (stutters(action)) return "stuttering";
       if (isLieOrVote(action) && effects.has(effectOf(action))) return "equivalent";
-      if (action.said === "lie" && stutters(whole)) return "idle lie";
       throw new Error(`the engine omits ${textOf(action)}`);
     });
 };

@@ -38,7 +38,9 @@ export class Lies {
       if (step === NONE) return [];
       const [after, sends] = [steps.after(step), steps.sends(step)];
       const isRecorded = history.records(step);
-      if (after === local && sends.length === 0 && !isRecorded) return [];
+      // A message without effect still gives its receiver a step in which to crash.
+      const matters = isRecorded || node.faults.crashMidStep >= 0;
+      if (after === local && sends.length === 0 && !matters) return [];
       // With partitions the sender matters: one traitor may be reachable while another is not.
       const link = hasPartitions(instance) ? `from ${envelopes.sender(envelope)}: ` : "";
       const effect = link + (isRecorded ? `step ${step}` : [after, ...sends].join());

@@ -108,9 +108,14 @@ const eventsOf = (arena: Arena, world: World, at: number): readonly Event[] => [
   }),
 ];
 
-/** Lists the Byzantine messages that have an effect: a state change, a send or a history update. */
+/**
+ * Lists the Byzantine messages that have an effect: a state change, a send, a history update, or a
+ * step in which the receiver can crash.
+ */
 const lies = (arena: Arena, world: World, at: number): readonly Event[] => {
-  const { self, forgeable } = arena.nodes[at]!;
+  const { self, role, forgeable } = arena.nodes[at]!;
+  const budget = arena.scenario.faults?.crashMidStep;
+  const mayCrash = (typeof budget === "object" ? budget[role] : budget) !== undefined;
   const cell = world.cells[at]!;
   if (!cell.up) return [];
   const open = world.traitors.filter((from) => !world.cut.includes(linkOf(from, self)));
@@ -119,7 +124,7 @@ const lies = (arena: Arena, world: World, at: number): readonly Event[] => {
       const fired = fire(arena, world, { at, tag, event: { ...payload, from } });
       if (fired === null) return [];
       const isChanged = fired.world.cells[at]!.key !== cell.key || fired.sends.length > 0;
-      const matters = isChanged || recorderOf(arena, at, tag) !== undefined;
+      const matters = isChanged || recorderOf(arena, at, tag) !== undefined || mayCrash;
       return matters ? [{ kind: "deliver", from, tag, payload, fired }] : [];
     }),
   );

@@ -146,3 +146,23 @@ describe("with a traitor", () => {
     });
   });
 });
+
+it("lets a node crash in the step of a forged message that has no effect", async () => {
+  const words = vocabulary({
+    parameters: S.Struct({ traitors: int(1, 1) }),
+    roles: { node: { state: S.Struct({}), receives: { Ping: {} } } },
+  });
+  const idle = words.model({
+    name: "idle",
+    source: "test",
+    traitors: "traitors",
+    population: () => ({ node: 3 }),
+    initial: { node: () => [become({})] },
+    rules: { node: words.rules.node({ Ping: (node) => become(node) }) },
+    properties: {
+      up: always(words.observe({ node: (_, { up }) => up }), ({ node }) => node.every(Boolean)),
+    },
+    scenarios: { one: { parameters: { traitors: 1 }, faults: { crashMidStep: 1 } } },
+  });
+  expect(await check(idle)).toMatchObject({ verdict: "violated", counterexample: { length: 1 } });
+});
