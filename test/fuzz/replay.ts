@@ -49,7 +49,7 @@ interface Walked {
 }
 
 const isStep = ({ nodes }: System, action: Action, step: Step): boolean => {
-  const { kind, tag, payload, next, ...same } = action;
+  const { kind, tag, payload, next, isInduced: _, ...same } = action;
   const { traitors } = next;
   // Ignore messages sent to Byzantine nodes: a trace need not list them.
   const toLoyal = (sends: readonly { readonly to: string }[] | null): typeof sends =>
