@@ -1,6 +1,7 @@
 /** Finds a shortest dependency cycle that matches a pattern of edge kinds. */
+import { componentsOf } from "../../base/scc.ts";
 import type { Dependencies, Edge } from "./dependencies.ts";
-import { componentsOf, type Layers, layersOf, type Move } from "./layers.ts";
+import { type Layers, layersOf, type Move } from "./layers.ts";
 
 /** An automaton over edge kinds that describes a class of dependency cycles. */
 export interface Pattern {
@@ -105,17 +106,17 @@ class CycleSearch {
 
   /** The indices of a vertex's outgoing edges that stay within its SCC. */
   #edgesOf(vertex: number): readonly number[] {
-    const { starts, targets } = this.#layers;
+    const { begins, to } = this.#layers;
     const edges: number[] = [];
-    for (let edge = starts[vertex]!; edge < starts[vertex + 1]!; edge++)
-      if (this.#components[targets[edge]!] === this.#components[vertex]) edges.push(edge);
+    for (let edge = begins[vertex]!; edge < begins[vertex + 1]!; edge++)
+      if (this.#components[to[edge]!] === this.#components[vertex]) edges.push(edge);
     return edges;
   }
 
   #isFirst(edge: number): boolean {
-    const { targets, origins, width } = this.#layers;
+    const { to, origins, width } = this.#layers;
     const { kind } = this.#dependencies.edges[origins[edge]!]!;
-    return kind === this.#first.kind && Math.floor(targets[edge]! / width) === this.#first.to;
+    return kind === this.#first.kind && Math.floor(to[edge]! / width) === this.#first.to;
   }
 
   #isJunction(vertex: number): boolean {
@@ -124,7 +125,7 @@ class CycleSearch {
 
   #follow(vertex: number, edge: number, reached: number[]): void {
     this.followed++;
-    const target = this.#layers.targets[edge]!;
+    const target = this.#layers.to[edge]!;
     if (this.#searches[target] === this.#search) return;
     this.#searches[target] = this.#search;
     this.#previous[target] = vertex;
