@@ -36,7 +36,7 @@ const LAYERS = `
   effect.ts
   base/host base base/memory
   results
-  histories/linearizability histories/transactions histories/formats
+  histories histories/linearizability histories/transactions histories/formats
   model/schema model model/properties
   semantics/network semantics semantics/adversary semantics/rounds semantics/interpreter
   semantics/explanation semantics/traces

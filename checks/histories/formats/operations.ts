@@ -1,4 +1,4 @@
-/** Pairs each invocation in a history with its completion. */
+/** Turns the events of a history into the operations that a consistency check takes. */
 import { UsageError } from "../../base/errors.ts";
 import { callsOf, isRead } from "../linearizability/validate.ts";
 import {
@@ -8,6 +8,7 @@ import {
   type Operation,
 } from "../linearizability/history.ts";
 import type { Invocation, Event, Completion } from "./event.ts";
+import { pairsOf, type Indexed } from "../pairing.ts";
 
 /**
  * Interpretations of a failed compare-and-set or a read of nil, which Knossos ignores: `observed`
@@ -22,11 +23,6 @@ export interface AmbiguityPolicy {
   readonly readsOfNil: Interpretation;
 }
 
-interface PendingInvocation {
-  readonly event: Invocation;
-  readonly start: number;
-}
-
 export interface ParsedHistory {
   /** Operations in invocation order, excluding failed and skipped ones. */
   readonly operations: readonly Operation[];
@@ -35,30 +31,24 @@ export interface ParsedHistory {
 }
 
 export const operationsOf = (events: Iterable<Event>, policy: AmbiguityPolicy): ParsedHistory => {
-  const pending = new Map<string, PendingInvocation>();
   const operations: Operation[] = [];
-  let [at, skipped] = [-1, 0];
-  for (const event of events) {
-    at++;
-    const { client, line, kind } = event;
-    const invoked = pending.get(client);
-    if (kind === "call") {
-      if (invoked !== undefined) throw stillPending(invoked.event, line);
-      pending.set(client, { event, start: at });
+  let skipped = 0;
+  for (const { invoked, completed } of pairsOf(events, rejectOverlap)) {
+    if (completed === null || completed.event.kind === "unknown") {
+      // Jepsen also logs network events as `:info` without an invocation; ignore them.
+      if (invoked !== null) operations.push(operation(invoked, undefined, null));
       continue;
     }
-    // Jepsen also logs network events as `:info` without an invocation; ignore them.
-    if (invoked === undefined && kind === "unknown") continue;
-    if (invoked === undefined)
-      throw new UsageError(`${line}: client ${client} has a response without an invocation`);
-    pending.delete(client);
+    const { event, at } = completed;
+    if (invoked === null)
+      throw new UsageError(
+        `${event.line}: client ${event.client} has a response without an invocation`,
+      );
     const ambiguity = ambiguityOf(invoked.event, event);
     if (ambiguity !== null && policy[ambiguity] === "skipped") skipped++;
     else if (ambiguity === "failedCas") operations.push(operation(invoked, false, at));
-    else if (kind === "answered") operations.push(operation(invoked, event.answer, at));
-    else if (kind === "unknown") operations.push(operation(invoked, undefined, null));
+    else if (event.kind === "answered") operations.push(operation(invoked, event.answer, at));
   }
-  for (const invoked of pending.values()) operations.push(operation(invoked, undefined, null));
   return { operations: byInvocation(operations), skipped };
 };
 
@@ -72,16 +62,17 @@ const ambiguityOf = (
 };
 
 const operation = (
-  { event: { client, key, call, line }, start }: PendingInvocation,
+  { event: { client, key, call, line }, at: start }: Indexed<Invocation>,
   answer: Operation["answer"],
   end: number | null,
 ): Operation => ({ client, key, call, answer, start, end, line });
 
-const stillPending = ({ client, call, line: since }: Invocation, line: number): UsageError =>
-  new UsageError(
+const rejectOverlap = ({ client, call, line: since }: Invocation, { line }: Invocation): never => {
+  throw new UsageError(
     `${line}: client ${client} calls again, but its ${call.do} of line ${since} has no outcome: ` +
       'if it is unknown, record that first ("outcome": "unknown"; for Jepsen, type info)',
   );
+};
 
 /** Infers the object type that supports all operations of a history, or else the first one. */
 export const objectOf = (operations: readonly Operation[]): ObjectKind => {

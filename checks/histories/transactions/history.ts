@@ -1,6 +1,7 @@
 /** Parses Jepsen's list-append transactions: `[["append", "x", 1], ["r", "x", [1]]]`. */
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/records.ts";
+import { pairsOf } from "../pairing.ts";
 
 /** The key of a list, or an element of a list. */
 export type Name = number | string;
@@ -20,47 +21,43 @@ export interface Transaction {
   readonly start: number | null;
 }
 
-interface Invocation {
-  readonly at: number;
+type Event = {
+  readonly client: unknown;
+  /** The zero-based history index, which also counts skipped operations. */
+  readonly operation: number;
   readonly value: unknown;
-}
+} & ({ readonly kind: "call" } | { readonly kind: Transaction["outcome"] });
 
 /**
  * Pairs invocations with completions. Each has the fields `type` (`invoke`, `ok`, `fail` or
  * `info`), `process`, `f` and `value`. Operations whose `f` is not `txn`, such as faults, are
- * skipped.
+ * skipped. The outcome of a transaction without a completion is unknown.
  * @throws UsageError that names the invalid operation
  */
-export const transactionsOf = (operations: readonly unknown[]): readonly Transaction[] => {
-  const transactions: Transaction[] = [];
-  const pending = new Map<unknown, Invocation>();
-  const endUnknown = ({ at, value }: Invocation): void => {
-    const steps = stepsOf(value, at, false);
-    transactions.push({ operation: at, outcome: "unknown", steps, start: at });
-  };
-  for (const [at, operation] of operations.entries()) {
+export const transactionsOf = (operations: readonly unknown[]): readonly Transaction[] =>
+  Array.from(pairsOf(eventsOf(operations)), ({ invoked, completed }) => {
+    const { operation, value } = (completed ?? invoked).event;
+    const outcome = completed?.event.kind ?? "unknown";
+    const isCommitted = outcome === "committed";
+    const written = isCommitted ? value : (value ?? invoked?.event.value);
+    const steps = stepsOf(written, operation, isCommitted);
+    return { operation, outcome, steps, start: invoked?.event.operation ?? null };
+  });
+
+function* eventsOf(operations: readonly unknown[]): Generator<Event> {
+  for (let at = 0; at < operations.length; at++) {
+    const operation = operations[at];
     if (!isRecord(operation)) throw syntaxError(at, "a map", operation);
     const { type, process, f, value } = operation;
-    const invocation = pending.get(process);
     if ((f ?? "txn") !== "txn") continue;
-    if (type === "invoke") {
-      // If a process invokes again without a completion, its previous outcome is unknown.
-      if (invocation !== undefined) endUnknown(invocation);
-      pending.set(process, { at, value });
-    } else {
-      const outcome = OUTCOMES.get(type);
-      if (outcome === undefined) throw syntaxError(at, "type invoke, ok, fail or info", type);
-      const isCommitted = outcome === "committed";
-      const steps = stepsOf(isCommitted ? value : (value ?? invocation?.value), at, isCommitted);
-      transactions.push({ operation: at, outcome, steps, start: invocation?.at ?? null });
-      pending.delete(process);
-    }
+    const kind = KINDS.get(type);
+    if (kind === undefined) throw syntaxError(at, "type invoke, ok, fail or info", type);
+    yield { client: process, kind, operation: at, value };
   }
-  for (const invocation of pending.values()) endUnknown(invocation);
-  return transactions;
-};
+}
 
-const OUTCOMES: ReadonlyMap<unknown, Transaction["outcome"]> = new Map([
+const KINDS: ReadonlyMap<unknown, Event["kind"]> = new Map([
+  ["invoke", "call"],
   ["ok", "committed"],
   ["fail", "aborted"],
   ["info", "unknown"],

@@ -1,0 +1,49 @@
+/** Pairs the invocations of a history with their completions, as Jepsen does: by client. */
+
+interface Event {
+  readonly client: unknown;
+  /** `call` for an invocation; any other kind is a completion. */
+  readonly kind: string;
+}
+
+type Invocation<E> = Extract<E, { readonly kind: "call" }>;
+type Completion<E> = Exclude<E, { readonly kind: "call" }>;
+
+/** An event and its zero-based position among the events. */
+export interface Indexed<E> {
+  readonly event: E;
+  readonly at: number;
+}
+
+/** The two events of one operation. A history may lack either. */
+export type Pair<E> =
+  | { readonly invoked: Indexed<Invocation<E>>; readonly completed: null }
+  | { readonly invoked: Indexed<Invocation<E>> | null; readonly completed: Indexed<Completion<E>> };
+
+/**
+ * Yields each operation when it ends: at its completion, at its client's next invocation, or at the
+ * end of the history.
+ * @param onOverlap called if a client invokes an operation while another is pending; may throw.
+ */
+export function* pairsOf<E extends Event>(
+  events: Iterable<E>,
+  onOverlap?: (pending: Invocation<E>, next: Invocation<E>) => void,
+): Generator<Pair<E>> {
+  const pending = new Map<unknown, Indexed<Invocation<E>>>();
+  let at = 0;
+  for (const event of events) {
+    const invoked = pending.get(event.client) ?? null;
+    if (isInvocation(event)) {
+      pending.set(event.client, { event, at: at++ });
+      if (invoked === null) continue;
+      onOverlap?.(invoked.event, event);
+      yield { invoked, completed: null };
+    } else {
+      pending.delete(event.client);
+      yield { invoked, completed: { event: event as Completion<E>, at: at++ } };
+    }
+  }
+  for (const invoked of pending.values()) yield { invoked, completed: null };
+}
+
+const isInvocation = <E extends Event>(event: E): event is Invocation<E> => event.kind === "call";
