@@ -2,8 +2,8 @@
 import type { Model } from "../../models/language/protocol.ts";
 import type { CheckOptions, CheckReport, UnboundedChannel, Progress } from "../results/report.ts";
 import { warnOfUnboundedChannel } from "../reports/text/unbounded-channel-text.ts";
-import { DUPLICATE_MS, INTERRUPTED } from "./watchdog.ts";
-import { exitWith } from "./process-exit.ts";
+import { DUPLICATE_MS } from "./watchdog.ts";
+import { exitWith, INTERRUPTED } from "./process-exit.ts";
 import { progressLine, type ProgressLine } from "../reports/terminal/progress.ts";
 
 export interface Interrupt {

@@ -1,6 +1,8 @@
 import { sanitize } from "../reports/text/terminal.ts";
 
-/** Prints a one-line error or warning to standard error, escaping control characters. */
-export const printError = (line: string): void => {
-  process.stderr.write(`strategos: ${sanitize(line)}\n`);
+/** Formats a one-line error or warning, escaping control characters. */
+export const errorLine = (text: string): string => `strategos: ${sanitize(text)}\n`;
+
+export const printError = (text: string): void => {
+  process.stderr.write(errorLine(text));
 };

@@ -6,11 +6,15 @@ import { writeSync } from "node:fs";
 import { throwLocation } from "../base/host/stack.ts";
 import { sanitize } from "../reports/text/terminal.ts";
 import { described } from "../model/schema/print.ts";
+import { errorLine } from "./print-error.ts";
 
 /** Exit status for errors in the user's code; the same as for usage errors. */
 const USER_ERROR = 2;
 /** Exit status for a bug in Strategos itself: `EX_SOFTWARE` of sysexits.h. */
 const INTERNAL_ERROR = 70;
+/** Exit statuses of a process ended by SIGINT and by SIGTERM: 128 + the signal's number. */
+export const INTERRUPTED = 130;
+export const TERMINATED = 143;
 
 let isExpected = false;
 /** Whether the event loop has run empty. */
@@ -29,11 +33,10 @@ export const reportUnexpectedExits = (): void => {
     if (isExpected) return;
     process.exitCode = USER_ERROR;
     const place = throwLocation(new Error("ended here")) ?? "a module";
-    printErrorSync(
-      isIdle
-        ? "a module awaits a promise that never settles, so there is no result"
-        : `${place} ended the process, so there is no result`,
-    );
+    const why = isIdle
+      ? "a module awaits a promise that never settles, so there is no result"
+      : `${place} ended the process, so there is no result`;
+    writeStderr(lineOf(why));
   });
   process.on("unhandledRejection", failed);
   process.on("uncaughtException", failed);
@@ -67,10 +70,9 @@ export const uncaught = (
 const INTERNAL_BUG =
   "this is a bug in strategos, not in your model; please report it with these lines:";
 
-const lineOf = (text: string): string => `strategos: ${sanitize(text.replaceAll(/\s+/g, " "))}\n`;
+const lineOf = (text: string): string => errorLine(text.replaceAll(/\s+/g, " "));
 
 /** Writes synchronously, since the process may be about to exit. */
 const writeStderr = (text: string): void => {
   writeSync(2, text);
 };
-const printErrorSync = (line: string): void => writeStderr(lineOf(line));

@@ -4,10 +4,7 @@
  */
 import { Worker } from "node:worker_threads";
 import { builtFile } from "../base/host/paths.ts";
-import { exitWith } from "./process-exit.ts";
-
-/** Exit status of a process ended by SIGINT: 128 + 2. */
-export const INTERRUPTED = 130;
+import { exitWith, INTERRUPTED } from "./process-exit.ts";
 
 /**
  * A second SIGINT within this time counts as the same Ctrl-C: a parent such as npx may forward it.

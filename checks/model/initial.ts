@@ -2,7 +2,7 @@
 import type { Outcome } from "../../models/language/protocol.ts";
 import { InvalidModel } from "../base/errors.ts";
 import { guardedContext } from "./misspelt-reads.ts";
-import { evaluatePredicate } from "./predicate.ts";
+import { evaluatePredicate, type ObserveFunction } from "./predicate.ts";
 import { observedBy } from "./observed.ts";
 import { firstDifference } from "./difference.ts";
 import { deepFreeze } from "./freeze.ts";
@@ -62,8 +62,6 @@ export const mayStart = (
     "initially",
   );
 };
-
-type ObserveFunction = (state: object, context: object) => unknown;
 
 /** The Cartesian product of the ranges `0..count - 1`; the last index varies fastest. */
 export function* combinations(counts: readonly number[]): Generator<readonly number[]> {

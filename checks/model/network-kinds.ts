@@ -1,6 +1,8 @@
 /** Determines the network semantics (bag, set, FIFO, ...) of each message type. */
 import type { NetworkKind, Scenario } from "../../models/language/protocol.ts";
 
+export const NETWORKS: readonly NetworkKind[] = ["bag", "set", "fifo", "queue", "latest"];
+
 /**
  * The network kind for a message type. A lossy `fifo` is treated as a `queue`: a message that its
  * handler rejects blocks nothing there, so it needs no discard action.

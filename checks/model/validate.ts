@@ -11,6 +11,7 @@ import { nameCheckerIn } from "./validators.ts";
 import { validateObsolete } from "./obsolete.ts";
 import { validateVotes } from "./votes.ts";
 import { validateParts } from "./parts.ts";
+import { NETWORKS } from "./network-kinds.ts";
 
 /** Whether a value looks like a model. Its parts are not validated. */
 export const isModel = (value: unknown): value is Model =>
@@ -80,7 +81,6 @@ export const validateBug = (model: Model, name: string): void => {
       refuse("rule", tag, Object.keys(model.rules[role]!));
 };
 
-const NETWORKS = ["bag", "set", "fifo", "queue", "latest"];
 const CAPS = ["inFlight", "copies"];
 /** Scenario options that do not apply in synchronous rounds, with their names in error messages. */
 const NOT_IN_ROUNDS = {

@@ -15,7 +15,7 @@ import { validParametersOf, populationOf } from "../suite/node-count.ts";
 import { suggestionText } from "./suggested-axes.ts";
 import { predictedOf } from "../suite/prediction.ts";
 
-type CellSize = Pick<Cell, "nodes" | "traitors">;
+type NodeCounts = Pick<Cell, "nodes" | "traitors">;
 
 export interface CellPlan {
   /** Parameters that override those of the scenario. */
@@ -158,7 +158,7 @@ const planCell = (
 };
 
 /** @param countNodes supplies the node count if the model has no parameter `nodes`. */
-const sizeOf = (parameters: Values, countNodes: () => number): CellSize => ({
+const sizeOf = (parameters: Values, countNodes: () => number): NodeCounts => ({
   nodes: Number(parameters["nodes"] ?? countNodes()),
   traitors: Number(parameters["traitors"] ?? 0),
 });
@@ -198,7 +198,7 @@ const assertTraitors = (model: Model, known: readonly string[], options: GridOpt
     );
 };
 
-const blankOf = (size: CellSize, parameters: object, expected: Cell["expected"]): Cell => {
+const blankOf = (size: NodeCounts, parameters: object, expected: Cell["expected"]): Cell => {
   return {
     ...size,
     parameters: toJsonRecord(parameters),

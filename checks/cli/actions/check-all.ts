@@ -1,7 +1,6 @@
 /** `strategos check --all [MODEL]`: checks every scenario and bug against its expected result. */
 import { UsageError } from "../../base/errors.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
-import type { RerunCommand } from "../../reports/reporters/reporter.ts";
 import { uncheckableText } from "../../reports/reporters/text.ts";
 import {
   checkSubjects,
@@ -18,10 +17,10 @@ import { type LimitOptions } from "../../results/report.ts";
 import { loadModel, type Loaded } from "../input/load-model.ts";
 import { runnerFor } from "../jobs/pool.ts";
 import { reporterIn, type ReporterFlags } from "../input/reporter-flags.ts";
-import { commandLine } from "../../base/command-line.ts";
 import { discardingOnError } from "../output/destination.ts";
 import { outputIn, type Output } from "../output/outputs.ts";
 import { updatesOf } from "../pins/updates.ts";
+import { checkCommand } from "../../reports/text/command-lines.ts";
 
 /** The flags of `check --all`. Search limits apply to each check separately. */
 export interface AllFlags extends ReporterFlags, LimitOptions {
@@ -34,7 +33,7 @@ export interface AllFlags extends ReporterFlags, LimitOptions {
 /** @param name the model to check; null for the whole catalogue. */
 export const runAll = async (name: string | null, flags: AllFlags): Promise<ExitStatus> => {
   assertUpdateFlags(flags);
-  const output = outputIn(flags, againOf(name));
+  const output = outputIn(flags, (check) => checkCommand(name ?? check.model, check));
   const report = await discardingOnError(output, () => checked(name, flags, output));
   output.end(report);
   return statusOfAll(report);
@@ -91,15 +90,6 @@ const assertUpdateFlags = (flags: AllFlags): void => {
   if (reporter !== "text" && reporter !== "json")
     throw new UsageError(`--update needs the reporter text or json, not ${reporter}`);
 };
-
-const againOf =
-  (name: string | null): RerunCommand =>
-  ({ model, scenario, bug }) =>
-    commandLine(
-      "check",
-      name ?? model,
-      ...(bug === null ? ["--scenario", scenario] : ["--bug", bug]),
-    );
 
 const loadedBy = async (name: string | null): Promise<readonly Loaded[]> =>
   name === null

@@ -12,7 +12,7 @@ import {
   type ConformTextOptions,
 } from "../../reports/terminal/conform-text.ts";
 import { progressLine } from "../../reports/terminal/progress.ts";
-import { sanitize, jsonText } from "../../reports/text/terminal.ts";
+import { jsonText } from "../../reports/text/terminal.ts";
 import { chosenParameters } from "../input/assignments.ts";
 import { commandLine } from "../../base/command-line.ts";
 import {
@@ -27,6 +27,7 @@ import { onInterrupt } from "../explore.ts";
 import { limitsGiven } from "../input/limit-flags.ts";
 import { loadModel } from "../input/load-model.ts";
 import { randomGiven } from "../input/random-flags.ts";
+import { printError } from "../print-error.ts";
 
 /** The flags of `conform`, as parsed by `commander`. */
 export interface ConformFlags extends ParameterFlags {
@@ -65,10 +66,7 @@ export const runConform = async (name: string, flags: ConformFlags): Promise<Exi
     process.stdout.write(left.join("") + conformEnd(results));
   }
   for (const { scenario, problem } of results)
-    if (problem !== null)
-      process.stderr.write(
-        `${sanitize(`strategos: ${model.name}, ${scenario}: ${problemLine(problem)}`)}\n`,
-      );
+    if (problem !== null) printError(`${model.name}, ${scenario}: ${problemLine(problem)}`);
   return worstOf(results.map(statusOf));
 };
 

@@ -24,6 +24,7 @@ import {
   writePage,
 } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
+import { printError } from "../print-error.ts";
 
 /** The flags of `gallery`, as parsed by `commander`. */
 export interface GalleryFlags extends OutFlags {
@@ -42,7 +43,7 @@ export const runGallery = async (
   const found = isReproduced ? await discardingOnError(destination, () => findAll(bugs)) : [];
   if (found === null) {
     destination?.discard();
-    process.stderr.write("strategos: stopped before all bugs were reproduced\n");
+    printError("stopped before all bugs were reproduced");
     return 3;
   }
   const document = { version: 1, bugs: isReproduced ? found.map(withReproduction) : bugs };

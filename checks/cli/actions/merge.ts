@@ -2,19 +2,18 @@
 import { UsageError } from "../../base/errors.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
 import { AllDocument } from "../../reports/documents/all-document.ts";
-import type { RerunCommand } from "../../reports/reporters/reporter.ts";
-import { commandLine } from "../../base/command-line.ts";
 import { statusOfAll, type ExitStatus } from "../exit-status.ts";
 import { mergeReports, type Part } from "../../analyses/suite/merge-reports.ts";
 import { decodedAs, readJson } from "../input/json-file.ts";
 import { outputIn } from "../output/outputs.ts";
 import type { ReporterFlags } from "../input/reporter-flags.ts";
 import { findDeadRules, withRuleSources, markVacuous } from "../../analyses/suite/dead-rules.ts";
+import { checkCommand } from "../../reports/text/command-lines.ts";
 
 export const runMerge = (files: readonly string[], flags: ReporterFlags): ExitStatus => {
   // Read the inputs first, so that an invalid one leaves no output folder behind.
   const { models, isSharded, interrupted, nightly } = mergeReports(files.map(readPart));
-  const output = outputIn(flags, again);
+  const output = outputIn(flags, (check) => checkCommand(check.module ?? check.model, check));
   const results: CheckResult[] = [];
   for (const [model, own] of models) {
     for (const result of own) output.print(output.onResult(result, null));
@@ -34,13 +33,6 @@ export const runMerge = (files: readonly string[], flags: ReporterFlags): ExitSt
   output.end(report);
   return statusOfAll(report);
 };
-
-const again: RerunCommand = ({ module, model, scenario, bug }) =>
-  commandLine(
-    "check",
-    module ?? model,
-    ...(bug === null ? ["--scenario", scenario] : ["--bug", bug]),
-  );
 
 const readPart = (file: string): Part => {
   const read = readJson(file);

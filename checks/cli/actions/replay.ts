@@ -9,12 +9,12 @@ import { replay, type Replay } from "../../replay.ts";
 import { counted } from "../../base/counted.ts";
 import { sanitize, jsonText, paint, wrapped } from "../../reports/text/terminal.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { print } from "../../model/schema/print.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { loadModel, type Loaded } from "../input/load-model.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { readTrace, type TraceFile } from "../input/trace-file.ts";
 import { checkFolder, writeCheck } from "../output/trace-files.ts";
+import { parametersText } from "../../reports/text/bounds-text.ts";
 
 export interface ReplayFlags extends OutFlags {
   readonly model?: string;
@@ -118,7 +118,7 @@ const replayText = (
   { outcome, length, reason, story }: Replay,
   sameModel: boolean,
 ): string => {
-  const given = Object.entries(parameters).map(([name, value]) => `${name} = ${print(value)}`);
+  const given = parametersText(parameters);
   const variant = bug === null ? "" : `, bug ${bug}`;
   const what = sanitize(`${model}, scenario ${scenario}${variant}; ${given.join("; ")}`);
   const still = outcome === "violates";

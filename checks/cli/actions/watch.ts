@@ -10,7 +10,7 @@ import { UsageError } from "../../base/errors.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { progressLine } from "../../reports/terminal/progress.ts";
 import { sanitize } from "../../reports/text/terminal.ts";
-import { exitWith } from "../process-exit.ts";
+import { exitWith, INTERRUPTED, TERMINATED } from "../process-exit.ts";
 import { onInterrupt } from "../explore.ts";
 import { isPath } from "../input/load-model.ts";
 import { ABSENT, sourcesOf, stampOf } from "../input/module-files.ts";
@@ -20,9 +20,6 @@ import { ABSENT, sourcesOf, stampOf } from "../input/module-files.ts";
  * all file systems emit change events.
  */
 const PERIOD_MS = 150;
-
-/** Exit statuses of a process ended by SIGINT and by SIGTERM: 128 + the signal's number. */
-const [INTERRUPTED, TERMINATED] = [130, 143];
 
 /**
  * Repeats the check until Ctrl-C, and returns the exit status of the last one.

@@ -1,6 +1,6 @@
 /** The command-line options of `simulate`. */
 import type { Command } from "commander";
-import { addParameters, addTrace, scenarioOption, wholeOnce } from "../input/options.ts";
+import { addParameters, addTrace, scenarioOption, wholeOnce, modelHelp } from "../input/options.ts";
 import type { SimulateFlags } from "../actions/simulate.ts";
 import { asTyped, collected, once, seconds } from "../input/values.ts";
 
@@ -18,10 +18,7 @@ export const addSimulate = (program: Command, done: (status: number) => void): v
   const command = program
     .command("simulate")
     .description("run random schedules on a model that is too large to explore")
-    .argument(
-      "<MODEL>",
-      "the name of a catalogue model, or the path of a module that exports a model",
-    )
+    .argument("<MODEL>", modelHelp)
     .option(...scenarioOption)
     .option("--bug <B>", "enable this bug in the model", once("--bug", asTyped))
     .option("--property <P>", "check only this property; may be repeated", collected);

@@ -1,6 +1,6 @@
 /** Formats the standard-error message for an invalid model or an unexpected result. */
 import type { CheckReport } from "../../results/report.ts";
-import { sanitize } from "../../reports/text/terminal.ts";
+import { errorLine } from "../print-error.ts";
 
 /**
  * Whether both output streams go to a terminal. Then a message in the report need not be repeated
@@ -13,4 +13,4 @@ export const checkErrorText = (
   { model, scenario, bug }: Pick<CheckReport, "model" | "scenario" | "bug">,
   difference: string,
   what = `${model}, ${bug ?? scenario}`,
-): string => `${sanitize(`strategos: ${what}: ${difference}`)}\n`;
+): string => errorLine(`${what}: ${difference}`);

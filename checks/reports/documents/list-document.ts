@@ -2,8 +2,8 @@
 import { Schema as S } from "@effect/schema";
 import { UNLIMITED } from "../text/terminal.ts";
 import { count, JsonValue } from "./trace-document.ts";
+import { NETWORKS } from "../../model/network-kinds.ts";
 
-const NETWORKS = ["bag", "set", "fifo", "queue", "latest"] as const;
 const Amount = S.Union(count, S.Literal(UNLIMITED));
 const Sides = S.Struct({ times: Amount, sides: S.Array(S.Array(S.String)) });
 const Limits = S.Record({ key: S.String, value: Amount });

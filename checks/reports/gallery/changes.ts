@@ -4,7 +4,7 @@ import { locateRules } from "../../base/host/locate.ts";
 import { print } from "../../model/schema/print.ts";
 import { excerptsOf } from "../page/excerpts.ts";
 import type { FamousBug as Schema } from "../documents/gallery-document.ts";
-import { boundsOf } from "../text/bounds-text.ts";
+import { boundsOf, parametersText } from "../text/bounds-text.ts";
 
 export type FamousBug = typeof Schema.Type;
 
@@ -105,10 +105,7 @@ const scenarioText = (
   const own = [...parametersIn(model, name)].filter(
     ([parameter, value]) => others.has(parameter) && print(others.get(parameter)) !== print(value),
   );
-  const lines = [
-    ...own.map(([parameter, value]) => `${parameter} = ${print(value)}`),
-    ...boundsOf(model, name),
-  ];
+  const lines = [...parametersText(Object.fromEntries(own)), ...boundsOf(model, name)];
   return plain([`${name}:`, ...lines.map((line) => `  ${line}`)].join("\n"));
 };
 

@@ -2,8 +2,7 @@
 import type { Violation } from "../../semantics/traces/recorded.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckReport, Counterexample, Json } from "../../results/report.ts";
-import { print } from "../../model/schema/print.ts";
-import { boundsOf } from "../text/bounds-text.ts";
+import { boundsOf, parametersText } from "../text/bounds-text.ts";
 import { sanitize } from "../text/terminal.ts";
 import { titleOf } from "../text/titles.ts";
 import type { Excerpts, TracePage, TraceView } from "./document.ts";
@@ -63,10 +62,7 @@ export type TraceSubject = Pick<CheckReport, "model" | "scenario" | "bug" | "par
 const boundsTexts = (
   parameters: Readonly<Record<string, Json>>,
   bounds: readonly string[],
-): readonly string[] => [
-  ...Object.entries(parameters).map(([name, value]) => `${sanitize(name)} = ${print(value)}`),
-  ...bounds.map(sanitize),
-];
+): readonly string[] => [...parametersText(parameters).map(sanitize), ...bounds.map(sanitize)];
 
 /**
  * Returns source excerpts of all rules that fire in the traces, and of the properties that the

@@ -13,7 +13,8 @@ import { secondsText } from "../text/numbers.ts";
 import { stopText } from "../text/limits.ts";
 import { counted, grouped } from "../../base/counted.ts";
 import type { ArgumentStep, Condition, ScenesResult } from "../page/document.ts";
-import { messageText } from "../trace/message-text.ts";
+import { messageText, truthText } from "../trace/message-text.ts";
+import { parametersText } from "../text/bounds-text.ts";
 
 export const subjectOf = ({ cases }: ScenesReport): string =>
   cases === null ? "runs (scenes) that nodes cannot distinguish" : "all traitor behaviours";
@@ -21,7 +22,7 @@ export const subjectOf = ({ cases }: ScenesReport): string =>
 export const NOT_MINIMAL = "the number of lies may not be minimal";
 
 export const boundsOf = ({ parameters }: ScenesReport): readonly string[] => [
-  ...Object.entries(parameters).map(([name, value]) => `${name} = ${print(value)}`),
+  ...parametersText(parameters),
   "synchronous rounds",
 ];
 
@@ -147,17 +148,7 @@ export const valueText = (value: Json): string =>
 
 export const lieText = ({ from, to, message, truth }: ReportedLie): string => {
   const said = message === null ? "nothing" : messageText(message);
-  const loyal = truth === null ? "nothing" : truthText(truth, message);
-  return `${from} tells ${to} ${said}; a loyal node would say ${loyal}`;
-};
-
-/** Renders the message that a loyal node would send; omits its tag if the lie has the same tag. */
-const truthText = (
-  truth: NonNullable<ReportedLie["truth"]>,
-  said: ReportedLie["message"],
-): string => {
-  const text = messageText(truth);
-  return truth.tag === said?.tag && text !== truth.tag ? text.slice(truth.tag.length + 1) : text;
+  return `${from} tells ${to} ${said}; a loyal node would say ${truthText(truth, message)}`;
 };
 
 export const conditionsOf = ({ givers, readers }: ScenesReport): readonly Condition[] => {

@@ -13,6 +13,7 @@ import { sanitizeReport } from "../text/sanitize-report.ts";
 import { aligned, sanitizeDeep, paint, wrapped, type Style } from "../text/terminal.ts";
 import { missingTracesText, type RequestedTraces } from "./missing-traces.ts";
 import { caveatNotes, qualifiersOf } from "../text/caveats.ts";
+import { parametersText } from "../text/bounds-text.ts";
 
 /** Rendering options, and context that the check report does not contain. */
 export interface CheckTextOptions {
@@ -73,9 +74,7 @@ const titleOf = (
 };
 
 const boundsOf = (report: CheckReport, { bounds }: CheckTextOptions): readonly string[] => {
-  const given = Object.entries(report.parameters).map(
-    ([name, value]) => `${name} = ${print(value)}`,
-  );
+  const given = parametersText(report.parameters);
   const adversary = adversaryText(report);
   const label = adversary.length === 0 ? "bounds  " : "bounds     ";
   return [wrapped(label, [...given, ...bounds].join("; ")), ...adversary];

@@ -2,12 +2,12 @@
 import type { LimitOptions } from "../../results/report.ts";
 import { match } from "ts-pattern";
 import type { ConformResult, Random } from "../../results/conform-report.ts";
-import { print } from "../../model/schema/print.ts";
 import { differenceText } from "./conform-difference.ts";
 import { secondsText } from "../text/numbers.ts";
 import { stopText } from "../text/limits.ts";
 import { counted } from "../../base/counted.ts";
 import { sanitize, sanitizeDeep, paint, wrapped } from "../text/terminal.ts";
+import { parametersText } from "../text/bounds-text.ts";
 
 /** Rendering options, and context that the conformance result does not contain. */
 export interface ConformTextOptions {
@@ -41,9 +41,7 @@ export const conformText = (result: ConformResult, surroundings: ConformTextOpti
   const name = sanitizeDeep(result.scenario);
   const row = wrapped(`  ${name.padEnd(options.width)}  `, rowOf(result, options));
   if (result.difference === null) return `${row}\n`;
-  const given = Object.entries(result.parameters).map(
-    ([parameter, value]) => `${sanitizeDeep(parameter)} = ${print(value)}`,
-  );
+  const given = parametersText(result.parameters).map(sanitize);
   const lines = [
     row,
     "",

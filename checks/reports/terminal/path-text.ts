@@ -1,9 +1,9 @@
 /** Renders the trace of `replay --path` for a terminal. */
-import { print } from "../../model/schema/print.ts";
 import type { Followed } from "../../analyses/simulate/follow.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 import { sanitizeReport } from "../text/sanitize-report.ts";
 import { sanitize, paint, wrapped } from "../text/terminal.ts";
+import { parametersText } from "../text/bounds-text.ts";
 
 interface PathTextOptions {
   readonly inRounds: boolean;
@@ -15,7 +15,7 @@ export const pathText = (
   { model, scenario, bug, parameters, outcome, property, trace, notChecked = [] }: Followed,
   { inRounds, bounds }: PathTextOptions,
 ): string => {
-  const given = Object.entries(parameters).map(([name, value]) => `${name} = ${print(value)}`);
+  const given = parametersText(parameters);
   const variant = bug === null ? "" : `, with the bug ${bug}`;
   const name = property ?? "";
   const words = {

@@ -1,6 +1,5 @@
 /** Renders the report of `simulate` for a terminal. */
 import { match } from "ts-pattern";
-import { print } from "../../model/schema/print.ts";
 import {
   MAX_STATES,
   NOT_CHECKED_REASONS,
@@ -13,6 +12,7 @@ import { counted, grouped } from "../../base/counted.ts";
 import { sanitizeReport } from "../text/sanitize-report.ts";
 import { sanitize, sanitizeDeep, paint, wrapped } from "../text/terminal.ts";
 import { assumingText } from "../text/caveats.ts";
+import { parametersText } from "../text/bounds-text.ts";
 
 /** Rendering options, and context that the simulation report does not contain. */
 interface SimulateTextOptions {
@@ -67,7 +67,7 @@ const headOf = (
   { model, scenario, bug, parameters, random }: SimulateReport,
   { bounds, hasOtherParameters }: SimulateTextOptions,
 ): readonly string[] => {
-  const given = Object.entries(parameters).map(([name, value]) => `${name} = ${print(value)}`);
+  const given = parametersText(parameters);
   const other = hasOtherParameters ? " with other parameters" : "";
   const variant = `${other}${bug === null ? "" : `, with the bug ${bug}`}`;
   const { seed, runs, steps } = random;

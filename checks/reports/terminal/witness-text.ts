@@ -1,7 +1,6 @@
 /** Renders the report of `witness` for a terminal. */
 import type { LimitOptions } from "../../results/report.ts";
 import { match } from "ts-pattern";
-import { print } from "../../model/schema/print.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 import { secondsText } from "../text/numbers.ts";
 import { stopText } from "../text/limits.ts";
@@ -10,6 +9,7 @@ import { sanitizeReport } from "../text/sanitize-report.ts";
 import { sanitize, sanitizeDeep, paint, wrapped } from "../text/terminal.ts";
 import type { WitnessReport } from "../../results/witness-report.ts";
 import { assumingText, caveatNotes } from "../text/caveats.ts";
+import { parametersText } from "../text/bounds-text.ts";
 
 /** Rendering options, and context that the witness report does not contain. */
 interface WitnessTextOptions {
@@ -31,9 +31,7 @@ export const witnessText = (
     witness: null,
     parameters: {},
   });
-  const given = Object.entries(found.parameters).map(
-    ([name, value]) => `${sanitize(name)} = ${print(value)}`,
-  );
+  const given = parametersText(found.parameters).map(sanitize);
   const variant = bug === null ? "" : `, with the bug ${bug}`;
   const witness = found.witness && sanitizeReport(found.witness);
   const counts = `${grouped(states)} states, depth ${depth}, ${secondsText(seconds)}`;

@@ -2,6 +2,13 @@
 import { commandLine } from "../../base/command-line.ts";
 import type { Counterexample } from "../../results/report.ts";
 
+/** Returns the command that runs one check of a suite: a model's bug, or else its scenario. */
+export const checkCommand = (
+  name: string,
+  { scenario, bug }: { readonly scenario: string; readonly bug: string | null },
+): string =>
+  commandLine("check", name, ...(bug === null ? ["--scenario", scenario] : ["--bug", bug]));
+
 /** Returns the command that replays each trace by its path. Traces without a path have none. */
 export const pathLines = (
   name: string,

@@ -7,3 +7,10 @@ type Said = { readonly tag: string; readonly payload: Json };
 
 export const messageText = ({ tag, payload }: Said): string =>
   isRecord(payload) && Object.keys(payload).length === 0 ? tag : `${tag} ${print(payload)}`;
+
+/** Renders the message that a loyal node would send; omits its tag if the lie has the same tag. */
+export const truthText = (truth: Said | null, lie: Said | null): string => {
+  if (truth === null) return "nothing";
+  const text = messageText(truth);
+  return truth.tag === lie?.tag && text !== truth.tag ? text.slice(truth.tag.length + 1) : text;
+};

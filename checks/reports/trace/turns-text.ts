@@ -4,7 +4,7 @@
  */
 import type { Read, Step } from "../../results/report.ts";
 import { grouped } from "../../base/counted.ts";
-import { messageText } from "./message-text.ts";
+import { messageText, truthText } from "./message-text.ts";
 import { broadcastsOf, changesText, placesOf, sendsOf } from "./phrases.ts";
 import type { StepDescriber } from "./swimlane/swimlane.ts";
 import { paint, NO_BREAK_SPACE, nonBreaking, unbrokenIfShort } from "../text/terminal.ts";
@@ -91,10 +91,4 @@ const lieText = ({ lie, message, truth }: Read): string => {
   if (!lie) return "";
   const loyal = `${nonBreaking("a loyal node would say")} ${unbrokenIfShort(truthText(truth, message))}`;
   return `  ${paint("bad", nonBreaking("<< LIE:"))} ${loyal}`;
-};
-
-export const truthText = (truth: Read["truth"], said: Read["message"]): string => {
-  if (truth === null) return "nothing";
-  const text = messageText(truth);
-  return truth.tag === said?.tag && text !== truth.tag ? text.slice(truth.tag.length + 1) : text;
 };

@@ -4,9 +4,8 @@ import { actorsOf } from "../../semantics/explanation/causality.ts";
 import { FAULTS } from "../../semantics/actions.ts";
 import type { Counterexample, Step, Why } from "../../results/report.ts";
 import { listed } from "../text/listed.ts";
-import { messageText } from "./message-text.ts";
+import { messageText, truthText } from "./message-text.ts";
 import { sentenceOf } from "./steps-text.ts";
-import { truthText } from "./turns-text.ts";
 
 /**
  * Maximum number of changes of a property's truth value to list; those in the middle are elided.
