@@ -94,9 +94,9 @@ export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitSta
     });
     process.stdout.write(checkText(report, textOptions) + (saved?.text ?? ""));
   }
-  drawing?.write(report);
   if (report.problem !== null && (flags.json || !isOneTerminal()))
     process.stderr.write(checkErrorText(report, problemLine(report.problem)));
+  drawing?.write(report);
   return statusOf(report, differences);
 };
 

@@ -27,14 +27,21 @@ export const drawingIn = (file: string, force: boolean): Drawing => {
   return {
     options: { onGraph: (graph) => void (drawn = graph) },
     write: (report) => {
-      if (drawn === null)
-        throw new UsageError(
-          `--dump: ${grouped(report.states)} states cannot be drawn; needs a search of at most ` +
-            `${grouped(MAX_DRAWN)} states`,
-        );
+      if (drawn === null) throw new UsageError(`--dump: ${whyNotDrawn(report)}`);
       const title = [report.model, report.scenario, ...(report.bug === null ? [] : [report.bug])];
       const write = existsSync(file) && force ? replaceFile : createFile;
       attempt("--dump", () => write(file, dotText(title.join(" "), drawn!)));
     },
   };
+};
+
+const whyNotDrawn = ({ problem, method, states }: CheckReport): string => {
+  if (problem !== null) return "no state graph: the model is invalid";
+  if (method === "composition")
+    return "no state graph: composition builds none; use --method search";
+  if (states === 0) return "no state graph: no state was explored";
+  return (
+    `${grouped(states)} states cannot be drawn; ` +
+    `needs a search of at most ${grouped(MAX_DRAWN)} states`
+  );
 };
