@@ -31,7 +31,7 @@ export class OrderSearch implements ResumableSearch {
   readonly #state: number;
   readonly #before: number;
   readonly #key: Uint8Array;
-  #reached = 0;
+  #reached = -Infinity;
   #steps = 0;
 
   constructor(precedence: PrecedenceOrder, machine: Machine) {
