@@ -5,7 +5,7 @@ const COMMANDS: Readonly<Record<string, string>> = {
   simulate: "simulation sim fuzz random",
   replay: "trace play reproduce rerun",
   witness: "reach cover find",
-  conform: "conformance compare refine",
+  conform: "conformance refine",
   init: "new create generate scaffold",
   linearize: "linearise linearizable linearizability history histories jepsen knossos porcupine",
   list: "ls models catalog catalogue show info",

@@ -6,6 +6,7 @@ import { groupedBy } from "../../base/grouped.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
 import { print } from "../../model/schema/print.ts";
 import { defaultTimeout, type BoundsOptions } from "../../analyses/bounds/bounds.ts";
+import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
 import { listed } from "../text/listed.ts";
 import { boundsOf } from "../text/bounds-text.ts";
 import { liesText, secondsText } from "../text/numbers.ts";
@@ -219,7 +220,8 @@ const TOO_FEW_LOYAL = "n/a: fewer than two loyal nodes, so agreement is trivial"
 const NOT_ALLOWED = "n/a: the model does not allow these values together";
 const INTERRUPTED = "interrupted: not started or not finished; a counterexample may not be minimal";
 const UNKNOWN =
-  "unknown: stopped at a limit, or skipped since traitors have more than 2,000,000 strategies";
+  "unknown: stopped at a limit, or skipped since traitors have more than " +
+  `${grouped(MAX_SEARCHED_STRATEGIES)} strategies`;
 
 const agreementOf = (cells: readonly Cell[], differing: number, bug: string | null): string => {
   // A prediction of "n/a" predicts nothing, so a checked cell neither confirms nor refutes it.

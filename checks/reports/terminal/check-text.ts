@@ -2,7 +2,6 @@
 import { match } from "ts-pattern";
 import { isWitnessKind, isLiveness } from "../../model/kinds.ts";
 import type { LimitOptions, CheckReport, PropertyReport } from "../../results/report.ts";
-import { print } from "../../model/schema/print.ts";
 import { adversaryText, hasTooFewLoyal } from "../text/adversary-text.ts";
 import { tracesText } from "../trace/counterexample-text.ts";
 import { coverageText } from "./coverage-text.ts";

@@ -116,7 +116,10 @@ export const evidenceOf = ({
       ...disagreement,
       cause: `the network is partitioned after ${counted(disagreement.after, "step")}`,
     },
-    betrayal && { ...betrayal, cause: `${counted(betrayal.traitors, "server")} lie` },
+    betrayal && {
+      ...betrayal,
+      cause: `${counted(betrayal.traitors, "server")} ${betrayal.traitors === 1 ? "lies" : "lie"}`,
+    },
   ].filter((one) => one !== null);
   return [
     briefText(sanitizeReport(run), { title, end: paint("good", "decides") }, false),
