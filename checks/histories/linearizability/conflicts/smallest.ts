@@ -4,7 +4,6 @@ import { byInvocation, type Operation, type HistorySpec } from "../history.ts";
 import { fastPathVerdict, searchFor } from "../dispatch.ts";
 import { Budget } from "./budget.ts";
 import { ConflictsBySize } from "./by-size.ts";
-import { shrinkConflict } from "./shrink.ts";
 import { Subsets } from "./subsets.ts";
 
 /** Step budget (base, and per operation) for each phase: shrinking, then exact minimization. */
@@ -86,4 +85,29 @@ const minimumOf = async (
     if (budget.isSpent) break;
   }
   return { conflict: byInvocation(known), isFewest };
+};
+
+/** Tests whether a set of operations has no valid order; null if undecided. */
+type IsConflict = (some: readonly Operation[]) => Promise<boolean | null>;
+
+/**
+ * Shrinks a conflict by delta debugging, within a budget. Unlike `ddmin`, it tries suffixes first,
+ * and makes one pass per chunk size: `minimumOf` is what establishes minimality.
+ * @param conflict ordered so that the operations most likely to matter come last.
+ */
+const shrinkConflict = async (
+  conflict: readonly Operation[],
+  isConflict: IsConflict,
+  budget: Budget,
+): Promise<readonly Operation[]> => {
+  let smallest = conflict;
+  for (let size = 1; size < smallest.length && !budget.isSpent; size *= 2)
+    if ((await isConflict(smallest.slice(-size))) === true) smallest = smallest.slice(-size);
+  for (let size = smallest.length >> 1; size > 0; size >>= 1)
+    for (let start = 0; start < smallest.length && !budget.isSpent;) {
+      const left = smallest.toSpliced(start, size);
+      if ((await isConflict(left)) === true) smallest = left;
+      else start += size;
+    }
+  return smallest;
 };
