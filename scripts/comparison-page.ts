@@ -19,6 +19,7 @@ import { comparedProtocol, type ComparedProtocol } from "../checks/analyses/comp
 import { sideBySide } from "../checks/analyses/compare/side-by-side.ts";
 import { agreements, capAndBase, leftOut } from "../models/compare.ts";
 import { catalogue, groups } from "../models/index.ts";
+import { withoutLines } from "./without-lines.ts";
 
 export const COMPARISON: string = fileURLToPath(new URL("../docs/COMPARISON.md", import.meta.url));
 
@@ -27,8 +28,8 @@ export const comparisonPage = async (): Promise<string> => {
   const modelOf = ({ model }: { readonly model: string }) =>
     catalogue.find(({ name }) => name === model)!;
   for (const agreement of agreements)
-    protocols.push(await comparedProtocol(modelOf(agreement), agreement, check));
-  const registers = await sideBySide(modelOf(capAndBase), capAndBase, check);
+    protocols.push(withoutLines(await comparedProtocol(modelOf(agreement), agreement, check)));
+  const registers = withoutLines(await sideBySide(modelOf(capAndBase), capAndBase, check));
   const paragraphs = [
     "# Agreement protocols compared",
     INTRODUCTION,
@@ -36,7 +37,7 @@ export const comparisonPage = async (): Promise<string> => {
     COLUMNS.map(([head, meaning]) => `- **${head}**: ${meaning}`).join("\n"),
     ...protocols.flatMap(assumedOf),
     SUMMARY,
-    "## Which one?",
+    "## Choosing a protocol",
     CHOICE,
     "## CAP and BASE",
     `\`${commandLine("compare", capAndBase.model)}\` shows what a register loses in a partition:`,
@@ -44,6 +45,7 @@ export const comparisonPage = async (): Promise<string> => {
     "## Not in the table",
     [...leftOut, ...notCompared()].map(leftOutText).join("\n"),
     "## The runs",
+    RUNS,
     ...protocols.flatMap(runsOf),
     "---",
     GENERATED,
@@ -57,6 +59,11 @@ const INTRODUCTION =
   "or one is partitioned away, after any step of that run. Each row links to its run. " +
   "`npx strategos compare` recomputes the table. Protocols of " +
   "[the catalogue](protocols/README.md) that are not in it are listed below, with the reason.";
+
+const RUNS =
+  "Each protocol has a shortest fault-free run to a decision, followed by a table with a column " +
+  "for each prefix of that run: ● if the servers of that row can still reach a decision after " +
+  "all others crash there, · if they cannot.";
 
 const CHOICE = tableOf(
   ["to agree on", "with crash faults", "with Byzantine faults"],

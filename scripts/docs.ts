@@ -1,13 +1,13 @@
 /**
- * Regenerates documentation: `npm run docs`. Writes `docs/CLI.md` from the help texts, and from the
- * models and their checks `docs/protocols`, the counterexamples in `test/traces`,
- * `docs/gallery.html`, `docs/SPLIT-BRAIN.md` and `docs/COMPARISON.md`. Files of removed protocols,
- * bugs and scenarios are deleted.
+ * Regenerates documentation: `npm run docs`. Writes the reference in `docs/CLI.md` from the help
+ * texts, and from the models and their checks `docs/protocols`, `docs/gallery.html`,
+ * `docs/SPLIT-BRAIN.md` and `docs/COMPARISON.md`. Pages of removed models are deleted.
  *
- * `npm run docs -- NAME...` writes only the pages and counterexamples of these models.
+ * `npm run docs -- NAME...` writes only the pages of these models.
  */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
+import type { Protocol } from "./protocol-page/protocol.ts";
 
 // Set before anything reads the width of the terminal, so that pages are the same everywhere.
 process.stdout.isTTY = false;
@@ -16,10 +16,13 @@ const { CLI_PAGE, cliPage } = await import("./command-reference.ts");
 const { COMPARISON, comparisonPage } = await import("./comparison-page.ts");
 const { GALLERY, galleryPage } = await import("./gallery-page.ts");
 const { SPLIT_BRAIN, splitBrainPage } = await import("./split-brain-page.ts");
-const { checkProtocols, PAGES, pagesOf, TRACES, tracesOf } = await import("./protocol-pages.ts");
+const { checkProtocol, indexPage, PAGES } = await import("./protocol-pages.ts");
+const { pageOf } = await import("./protocol-page/page.ts");
+const { catalogue } = await import("../models/index.ts");
 
 const names = process.argv.slice(2);
-if (names.length === 0) {
+const writesAll = names.length === 0;
+if (writesAll) {
   writeFileSync(CLI_PAGE, cliPage());
   console.log("docs/CLI.md: reference written");
 
@@ -33,19 +36,17 @@ if (names.length === 0) {
   console.log("docs/COMPARISON.md: written");
 }
 
-const protocols = await checkProtocols(undefined, names.length === 0 ? undefined : names);
-for (const [folder, end, texts] of [
-  [PAGES, ".md", pagesOf(protocols)],
-  [TRACES, ".txt", tracesOf(protocols)],
-] as const) {
-  mkdirSync(folder, { recursive: true });
-  const known = readdirSync(folder, { encoding: "utf8", recursive: true });
-  for (const name of names.length === 0 ? known : [])
-    if (name.endsWith(end) && !texts.has(name.replaceAll("\\", "/"))) rmSync(join(folder, name));
-  for (const [name, text] of texts) {
-    if (names.length > 0 && name === "README.md") continue;
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), text);
-  }
+mkdirSync(PAGES, { recursive: true });
+const protocols: Protocol[] = [];
+for (const model of catalogue.filter(({ name }) => writesAll || names.includes(name))) {
+  const protocol = await checkProtocol(model);
+  writeFileSync(join(PAGES, `${model.name}.md`), pageOf(protocol));
+  protocols.push(protocol);
 }
-console.log(`docs/protocols, test/traces: written for ${protocols.length} protocols`);
+if (writesAll) {
+  const current = new Set(catalogue.map(({ name }) => `${name}.md`));
+  for (const file of readdirSync(PAGES))
+    if (file.endsWith(".md") && !current.has(file)) rmSync(join(PAGES, file));
+  writeFileSync(join(PAGES, "README.md"), indexPage(protocols));
+}
+console.log(`docs/protocols: written for ${protocols.length} protocols`);

@@ -2,11 +2,12 @@
 import { fileURLToPath } from "node:url";
 import { check } from "../checks/index.ts";
 import { choiceOf, foundBug, fixedModelOf } from "../checks/reports/gallery/found-bug.ts";
-import type { GalleryPage } from "../checks/reports/page/document.ts";
+import type { FamousBugView, GalleryPage } from "../checks/reports/page/document.ts";
 import { pageOfGallery } from "../checks/reports/page/gallery-page.ts";
 import { gallery } from "../models/gallery.ts";
 import { catalogue } from "../models/index.ts";
 import type { Model } from "../models/language/protocol.ts";
+import { fileOf } from "./without-lines.ts";
 
 export const GALLERY: string = fileURLToPath(new URL("../docs/gallery.html", import.meta.url));
 
@@ -19,5 +20,36 @@ export const galleryPage = async (runCheck: typeof check = check): Promise<Galle
     const [model, sound] = [modelOf(famous.model), modelOf(fixedModelOf(famous))];
     found.push(foundBug({ model, sound }, famous, await runCheck(model, choiceOf(famous)))!);
   }
-  return pageOfGallery(found);
+  return withoutLineNumbers(pageOfGallery(found));
+};
+
+/**
+ * Replaces every source location by its file and the name of its rule or property.
+ * @throws Error if two different excerpts would get the same label.
+ */
+const withoutLineNumbers = (page: GalleryPage): GalleryPage => {
+  const labels = new Map(page.bugs.flatMap(labelsOf));
+  const relabelled: GalleryPage = JSON.parse(JSON.stringify(page), (_, value: unknown) =>
+    typeof value === "string" ? (labels.get(value) ?? fileOf(value)) : value,
+  );
+  const excerpts = Object.entries(page.excerpts).map(
+    ([location, { text }]) => [labels.get(location)!, { line: 0, text }] as const,
+  );
+  if (new Map(excerpts).size < excerpts.length) throw new Error("two excerpts have one label");
+  return { ...relabelled, excerpts: Object.fromEntries(excerpts) };
+};
+
+/** Labels the source locations in a bug's trace, telling a faulty rule from the correct one. */
+const labelsOf = ({ name: bug, changes, counterexample }: FamousBugView) => {
+  const { steps, why } = counterexample.trace;
+  const faulty = new Set(changes.map(([{ source }]) => source));
+  const named = [
+    ...steps.flatMap((step) => [...step.reads, step]),
+    { source: why?.source ?? null, rule: why?.property },
+  ];
+  return named.flatMap(({ source, rule }) => {
+    if (source === null) return [];
+    const version = faulty.has(source) ? `, with bug ${bug}` : "";
+    return [[source, `${fileOf(source)}:${rule}${version}`] as const];
+  });
 };

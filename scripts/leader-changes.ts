@@ -4,7 +4,8 @@
  */
 import type { check, CheckReport, Counterexample, Json, PropertyReport } from "../checks/index.ts";
 import { propertyLink } from "./protocol-page/links.ts";
-import type { Protocol, ScenarioReports } from "./protocol-page/protocol.ts";
+import type { Protocol, ScenarioReports, WitnessRun } from "./protocol-page/protocol.ts";
+import { witnessAddress } from "./protocol-page/witnesses.ts";
 import { code, tableOf } from "../checks/reports/text/markdown.ts";
 import { messageText } from "../checks/reports/trace/message-text.ts";
 import type { Model } from "../models/language/protocol.ts";
@@ -54,23 +55,17 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
 /** Names of the witnesses (`sometimes` properties) that the leader change table links to. */
 const [LOST, SAVED] = ["drops", "commits-for-another"] as const;
 
-/** A shortest run that satisfies a witness (a `sometimes` property). */
-export interface Witness {
-  readonly name: string;
-  readonly trace: Counterexample;
-}
-
 /** Finds the witness traces for the leader change table; none for models that are not in it. */
 export const witnessesOf = async (
   model: Model,
   scenarios: readonly ScenarioReports[],
   runCheck: typeof check,
-): Promise<readonly Witness[]> => {
-  const witnesses: Witness[] = [];
+): Promise<readonly WitnessRun[]> => {
+  const witnesses: WitnessRun[] = [];
   for (const name of model.name in SUBJECTS ? [LOST, SAVED] : []) {
     const { scenario } = scenarios.find(({ report }) => statusOf(report, name) === "met")!.report;
     const { counterexample } = await runCheck(model, { scenario, seek: name });
-    witnesses.push({ name, trace: counterexample! });
+    witnesses.push({ witness: name, scenario, trace: counterexample! });
   }
   return witnesses;
 };
@@ -82,12 +77,8 @@ export const statusOf = (
 ): PropertyReport["status"] | undefined =>
   properties.find((property) => property.name === name)?.status;
 
-interface Compared extends Protocol {
-  readonly witnesses: readonly Witness[];
-}
-
 /** Renders the section on leader changes as Markdown paragraphs. */
-export const leaderChangesText = (protocols: readonly Compared[]): readonly string[] => [
+export const leaderChangesText = (protocols: readonly Protocol[]): readonly string[] => [
   "## When the leader changes",
   INTRODUCTION,
   tableOf(HEADS, protocols.filter(({ witnesses }) => witnesses.length > 0).map(rowOf)).join("\n"),
@@ -110,14 +101,14 @@ const HEADS = [
   "the term in which it commits an old entry",
 ];
 
-const rowOf = (protocol: Compared): readonly string[] => {
+const rowOf = (protocol: Protocol): readonly string[] => {
   const { model, scenarios, witnesses } = protocol;
   const subject = SUBJECTS[model.name]!;
   const { keeps, number, own, entry, unit = 1 } = subject;
   const link = (text: string, witness: string): string =>
-    `[${text}](../../test/traces/${model.name}/${witness}.txt)`;
+    `[${text}](${witnessAddress(model.name, witness)})`;
   const isKept = scenarios.every(({ complete }) => statusOf(complete, keeps) === "holds");
-  const { trace } = witnesses.find(({ name }) => name === SAVED)!;
+  const { trace } = witnesses.find(({ witness }) => witness === SAVED)!;
   const leader = trace.steps.at(-1)!.state;
   const [ownTerm, entryTerm] = [
     Number(valueAt(leader, own)),
@@ -125,7 +116,7 @@ const rowOf = (protocol: Compared): readonly string[] => {
   ];
   return [
     `[${model.name}](${model.name}.md)`,
-    `${isKept ? "is kept" : "**may be lost**"}: ${propertyLink(model, keeps)} ` +
+    `${isKept ? "survives" : "**may be lost**"}: ${propertyLink(model, keeps)} ` +
       `${isKept ? "holds" : "is violated"} in [the scenarios](${model.name}.md#scenarios)`,
     `${link("may be lost", LOST)}, or ${link("committed by the next leader", SAVED)}`,
     receivedIn(trace, subject)

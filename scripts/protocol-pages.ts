@@ -1,4 +1,4 @@
-/** Generates the page and the counterexamples of every protocol in the catalogue. */
+/** Generates `docs/protocols`: checks each model of the catalogue, and renders the index. */
 import { readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -9,57 +9,26 @@ import {
   scenes,
   type BoundsReport,
   type CheckReport,
-  type Counterexample,
   type ScenesReport,
 } from "../checks/index.ts";
 import { cellCommand } from "../checks/reports/grid/cell-command.ts";
 import { gridOf, type Grid } from "../checks/reports/grid/grid.ts";
 import { indexOf } from "./protocol-page/index-page.ts";
-import { pageOf } from "./protocol-page/page.ts";
-import type { Protocol, ScenarioReports, Success } from "./protocol-page/protocol.ts";
+import type { Protocol, ScenarioReports, WitnessRun } from "./protocol-page/protocol.ts";
 import { fileNamed } from "../checks/base/host/paths.ts";
 import type { CheckRunner } from "../checks/analyses/suite/runner.ts";
 import { boundsWith } from "../checks/analyses/bounds/bounds.ts";
-import { catalogue, groups } from "../models/index.ts";
+import { groups } from "../models/index.ts";
 import type { Model } from "../models/language/protocol.ts";
-import { storyOf } from "../checks/reports/trace/story.ts";
-import { leaderChangesText, statusOf, type Witness, witnessesOf } from "./leader-changes.ts";
+import { leaderChangesText, statusOf, witnessesOf } from "./leader-changes.ts";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 
 export const PAGES: string = `${ROOT}docs/protocols/`;
-export const TRACES: string = `${ROOT}test/traces/`;
 
-/** File contents, keyed by path. */
-type Texts = ReadonlyMap<string, string>;
-
-interface CheckedProtocol extends Protocol {
-  /** Witness traces for the table in `leader-changes.ts`; empty for most protocols. */
-  readonly witnesses: readonly Witness[];
-}
-
-/**
- * Runs all checks that the protocol pages report.
- * @param runCheck `check`, or a memoised version of it.
- * @param names the models to check; all by default.
- * @param hasGrids false skips the `bounds` grids, which take as long as everything else together.
- */
-export const checkProtocols = async (
-  runCheck: typeof check = check,
-  names: readonly string[] = catalogue.map(({ name }) => name),
-  hasGrids = true,
-): Promise<readonly CheckedProtocol[]> => {
-  const protocols: CheckedProtocol[] = [];
-  for (const model of catalogue)
-    if (names.includes(model.name)) protocols.push(await protocolOf(model, runCheck, hasGrids));
-  return protocols;
-};
-
-export const pagesOf = (protocols: readonly CheckedProtocol[]): Texts =>
-  new Map([
-    ["README.md", withLeaderChanges(indexOf(byPurpose(protocols)), protocols)],
-    ...protocols.map((protocol) => [`${protocol.model.name}.md`, pageOf(protocol)] as const),
-  ]);
+/** Renders `docs/protocols/README.md`. */
+export const indexPage = (protocols: readonly Protocol[]): string =>
+  indexOf(byPurpose(protocols), leaderChangesText(protocols));
 
 const byPurpose = (protocols: readonly Protocol[]) =>
   groups.map(({ purpose, models }) => ({
@@ -67,39 +36,16 @@ const byPurpose = (protocols: readonly Protocol[]) =>
     protocols: protocols.filter(({ model }) => models.includes(model)),
   }));
 
-/** Appends the leader change table to the index, above the "generated" footer. */
-const withLeaderChanges = (index: string, protocols: readonly CheckedProtocol[]): string =>
-  index.replace(/(?=\n---\n)/, () => `\n${leaderChangesText(protocols).join("\n\n")}\n`);
-
 /**
- * Renders the counterexample of each bug and each violated scenario, as `check` prints it, and the
- * witness traces for the leader change table.
+ * Runs all checks that a model's page reports.
+ * @param runCheck `check`, or a memoised version of it.
+ * @param hasGrids false skips the `bounds` grids, which take as long as everything else together.
  */
-export const tracesOf = (protocols: readonly CheckedProtocol[]): Texts =>
-  new Map(
-    protocols.flatMap(({ model, scenarios, bugs, witnesses }) => {
-      const traceFile = (name: string, trace: Counterexample, title: string, end: string) => {
-        const story = storyOf(trace, { title, end }, model.vocabulary.synchronous === true);
-        return [`${model.name}/${name}.txt`, `${story}\n`] as const;
-      };
-      return [
-        ...[...scenarios.map(({ report }) => report), ...bugs].flatMap((report) => {
-          const { counterexample, property, bug, scenario } = report;
-          if (counterexample === null) return [];
-          return [
-            traceFile(bug ?? scenario, counterexample, "counterexample", `violates ${property}`),
-          ];
-        }),
-        ...witnesses.map(({ name, trace }) => traceFile(name, trace, "witness", `meets ${name}`)),
-      ];
-    }),
-  );
-
-const protocolOf = async (
+export const checkProtocol = async (
   model: Model,
-  runCheck: typeof check,
-  hasGrids: boolean,
-): Promise<CheckedProtocol> => {
+  runCheck: typeof check = check,
+  hasGrids = true,
+): Promise<Protocol> => {
   const file = relative(ROOT, fileNamed(`${model.name}.ts`, `${ROOT}models`));
   const scenarios: ScenarioReports[] = [];
   for (const [scenario, { nightly }] of Object.entries(model.scenarios))
@@ -159,7 +105,7 @@ const successOf = async (
   model: Model,
   scenarios: readonly ScenarioReports[],
   runCheck: typeof check,
-): Promise<Success | null> => {
+): Promise<WitnessRun | null> => {
   const reports = scenarios.map(({ report }) => report);
   const holding = reports.filter(({ verdict }) => verdict === "holds-within-bounds");
   for (const witness of Object.keys(model.properties)) {

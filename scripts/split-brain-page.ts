@@ -16,17 +16,19 @@ import {
 import failover from "../models/elections/failover.ts";
 import { catalogue } from "../models/index.ts";
 import { elections } from "../models/split-brain.ts";
+import { withoutLines } from "./without-lines.ts";
 
 export const SPLIT_BRAIN: string = fileURLToPath(
   new URL("../docs/SPLIT-BRAIN.md", import.meta.url),
 );
 
-/** @param runCheck `check`, or a memoised version of it. */
+/** @param runCheck checks the scenarios of `failover`: `check`, or a memoised version of it. */
 export const splitBrainPage = async (runCheck: typeof check = check): Promise<string> => {
   const results: PartitionedElection[] = [];
   for (const election of elections) {
     const model = catalogue.find(({ name }) => name === election.model)!;
-    results.push(await checkSplitBrain(model, election, check));
+    // Not memoised: the partitioned variants of a model all have its name, which is the cache key.
+    results.push(withoutLines(await checkSplitBrain(model, election, check)));
   }
   const paragraphs = [
     "# Split brain",
@@ -48,9 +50,10 @@ const INTRODUCTION =
   "A cluster with two leaders that do not know of each other has a split brain: each accepts " +
   "writes, and the replicas diverge. For every election protocol in [the " +
   "catalogue](protocols/README.md), the table shows how many nodes can lead simultaneously if " +
-  "the network is permanently partitioned before the election. The checker tried every order of " +
-  "messages and timers; where elections can repeat forever, it explored two of " +
-  "them. Each row links to its shortest runs. `npx strategos split-brain` recomputes the table.";
+  "the network is permanently partitioned before the election; each column gives the number of " +
+  "nodes on the two sides. The checker explored every interleaving of messages and timeouts; " +
+  "where elections can repeat forever, it bounded them to two. Each row links to its shortest " +
+  "runs. `npx strategos split-brain` recomputes the table.";
 
 const OLD_LEADER_NOTE =
   "A leader elected before the partition may stay active on the minority side for a while. With " +
@@ -67,7 +70,7 @@ const resultsTable = (results: readonly PartitionedElection[]): string => {
     ...divisions.map(leadersText).map((text) => (text === "two" ? "**two**" : text)),
     because,
   ]);
-  return tableOf(["election", ...heads, "because"], rows).join("\n");
+  return tableOf(["election", ...heads, "reason"], rows).join("\n");
 };
 
 const remediesTable = async (runCheck: typeof check): Promise<string> => {
@@ -83,7 +86,7 @@ const remediesTable = async (runCheck: typeof check): Promise<string> => {
       takesOver ? "yes" : "no",
     ]);
   }
-  const heads = ["remedy", "", "two servers write concurrently", "a standby can take over"];
+  const heads = ["scenario", "remedy", "two servers write concurrently", "a standby can take over"];
   return tableOf(heads, rows).join("\n");
 };
 

@@ -17,11 +17,8 @@ export const bugsText = (protocol: Protocol): readonly string[] =>
     ? []
     : [
         "## Bugs",
-        [
-          "Each bug is the model with one seeded defect, " +
-            "and must violate the property that it names.",
-          "No other property is checked.",
-        ].join(" "),
+        "Each bug is a mutant of the model: it has one seeded defect, which the checker must " +
+          "detect as a violation of the given property. Only that property is checked.",
         ...Object.entries(protocol.model.bugs).flatMap(([name, bug]) =>
           bugText(protocol, name, bug),
         ),
@@ -96,5 +93,5 @@ const quorumText = (quorum: object): string => {
   const [, returned] = /=>\s*([^{\s].*?),?$/.exec(text) ?? [];
   return returned === undefined
     ? `The bug uses ${linked("another quorum", quorum)}.`
-    : `With this bug, nodes are a quorum if ${linked(named(returned), quorum)}.`;
+    : `With this bug, a set of nodes is a quorum if ${linked(named(returned), quorum)}.`;
 };

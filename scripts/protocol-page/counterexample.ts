@@ -4,6 +4,8 @@ import { liesText } from "../../checks/reports/text/numbers.ts";
 import { counted } from "../../checks/base/counted.ts";
 import { block, folded, named } from "../../checks/reports/text/markdown.ts";
 import { storyOf } from "../../checks/reports/trace/story.ts";
+import type { TraceCaptions } from "../../checks/reports/trace/counterexample-text.ts";
+import { withoutLines } from "../without-lines.ts";
 import type { Protocol } from "./protocol.ts";
 
 /**
@@ -18,7 +20,7 @@ export const counterexampleText = (
   if (counterexample === null) return [];
   const inRounds = model.vocabulary.synchronous === true;
   const words = { title: "counterexample", end: `violates ${property ?? "nothing"}` };
-  const story = block("text", storyOf(counterexample, words, inRounds));
+  const story = traceBlock(counterexample, words, inRounds);
   const lines = [
     commands.of("check", model.name, ...choices),
     ...commands.again(counterexample, choices),
@@ -28,6 +30,13 @@ export const counterexampleText = (
   const summary = `Counterexample: ${cost}`;
   return [folded(summary, story).join("\n"), block("sh", lines.join("\n")).join("\n")];
 };
+
+/** Renders a trace as `check` prints it, but without line numbers, in a code block. */
+export const traceBlock = (
+  trace: Counterexample,
+  captions: TraceCaptions,
+  inRounds: boolean,
+): readonly string[] => block("text", storyOf(withoutLines(trace), captions, inRounds));
 
 /** Formats the verdict of a violated scenario: ``violates `atomicity` after 5 actions``. */
 export const violationText = (

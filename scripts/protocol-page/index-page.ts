@@ -14,8 +14,11 @@ interface Group {
   readonly protocols: readonly Protocol[];
 }
 
-export const indexOf = (groups: readonly Group[]): string =>
-  `${["# Protocols", INTRODUCTION, ...groups.flatMap(sectionOf), "---", GENERATED].join("\n\n")}\n`;
+/** @param appendix Markdown paragraphs that follow the groups. */
+export const indexOf = (groups: readonly Group[], appendix: readonly string[] = []): string => {
+  const body = [...groups.flatMap(sectionOf), ...appendix];
+  return `${["# Protocols", INTRODUCTION, ...body, "---", GENERATED].join("\n\n")}\n`;
+};
 
 const sectionOf = ({ purpose, protocols }: Group): readonly string[] => {
   const rows = protocols.map((protocol) => [
@@ -37,9 +40,12 @@ const sectionOf = ({ purpose, protocols }: Group): readonly string[] => {
 };
 
 const INTRODUCTION =
-  "The catalogue, and what the checker finds in it. Each page has the nodes, the rules with " +
-  "their sections of the paper, the properties, the scenarios with their state counts, and the " +
-  "counterexample of every bug. [One table](../COMPARISON.md) compares the agreement protocols.";
+  "The bundled models, and their model checking results. Each page gives a model's state " +
+  "variables, its rules (actions) and its properties; its [scenarios](../SCENARIOS.md) (finite " +
+  "instances) with verdicts and state counts; and its bugs (seeded defects), each with a " +
+  "counterexample. A violated scenario shows a known limit or flaw of the protocol. Other pages " +
+  "compare [the agreement protocols](../COMPARISON.md), and [the elections in a network " +
+  "partition](../SPLIT-BRAIN.md).";
 
 const linkOf = ({ model: { name } }: Protocol): string =>
   `[${escaped(sanitize(name))}](${encodeURIComponent(name)}.md)`;

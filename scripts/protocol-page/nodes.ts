@@ -24,8 +24,8 @@ const roleText = (model: Model, name: string, role: Role): readonly string[] => 
   const entries = [
     ["Receives", tagsText(role.receives, values, names)],
     ["Timers", tagsText(role.timers, values, names)],
-    ["Requests", tagsText(role.requests, values, names)],
-    ["At the end of each turn", model.vocabulary.synchronous ? code("Round") : ""],
+    ["Requests (inputs from the environment)", tagsText(role.requests, values, names)],
+    ["At the end of its turn in each round", model.vocabulary.synchronous ? code("Round") : ""],
   ];
   const [header, fields] = fieldsOf(shapeOf(role.state, values), role, names);
   const lines = entries.flatMap(([label, text]) => (text === "" ? [] : [`- ${label}: ${text}`]));
@@ -37,10 +37,10 @@ const roleText = (model: Model, name: string, role: Role): readonly string[] => 
   ].filter((paragraph) => paragraph !== "");
 };
 
-/** Formats the number of nodes of a role: `1 node.`, `2 to 3 nodes, by scenario.` */
+/** Formats the number of nodes of a role: `1 node.`, `2 to 3 nodes, depending on the scenario.` */
 const countText = (model: Model, role: string): string => {
   const range = countOf(model, role);
-  const varies = range.includes(" ") ? ", by scenario" : "";
+  const varies = range.includes(" ") ? ", depending on the scenario" : "";
   return `${range} ${range === "1" ? "node" : "nodes"}${varies}.`;
 };
 
@@ -111,8 +111,8 @@ const historyText = (model: Model): readonly string[] => {
     words,
   ]);
   return [
-    "### History",
-    "History variables (ghost state) of a run. Properties may read them; rules cannot.",
+    "### History variables",
+    "Ghost state that records the run so far. Properties may read it; rules cannot.",
     tableOf(["field", "type"], rows).join("\n"),
   ];
 };

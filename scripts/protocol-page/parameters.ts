@@ -18,7 +18,7 @@ export const parametersText = (protocol: Protocol): readonly string[] => {
   const rows = parameters.map((parameter, at) => [
     named(parameter.name),
     escaped(sanitize(parameter.range)),
-    parameter.default ? defaultText(model, parameter.name) : "none: each scenario gives it",
+    parameter.default ? defaultText(model, parameter.name) : "none: set by each scenario",
     ...(hasMeanings ? [prose(meanings[at] ?? "")] : []),
   ]);
   const heads = ["parameter", "range", "default", ...(hasMeanings ? ["meaning"] : [])];
@@ -32,8 +32,8 @@ const boundsText = ({ model, grid, commands }: Protocol): readonly string[] => {
   const axes = model.predicts === undefined || grid !== null ? null : suggestedAxes(model);
   if (axes === null) return [];
   return [
-    "Theory predicts for which values all properties hold. This checks a range of them, and " +
-      "prints a table of the verdicts:",
+    "The model predicts for which parameter values its properties hold. To check a range of " +
+      "values against that prediction:",
     block("sh", commands.of("bounds", model.name, ...axes)).join("\n"),
   ];
 };

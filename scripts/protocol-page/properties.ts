@@ -21,26 +21,30 @@ export const propertiesText = (protocol: Protocol): readonly string[] => {
   ]);
   return [
     "## Properties",
-    used.map((kind) => `- ${named(kind)}: ${KINDS[kind as Kind]}`).join("\n"),
+    used.map((kind) => `- ${named(kind)} – ${KINDS[kind as Kind]}`).join("\n"),
     ...(hasNightlyScenario(model)
       ? [`The last column gives the status in each scenario${nightlyCaveat(model)}.`]
       : []),
-    tableOf(["property", "kind", "in words", "in the scenarios"], rows).join("\n"),
+    tableOf(["property", "kind", "description", "result"], rows).join("\n"),
   ];
 };
 
 type Kind = Property["kind"];
 
+const LIVENESS = "[liveness](../LIVENESS.md)";
+
 const KINDS: Readonly<Record<Kind, string>> = {
-  always: "invariant: true in every reachable state",
-  alwaysStep: "action property: true of every transition",
-  sometimes: "witness: true in some reachable state; guards against a vacuous pass",
-  atQuiescence: "true in every quiescent state, where only a fault can still happen",
+  always: "invariant (□P): true in every reachable state",
+  alwaysStep: "action property (□[A]): true of every transition",
+  sometimes:
+    "reachability witness: *met* if true in some reachable state; guards against a vacuous pass",
+  atQuiescence: "true in every quiescent state: one in which no action is enabled, except faults",
   noDeadlock: "deadlock freedom: a run may stop only in a valid final state",
-  alwaysPossible: "from every reachable state, a goal state is reachable without further faults",
-  eventually: "liveness: eventually true in every fair run",
-  infinitelyOften: "liveness: true infinitely often in every fair run",
-  leadsTo: "liveness: in every fair run, each trigger is eventually followed by the goal",
+  alwaysPossible:
+    "possibility (AG EF P): from every reachable state, P is reachable without further faults",
+  eventually: `${LIVENESS} (◇P): eventually true in every fair run`,
+  infinitelyOften: `${LIVENESS} (□◇P): true infinitely often in every fair run`,
+  leadsTo: `${LIVENESS} (P ⇝ Q): in every fair run, P is always eventually followed by Q`,
 };
 
 /** Groups scenarios by status, the rarest first: `violated in one; holds in the others`. */
@@ -67,7 +71,7 @@ const STATUSES: Readonly<Record<PropertyReport["status"], string>> = {
   violated: "**violated**",
   met: "met",
   "not-met": "**not met**",
-  "out-of-reach": "out of reach",
+  "out-of-reach": "declared out of bounds",
   undecided: "undecided",
   unknown: "unknown",
   "not-judged": "not checked",

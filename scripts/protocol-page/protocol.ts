@@ -17,7 +17,9 @@ export interface Protocol {
   /**
    * A run in which the protocol succeeds; null if no witness is reached outside nightly scenarios.
    */
-  readonly success: Success | null;
+  readonly success: WitnessRun | null;
+  /** The runs that the index compares in its table of leader changes; none for most protocols. */
+  readonly witnesses: readonly WitnessRun[];
   /**
    * The verdict grid of `bounds`; null unless the model predicts verdicts, and has traitors or
    * declares a `grid`.
@@ -37,7 +39,7 @@ export interface ScenarioReports {
 }
 
 /** A shortest run that satisfies a witness (a `sometimes` property). */
-export interface Success {
+export interface WitnessRun {
   readonly witness: string;
   readonly scenario: string;
   readonly trace: Counterexample;

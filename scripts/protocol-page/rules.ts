@@ -1,10 +1,10 @@
-/** Renders every rule with its section of the paper, its source, and the scenarios that fire it. */
+/** Renders every rule with its section of the paper, its file, and the scenarios that fire it. */
 import type { Model } from "../../models/language/protocol.ts";
 import { isPreceding } from "../../checks/model/before-message.ts";
 import { listed } from "../../checks/reports/text/listed.ts";
 import { escaped, named, tableOf } from "../../checks/reports/text/markdown.ts";
 import { sanitize } from "../../checks/reports/text/terminal.ts";
-import { lineLink } from "./links.ts";
+import { definitionLink } from "./links.ts";
 import { hasNightlyScenario, type Protocol } from "./protocol.ts";
 
 /** Returns the "Rules" section as Markdown paragraphs. */
@@ -17,7 +17,7 @@ export const rulesText = (protocol: Protocol): readonly string[] => {
   }));
   return [
     "## Rules",
-    `The last column lists the scenarios in which a rule fires${nightlyCaveat(protocol.model)}.`,
+    `${INTRODUCTION}${nightlyCaveat(protocol.model)}.`,
     ...Object.entries(rules).flatMap(([role, table]) => {
       const written = Object.entries(table).map(([tag, rule]) => {
         return { tag, rule, what: kindOf(protocol.model, role, tag) };
@@ -29,6 +29,10 @@ export const rulesText = (protocol: Protocol): readonly string[] => {
       : ["### Joint steps: atomic across several nodes", tableText(protocol, "joint", shared)]),
   ];
 };
+
+const INTRODUCTION =
+  "A rule is a guarded atomic action: how a node handles one event. The tables give the section " +
+  "of the paper that a rule cites, and the scenarios in which it fires (action coverage)";
 
 /** Returns a clause that excludes nightly scenarios from a statement; empty if there are none. */
 export const nightlyCaveat = (model: Model): string =>
@@ -42,12 +46,12 @@ interface RuleRow {
 
 const tableText = (protocol: Protocol, role: string, written: readonly RuleRow[]): string =>
   tableOf(
-    ["event", "kind", "section", "source", "fires"],
+    ["event", "kind", "cites", "file", "fires"],
     written.map(({ tag, what, rule }) => [
       named(tag),
       what,
       rule.section === undefined ? "" : escaped(sanitize(rule.section)),
-      lineLink(rule, protocol.file),
+      definitionLink(rule, protocol.file),
       what === PRECEDING ? "with each message" : firesText(protocol, `${role}.${tag}`),
     ]),
   ).join("\n");

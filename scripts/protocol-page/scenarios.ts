@@ -29,7 +29,7 @@ export const scenariosText = (protocol: Protocol): readonly string[] => {
   const lines = Object.keys(model.scenarios).map((scenario) =>
     commands.of("check", model.name, "--scenario", scenario),
   );
-  const heads = ["scenario", "bounds", "verdict", "states", "transitions", "depth"];
+  const heads = ["scenario", "bounds", "verdict", "distinct states", "transitions", "depth"];
   return [
     "## Scenarios",
     [
@@ -45,14 +45,15 @@ export const scenariosText = (protocol: Protocol): readonly string[] => {
 };
 
 const HELD =
-  "If a scenario holds, its whole state space was explored; larger bounds are " + "not covered.";
+  "A scenario is a finite instance of the model, like a TLC configuration: parameters, a network " +
+  "and a fault budget. If it holds, its whole state space was explored; larger instances are not " +
+  "covered.";
 const STOPPED =
   "If it is violated, the search stopped there, and the counts cover the states explored so far.";
 const NIGHTLY =
-  "Slow searches run only in `check --all --nightly`; their counts are those " +
-  "that the model expects.";
-const WORDS =
-  "The terms in the bounds are defined in [the model language](../MODELS.md#scenarios).";
+  "Slow searches run only in `check --all --nightly`; for those, the table shows the results " +
+  "recorded in the model.";
+const WORDS = "[Scenarios](../SCENARIOS.md) defines the networks and faults.";
 
 const isViolated = ({ verdict }: CheckReport): boolean => verdict === "violated";
 

@@ -15,14 +15,14 @@ export const wordsOf = (shape: Shape, names: Names): string =>
   match(shape)
     .with({ kind: "literal" }, ({ values }) => literalsText(values))
     .with({ kind: "node" }, () => "a node")
-    .with({ kind: "int" }, (range) => `a whole number${fromTo(range, names)}`)
-    .with({ kind: "string" }, () => "any text")
+    .with({ kind: "int" }, (range) => `an integer${fromTo(range, names)}`)
+    .with({ kind: "string" }, () => "a string")
     .with({ kind: "struct" }, ({ fields }) => {
       return `a record ${fieldsText(fields, names)}`;
     })
     .with({ kind: "tuple" }, ({ items }) => {
       const parts = items.map((item) => wordsOf(item, names));
-      return `a list of exactly ${listed(parts)}`;
+      return `a tuple of ${listed(parts)}`;
     })
     .with({ kind: "list" }, ({ item, min, max }) => {
       return `a list of ${lengthText({ min, max }, names)}${severalOf(item, names)}`;
@@ -39,8 +39,8 @@ export const wordsOf = (shape: Shape, names: Names): string =>
 const severalOf = (shape: Shape, names: Names): string =>
   match(shape)
     .with({ kind: "node" }, () => "nodes")
-    .with({ kind: "int" }, (range) => `whole numbers${fromTo(range, names)}`)
-    .with({ kind: "string" }, () => "texts")
+    .with({ kind: "int" }, (range) => `integers${fromTo(range, names)}`)
+    .with({ kind: "string" }, () => "strings")
     .with({ kind: "struct" }, ({ fields }) => `records ${fieldsText(fields, names)}`)
     .otherwise((other) => `items, each ${wordsOf(other, names)}`);
 

@@ -23,7 +23,7 @@ const gridText = ({ model, grid, commands }: Protocol): readonly string[] =>
         `## ${capitalised(listed(grid.axes))}`,
         model.traitors === undefined
           ? "Each verdict comes from a separate search:"
-          : "Verdicts over all sets of traitors, and all messages that they can send:",
+          : "Verdicts over all sets of traitors (Byzantine nodes), and all messages that they can send:",
         gridBody(grid),
         block("sh", commands.of("bounds", model.name)).join("\n"),
       ];
@@ -36,7 +36,7 @@ const scenesText = ({ model, scenes, commands }: Protocol): readonly string[] =>
   const size = ["--nodes", print(nodes), "--traitors", print(traitors)];
   return [
     "### Whether another decision rule would work",
-    `In the smallest size that fails, ${escaped(sanitize(given))}:`,
+    `An indistinguishability argument for the smallest instance that fails, ${escaped(sanitize(given))}:`,
     folded(
       "Runs (scenes) that a node cannot distinguish",
       block("text", scenesResultText(scenes)),

@@ -13,9 +13,9 @@ describe("the command reference", () => {
 
   it("has a section for every command, and a link to it", async () => {
     const { out } = await strategos(["--help"]);
-    const listed = [...out.matchAll(/^ {2}([a-z]+) \[options\]/gm)].map(([, name]) => name);
-    expect(listed.length).toBeGreaterThan(9);
-    expect([...page.matchAll(/^### (\w+)$/gm)].map(([, name]) => name)).toEqual(listed);
+    const listed = [...out.matchAll(/^ {2}([a-z-]+) \[options\]/gm)].map(([, name]) => name);
+    expect(listed).toContain("split-brain");
+    expect([...page.matchAll(/^### ([\w-]+)$/gm)].map(([, name]) => name)).toEqual(listed);
     for (const name of listed) expect(page).toContain(`| [\`${name}\`](#${name}) |`);
   });
 });

@@ -72,7 +72,7 @@ describe("a protocol added by following CONTRIBUTING.md", () => {
     expect(printed).toMatch(/^ping +1 scenario +1 bug +CONTRIBUTING.md\n/m);
     expect(printed).toContain("as expected of scenario two-clients");
     expect(read("docs/protocols/README.md")).toContain("[ping](ping.md)");
-    expect(read("docs/protocols/ping.md")).toContain(read("test/traces/ping/does-not-wait.txt"));
+    expect(read("docs/protocols/ping.md")).toMatch(/^### does-not-wait\n[^]*^counterexample: /m);
   });
 
   it("passes the tests shared by all protocols", async () => {

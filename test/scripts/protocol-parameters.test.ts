@@ -28,6 +28,7 @@ const textOf = (changes: Partial<Model>, source = ""): readonly string[] =>
     scenarios: [],
     bugs: [],
     success: null,
+    witnesses: [],
     grid: null,
     scenes: null,
     commands: { of: commandLine, again: () => [] },
@@ -52,8 +53,8 @@ describe("the parameters on the page of a protocol", () => {
       [
         "| parameter | range | default | meaning |",
         "| --- | --- | --- | --- |",
-        "| `calls` | 1..9 | none: each scenario gives it |  |",
-        "| `wait\\|s` | 1..3 | none: each scenario gives it |  |",
+        "| `calls` | 1..9 | none: set by each scenario |  |",
+        "| `wait\\|s` | 1..3 | none: set by each scenario |  |",
         "| `twice` | 0..wait\\|s | the value of `calls` | All \\| calls. |",
       ].join("\n"),
     ]);
