@@ -13,7 +13,7 @@ export const Source = ({ place, section, excerpt }: Props) => (
   <figure class="source">
     <figcaption>
       <code>{place}</code>
-      {section === null ? null : <span class="faint">{` (${section})`}</span>}
+      {section === null ? null : <span class="faint">{` (cites ${section})`}</span>}
     </figcaption>
     {excerpt === undefined ? null : (
       <pre>

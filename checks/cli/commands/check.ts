@@ -40,7 +40,7 @@ export const addCheck = (program: Command, done: (status: number) => void): void
     .option("--continue", "continue after the first violation, to check every property")
     .option(
       "--verify-reductions",
-      "verify the reductions symmetric and countsVotes exhaustively, however long it takes",
+      "verify exhaustively that symmetry reduction and vote counting preserve the verdict",
     );
   addLimits(command);
   addOutputs(command);
@@ -82,7 +82,8 @@ const addChoices = (command: Command): Command =>
       .option("--property <P>", "check only this property; may be repeated", collected),
   ).option(
     "--method <METHOD>",
-    `${methods.join(" or ")} of sub-instances; the default depends on the model and its size`,
+    `${methods.join(" or ")}, which solves a recursive protocol from its recursive calls; ` +
+      "the default depends on the model and its size",
     once("--method", oneOf("--method", methods)),
   );
 

@@ -84,7 +84,7 @@ export const placesOfRules = (rules: readonly Pick<Step, "source">[]): readonly 
 /** Returns the distinct source locations of rules, each with the paper section that it cites. */
 export const placesOf = (rules: readonly Pick<Step, "source" | "section">[]): readonly string[] => {
   const places = rules.map(({ source, section }) => {
-    const cited = section === null ? null : `(${section})`;
+    const cited = section === null ? null : `(cites ${section})`;
     return [source, cited].filter((part) => part !== null).join(" ");
   });
   return [...new Set(places)].filter((place) => place !== "");
