@@ -5,12 +5,12 @@ import { STRESS } from "./stress-cases.ts";
 import type { Result } from "./result.ts";
 
 export interface Aim {
-  /** A `floor` has been reached and must not regress; an `aim` may not be reached yet. */
+  /** A `floor` is a performance target that must stay met; an `aim` may not be met yet. */
   readonly kind: "floor" | "aim";
   readonly name: string;
   readonly is: "at least" | "at most";
   readonly required: number;
-  /** The measured value; null if a benchmark that it depends on was skipped. */
+  /** The value measured for a performance target; null if a benchmark it needs was skipped. */
   readonly measured: number | null;
   readonly met: boolean | null;
 }
@@ -47,7 +47,8 @@ export const aimsOf = (results: readonly Result[]): readonly Aim[] => {
     atLeast("aim", 4, `million transitions per second, ${RAFT.name}`, times(rate(RAFT), 1e6)),
     atLeast("aim", 2, `million transitions per second, ${PBFT.name}`, times(rate(PBFT), 1e6)),
     atMost(1, `seconds, ${PAXOS.name}`, named(PAXOS)?.seconds),
-    // Baselines: a model of similar size, and one large enough to reach full speed.
+    // Compare each stress model with two baselines: one of similar size, and one large enough for
+    // the search to reach full speed.
     ...[SMALL, LARGE].flatMap((than) =>
       STRESS.map((of) =>
         atMost(5, `times slower than ${than.name}, ${of.name}`, times(rate(than), rate(of))),

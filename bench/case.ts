@@ -5,7 +5,7 @@ export interface Case {
   readonly model: "two-phase" | "paxos" | "raft" | "pbft" | "hub" | "chain" | "fan" | "locals";
   readonly scenario: string;
   readonly states: number;
-  /** The number of initial states plus transitions. Not compared if omitted. */
+  /** The expected number of initial states plus transitions. Not checked if omitted. */
   readonly generated?: number;
   readonly depth?: number;
   readonly when: When;

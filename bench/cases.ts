@@ -3,7 +3,7 @@ import pbft from "../models/traitors/pbft.ts";
 import type { Case } from "./case.ts";
 import { LOCAL_STATES, STRESS, STRESS_SMOKE } from "./stress-cases.ts";
 
-/** Published counts: by TLC for two-phase commit, by Stateright for Paxos. */
+/** Published state counts: by TLC for two-phase commit, by Stateright for Paxos. */
 const TWO_PHASE_3 = {
   model: "two-phase",
   scenario: "rms-3",
@@ -49,7 +49,7 @@ export const CEILING: Case = {
   ...TWO_PHASE_9,
   when: "full",
 };
-/** A SPIN case expands into one case per SPIN configuration. */
+/** A benchmark of the SPIN model checker, which is run once per SPIN configuration. */
 const SPIN: Case = {
   name: "SPIN, TwoPhase 9",
   explorer: "spin",
@@ -91,7 +91,7 @@ export const PLAIN: Case = {
   when: "always",
 };
 
-/** Replaces the larger two-phase commit cases under `--smoke`. */
+/** A small model that replaces the larger two-phase commit benchmarks under `--smoke`. */
 export const TINY: Case = { name: "TwoPhase 3", explorer: "engine", ...TWO_PHASE_3, when: "smoke" };
 export const TINY_RAFT: Case = {
   name: "Raft, 1 term",
@@ -101,7 +101,7 @@ export const TINY_RAFT: Case = {
   states: 8_356,
   when: "smoke",
 };
-/** Smoke tests: a small case for every benchmarked pair of explorer and model, except SPIN. */
+/** Smoke tests: a small benchmark for every pair of model checker and model, except SPIN. */
 const SMOKE: readonly Case[] = [
   TINY,
   { ...TINY, name: "ceiling, TwoPhase 3", explorer: "ceiling" },

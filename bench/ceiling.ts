@@ -16,7 +16,7 @@ export interface Ceiling {
   readonly states: number;
   readonly generated: number;
   readonly depth: number;
-  /** Size of rows and hash slots, the only arrays that grow with the model. */
+  /** Size of the stored states and their hash table, the only arrays that grow with the model. */
   readonly bytes: number;
 }
 
@@ -30,7 +30,7 @@ const WIDTH = 10;
 const COMMIT = 1 << (2 * WIDTH);
 const ABORT = 2 << (2 * WIDTH);
 
-/** The number of successors per batch. Most of them are already visited. */
+/** The number of successor states looked up in the visited set at once. Most are duplicates. */
 const BATCH = 2_048;
 /**
  * Maximum successors of one state: each resource manager prepares, aborts or has its Prepared
@@ -59,12 +59,12 @@ export const exploreTwoPhase = (rms: number): Ceiling => {
 };
 
 class Explorer {
-  /** The number of stored states. The initial state (all working) is a row of zeros. */
+  /** The number of stored states. The initial state is encoded as all zeros. */
   size = 1;
   generated = 1;
   readonly #rms: number;
   #rows = new Int32Array(2 << FIRST_BITS);
-  /** Hash table of visited states: row number + 1 in the low bits, hash tag above; 0 is empty. */
+  /** Hash table of visited states: state index + 1 in the low bits, hash tag above; 0 is empty. */
   #slots = new Int32Array(1 << FIRST_BITS);
   #bits = FIRST_BITS;
   readonly #batch = new Int32Array(2 * (BATCH + MAX_SUCCESSORS));
@@ -73,9 +73,9 @@ class Explorer {
   readonly #recent = new Int32Array(2 << RECENT_BITS).fill(-1);
   /** Population count of every bit set, as a lookup table. */
   readonly #counts: Uint8Array;
-  /** The number of successors in the batch. */
+  /** The number of successor states waiting to be looked up in the visited set. */
   #batchSize = 0;
-  /** Accumulates prefetched slots, so that the compiler cannot remove the reads. */
+  /** Accumulates prefetched hash table entries, so that the compiler cannot remove the reads. */
   touched = 0;
 
   constructor(rms: number) {
@@ -97,7 +97,7 @@ class Explorer {
     }
   }
 
-  /** Generates successors until the batch is full. Returns the first row that was not expanded. */
+  /** Generates successors until the batch is full. Returns the first unexpanded state's index. */
   #expand(from: number, to: number): number {
     const rows = this.#rows;
     const batch = this.#batch;
@@ -137,7 +137,7 @@ class Explorer {
         continue;
       }
       generated += rms;
-      // Committed: `high` without `low`. Aborted: both.
+      // A committed resource manager has its bit set in `high` only; an aborted one also in `low`.
       const aborts = phases >= ABORT;
       for (let rest = all & ~(aborts ? low & high : high & ~low); rest !== 0; rest &= rest - 1) {
         const rm = rest & -rest;
@@ -150,7 +150,9 @@ class Explorer {
     return row;
   }
 
-  /** Drops recent duplicates from the batch and hashes the rest. Returns the number kept. */
+  /**
+   * Drops recently seen states from a batch of successors, hashes the rest, returns their count.
+   */
   #dropRecent(): number {
     const batch = this.#batch;
     const hashes = this.#hashes;
@@ -173,8 +175,8 @@ class Explorer {
   }
 
   /**
-   * Reserves space for the whole batch. Call it before `#sift`, since rehashing overwrites
-   * `#hashes`.
+   * Reserves space for a whole batch of successor states. Call it before `#sift` hashes them, since
+   * resizing the visited set overwrites `#hashes`.
    */
   #reserve(): void {
     const rows = this.size + this.#batchSize;
@@ -190,7 +192,7 @@ class Explorer {
       this.#insertDistinct(row, Math.min(row + BATCH, this.size));
   }
 
-  /** Inserts rows that are known to be distinct into the visited set. */
+  /** Inserts states that are known to be distinct into the visited set. */
   #insertDistinct(from: number, to: number): void {
     const slots = this.#slots;
     const shift = 32 - this.#bits;

@@ -9,17 +9,19 @@ import type { Result } from "./result.ts";
 import type { BugDetection } from "./simulate.ts";
 import type { Start } from "./start.ts";
 
-/** A measurement, with the name of the case on which it was taken. */
+/** A measurement, with the name of the benchmark on which it was taken. */
 type Named<Measured> = Measured & { readonly name: string };
 
 export interface Document {
   readonly version: 2;
   readonly node: string;
-  /** The time of one independent random read of four bytes: the median over all rounds. */
+  /** The time of one independent random 4-byte memory read: the median over all repetitions. */
   readonly read: Reads;
-  /** The results in table order. Only a false `correct` (wrong counts) fails a run. */
+  /**
+   * The benchmark results in table order. Only wrong state counts (`correct: false`) fail a run.
+   */
   readonly results: readonly Result[];
-  /** A profile of the largest model by phase; null if it was skipped. */
+  /** A CPU profile of the largest model's search, by search phase; null if it was skipped. */
   readonly phases: Named<Phases> | null;
   /** Timing of an extra pass over all edges of a state graph; null if skipped. */
   readonly edges: Named<EdgePassTiming> | null;

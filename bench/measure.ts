@@ -24,8 +24,8 @@ type Found = Omit<Measurement, "peak">;
 /** Memory of typed arrays, in bytes. */
 export interface Arrays {
   /**
-   * The largest total capacity that was sampled. It includes arrays that were just replaced by
-   * larger ones, and capacity that was never written and takes no physical memory.
+   * The largest sampled total capacity of typed arrays. It includes arrays that were just replaced
+   * by larger ones, and capacity that was never written and takes no physical memory.
    */
   readonly reserved: number;
   /**
@@ -72,7 +72,8 @@ const search = async (name: string, scenario: string): Promise<Found> => {
     const now = performance.now();
     gap = Math.max(gap, now - last);
     last = now;
-    // Liveness checks keep reporting an empty frontier. A GC on each report would starve them.
+    // Liveness checks keep reporting an empty BFS frontier; collecting garbage on each such
+    // progress report would starve them.
     const isOver = frontier === 0 && held === null;
     if (!isOver && now < sampledAt + SAMPLE_INTERVAL_MS) return;
     reserved = Math.max(reserved, process.memoryUsage().arrayBuffers);

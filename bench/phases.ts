@@ -27,11 +27,12 @@ export interface Phases {
   /** Duration of the search, including the profiler's small overhead. */
   readonly seconds: number;
   /**
-   * Time per phase, in `PHASES` order; only `unmarked` and `other` if the engine has no markers.
+   * Time per search phase, in `PHASES` order; only `unmarked` and `other` if the engine's source
+   * has no phase marker comments.
    */
   readonly parts: readonly {
     readonly phase: Phase;
-    /** The phase's fraction of the search time, from 0 to 1. */
+    /** The fraction of the search time spent in one phase, such as hashing, from 0 to 1. */
     readonly share: number;
     /** Nanoseconds per transition. */
     readonly nanoseconds: number;
@@ -39,11 +40,11 @@ export interface Phases {
 }
 
 const COMPILED = fileURLToPath(new URL("..", import.meta.url));
-/** A copy of the compiled engine in which no two files share line numbers. */
+/** A compiled engine padded so that a line number in a CPU profile identifies its file. */
 const PADDED = `${COMPILED.replace(/[\\/]$/, "")}-apart`;
 const INTERVAL_MICROSECONDS = 1_000;
 
-/** Writes the line-padded copy of the engine. Returns the phase of each of its lines. */
+/** Copies the engine, padded so that line numbers are unique. Maps each to its search phase. */
 const writePaddedCopy = (): ReadonlyMap<number, Phase> => {
   rmSync(PADDED, { recursive: true, force: true });
   cpSync(COMPILED, PADDED, { recursive: true });

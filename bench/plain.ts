@@ -15,7 +15,7 @@ interface Envelope {
 }
 interface World {
   readonly states: readonly object[];
-  /** The JSON of each state, so that a step encodes only the state that it changes. */
+  /** The JSON of each node's state, so that a step encodes only the state that it changes. */
   readonly texts: readonly string[];
   /** Messages in flight, sorted and deduplicated so that equal networks have equal keys. */
   readonly network: readonly Envelope[];

@@ -1,4 +1,4 @@
-/** The result of one case: the median of its measurements. */
+/** The result of one benchmark: the median of its measurements. */
 import type { Case } from "./case.ts";
 import type { Arrays, Measurement } from "./measure.ts";
 
@@ -11,23 +11,23 @@ export interface Result {
   readonly generated: number;
   /** Levels of a breadth-first search; null for other searches. */
   readonly depth: number | null;
-  /** Whether all counts are as expected. */
+  /** Whether the benchmark's state, transition and depth counts are as expected. */
   readonly correct: boolean;
   readonly runs: number;
   readonly seconds: number;
   readonly transitionsPerSecond: number;
-  /** The time of a transition in units of one independent random read. */
+  /** The time per explored transition, in units of one independent random memory read. */
   readonly readsPerTransition: number;
   readonly peakBytes: number;
   readonly bytesPerState: number;
-  /** Typed arrays: reserved capacity, and memory held at the end. */
+  /** Bytes per state in typed arrays: reserved capacity, and memory held after the search. */
   readonly arrayBytesPerState: Arrays | null;
   readonly longestGapMs: number | null;
-  /** Whether a SPIN configuration is plain DFS, the baseline of the speed target; else null. */
+  /** Whether SPIN ran plain DFS, the baseline for the engine's speed; null if this is not SPIN. */
   readonly isDepthFirst: boolean | null;
 }
 
-/** Picks the measurement with the median time, or one with wrong counts if there is any. */
+/** Picks the measurement with the median time, or one with wrong state counts if there is any. */
 export const resultOf = (
   of: Case,
   measurements: readonly Measurement[],
@@ -64,7 +64,7 @@ export const resultOf = (
 
 const isRight = (of: Case, { verdict, states, generated, depth }: Measurement): boolean => {
   const expected = of.generated ?? generated;
-  // SPIN prints transitions with seven digits only.
+  // SPIN prints its transition count with seven digits only.
   const tolerance = of.explorer === "spin" ? expected / 1e6 : 0;
   return (
     verdict === "holds-within-bounds" &&

@@ -61,7 +61,7 @@ const isWanted = ({ name, when }: Case, { quick, smoke, only }: Options): boolea
   (when === "smoke") === smoke &&
   (smoke || when === "always" || (when === "quick") === quick);
 
-/** Runs the case in a new process, so that peak memory is measured in isolation. */
+/** Runs a benchmark in a new process, so that peak memory is measured in isolation. */
 const entryOf = (of: Case, compiled: string): Entry => ({
   of,
   isDepthFirst: null,
@@ -72,7 +72,7 @@ const entryOf = (of: Case, compiled: string): Entry => ({
   measurements: [],
 });
 
-/** One entry for each variant of SPIN. All but the first are measured once. */
+/** One benchmark per SPIN configuration. All but the first are measured only once. */
 const entriesOfSpin = (of: Case, spin: Spin | null): readonly Entry[] =>
   (spin?.variants ?? []).map((variant, index) => ({
     of: index === 0 ? of : { ...of, name: `${of.name}, ${variant.name}`, when: "full, once" },

@@ -1,11 +1,11 @@
-/** Measures which seeded bugs of the catalogue random simulation finds, and how quickly. */
+/** Measures which seeded bugs in the bundled models random simulation finds, and how quickly. */
 import { instanceOf } from "../checks/model/instance.ts";
 import { Simulation } from "../checks/analyses/simulate/simulation.ts";
 import { catalogue } from "../models/index.ts";
 import type { Model } from "../models/language/protocol.ts";
 import type { Options } from "./rounds.ts";
 
-/** The result for one bug with one seed. */
+/** How well random simulation, with one random seed, detects one seeded bug. */
 export interface BugDetection {
   /** The names of the model and the bug. */
   readonly name: string;
@@ -31,7 +31,7 @@ export const detectionsOf = ({ quick, smoke, only }: Options): readonly BugDetec
   );
 };
 
-/** Unlike `simulate`, continues after the first schedule that finds the bug. */
+/** Counts the random schedules that find a bug; unlike `simulate`, does not stop at the first. */
 export const detectionOf = (model: Model, bug: string, runs: number): BugDetection => {
   const random = { seed: SEED, steps: STEPS };
   const simulation = new Simulation(instanceOf(model, { bug }), {}, random);

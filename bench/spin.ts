@@ -17,7 +17,7 @@ export const NOT_INSTALLED =
 
 interface Variant {
   readonly name: string;
-  /** Whether this SPIN configuration is a baseline of the speed target, or only for comparison. */
+  /** Whether the engine's speed target is relative to this SPIN configuration. */
   readonly isDepthFirst: boolean;
   readonly compilerFlags: readonly string[];
   readonly verifierFlags: readonly string[];
@@ -25,7 +25,7 @@ interface Variant {
 
 const FLAGS = ["-DSAFETY", "-DNOREDUCE", "-DNOFAIR", "-DNOCLAIM", "-DXUSAFE", "-DMEMLIM=8192"];
 /**
- * Verifier flags. Paths have at most 30 steps; `-n -E` mute unreached code and invalid end states.
+ * SPIN's flags. Paths have at most 30 steps; `-n -E` mute unreached code and invalid end states.
  */
 const VERIFIER_FLAGS = ["-m1000", "-n", "-E"];
 

@@ -9,7 +9,7 @@ import type { Options } from "./rounds.ts";
 
 export interface Start {
   readonly name: string;
-  /** The median over all repetitions. */
+  /** A command's running time in seconds: the median over all repetitions. */
   readonly seconds: number;
 }
 

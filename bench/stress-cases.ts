@@ -9,13 +9,13 @@ const hub = (senders: number): Case => ({
   name: `Hub, ${senders} senders`,
   model: "hub",
   scenario: `senders-${senders}`,
-  // Each message is unsent, in flight or received; the first two have a successor.
+  // Each message is unsent, in flight or received; the first two each enable one transition.
   states: 3 ** senders,
   generated: 1 + 2 * senders * 3 ** (senders - 1),
   depth: 2 * senders + 1,
 });
 
-/** The counts of a model whose states form one path. */
+/** The expected state, transition and depth counts of a model whose states form one path. */
 const path = (states: number) => ({ states, generated: states, depth: states });
 
 const chain = (wheels: number): Case => ({
@@ -23,7 +23,8 @@ const chain = (wheels: number): Case => ({
   name: `Chain, ${wheels} digits`,
   model: "chain",
   scenario: `wheels-${wheels}`,
-  // Two states for each number (turn, turned), and one more for each carry.
+  // The odometer model has two states per number (before and after a wheel advances), and one more
+  // per carry.
   ...path(2 * 10 ** wheels - 1 + (10 ** wheels - 10) / 9),
 });
 
@@ -32,7 +33,7 @@ const fan = (width: number, hours: number): Case => ({
   name: `Fan of ${grouped(width)}`,
   model: "fan",
   scenario: `width-${width}`,
-  // Per clock value: no choice made yet, or one message in flight, or one received.
+  // States per clock value: no choice made yet, or one of `width` messages in flight or received.
   states: (1 + 2 * width) * (hours + 1),
   generated: 1 + 2 * width * (hours + 1) + (1 + 2 * width) * hours,
   depth: hours + 3,
@@ -46,13 +47,13 @@ const locals = (name: string, length: number): Case => ({
   ...path(length),
 });
 
-/** Cases with few local and many global states: they measure the search, not protocol code. */
+/** Benchmarks with few local and many global states: they measure the search, not protocol code. */
 export const STRESS: readonly Case[] = [hub(13), chain(6), fan(100_000, 12)];
 
-/** A new local state in every step: measures calls of rules, encoding and interning. */
+/** A benchmark with a new node state in every step: measures rule calls, encoding, interning. */
 export const LOCAL_STATES: Case = locals("Million", 1_000_000);
 
-/** Small versions of the stress cases, for `--smoke`. */
+/** Small versions of the stress benchmarks, for `--smoke`. */
 export const STRESS_SMOKE: readonly Case[] = [
   hub(9),
   chain(4),

@@ -35,8 +35,8 @@ export interface RunningNode {
   /** Messages that the node sends as it starts. Default: none. */
   readonly sent?: readonly Send[];
   /**
-   * Handles an event and returns the messages that the node sends. Where the model's rule is not
-   * enabled, the state must not change and nothing may be sent.
+   * Handles an event and returns the messages that the node sends. If the model's action for the
+   * event is not enabled, the state must not change and nothing may be sent.
    */
   readonly take: (event: NodeEvent) => readonly Send[];
   /** Returns the state of the node, as a value of the role's schema in the model. */

@@ -1,11 +1,13 @@
-/** Adapter helpers that map an implementation's site numbers to the model's node ids. */
+/**
+ * Helpers for conformance adapters: map an implementation's node numbers to the model's node ids.
+ */
 import type { Context, NodeId, Send } from "../models/language/protocol.ts";
 import type { Addressed, Output } from "./output.ts";
 
 interface Sites {
-  /** The model's node id for each site number. */
+  /** The model's node id for each node number of the implementation. */
   readonly ids: readonly NodeId[];
-  /** Returns the site number of a node id, or -1 for any other value. */
+  /** Returns the implementation's number for a model node id, or -1 for any other value. */
   readonly siteOf: (id: unknown) => number;
   readonly idsOf: (sites: readonly number[]) => readonly NodeId[];
 }
@@ -20,7 +22,7 @@ export const sitesOf = ({ nodes }: Context, ...roles: readonly string[]): Sites 
   };
 };
 
-/** Appends an output's records to the log, and returns its messages translated for the model. */
+/** Logs the disk writes of an implementation's step, and translates its messages for the model. */
 export const carryOut = <Message extends Addressed, Record>(
   { records, messages }: Output<Message, Record>,
   log: Record[],

@@ -51,7 +51,7 @@ export class Outbox {
     return [...this.#rows.keys()];
   }
 
-  /** Adds a message to the open transaction. It is not published before the commit. */
+  /** Adds a message to the open database transaction. It is not published before the commit. */
   write(letter: Letter): void {
     this.#drafts = [...this.#drafts, letter];
   }

@@ -30,9 +30,7 @@ export type CoordinatorRecord = "commit" | "end";
 export class Coordinator {
   readonly #participants: readonly number[];
   #phase: "idle" | "collecting" | "committed" | "aborted" | "forgotten" = "idle";
-  /**
-   * Participants whose vote (while collecting) or acknowledgement (after commit) is outstanding.
-   */
+  /** Participants whose vote, or after a commit whose acknowledgement, is still outstanding. */
   readonly #missing: Set<number>;
 
   constructor(participants: number) {
@@ -51,7 +49,7 @@ export class Coordinator {
     return this.#phase;
   }
 
-  /** Participants that have voted yes (while collecting) or acknowledged (after commit). */
+  /** Participants that have voted yes or, after a commit decision, have acknowledged it. */
   get responded(): readonly number[] {
     return this.#participants.filter((site) => !this.#missing.has(site));
   }

@@ -91,11 +91,11 @@ export class Coordinator {
 
 export class Participant {
   readonly #self: number;
-  /** The higher-numbered sites, which this participant leads if it becomes backup coordinator. */
+  /** The higher-numbered nodes, which this participant leads if it becomes backup coordinator. */
   readonly #successors: readonly number[];
   #phase: Phase = "initial";
   #leader = 0;
-  /** Sites that have neither adopted this backup coordinator's phase nor crashed. */
+  /** Nodes that have neither adopted this backup coordinator's 3PC state nor crashed. */
   #pending = new Set<number>();
 
   constructor(self: number, participants: number) {
@@ -111,7 +111,7 @@ export class Participant {
     return this.#leader;
   }
 
-  /** Sites that have adopted this backup coordinator's phase, or crashed. */
+  /** Nodes that have adopted this backup coordinator's three-phase commit state, or crashed. */
   get moved(): readonly number[] {
     return this.#isMoving ? this.#successors.filter((site) => !this.#pending.has(site)) : [];
   }

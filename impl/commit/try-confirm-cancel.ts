@@ -26,7 +26,7 @@ const reply = (to: number, kind: Reply["kind"], transaction: string): Output<Rep
 
 export type Phase = "idle" | "trying" | "confirming" | "cancelling" | "confirmed" | "cancelled";
 
-/** For each phase: the reply expected from every branch, and the phase that follows. */
+/** For each transaction phase: the reply expected from every participant, and the next phase. */
 const STEPS: Readonly<Partial<Record<Phase, readonly [Reply["kind"], Phase]>>> = {
   trying: ["reserved", "confirming"],
   confirming: ["done", "confirmed"],
@@ -35,13 +35,13 @@ const STEPS: Readonly<Partial<Record<Phase, readonly [Reply["kind"], Phase]>>> =
 
 export class Manager {
   readonly #transaction: string;
-  /** The amount that each branch must pay, by site number. */
+  /** The amount that each participant in the transaction must pay, by node number. */
   readonly #amounts: ReadonlyMap<number, number>;
   #phase: Phase = "idle";
-  /** Branches that have not yet replied in the current phase. */
+  /** Participants that have not yet replied in the current phase (try, confirm or cancel). */
   #missing: Set<number>;
 
-  /** @param amounts the amount that each branch must pay, starting with site 1 */
+  /** @param amounts the amount that each participant must pay, starting with node 1 */
   constructor(transaction: string, amounts: readonly number[]) {
     this.#transaction = transaction;
     this.#amounts = new Map(amounts.map((amount, index) => [index + 1, amount]));
@@ -49,8 +49,8 @@ export class Manager {
   }
 
   /**
-   * Recovers the phase from the log. Replies received before the crash are lost: the host must
-   * re-arm the try and retry timers, which then finish the transaction.
+   * Recovers the transaction's phase from the log. Replies received before the crash are lost: the
+   * caller must re-arm the try and retry timers, which then finish the transaction.
    */
   static recover(transaction: string, amounts: readonly number[], log: readonly Phase[]): Manager {
     const manager = new Manager(transaction, amounts);
@@ -62,7 +62,7 @@ export class Manager {
     return this.#phase;
   }
 
-  /** Branches that have sent the expected reply in the current phase. */
+  /** Participants that have sent the expected reply in the current phase of the transaction. */
   get responded(): readonly number[] {
     return [...this.#amounts.keys()].filter((site) => !this.#missing.has(site));
   }
@@ -99,7 +99,7 @@ export class Manager {
     return { records: [phase], messages: this.#calls() };
   }
 
-  /** Returns the current phase's requests to all branches that have not replied. */
+  /** Returns the pending try, confirm or cancel requests to participants that have not replied. */
   #calls(): readonly Call[] {
     const transaction = this.#transaction;
     const to = [...this.#missing];
@@ -117,7 +117,7 @@ export class Manager {
 
 type Status = "tried" | "committed" | "rollbacked" | "suspended";
 
-/** A row of the TCC fence table, keyed by transaction. */
+/** A participant's record of one try-confirm-cancel transaction: its status and amount. */
 export interface Row {
   readonly transaction: string;
   readonly status: Status;
@@ -126,11 +126,11 @@ export interface Row {
 
 export class Branch {
   readonly #deposit: number;
-  /** The fence table. A row may be deleted once no try of its transaction can still arrive. */
+  /** Each transaction's status. A row may be deleted once its try request can no longer arrive. */
   readonly #fence = new Map<string, Row>();
   readonly #sums: Record<Status, number> = { tried: 0, committed: 0, rollbacked: 0, suspended: 0 };
 
-  /** @param rows the fence table rows that the branch wrote before a restart, oldest first */
+  /** @param rows the transaction status records written before a restart, oldest first */
   constructor(deposit: number, rows: Iterable<Row> = []) {
     this.#deposit = deposit;
     for (const row of rows) this.#write(row);
@@ -173,7 +173,7 @@ export class Branch {
 
   #cancel(from: number, transaction: string): Output<Reply, Row> {
     const row = this.#fence.get(transaction);
-    // The cancel overtook its try: record it, so that the late try reserves nothing.
+    // The cancel overtook its try request: record it, so that the late try reserves no funds.
     if (row === undefined)
       return this.#enter(from, "done", { transaction, status: "suspended", amount: 0 });
     if (row.status === "tried") return this.#enter(from, "done", { ...row, status: "rollbacked" });

@@ -169,7 +169,7 @@ export class Participant {
   receive(from: number, kind: Kind): Output<Message, ParticipantRecord> {
     if (from !== COORDINATOR[0]) return NOTHING;
     if (kind === "prepare" && this.#phase === "working") return this.#enter("asked", null);
-    // Step 4, the decision. An abort can precede this site's vote if another site voted no.
+    // Two-phase commit, step 4: an abort can precede this node's vote if another node voted no.
     if (kind === "commit" && this.#phase === "uncertain") return this.#enter("commit", "ack");
     if (kind !== "abort" || this.#phase === "committed") return NOTHING;
     // The abort is logged already, but the coordinator still waits for the acknowledgement.

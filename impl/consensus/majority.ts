@@ -1,4 +1,7 @@
-/** Returns the highest value that a majority of the sites has reached; undefined without sites. */
+/**
+ * Returns the highest value, such as a log index, that a majority of the nodes has reached;
+ * undefined without nodes.
+ */
 export const reachedByMajority = (
   sites: readonly number[],
   valueOf: (site: number) => number,

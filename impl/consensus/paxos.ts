@@ -26,7 +26,7 @@ export type Content =
 
 export type Message = Addressed & Content;
 
-/** The sites of each role. A site may have several roles. */
+/** The nodes in each Paxos role. A node may have several roles. */
 export interface Cluster {
   readonly proposers: readonly number[];
   readonly acceptors: readonly number[];
@@ -92,7 +92,7 @@ export class Proposer {
     return this.#phase;
   }
 
-  /** The value to propose unless a promise reports an accepted one; null before any request. */
+  /** The value to propose unless an acceptor reports an accepted one; null before any request. */
   get value(): Value | null {
     return this.#value;
   }

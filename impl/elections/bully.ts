@@ -43,7 +43,7 @@ export class Contender {
     return this.#deputy;
   }
 
-  /** Starts an election. The host also calls this after a restart. */
+  /** Starts an election. Also call this after a restart. */
   elect(): Output<Message> {
     if (this.#greater.length === 0) return this.#lead();
     this.#leader = null;

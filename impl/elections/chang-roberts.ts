@@ -9,7 +9,7 @@ export class Station {
   readonly #own: number;
   readonly #initiates: boolean;
   #isAwake = false;
-  /** Whether this station is still a candidate: it sent its id and has seen no smaller one. */
+  /** Whether this node is still a candidate for leader: it sent its id and has seen no smaller. */
   #isCandidate = false;
   #isElected = false;
 

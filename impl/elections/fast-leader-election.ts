@@ -9,7 +9,7 @@
 import { type Addressed, NOTHING, type Output, send } from "../output.ts";
 import type { Quorums } from "./quorums.ts";
 
-/** The bounds of the exponential backoff while waiting for a notification. */
+/** The bounds of the exponential backoff while waiting for another server's vote. */
 const MIN_TIMEOUT_MS = 200;
 const MAX_TIMEOUT_MS = 60_000;
 
@@ -30,7 +30,7 @@ export interface Notification {
 }
 export type Message = Addressed & Notification;
 
-/** The empty vote, which an observer holds until it receives a vote for some server. */
+/** The empty vote, which a non-voting server holds until it receives a vote for some server. */
 export const NO_VOTE: Vote = { leader: -1, epoch: -1, zxid: -1 };
 
 export class Elector {
@@ -47,7 +47,7 @@ export class Elector {
    * `outofelection`).
    */
   readonly #settled = new Map<number, Notification>();
-  /** Whether the vote has a quorum, and the server is in the finalize wait for a better vote. */
+  /** Whether this server's vote has a quorum, and it only waits briefly in case of a better one. */
   #isFinal = false;
   #timeout_ms = MIN_TIMEOUT_MS;
 

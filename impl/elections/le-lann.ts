@@ -21,7 +21,7 @@ export class Station {
     return this.#laps !== "none";
   }
 
-  /** Whether the station's own id has returned, so that it has seen every id on the ring. */
+  /** Whether this node's own id has returned to it, so that it has seen every id on the ring. */
   get isDone(): boolean {
     return this.#laps === "over";
   }

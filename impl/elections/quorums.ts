@@ -10,7 +10,7 @@ export interface Share {
 
 export class Quorums {
   readonly #shares: ReadonlyMap<number, Share>;
-  /** The total weight of each group, omitting groups of zero weight. */
+  /** The total voting weight of each group of servers, omitting groups of zero weight. */
   readonly #groups = new Map<number, number>();
 
   constructor(shares: ReadonlyMap<number, Share>) {

@@ -9,7 +9,7 @@
  */
 import { type Addressed, NOTHING, type Output } from "../output.ts";
 
-/** Orders cluster states: by term, then by version. */
+/** Orders Elasticsearch's cluster states: by election term, then by version. */
 export interface Stamp {
   readonly term: number;
   readonly version: number;
@@ -28,7 +28,7 @@ export type Message<T> = Addressed & Content<T>;
 
 export interface Saved<T> {
   readonly term: number;
-  /** The last cluster state that this node accepted. */
+  /** The last cluster state (Elasticsearch's replicated metadata) that this node accepted. */
   readonly state: ClusterState<T>;
 }
 
@@ -48,7 +48,9 @@ export class Coordinator<T> {
   #published: ClusterState<T> | null = null;
   readonly #holders = new Set<number>();
 
-  /** @param saved the node's last durable record, or the agreed initial state of term 0 */
+  /**
+   * @param saved the node's last durable record, or the cluster's agreed initial state of term 0
+   */
   constructor(site: number, voters: readonly number[], saved: Saved<T>) {
     [this.#site, this.#voters, this.#saved] = [site, voters, saved];
   }
@@ -92,7 +94,9 @@ export class Coordinator<T> {
     );
   }
 
-  /** Publishes the next cluster state. Ignored until this master has accepted the previous one. */
+  /**
+   * Publishes the next cluster state. Ignored until this leader has itself accepted its last one.
+   */
   publish(contents: T): Effects<T> {
     const { term, state } = this.#saved;
     if (this.#published?.version !== state.version) return NOTHING;

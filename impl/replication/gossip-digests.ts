@@ -29,16 +29,18 @@ export type Content =
 export type Message = Addressed & Content;
 
 export interface Options {
-  /** The maximum number of changes per site in one gossip message. */
+  /** The maximum number of key updates per originating node in one gossip message. */
   readonly maxChanges: number;
-  /** The number of local heartbeats without an update from a site after which it is suspected. */
+  /**
+   * The number of local heartbeats without news of a node after which it is suspected to be down.
+   */
   readonly suspectAfter: number;
 }
 
 /** The gossip key that each heartbeat writes. */
 export const HEARTBEAT = "heartbeat";
 
-/** The local copy of one site's gossiped state. */
+/** The local copy of one node's gossiped key-value state. */
 interface SiteState {
   version: number;
   silence: number;
@@ -65,7 +67,7 @@ export class Gossip {
     return this.#sites.flatMap(({ changes }) => [...changes.values()]);
   }
 
-  /** Returns the number of local heartbeats since the last update from a site. */
+  /** Returns the number of local heartbeats since the last update from a node. */
   silenceOf(site: number): number {
     return this.#sites[site]?.silence ?? 0;
   }
@@ -109,8 +111,8 @@ export class Gossip {
   }
 
   /**
-   * Returns the changes newer than a digest. If they do not all fit, the oldest are sent first: a
-   * digest implies all lower versions, so a skipped change would never be requested again.
+   * Returns the updates newer than a peer's version vector. If they do not all fit, the oldest go
+   * first: a version implies all lower ones, so a skipped update would never be requested again.
    */
   #changesAfter(digest: Digest): readonly Change[] {
     return this.#sites.flatMap(({ changes }, site) => {

@@ -9,7 +9,7 @@
  */
 import { type Addressed, NOTHING, type Output, send } from "../output.ts";
 
-/** A register value with its version: a sequence number, and the writer's site as tie-breaker. */
+/** A register value with its version: a sequence number, and the writer's id as tie-breaker. */
 export interface Copy {
   readonly number: number;
   readonly by: number;
@@ -68,12 +68,12 @@ export class Coordinator {
     return this.#input !== null;
   }
 
-  /** The number of operations started so far, which also identifies the current one. */
+  /** The number of reads and writes started so far, which also identifies the current one. */
   get call(): number {
     return this.#call;
   }
 
-  /** The replicas that have responded in the current phase. */
+  /** The replicas that have responded in the current phase of a quorum read or write. */
   get responders(): ReadonlySet<number> {
     return this.#responders;
   }

@@ -43,7 +43,7 @@ export class Commander {
 export class Lieutenant {
   readonly #self: number;
   readonly #relays: number;
-  /** The other lieutenants, in ascending order. */
+  /** The other lieutenants (Byzantine Generals Problem), sorted by number. */
   readonly #peers: readonly number[];
   readonly #levels: readonly Uint8Array[];
   #decision: Order | null = null;
@@ -122,7 +122,10 @@ export class Lieutenant {
     return below[0] === ATTACK ? ATTACK : RETREAT;
   }
 
-  /** Returns a relay path's lexicographic rank among paths of its length; `NOWHERE` if invalid. */
+  /**
+   * Returns the lexicographic rank of a sequence of relaying lieutenants among those of its length;
+   * `NOWHERE` if invalid.
+   */
   #rankOf(path: readonly number[]): number {
     let rank = 0;
     for (let step = 0; step < path.length; step++) {
@@ -138,7 +141,7 @@ export class Lieutenant {
     return rank;
   }
 
-  /** Returns the relay path with a given rank, and the lieutenants that are not on it. */
+  /** Returns the sequence of relaying lieutenants with a given rank, and those not in it. */
   #pathAt(depth: number, rank: number): { path: number[]; others: number[] } {
     const indexes: number[] = [];
     let remainder = rank;
@@ -153,7 +156,7 @@ export class Lieutenant {
   }
 }
 
-/** Allocates one tree level per relay path length. Levels deeper than `peers` are empty. */
+/** Allocates the tree of relayed orders: one level per number of relays, empty beyond `peers`. */
 const levelsOf = (peers: number, relays: number): readonly Uint8Array[] => {
   const levels = [new Uint8Array(1)];
   for (let depth = 0; depth < relays; depth++)

@@ -11,7 +11,7 @@ import { type Addressed, NOTHING, type Output, send } from "../output.ts";
 export interface Block {
   /** The hash of the parent block. */
   readonly previous: string;
-  /** The site number of the miner that found the block. */
+  /** The node number of the miner that found the block. */
   readonly finder: number;
   /** The proof of work: a value that gives the block's hash enough leading zeros. */
   readonly nonce: number;

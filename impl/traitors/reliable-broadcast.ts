@@ -18,15 +18,15 @@ export interface Content {
 export type Message = Addressed & Content;
 
 export interface Group {
-  /** The number of sites, which are numbered from 0. */
+  /** The number of nodes, which are numbered from 0. */
   readonly sites: number;
-  /** The site that broadcasts. */
+  /** The node that originates the broadcast. */
   readonly source: number;
-  /** The maximum number of Byzantine sites, f. */
+  /** The maximum number of Byzantine nodes, f. */
   readonly faulty: number;
 }
 
-/** Tallies votes, keeping only the first vote of each site. */
+/** Tallies votes, keeping only the first vote of each node. */
 class Poll {
   readonly #votes = new Map<number, Value>();
   #isOver = false;
@@ -65,12 +65,12 @@ export class ReliableBroadcast {
     this.#others = everyone.filter((site) => site !== self);
   }
 
-  /** The value that this site has echoed; null if none yet. */
+  /** The value that this node has echoed in Bracha's broadcast; null if none yet. */
   get echoed(): Value | null {
     return this.#echoed;
   }
 
-  /** The value for which this site has sent `ready`, the only one it can deliver; null if none. */
+  /** The value for which this node sent Bracha's `ready`, the only one it can deliver; or null. */
   get ready(): Value | null {
     return this.#ready;
   }
@@ -80,7 +80,10 @@ export class ReliableBroadcast {
     return this.#delivered;
   }
 
-  /** The votes still needed: echoes until this site sends `ready`, readies until it delivers. */
+  /**
+   * The received votes that still matter in Bracha's broadcast: echoes until this node sends
+   * `ready`, readies until it delivers.
+   */
   get votes(): Readonly<Record<"echoes" | "readies", ReadonlyMap<number, Value>>> {
     return { echoes: this.#echoes.votes, readies: this.#readies.votes };
   }

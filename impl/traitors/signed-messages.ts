@@ -17,7 +17,7 @@ export interface Message extends Addressed {
   readonly bytes: Uint8Array;
 }
 
-/** A general's static configuration: its number and the keys. */
+/** A node's static configuration in the Byzantine Generals protocol: its number and the keys. */
 export interface GeneralConfig {
   /** A unique name for this protocol run, so that signed orders cannot be replayed in another. */
   readonly campaign: string;

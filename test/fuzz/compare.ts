@@ -25,7 +25,7 @@ export interface Comparison {
  * Transition limit of the reference explorer. Most models need a few hundred; some are infinite.
  */
 const MAX_ACTIONS = 5_000;
-/** A lower transition limit with Byzantine nodes, since each choice of them enlarges the model. */
+/** A lower transition limit for models with Byzantine nodes: each choice of them adds states. */
 const MAX_WITH_TRAITORS = 1_000;
 
 export const compare = async (
@@ -51,7 +51,8 @@ export const compare = async (
     const report = await engine(model, {
       ...(recipe.checked !== null && { properties: recipe.checked }),
       ...(recipe.continues && { goOn: true }),
-      // If the engine falls back to explicit drop actions, the state space may be infinite.
+      // If the engine has to model message loss as explicit actions, the state space may be
+      // infinite.
       ...(recipe.lossy && { maxStates: 2 * cap }),
     });
     if (report.fallbacks !== undefined) ({ system, result } = explored(withDrops(scenario, model)));
@@ -69,9 +70,10 @@ export const compare = async (
 };
 
 /**
- * Whether a difference is expected with Byzantine nodes. The engine tries only one of several
- * forged messages with the same effect. It also reports a run with the fewest lies, which may be
- * longer than the shortest one and violate a different property.
+ * Whether the engine may differ from the reference explorer because of Byzantine nodes. It tries
+ * only one of several forged messages with the same effect. It also reports a run with the fewest
+ * lies (forged messages), which may be longer than the shortest one and violate a different
+ * property.
  */
 const isExpectedWithTraitors = (
   difference: string,
@@ -81,12 +83,12 @@ const isExpectedWithTraitors = (
   /^(generated|fired):/.test(difference) ||
   (/^(length|property):/.test(difference) && (report.counterexample?.length ?? 0) >= (length ?? 0));
 
-/** Limit on the pairs of real state and shadow state that the lie-counting oracle visits. */
+/** State limit of the brute-force oracle for the fewest forged messages in a counterexample. */
 const MAX_STATE_PAIRS = 1_000;
 
 /**
- * Compares the engine's minimal number of lies with the oracle's. Skips models with features that
- * the oracle does not support.
+ * Compares the fewest forged messages that violate a property, as found by the engine and by a
+ * brute-force oracle. Skips models with features that the oracle does not support.
  */
 const differenceInLies = (
   recipe: Recipe,
@@ -112,7 +114,8 @@ const resultOf = (report: CheckReport): Omit<ReferenceResult, "kinds"> => {
   const length = counterexample?.length ?? null;
   const fired = report.rules.flatMap(({ rule, fired }) => (fired ? [rule] : []));
   const problem = report.problem === null ? "" : ` (${report.problem.message})`;
-  // The reference does not detect impossible joint steps; a metamorphic test in test/laws does.
+  // The reference explorer does not report multi-node atomic steps that are never enabled; a
+  // metamorphic test in test/laws covers that.
   const vacuity = report.vacuity.filter((reason) => !reason.includes("never happens:"));
   const isOnlyThat = verdict === "vacuous" && vacuity.length === 0;
   return {

@@ -1,9 +1,11 @@
-/** Derives the verdict, property statuses and vacuity reasons from a finished reference search. */
+/**
+ * Derives the verdict, each property's status and any vacuity from the reference explorer's search.
+ */
 import type { Property, Scenario } from "../../models/language/protocol.ts";
 import type { Pool } from "./semantics/budgets.ts";
 
 export type Properties = Readonly<Record<string, Property>>;
-/** The BFS level on which each property was first violated or met. */
+/** The BFS level on which each property was first violated or, for reachability, satisfied. */
 export type Levels = ReadonlyMap<string, number>;
 
 /**
@@ -48,7 +50,8 @@ export const conclude = (checked: Properties, scenario: Scenario, searched: Sear
     }),
   );
   const length = level === null ? null : level - 1;
-  // An incomplete search cannot establish vacuity: it might have met witnesses or used budgets.
+  // An incomplete search cannot show that a pass is vacuous: unexplored states might satisfy a
+  // reachability property or use a fault budget.
   const reasons = isComplete
     ? [
         ...unmetWitnesses(properties),
@@ -74,7 +77,7 @@ const neverChecked = (checked: Properties, { hasQuiescentState }: SearchFacts): 
       : [],
   );
 
-/** Lists the vacuity reasons of a model that cannot take a step within its bounds. */
+/** Explains why a check is vacuous when the model cannot take a step within its bounds. */
 const noStepReasons = (
   checked: Properties,
   { unused = [] }: Scenario,
@@ -93,7 +96,7 @@ const noStepReasons = (
   ];
 };
 
-/** Lists the fault budgets and limits that are never used. A budget of zero is exempt. */
+/** Lists the fault budgets and action limits that no run uses. A budget of zero is exempt. */
 const unused = ({ unused = [] }: Scenario, { pools, spent }: SearchFacts): readonly string[] => {
   const isExpected = (name: string): boolean => unused.some((listed) => listed === name);
   return pools

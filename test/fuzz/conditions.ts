@@ -1,11 +1,11 @@
-/** Builds the observation (state projection) and the predicate of a random property. */
+/** Builds a random property's predicate, and the projection of the state that it reads. */
 import type { Observation, Observed, Standing } from "../../models/language/protocol.ts";
 import type { Clause, Condition, View } from "./recipe.ts";
 import { keyOf } from "./values.ts";
 
 type Shown = Readonly<Record<string, Observed>>;
 
-/** Projects each role that the clauses mention onto the fields that they read. */
+/** Projects a global state onto the roles and fields that a random predicate reads. */
 export const observationOf = ({ clauses }: Condition): Observation => {
   const roles = [...new Set(clauses.map(({ role }) => role))];
   return Object.fromEntries(
@@ -25,8 +25,8 @@ export const observationOf = ({ clauses }: Condition): Observation => {
 const pick = ({ up, inboxEmpty }: Partial<Standing>): object => ({ up, inboxEmpty });
 
 /**
- * Projects one field; votes become a map. Members are reversed if the node is down, to test that
- * iteration order does not affect equality.
+ * Reads one state field for a property; a set of votes becomes a map. A crashed node's sets are
+ * reversed, to test that iteration order does not affect equality.
  */
 const show = (of: object, view: View): Observed => {
   const known = new Map<string, unknown>(Object.entries(of));
@@ -37,7 +37,7 @@ const show = (of: object, view: View): Observed => {
   return view === "votes" ? new Map(members.map((vote) => [vote, true])) : new Set(members);
 };
 
-/** A clause compares sets and maps by their size. */
+/** Random predicates compare sets and maps by their size. */
 const comparable = (shown: Observed | undefined): unknown =>
   shown instanceof Set || shown instanceof Map ? shown.size : shown;
 

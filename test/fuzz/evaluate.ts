@@ -66,7 +66,10 @@ const FAULTS: ReadonlySet<Kind> = new Set<Kind>([
   "partition",
   "one-way",
 ]);
-/** Whether an action is a fault. Restarts and heals are not: while enabled, a run has not ended. */
+/**
+ * Whether an action is a fault. Restarts and partition heals are not: while one is enabled, a run
+ * has not ended.
+ */
 export const isFault = ({ kind, unsent }: Action): boolean => FAULTS.has(kind) || unsent !== null;
 
 /**
@@ -79,12 +82,12 @@ export const isOptional = ({ isLossy }: System, action: Action): boolean =>
 const isUpToTraitor = ({ from, next, isInduced }: Action): boolean =>
   isInduced === true || (from !== null && isTraitor(next, from));
 
-/** Whether a state is quiescent: no mandatory action changes it. */
+/** Whether a state is quiescent: only faults, lossy deliveries or Byzantine actions change it. */
 export const isQuiescent = (system: System, world: World, actions: readonly Action[]): boolean =>
   actions.every(
     (action) => isOptional(system, action) || keyOfWorld(action.next) === keyOfWorld(world),
   );
 
-/** Whether a state is a deadlock: no mandatory action is enabled. */
+/** Whether a state is a deadlock: at most faults, lossy deliveries or Byzantine actions remain. */
 const isDeadlock = (system: System, actions: readonly Action[]): boolean =>
   actions.every((action) => isOptional(system, action));

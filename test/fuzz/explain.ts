@@ -1,7 +1,7 @@
 /** Reports a fuzzer failure: the shrunk model, and the command that reproduces it. */
 import type { Difference } from "./series.ts";
 
-/** The operations that differ between families of random models. */
+/** How the fuzzer prints, shrinks and compares one family of random models, such as synchronous. */
 export interface ModelFamily<Recipe> {
   /** The command-line options that select this family of models. */
   readonly options: string;
@@ -35,7 +35,7 @@ export const explain = async <Recipe>(
   ].join("\n");
 };
 
-/** The name of the differing field. A shrunk model must differ in a field that the original did. */
+/** Names the report field in which two checkers differ. Shrinking must preserve such a field. */
 const nameOf = (difference: string): string => difference.split(":")[0]!;
 
 /** Shrinks greedily until no simpler candidate `fails`, or the deadline passes. */
@@ -47,7 +47,7 @@ const shrink = async <Recipe>(
 ): Promise<Recipe> => {
   for (const less of simpler(recipe)) {
     if (performance.now() > end) return recipe;
-    // Try candidates sequentially: they are ordered by preference, and the first failure wins.
+    // Try the shrunk models one by one, in order of preference: the first that still fails wins.
     if (await fails(less)) return shrink(less, simpler, fails, end);
   }
   return recipe;

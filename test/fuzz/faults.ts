@@ -1,4 +1,4 @@
-/** Generates the fault budgets, failure detectors and message caps of a random model. */
+/** Generates a random model's fault budgets, failure detectors and bounds on messages. */
 import type { Faults } from "../../models/language/protocol.ts";
 import type { Prng } from "./prng.ts";
 import { nodesOf } from "./names.ts";
@@ -28,7 +28,8 @@ export const faultsPart = (prng: Prng, plan: Plan): Part => {
       ...(prng.chance(0.06) && { inFlight: prng.below(4) }),
       ...(prng.chance(0.05) && { copies: 1 + prng.below(2) }),
     },
-    // Exempt unlimited budgets from vacuity: the reference detects use only by a decrement.
+    // Let unlimited fault budgets go unused without making a pass vacuous: the reference explorer
+    // notices a budget's use only when its counter decreases.
     unused: [
       ...kinds.filter((_, at) => isUnlimited(drawn[at]![1])),
       ...(prng.chance(0.5) ? prng.some([...kinds, ...Object.keys(limits)], 0.7) : []),
@@ -38,7 +39,7 @@ export const faultsPart = (prng: Prng, plan: Plan): Part => {
 
 type Fault = keyof Faults;
 const COMMON = ["drop", "duplicate", "crash", "crash", "crashMidStep", "powerLoss"] as const;
-/** Faults that may be unlimited. The others could produce infinitely many messages. */
+/** Faults that may occur any number of times. Others could produce infinitely many messages. */
 const CAN_BE_UNLIMITED: ReadonlySet<Fault> = new Set(["drop", "crash", "restart"]);
 const PARTITIONS = ["partition", "oneWay"] as const;
 const STOPS: ReadonlySet<Fault> = new Set(["crash", "crashMidStep", "powerLoss"]);
@@ -50,7 +51,7 @@ const RESTART_PAIRS = [
   ["powerLoss", "restart"],
 ] as const;
 
-/** Picks a scenario's fault kinds, except false suspicions, which depend on its timers. */
+/** Picks the fault types of a random model, except false suspicions, which depend on its timers. */
 export const kindsOf = (prng: Prng, mayRestart: boolean): readonly Fault[] => {
   const count = prng.pick([0, 0, 0, 1, 1, 1, 2, 2, 3]);
   const some = Array.from({ length: count }, () => prng.pick([...COMMON, ...PARTITIONS]));
@@ -80,7 +81,7 @@ const budgetOf = (
 const isUnlimited = (budget: Faults[Fault]): boolean =>
   Object.values(typeof budget === "object" ? budget : { budget }).includes(Infinity);
 
-/** Lists the possible keys of a fault budget: message types or roles. */
+/** Lists the message types or roles that can each have their own budget for a fault. */
 const namesOf = (
   kind: Fault,
   { roles, heard, network }: Pick<Plan, "roles" | "heard" | "network">,
@@ -103,7 +104,7 @@ const hasCopies = (network: Recipe["network"], tag: string): boolean => {
   return kind !== "set" && kind !== "latest";
 };
 
-/** Generates a partition budget with explicit sides of one or two nodes. */
+/** Generates a budget of network partitions, each cutting off one or two listed nodes. */
 const partitionBudgetOf = (
   prng: Prng,
   roles: Recipe["roles"],

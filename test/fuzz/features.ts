@@ -10,7 +10,7 @@ import {
 } from "./recipe.ts";
 import type { ReferenceResult } from "./reference.ts";
 
-/** Maps each fault budget of a scenario to the kind of action that it enables. */
+/** Maps each fault budget of a model's configuration to the type of action that it enables. */
 const ACTIONS = {
   drop: "drop",
   duplicate: "duplicate",
@@ -138,7 +138,7 @@ const TABLE: Readonly<Record<string, (recipe: Recipe, result: ReferenceResult) =
   "500 states or more": (_, { states }) => states >= 500,
 };
 
-/** Coverage features of models with Byzantine nodes. */
+/** Lists the features that a random model with Byzantine nodes exercises, for fuzz coverage. */
 const OF_TRAITORS: typeof TABLE = {
   "one traitor": ({ traitors }) => traitors === 1,
   "two traitors": ({ traitors }) => traitors === 2,

@@ -1,4 +1,4 @@
-/** Builds a model from a recipe (its plain-data description), using only the public API. */
+/** Builds a random model from its plain-data description, using only the public API. */
 import { Schema as S } from "@effect/schema";
 import {
   add,
@@ -88,7 +88,9 @@ export const modelOf = (recipe: Recipe): Model => {
 const boundOf = (condition: Condition): Within =>
   within(observationOf(condition), verdictOf(condition));
 
-/** Builds a random property. An `alwaysStep` property requires that its predicate is stable. */
+/**
+ * Builds a random property. An action property requires that its predicate, once true, stays so.
+ */
 const propertyOf = (recipe: PropertyRecipe): Property => {
   const [observation, holds] = [observationOf(recipe), verdictOf(recipe)];
   if (recipe.kind === "alwaysStep")
@@ -140,7 +142,8 @@ const rulesOf = (recipe: Recipe, { rules }: RoleRecipe): Model["rules"][string] 
   );
 
 /**
- * Updates the history variable: counts steps, and records the node, or a peer if it changed phase.
+ * Updates the history variable: counts steps, and records the acting node, or one of its peers if
+ * the step changed the node's `phase` field.
  */
 const record: Recorder = (history, _, { self, peers, before, after }) => {
   const { fired, who } = history as typeof History.Type;
@@ -157,7 +160,7 @@ const historyOf = ({ roles, recorded }: Recipe): NonNullable<Model["history"]> =
   return { initial: { fired: 0, who: new Set() }, record: Object.fromEntries(tables) };
 };
 
-/** Keeps the partition sides that still separate some nodes after shrinking. */
+/** Keeps the network partitions that still separate some nodes after the model was shrunk. */
 const partingSides = (
   { roles }: Recipe,
   sides: readonly (readonly string[])[],
@@ -211,8 +214,8 @@ const jointStepsOf = (recipe: Recipe): NonNullable<Model["joint"]> =>
   Object.fromEntries(recipe.joint.map((joint) => [joint.name, jointStepOf(recipe, joint)]));
 
 /**
- * Builds a joint (multi-node atomic) step. Each partner reacts as if to a message from the
- * initiator; the step is disabled if any participant declines.
+ * Builds an atomic step of several nodes. Each partner reacts as if to a message from the
+ * initiator; the step is disabled if any participant's guard fails.
  */
 const jointStepOf = (recipe: Recipe, joint: JointRecipe): NonNullable<Model["joint"]>[string] => ({
   role: joint.role,
@@ -233,7 +236,10 @@ const jointStepOf = (recipe: Recipe, joint: JointRecipe): NonNullable<Model["joi
   },
 });
 
-/** Builds a partner's context, since a joint rule receives only the initiator's. */
+/**
+ * Builds the context (own id, peers) of a partner in a multi-node atomic step, whose rule receives
+ * only the initiator's.
+ */
 const partnerContext = (context: Context, self: NodeId): Surroundings => {
   const sameRole = Object.values(context.nodes).find((ids) => ids.includes(self)) ?? [];
   return { ...context, self, peers: sameRole.filter((peer) => peer !== self) } as Surroundings;

@@ -27,7 +27,8 @@ interface Successor extends SearchNode {
 }
 
 /**
- * Returns the minimal number of lies; null if nothing is violated or the state limit is exceeded.
+ * Returns the fewest forged messages that violate a property; null if nothing is violated or the
+ * state limit is exceeded.
  */
 export const minimalLies = (
   model: Model,
@@ -47,7 +48,7 @@ export const minimalLies = (
   const seen = new Set<string>();
   for (let lies = 0; now.length > 0; lies++) {
     const later: SearchNode[] = [];
-    // 0-1 BFS: successors that cost no lie are appended to this list during the iteration.
+    // 0-1 BFS: successors that need no forged message are appended to this list during iteration.
     for (const { world, shadow, isViolated } of now) {
       if (isViolated) return lies;
       const key = `${keyOfWorld(world)}\n${keyOfWorld(shadow)}`;
@@ -74,7 +75,10 @@ export const minimalLies = (
   return null;
 };
 
-/** Pairs an initial state with its shadow state, which holds the messages from and to traitors. */
+/**
+ * Pairs an initial state with a second state that simulates the Byzantine nodes as if they were
+ * correct, and holds the messages from and to them.
+ */
 const withShadow = (
   arena: Arena,
   { world, chosen }: ReturnType<typeof startsOf>[number],
@@ -107,7 +111,7 @@ const successorsOf = (
 
 const NO_FAULTS: Pick<Scenario, "faults" | "limits"> = { faults: {}, limits: {} };
 
-/** Steps of a traitor's shadow (its protocol-following copy), which cost no lie. */
+/** Steps that a Byzantine node would take if it were correct. Their sends count as truthful. */
 const shadowSteps = (
   arena: Arena,
   { world, shadow }: StatePair,
@@ -122,7 +126,10 @@ const shadowSteps = (
   }));
 };
 
-/** Steps in which a correct node receives or discards a truthful message from a traitor. */
+/**
+ * Steps in which a correct node receives or discards a message that its Byzantine sender could also
+ * have sent by following the protocol.
+ */
 const truthfulDeliveries = (
   arena: Arena,
   { world, shadow }: StatePair,
@@ -136,7 +143,8 @@ const truthfulDeliveries = (
     .map(({ next, sends }) => {
       const { state, inbox: rest } = next.cells[at]!;
       const changed = withCell(world, at, cellOf(state, cell.inbox, cell.up));
-      // Messages that the node sent to itself belong to the real state, not the shadow state.
+      // A node's messages to itself belong to the real state, not to the simulation of Byzantine
+      // nodes as correct ones.
       const left = inbox.filter((it) => rest.includes(it));
       const told = withCell(shadow, at, cellOf({}, left, cell.up));
       return {
@@ -149,8 +157,8 @@ const truthfulDeliveries = (
 };
 
 /**
- * Selects the sends addressed to traitors. Drops replies to forged messages that the traitor's role
- * has no rule for.
+ * Selects the messages sent to Byzantine nodes. Drops replies to forged messages if the Byzantine
+ * node's role has no rule for such a reply.
  */
 const toTraitors = (
   { nodes, model }: Arena,
@@ -163,8 +171,8 @@ const toTraitors = (
   });
 
 /**
- * Applies an action to the real and the shadow state. A traitor's message may be truthful even if
- * its receiver crashes while handling it.
+ * Applies an action to the real state and to the simulation of Byzantine nodes as correct ones. A
+ * Byzantine node's message may be truthful even if its receiver crashes while handling it.
  */
 const afterAction = (arena: Arena, { world, shadow }: StatePair, action: Action): Successor => {
   const { kind, node, from, tag, payload, sends, next } = action;

@@ -17,8 +17,8 @@ import { scenarioPart } from "./scenarios.ts";
 
 const MESSAGES = ["Ping", "Note", "Done"];
 /**
- * Timer and request names. `crash` tests that a limit stays separate from a same-named fault
- * budget.
+ * Names for random timers and requests. `crash` tests that the bound on an action stays separate
+ * from a fault budget of the same name.
  */
 const SPONTANEOUS = ["Tick", "Ask", "Give", "crash"];
 const KINDS: readonly FieldKind[] = [
@@ -103,7 +103,7 @@ const connectedRecipe = (prng: Prng): Omit<Recipe, "apart"> => {
 /** Generates a random asynchronous model with Byzantine nodes. */
 export const randomByzantineRecipe = (prng: Prng): Recipe => {
   const recipe = connectedRecipe(prng);
-  // Drop the padding role: each of its many nodes would be another choice of traitor.
+  // Drop the role that only pads the state: each of its many nodes could be chosen as Byzantine.
   const roles = recipe.roles.filter((role) => role !== crowd);
   const [nodes, at] = [nodesOf(roles).length, prng.below(roles.length)];
   const role = roles[at]!;
@@ -116,7 +116,7 @@ export const randomByzantineRecipe = (prng: Prng): Recipe => {
   });
 };
 
-/** An inert padding role whose many nodes widen the packed state to three or more words. */
+/** A role of many idle nodes that only widen the bit-packed state to three or more words. */
 const crowd: RoleRecipe = {
   name: "crowd",
   population: 66,
@@ -186,7 +186,8 @@ const roleOf = (plan: Plan, name: string, population: number): RoleRecipe => {
 };
 
 /**
- * Picks a role's durable fields. An unsynced counter needs both `count` and `saved` to be durable.
+ * Picks the fields that survive a crash. A counter written without fsync needs both its value
+ * (`count`) and its on-disk copy (`saved`) among them.
  */
 const durabilityOf = (
   prng: Prng,
@@ -199,7 +200,10 @@ const durabilityOf = (
   return { durable: [...new Set([...durable, ...written])], isUnsynced };
 };
 
-/** Generates a joint (multi-node) step that sends only when it uses up fuel or advances a phase. */
+/**
+ * Generates a multi-node atomic step. To keep messages finite, it sends only when it decrements a
+ * counter or advances a node's phase.
+ */
 const jointOf = (plan: Plan, roles: readonly RoleRecipe[]): JointRecipe => {
   const { prng } = plan;
   const [role, other] = [prng.pick(roles), prng.pick(roles)];

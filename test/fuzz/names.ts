@@ -1,6 +1,6 @@
-/** Naming conventions for the scenario, phases and nodes of random models. */
+/** Naming conventions for the configuration, node phases and node ids of random models. */
 
-/** The name of a random model's only scenario. */
+/** The name of a random model's only scenario (its configuration of bounds and faults). */
 export const SCENARIO = "only";
 
 export const phaseName = (phase: number): string => `p${phase}`;

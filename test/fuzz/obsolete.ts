@@ -1,7 +1,7 @@
 /**
- * Computes the largest sound `obsolete` predicate of a random model as a greatest fixpoint: all
- * pairs of local state and message where the rule declines the message in that state and all later
- * ones.
+ * Computes which messages of a random model can safely be pruned as `obsolete`, as a greatest
+ * fixpoint: all pairs of node state and message where the handler is disabled in that state and all
+ * later ones.
  */
 import type { Context, Model } from "../../models/language/protocol.ts";
 import { SCENARIO } from "./names.ts";
@@ -19,7 +19,7 @@ interface NodeGraph {
   readonly next: Map<string, Set<string>>;
 }
 
-/** Adds the largest sound `obsolete` predicate to a model; null if it has over `most` states. */
+/** Makes a model prune every message that can never be handled; null if over `most` states. */
 export const withObsolete = (model: Model, most: number): Model | null => {
   const scenario = model.scenarios[SCENARIO]!;
   const { nodes } = arenaOf(model, scenario, []);

@@ -90,8 +90,8 @@ const shrunk = ({ count = 0, saved = 0, seen = new Set(), log = [] }: Local) => 
 });
 
 /**
- * Builds a rule's sends, only to receivers whose role accepts the message type. Exception: a sender
- * whose role never sends must be Byzantine, and gets the reply regardless.
+ * Builds the messages that a step sends, only to receivers whose role accepts their type.
+ * Exception: a sender whose role never sends must be Byzantine, and gets the reply regardless.
  */
 export const sendsOf = (
   recipe: Recipe,

@@ -30,13 +30,13 @@ export interface RoleRecipe {
    */
   readonly isUnsynced: boolean;
   readonly initial: readonly StartRecipe[];
-  /** The role's reactions by event type and then by phase; may include a `Restart` handler. */
+  /** A role's transitions by event type and then by node phase; may include a `Restart` handler. */
   readonly rules: Readonly<Record<string, readonly (Reaction | null)[]>>;
 }
 
 export interface StartRecipe {
   readonly phase: number;
-  /** The initial value of `count`, if the role has that field. */
+  /** The initial value of the node's counter `count`, if its role has that field. */
   readonly count: number;
   readonly sends: readonly SendRecipe[];
 }
@@ -57,14 +57,16 @@ export type Guard = "none" | "count" | "fresh" | "quorum" | "value";
 
 export interface SendRecipe {
   readonly tag: string;
-  /** The receivers, filtered to those that accept the message. A role name means all its nodes. */
+  /**
+   * A message's receivers, limited to those that accept its type. A role name means all its nodes.
+   */
   readonly to: "self" | "sender" | "peers" | "everyone" | "twice" | (string & {});
-  /** The payload value, as an index into its domain; `copy` forwards the event's value. */
+  /** The payload, as an index into its domain; `copy` forwards the triggering event's value. */
   readonly value: number | "copy";
 }
 
 /**
- * Whether all of a role's rules update the history variable, so that one recorder covers the role.
+ * Whether all of a role's rules update the history variable, so one update function can serve all.
  */
 export const isRecordedWhole = (
   { name, rules }: RoleRecipe,
@@ -74,7 +76,7 @@ export const isRecordedWhole = (
   return tags.length > 0 && tags.every((tag) => recorded.includes(`${name}.${tag}`));
 };
 
-/** An observable field of a node or of the history variable. */
+/** A field of a node's state or of the history variable that a property can read. */
 export type View = "phase" | "up" | "inboxEmpty" | Memory | "fired" | "who";
 export interface Clause {
   /** A role name, or `history` for the history variable. */
@@ -93,13 +95,13 @@ export interface PropertyRecipe extends Condition {
   readonly kind: "always" | "alwaysStep" | "sometimes" | "atQuiescence" | "noDeadlock";
 }
 
-/** A joint (multi-node atomic) step: the reactions of the initiator and its partners, by phase. */
+/** An atomic step of several nodes: the transitions of the initiator and its partners, by phase. */
 export interface JointRecipe {
   readonly name: string;
   readonly role: string;
   readonly with: string;
   readonly partners: number | "all" | null;
-  /** The initiator's phase in which the joint step's guard is false; null if it has no guard. */
+  /** The initiator's phase in which a multi-node step's guard is false; null if it has no guard. */
   readonly barred: number | null;
   readonly node: readonly (Reaction | null)[];
   readonly partner: readonly (Reaction | null)[];
@@ -119,7 +121,10 @@ export interface Recipe {
   readonly initially: Condition | null;
   readonly network: NetworkKind | Readonly<Record<string, NetworkKind>> | null;
   readonly limits: Readonly<Record<string, number>>;
-  /** Step limit of a test role whose counter is invalid if the engine exceeds it; null omits it. */
+  /**
+   * Step limit of an extra role whose counter overflows if the engine ignores the limit; null for
+   * no such role.
+   */
   readonly meter: number | null;
   readonly faults: Faults;
   /** The number of Byzantine nodes. */

@@ -3,7 +3,7 @@ import type { Model, Observation, Scenario } from "../../models/language/protoco
 import { explore, type ReferenceResult } from "./reference.ts";
 import { keyOfWorld, systemOf, type World } from "./semantics.ts";
 
-/** Explores the model's scenario `only`, with the given scenario fields overridden. */
+/** Runs the reference explorer on the model's configuration named `only`, with given overrides. */
 export const referenceResult = (
   model: Model,
   bounds: Partial<Scenario> = {},
@@ -21,7 +21,7 @@ export const referenceResultIn = (
   return result;
 };
 
-/** Returns the observation's distinct values over all reachable states, as sorted JSON. */
+/** Returns a state projection's distinct values over all reachable states, as sorted JSON. */
 export const reachableObservations = (
   model: Model,
   bounds: Partial<Scenario>,

@@ -23,13 +23,15 @@ export interface ReferenceResult {
   readonly depth: number;
   /** The length of the shortest counterexample; null if there is none. */
   readonly length: number | null;
-  /** The status of each property, and the BFS level on which it was first violated or met. */
+  /** Each property's verdict, and the BFS level on which it was first violated or witnessed. */
   readonly properties: Readonly<Record<string, string>>;
   /** The action kinds that occurred in the search; `unsent` is a crash in the middle of a step. */
   readonly kinds: ReadonlySet<string>;
   /** The rules that were enabled in at least one expanded state. */
   readonly fired: readonly string[];
-  /** Reasons why a pass is vacuous, such as unmet witnesses and unused fault budgets. */
+  /**
+   * Reasons why a pass is vacuous, such as unreached `sometimes` goals and unused fault budgets.
+   */
   readonly vacuity: readonly string[];
 }
 

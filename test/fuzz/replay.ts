@@ -61,7 +61,7 @@ const isStep = ({ nodes }: System, action: Action, step: Step): boolean => {
     unsent: toLoyal(action.unsent),
     action: kind,
     message: tag === null ? null : { tag, payload },
-    // No rule fires where a message is discarded; the engine may name the one that declined.
+    // No rule fires when a message is discarded; the engine may name the rule whose guard failed.
     rule: kind === "discard" ? step.rule : action.rule,
     state: cell?.state ?? null,
   };

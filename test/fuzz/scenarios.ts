@@ -75,7 +75,7 @@ const propertyOf = (source: ClauseSource, name: string): PropertyRecipe => {
   return { name, kind, clauses, join, negated: isPlain === prng.chance(0.04) };
 };
 
-/** Generates an `initially` constraint, preferably on a role with several initial states. */
+/** Generates a constraint on initial states, preferably for a role that has several. */
 const startOf = (prng: Prng, roles: readonly RoleRecipe[]): Condition => {
   const free = roles.filter(({ initial, population }) => initial.length > 1 && population > 0);
   const role = prng.pick(free.length > 0 ? free : roles);
@@ -117,7 +117,9 @@ const clauseOf = ({ prng, roles, remembers }: ClauseSource, isRare: boolean): Cl
   return { role: role.name, view, is: prng.pick(isRare ? values.slice(1) : values), how };
 };
 
-/** Lists the values to compare a field with; the first is usually its initial value. */
+/**
+ * Lists the constants a random property may compare a field with, usually the initial one first.
+ */
 const valuesOf = ({ name, phases }: RoleRecipe, view: View): readonly Clause["is"][] => {
   if (view === "phase") return Array.from({ length: phases }, (_, phase) => phaseName(phase));
   if (view === "up" || view === "inboxEmpty") return [true, false];

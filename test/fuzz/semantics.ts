@@ -41,7 +41,7 @@ export const systemOf = (
   };
 };
 
-/** Rewrites a `lossy` scenario to use explicit, unlimited drop actions. */
+/** Rewrites a configuration with a lossy network to use explicit, unlimited drop actions. */
 export const withDrops = ({ lossy, ...scenario }: Scenario, { vocabulary }: Model): Scenario =>
   lossy &&
   Object.values(vocabulary.roles).some(({ receives = {} }) => Object.keys(receives).length > 0)
@@ -54,7 +54,10 @@ export const withDrops = ({ lossy, ...scenario }: Scenario, { vocabulary }: Mode
 
 interface Start {
   readonly world: World;
-  /** Each node's initial outcome, including traitors, since `initially` constrains them too. */
+  /**
+   * Each node's initial state and messages. Includes Byzantine nodes, since the constraint on
+   * initial states covers them too.
+   */
   readonly chosen: readonly Outcome<object>[];
 }
 
@@ -92,7 +95,7 @@ const startOf = (
   );
 };
 
-/** Evaluates an observation on a global state. Byzantine nodes are excluded. */
+/** Projects a global state onto what a property reads. Byzantine nodes are excluded. */
 const see = (arena: Arena, observation: Observation, world: World): object => {
   const { cells, history } = world;
   const projections = Object.entries(observation).map(([name, projection]) => {

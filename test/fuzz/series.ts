@@ -4,7 +4,7 @@ export interface Span {
   readonly seed: number;
   /** The run number of the first generated model. */
   readonly from: number;
-  /** The number of models to compare. Models too large for the reference do not count. */
+  /** The number of models to compare. Those too large for the reference explorer do not count. */
   readonly compared: number;
 }
 
@@ -17,10 +17,10 @@ export interface Difference<Recipe> {
 export interface Outcome<Recipe> {
   /** The number of models compared. */
   readonly runs: number;
-  /** The number of models skipped as too large for the reference. */
+  /** The number of random models skipped as too large for the reference explorer. */
   readonly skipped: number;
   readonly features: ReadonlyMap<string, number>;
-  /** The first difference found, which stopped the fuzz run; null if there was none. */
+  /** The first disagreement of engine and reference, which stopped the fuzzer; null if none. */
   readonly difference: Difference<Recipe> | null;
 }
 
@@ -30,7 +30,7 @@ interface Compared<Recipe> {
   readonly differences: readonly string[];
 }
 
-/** @param once compares the model of one run; returns null if the model is too large. */
+/** @param once compares engine and reference on one random model; null if that is too large. */
 export const inSeries = async <Recipe>(
   { from, compared }: Span,
   once: (run: number) => Promise<Compared<Recipe> | null>,

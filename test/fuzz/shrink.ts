@@ -24,7 +24,7 @@ export function* simpler(recipe: Recipe): Generator<Recipe> {
     for (const less of simplerJoint(one)) yield { ...recipe, joint: joint.with(at, less) };
 }
 
-/** Yields the shrink candidates that keep at least two correct nodes: fewer are not searched. */
+/** Yields the shrunk models that keep at least two correct nodes: the engine searches no others. */
 export function* simplerByzantine(recipe: Recipe): Generator<Recipe> {
   for (const less of simpler(recipe))
     if (nodesOf(less.roles).length > less.traitors + 1) yield less;

@@ -1,4 +1,4 @@
-/** A server's simulated clock with bounded drift: drives its timers and dates its leases. */
+/** A server's simulated clock with bounded drift: drives its timers and times its leases. */
 import type { Prng } from "../fuzz/prng.ts";
 
 /** The possible clock rates, in clock units per tick of real time. A clock's rate is constant. */

@@ -4,18 +4,18 @@ import { expect } from "vitest";
 
 interface Election {
   readonly sites: readonly { readonly leader: number | null }[];
-  /** Lists the enabled events: message deliveries and detections of crashed sites. */
+  /** Lists the enabled events: message deliveries and detections of crashed nodes. */
   readonly options: (isUp: readonly boolean[]) => readonly (() => void)[];
 }
 
 interface Runs {
-  /** The maximum number of sites in a run. */
+  /** The maximum number of nodes in a simulated election. */
   readonly maxSites: number;
   readonly seed: number;
   readonly numRuns: number;
 }
 
-/** Asserts that, at quiescence, all surviving sites follow the highest-numbered survivor. */
+/** Asserts that, at quiescence, all surviving nodes have the highest-numbered one as leader. */
 export const expectGreatestToLead = (
   begin: (sites: number) => Election,
   { maxSites, ...runs }: Runs,

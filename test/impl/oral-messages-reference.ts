@@ -12,7 +12,7 @@ export interface Campaign {
   readonly lieutenants: number;
   readonly relays: number;
   readonly order: Order;
-  /** The order that is delivered in place of the correct one; null if the message is dropped. */
+  /** The order that a general delivers in place of the correct one; null if it sends nothing. */
   readonly says: (from: number, to: number, path: readonly number[], order: Order) => Order | null;
 }
 

@@ -32,7 +32,7 @@ const runProducer = (
   const limit = context.parameters.orders;
   const disk = [...changes];
   const core = new Outbox(rowsOf(disk));
-  // Each order commits with its outbox row, so the number of inserts is the number of orders.
+  // Each customer order commits with one outbox table row, so counting inserts counts the orders.
   const orders = (): number => disk.filter(({ kind }) => kind === "insert").length;
 
   const sendOf = ({ to, letter }: Message): Send => ({

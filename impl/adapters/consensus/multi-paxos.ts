@@ -1,4 +1,6 @@
-/** Conformance adapter for Multi-Paxos. The model has one command per slot and no client ids. */
+/**
+ * Conformance adapter for Multi-Paxos. The model has one command per log slot and no client ids.
+ */
 import type { Context, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import { MultiPaxos } from "../../consensus/multi-paxos/multi-paxos.ts";

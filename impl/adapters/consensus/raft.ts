@@ -74,7 +74,8 @@ const fromModel = (tag: string, fields: Fields): Content => {
     case "Appended":
       return { kind: "appended", index, round };
     case "Refused":
-      // The model's rejection has no hint: make the leader decrement its next index by one.
+      // A rejected AppendEntries in the model has no backtracking hint: make the leader decrement
+      // its nextIndex by one.
       return { kind: "refused", index, hint: { index: index - 1, term }, round };
     default: {
       const after = { index: prevIndex, term: prevTerm };

@@ -29,7 +29,9 @@ const replica: StartNode<Parameters> = (context) => {
   const core = new Replica(site, translator.group, translator.keys[site]!, service);
   const idOf = (one: number): NodeId => ids[one]!;
 
-  /** Proposes a request, if the request and the next slot are within the model's bounds. */
+  /**
+   * Proposes a client request, if it and the next sequence number are within the model's bounds.
+   */
   const order = (request: Letter): Output<Message> => {
     const slot = core.nextSlot;
     const isInBounds = request === "a" || parameters.requests > 1;
@@ -42,7 +44,9 @@ const replica: StartNode<Parameters> = (context) => {
     const content = fromModel(translator, event, siteOf);
     return content === null ? NOTHING : core.receive(siteOf(event.from), content);
   };
-  /** Performs state transfer immediately, since a stable checkpoint in the model has its state. */
+  /**
+   * Performs PBFT's state transfer at once: in the model, a stable checkpoint includes the state.
+   */
   const fetched = (): readonly Message[] =>
     core.missing === null ? [] : core.install(translator.snapshotOf(core.missing.digest)).messages;
 
@@ -102,7 +106,7 @@ const stateOf = (
   };
 };
 
-/** Runs one PBFT client per slot, since the model matches replies by slot, not by request. */
+/** Runs one PBFT client per sequence number, since that is how the model matches replies. */
 const client: StartNode<Parameters> = (context) => {
   const { group, keys } = translatorOf(context.parameters);
   const { ids, siteOf } = sitesOf(context, "replica", "client");

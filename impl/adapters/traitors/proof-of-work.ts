@@ -18,7 +18,7 @@ const miner: StartNode<{ tie: string }> = (context) => {
 
   const chainTo = (hash: string): readonly NodeId[] =>
     core.chainTo(hash).map(({ finder }) => ids[finder]!);
-  /** Rebuilds the last block of a chain. Mining is deterministic, so the nonce always matches. */
+  /** Re-mines the last block of a blockchain. Mining is deterministic, so the nonce is the same. */
   const blockOf = (chain: readonly NodeId[]): Block => {
     const before = chain.slice(0, -1);
     const previous = before.length === 0 ? START : hashOf(blockOf(before));

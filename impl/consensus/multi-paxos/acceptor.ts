@@ -39,7 +39,7 @@ export class Acceptor {
     this.#write({ kind: "accepted", slot, ballot, batch });
   }
 
-  /** Discards the accepted proposals for all slots that the snapshot covers. */
+  /** Discards the accepted proposals for all log slots that the snapshot covers. */
   compact(snapshot: Snapshot): void {
     this.#write({ kind: "snapshot", snapshot });
   }

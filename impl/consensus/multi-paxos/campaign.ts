@@ -10,12 +10,12 @@ export class Campaign {
     return this.#promises;
   }
 
-  /** For each slot, the highest-ballot proposal reported in the promises. */
+  /** For each log slot, the highest-ballot proposal reported in the Paxos promises. */
   get found(): ReadonlyMap<number, Proposal> {
     return this.#found;
   }
 
-  /** The highest slot reported in any promise. */
+  /** The highest log slot reported in any Paxos promise (phase 1b response). */
   get last(): number {
     return this.#last;
   }

@@ -1,14 +1,14 @@
-/** The volatile state of a Multi-Paxos leader: slots in flight, queued requests, pending reads. */
+/** A Multi-Paxos leader's volatile state: pending proposals, queued requests, pending reads. */
 import type { Options } from "./options.ts";
 import type { Rounds } from "./rounds.ts";
 import type { Batch, Request } from "./values.ts";
 
 export class Leadership {
   readonly #options: Options;
-  /** The highest slot in which a value may have been chosen under an earlier leader. */
+  /** The highest log slot in which a value may have been chosen under an earlier leader. */
   readonly #inherited: number;
   #next: number;
-  /** For each open (proposed, not yet chosen) slot, the servers that have accepted the proposal. */
+  /** For each log slot whose proposal is not yet chosen, the servers that have accepted it. */
   readonly #open = new Map<number, Set<number>>();
   readonly #waiting: Request[] = [];
   readonly rounds: Rounds;
@@ -18,7 +18,7 @@ export class Leadership {
     this.#next = inherited + 1;
   }
 
-  /** The first slot without a proposal. */
+  /** The first log slot for which this leader has not proposed a value. */
   get next(): number {
     return this.#next;
   }
@@ -31,7 +31,7 @@ export class Leadership {
     for (const request of requests) this.#waiting.push(request);
   }
 
-  /** Whether requests are queued and the pipeline window allows another proposal. */
+  /** Whether client requests are queued and the limit on proposals in flight allows another. */
   get hasBatch(): boolean {
     return this.#waiting.length > 0 && this.#open.size < this.#options.window;
   }
@@ -45,7 +45,9 @@ export class Leadership {
     this.#next = Math.max(this.#next, slot + 1);
   }
 
-  /** Records a vote for a slot. Returns the number of votes; 0 if the slot has no open proposal. */
+  /**
+   * Counts a server's acceptance for a log slot. Returns the total; 0 if no proposal is pending.
+   */
   count(slot: number, site: number): number {
     return this.#open.get(slot)?.add(site).size ?? 0;
   }
@@ -54,7 +56,9 @@ export class Leadership {
     this.#open.delete(slot);
   }
 
-  /** Skips compacted slots. A later leader may have used slots that this leader has not reached. */
+  /**
+   * Moves the next proposal past a snapshot, which may cover log slots that a later leader used.
+   */
   compact(slot: number): void {
     this.#next = Math.max(this.#next, slot + 1);
   }

@@ -12,24 +12,24 @@ export class Log {
   #last = 0;
   #clients = new ClientTable();
   #unapplied: Request[] = [];
-  /** A received snapshot that the host has not yet installed in the state machine. */
+  /** A received snapshot that the application has not yet installed in its state machine. */
   #installed: Snapshot | null = null;
 
   get snapshot(): Snapshot {
     return this.#snapshot;
   }
 
-  /** The chosen batches by slot, excluding the slots that the snapshot covers. */
+  /** The request batches that Paxos has chosen, by log slot, except those in the snapshot. */
   get chosen(): ReadonlyMap<number, Batch> {
     return this.#chosen;
   }
 
-  /** The first slot whose chosen value this server has not learned. */
+  /** The first log slot whose chosen value this server has not learned. */
   get firstUnknown(): number {
     return this.#firstUnknown;
   }
 
-  /** The highest slot known to be chosen. There may be gaps below it. */
+  /** The highest log slot whose value is known to be chosen. There may be gaps below it. */
   get last(): number {
     return this.#last;
   }
@@ -45,7 +45,7 @@ export class Log {
     this.#advance();
   }
 
-  /** Returns at most `countMax` consecutive chosen entries, starting at slot `first`. */
+  /** Returns at most `countMax` consecutive chosen log entries, starting at index `first`. */
   entriesFrom(first: number, countMax: number): readonly Entry[] {
     const count = Math.max(0, Math.min(countMax, this.#firstUnknown - first));
     return Array.from({ length: count }, (_, at) => first + at).map((slot) => ({
@@ -55,9 +55,8 @@ export class Log {
   }
 
   /**
-   * Replaces all slots up to and including `slot` with a snapshot, and returns it.
-   *
-   * @param state the state machine's state after that slot
+   * Replaces all log entries up to and including `slot` with a snapshot, and returns it.
+   * @param state the state machine's state after applying that entry
    */
   compact(slot: number, state: Snapshot["state"]): Snapshot {
     const clients = new ClientTable(this.#snapshot.clients);

@@ -81,8 +81,8 @@ export class MultiPaxos {
   }
 
   /**
-   * The disk records needed to recover this server. After a snapshot, the host may replace its
-   * whole file with these to reclaim space.
+   * The disk records needed to recover this server. After a snapshot, the application may replace
+   * the whole log file with these to reclaim space.
    */
   get records(): readonly DiskRecord[] {
     const { acceptor, log } = this.#server;
@@ -112,8 +112,8 @@ export class MultiPaxos {
   }
 
   /**
-   * Proposes requests if this server is the leader. A leader change can lose them, so clients must
-   * retry. Requests already applied are skipped: the host has their responses.
+   * Proposes client requests if this server is the leader. A leader change can lose them, so
+   * clients must retry. Requests already applied are skipped: the application has their responses.
    */
   submit(requests: readonly Request[]): Effects {
     const { leadership, log } = this.#server;
@@ -167,7 +167,7 @@ export class MultiPaxos {
     return this.#effects();
   }
 
-  /** Drains all pending effects together, so that no message is sent without its disk records. */
+  /** Drains pending messages and disk writes together, so no message is sent without its writes. */
   #effects(): Effects {
     const { acceptor, log, outbox } = this.#server;
     this.#server.flush();

@@ -7,9 +7,9 @@ export interface Options {
    * requests. Required for lease reads.
    */
   readonly checkQuorum: boolean;
-  /** The maximum number of slots in flight. Requests that arrive at the limit are batched. */
+  /** The maximum number of proposals in flight. Requests that arrive at the limit are batched. */
   readonly window: number;
-  /** The maximum number of requests in one slot. */
+  /** The maximum number of client requests batched into one log entry. */
   readonly batchSizeMax: number;
 }
 

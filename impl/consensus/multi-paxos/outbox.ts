@@ -1,4 +1,4 @@
-/** Buffers a server's outgoing messages until the host takes them. */
+/** Buffers a server's outgoing messages until the application collects them for sending. */
 import type { Content, Message } from "./values.ts";
 
 export class Outbox {

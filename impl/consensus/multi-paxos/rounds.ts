@@ -11,7 +11,7 @@ export class Rounds {
   readonly #reads = new Reads();
   readonly #ackedBy = new Map<number, number>();
   #sent = 0;
-  /** The latest heartbeat round at the time of the previous quorum check. */
+  /** The latest heartbeat round when the leader last checked that a majority still responds. */
   #checked = 0;
 
   constructor(self: number, servers: readonly number[]) {

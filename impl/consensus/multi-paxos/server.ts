@@ -9,7 +9,7 @@ import { Outbox } from "./outbox.ts";
 import { Rounds } from "./rounds.ts";
 import type { Content, Entry, Heartbeat, Promised, Proposal, Snapshot } from "./values.ts";
 
-/** The maximum number of slots sent to a lagging server per catch-up request. */
+/** The maximum number of log entries sent to a lagging server per catch-up request. */
 const CATCH_UP_MAX = 64;
 
 export class Server {
@@ -84,7 +84,7 @@ export class Server {
     this.#installing.delete(site);
   }
 
-  /** Starts the work that the last input unblocked: queued proposals, and heartbeats for reads. */
+  /** Sends the queued proposals, and heartbeats for reads, that the last event has unblocked. */
   flush(): void {
     while (this.#leadership?.hasBatch) {
       const { next: slot } = this.#leadership;
@@ -97,7 +97,7 @@ export class Server {
       else this.outbox.send(site, { kind: "read-index", id, index });
   }
 
-  /** Takes the ids of confirmed reads whose read index the log has reached. */
+  /** Removes and returns the ids of quorum-confirmed reads whose read index the log has reached. */
   takeReads(): readonly number[] {
     return this.#reads.takeReady(this.log.firstUnknown - 1);
   }
@@ -192,7 +192,7 @@ export class Server {
     this.#countVote(this.#self, entry.slot);
   }
 
-  /** Follows the sender and returns true, unless a higher ballot was promised: then rejects it. */
+  /** Accepts the sender as leader and returns true; rejects it if a higher ballot was promised. */
   #acceptsLeader(from: number, ballot: number): boolean {
     const { promised } = this.acceptor;
     if (ballot < promised) this.outbox.send(from, { kind: "refused", promised });
@@ -253,7 +253,7 @@ export class Server {
       this.outbox.send(site, { kind: "chosen", ...entry });
   }
 
-  /** Installs a snapshot. A leader ignores it as stale: phase 1 already recovered earlier slots. */
+  /** Installs a snapshot. A leader ignores it: Paxos phase 1 already recovered those log slots. */
   #install(snapshot: Snapshot): void {
     if (snapshot.slot < this.log.firstUnknown || this.#leadership !== null) return;
     this.log.install(snapshot);
@@ -271,12 +271,12 @@ export class Server {
     this.#follow(null);
   }
 
-  /** @param leader the new leader's site number; null if unknown */
+  /** @param leader the new leader's server number; null if unknown */
   #follow(leader: number | null): void {
     [this.#leader, this.#campaign, this.#leadership] = [leader, null, null];
     if (leader === null) return;
     this.#restartsTimer = true;
-    // Only a timeout ends the lease, since its holder may be unaware of higher ballots.
+    // Only a timeout ends a leader's lease, since that leader may be unaware of higher ballots.
     if (leader !== this.#self) this.inLease = true;
   }
 

@@ -1,4 +1,4 @@
-/** Message, disk record and output types of Multi-Paxos. The host chooses their encoding. */
+/** Message, disk record and output types of Multi-Paxos. The application chooses their encoding. */
 import type { Addressed, Output } from "../../output.ts";
 import type { ReadMessage } from "../reads.ts";
 
@@ -12,7 +12,7 @@ export interface Request {
   readonly command: string | Uint8Array;
 }
 
-/** The requests chosen together for one slot. An empty batch is a no-op. */
+/** The client requests chosen together as one log entry. An empty batch is a no-op. */
 export type Batch = readonly Request[];
 
 export const NO_OP: Batch = [];
@@ -45,7 +45,7 @@ export const START: Snapshot = { slot: 0, clients: [], state: "" };
 export type DiskRecord =
   | { readonly kind: "promised"; readonly ballot: number }
   | ({ readonly kind: "accepted" } & Proposal)
-  /** A snapshot record replaces the accepted proposals of all slots that it covers. */
+  /** A snapshot on disk replaces the accepted proposals of all log slots that it covers. */
   | { readonly kind: "snapshot"; readonly snapshot: Snapshot };
 
 /** Paxos phase 1a: requests a promise, and all proposals accepted in slot `first` or later. */
@@ -58,7 +58,7 @@ interface Prepare {
 export interface Promised {
   readonly kind: "promise";
   readonly ballot: number;
-  /** The acceptor's snapshot, if some of the requested slots were compacted; otherwise null. */
+  /** The acceptor's snapshot, if some of the requested log slots were compacted; otherwise null. */
   readonly snapshot: Snapshot | null;
   readonly accepted: readonly Proposal[];
 }
@@ -75,9 +75,7 @@ interface Refused {
   readonly promised: number;
 }
 
-/**
- * A leader's heartbeat. It carries the first slot whose chosen value the leader has not learned.
- */
+/** A leader's heartbeat, with the first log slot whose chosen value the leader has not learned. */
 export interface Heartbeat {
   readonly kind: "heartbeat";
   readonly ballot: number;
@@ -94,7 +92,7 @@ interface HeartbeatAck {
   readonly round: number;
 }
 
-/** A lagging server's request for the chosen values from slot `firstUnknown` onward. */
+/** A lagging server's request for the chosen values from log slot `firstUnknown` onward. */
 interface CatchUpRequest {
   readonly kind: "behind";
   readonly firstUnknown: number;
@@ -121,7 +119,7 @@ export type Content =
 export type Message = Addressed & Content;
 
 /**
- * The effects that the host must perform, in this order: fsync the records, send the messages,
+ * The I/O that the caller must perform, in this order: fsync the records, send the messages,
  * install the snapshot in the state machine, apply the requests, serve the reads.
  */
 export interface Effects extends Output<Message, DiskRecord> {
@@ -132,6 +130,6 @@ export interface Effects extends Output<Message, DiskRecord> {
   readonly applied: readonly Request[];
   /** The ids of reads that the state machine may serve now. */
   readonly reads: readonly number[];
-  /** Whether the host must reset the lease timer and the leader timer. */
+  /** Whether the caller must reset the lease timer and the timer that detects a failed leader. */
   readonly restartsTimer: boolean;
 }

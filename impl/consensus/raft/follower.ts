@@ -11,7 +11,7 @@ export const handleAppend = (
   log.merge(entries);
   log.write();
   const index = after.index + entries.length;
-  // Commit no further than these entries: after them, the log may differ from the leader's.
+  // Commit only up to the entries just received: later ones may differ from the leader's log.
   log.commitTo(Math.min(commit, index));
   return { kind: "appended", index, round };
 };

@@ -91,11 +91,14 @@ export class Leadership {
       this.#append({ kind: "membership", membership: nextMembership(membership, members) });
   }
 
-  /** Whether the peer lacks entries, the commit index or a read round, and may be sent them now. */
+  /**
+   * Whether a follower lacks entries, the commit index or a heartbeat that confirms pending reads,
+   * and may be sent them now.
+   */
   needsAppend(peer: number): boolean {
     const { isInstalling, isPaused, next, lastSent } = this.progressOf(peer);
     const { last, commit } = this.#log;
-    // The peer's next entry has been compacted, so it needs the snapshot in any case.
+    // The follower's next log entry has been compacted, so it needs the snapshot in any case.
     if (this.#prevPosition(peer) === undefined) return !isInstalling;
     return (
       !isPaused &&
@@ -103,7 +106,9 @@ export class Leadership {
     );
   }
 
-  /** Returns at least one message for the peer, and more while it lags and flow control allows. */
+  /**
+   * Returns at least one message for a follower, and more while it lags and flow control allows.
+   */
   replicate(peer: number): readonly Message[] {
     const messages = [this.#next(peer)];
     while (this.needsAppend(peer)) messages.push(this.#next(peer));

@@ -18,14 +18,14 @@ export class Log {
   /** The membership-change entries that follow the snapshot. */
   #changes: MembershipEntry[] = [];
   #commit = 0;
-  /** The last log index returned to the host for applying. */
+  /** The last log index handed to the application for applying to the state machine. */
   #applied = 0;
   /** The last log index guaranteed to be durable before the next message is sent. */
   #synced = 0;
-  /** The last log index returned to the host for writing, whether fsynced yet or not. */
+  /** The last log index handed to the application for writing to disk, fsynced yet or not. */
   #emitted = 0;
   #unwritten: DiskRecord[] = [];
-  /** A received snapshot that the host has not yet installed in the state machine. */
+  /** A received snapshot that the application has not yet installed in its state machine. */
   #installed: Snapshot | null = null;
 
   /** @param membership the cluster's initial membership */
@@ -90,7 +90,9 @@ export class Log {
     return { index: at, term: this.termAt(at) ?? 0 };
   }
 
-  /** Returns the entries for one message, up to a size limit. The first entry may exceed it. */
+  /**
+   * Returns the log entries for one AppendEntries, up to a size limit that the first may exceed.
+   */
   batchAfter(after: number, lengthMax: number): readonly Entry[] {
     const start = after - this.#snapshot.index;
     let [end, length] = [start, 0];
@@ -111,7 +113,7 @@ export class Log {
     if (this.termAt(index) === term) this.#synced = Math.max(this.#synced, index);
   }
 
-  /** Emits all unsynced entries as a record that the host must fsync before sending messages. */
+  /** Emits all unsynced log entries as a record that must be fsynced before messages are sent. */
   write(): void {
     const after = this.#synced;
     if (after === this.last.index) return;
@@ -174,7 +176,7 @@ export class Log {
     return records;
   }
 
-  /** Takes the new entries that the host may write asynchronously, in parallel with replication. */
+  /** Returns the new log entries that may be written to disk in parallel with their replication. */
   takeLater(): readonly DiskRecord[] {
     const after = this.#emitted;
     if (after === this.last.index) return [];

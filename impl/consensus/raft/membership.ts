@@ -13,8 +13,8 @@ export const membersOf = (membership: Membership): readonly number[] => [
 ];
 
 /**
- * Returns the next membership on the way to the target. A change of one voter is applied directly,
- * since the majorities overlap. A larger change goes through joint consensus.
+ * Returns the next cluster configuration in a membership change. A change of one voter is applied
+ * directly, since the majorities overlap. A larger change goes through joint consensus.
  */
 export const nextMembership = ({ voters }: Membership, to: Members): Membership => {
   const isNew = (site: number): boolean => !voters.includes(site);

@@ -12,7 +12,7 @@ export class Progress {
   readonly #window: number;
   /** The commit index and heartbeat round last sent to the peer, whether or not they arrived. */
   lastSent = { commit: -1, round: 0 };
-  /** Whether the peer has responded since the last quorum check. A new peer counts as active. */
+  /** Whether a follower has responded since the leader's last CheckQuorum; true for a new one. */
   isActive = true;
   #ackedRound = 0;
 
@@ -45,7 +45,7 @@ export class Progress {
     return this.#ackedRound;
   }
 
-  /** Whether replication to the peer is paused by a full window, a snapshot or a pending probe. */
+  /** Whether replication to a follower is paused by flow control, a snapshot or a pending probe. */
   get isPaused(): boolean {
     return this.isFull || this.isInstalling || (this.#phase === "probing" && this.#isProbeOut);
   }
@@ -54,7 +54,7 @@ export class Progress {
     return this.#inFlight.length > 0;
   }
 
-  /** Records any response from the peer. It unpauses probing, in case the last probe was lost. */
+  /** Records any response from a follower, and allows a new log probe in case the last was lost. */
   recordResponse(round: number): void {
     this.isActive = true;
     this.#ackedRound = Math.max(this.#ackedRound, round);
@@ -86,7 +86,7 @@ export class Progress {
       this.#next = Math.max(this.#next, this.#match + 1);
       return;
     }
-    // Ignore a stale response to a message older than the pending probe or snapshot.
+    // Ignore a stale response to an AppendEntries older than the pending log probe or snapshot.
     if (index < this.#next - 1) return;
     this.probe();
     if (this.#window > 0) this.#phase = "replicating";

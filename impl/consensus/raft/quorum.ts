@@ -2,7 +2,10 @@
 import { reachedByMajority } from "../majority.ts";
 import type { Membership } from "./values.ts";
 
-/** Returns the highest value that a quorum has reached; in joint consensus, both majorities. */
+/**
+ * Returns the highest value, such as a log index, that a quorum has reached; in joint consensus,
+ * both majorities.
+ */
 export const reachedByQuorum = (
   { voters, outgoing }: Membership,
   valueOf: (site: number) => number,

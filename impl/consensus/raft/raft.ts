@@ -130,7 +130,7 @@ export class Raft {
     return this.#effects();
   }
 
-  /** The peers for which `replicate` has something to send. The host may delay it to batch more. */
+  /** The followers to which `replicate` has something to send. Delaying that call batches more. */
   get peersToReplicate(): readonly number[] {
     const { leadership } = this.#server;
     return this.peers.filter((peer) => leadership?.needsAppend(peer));
@@ -164,7 +164,7 @@ export class Raft {
     return this.#effects(this.#server.read(id, freshFrom));
   }
 
-  /** Reports that the host has fsynced the asynchronous (`later`) entries up to this position. */
+  /** Reports that the log entries written asynchronously (`later`) are fsynced up to this one. */
   synced(last: Position): Effects {
     this.#log.sync(last);
     this.#server.leadership?.commit();
@@ -192,7 +192,7 @@ export class Raft {
     return this.#effects();
   }
 
-  /** Drains all pending effects together, so that no message is sent without its disk records. */
+  /** Drains pending messages and disk writes together, so no message is sent without its writes. */
   #effects(messages: readonly Message[] = []): Effects {
     const responses = this.#server.confirmReads();
     this.#server.resignIfRemoved();

@@ -70,7 +70,9 @@ export class Server {
     return [];
   }
 
-  /** Queues this leader's confirmed reads, and sends followers the read index of theirs. */
+  /**
+   * Once a quorum confirms the leader, queues its own reads and sends followers their read index.
+   */
   confirmReads(): readonly Message[] {
     const confirmed = this.#leadership?.takeReads() ?? [];
     this.#reads.add(...confirmed.filter(({ site }) => site === this.#self));
@@ -79,7 +81,7 @@ export class Server {
       .map(({ site, id, index }) => this.#to(site, { kind: "read-index", id, index }));
   }
 
-  /** Takes the ids of confirmed reads whose read index has been committed. */
+  /** Removes and returns the ids of quorum-confirmed reads whose read index has been committed. */
   takeReads(): readonly number[] {
     return this.#reads.takeReady(this.#log.commit);
   }

@@ -1,4 +1,4 @@
-/** Message, disk record and output types of Raft. The host chooses their encoding. */
+/** Message, disk record and output types of Raft. The application chooses their encoding. */
 import type { Addressed, Output } from "../../output.ts";
 import type { ReadMessage } from "../reads.ts";
 
@@ -47,10 +47,7 @@ export type DiskRecord =
   | { readonly kind: "ballot"; readonly term: number; readonly votedFor: number | null }
   /** Replaces all log entries after the index `after`. */
   | { readonly kind: "entries"; readonly after: number; readonly entries: readonly Entry[] }
-  /**
-   * Replaces the entries up to the snapshot, or the whole log if it lacks the snapshot's last
-   * entry.
-   */
+  /** A snapshot replaces the log entries it covers, or the whole log if that lacks the last one. */
   | { readonly kind: "snapshot"; readonly snapshot: Snapshot };
 
 /** A leader's messages carry its latest heartbeat round number, and responses echo it. */
@@ -133,21 +130,20 @@ export interface Termed {
 export type Message = Addressed & Termed & Content;
 
 /**
- * The effects that the host must perform, in this order: fsync the records, send the messages,
- * install the snapshot in the state machine, apply the entries, serve the reads.
- *
- * The effects of several inputs may be batched, provided that all records are fsynced first.
+ * The I/O that the caller must perform, in this order: fsync the records, send the messages,
+ * install the snapshot in the state machine, apply the entries, serve the reads. The I/O for
+ * several inputs may be batched, provided that all records are fsynced first.
  */
 export interface Effects extends Output<Message, DiskRecord> {
   /**
-   * Records that need not be durable before the messages are sent. The host writes them in order,
-   * after `records`, and then calls `synced`. Empty unless `syncsLater` is set.
+   * Disk records that need not be durable before the messages are sent. The caller writes them in
+   * order, after `records`, and then calls `synced`. Empty unless `syncsLater` is set.
    */
   readonly later: readonly DiskRecord[];
   readonly installed: Snapshot | null;
   readonly committed: readonly Entry[];
   /** The ids of reads that the state machine may serve now. */
   readonly reads: readonly number[];
-  /** Whether the host must reset the lease timer and the election timer. */
+  /** Whether the caller must reset the lease timer and the election timer. */
   readonly restartsTimer: boolean;
 }

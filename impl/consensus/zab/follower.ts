@@ -18,9 +18,7 @@ export class Follower {
     [this.leader, this.#ledger] = [leader, ledger];
   }
 
-  /**
-   * The follower's stage. In `activation` it has the leader's history but may not serve clients.
-   */
+  /** A ZAB follower's phase. In `activation` it has the leader's log but may not serve clients. */
   get stage(): "discovery" | "synchronization" | "activation" | "broadcast" {
     return this.#stage;
   }
@@ -67,8 +65,8 @@ export class Follower {
   }
 
   /**
-   * Handles NEWLEADER. Fsyncs the history before the epoch: with the epoch alone on disk, this
-   * server could be elected over servers that have the history.
+   * Handles ZAB's NEWLEADER. Fsyncs the transaction log before the epoch: with the epoch alone on
+   * disk, this server could be elected over servers that have the transactions.
    */
   #enter(epoch: number): readonly Message[] {
     this.#ledger.fsync();

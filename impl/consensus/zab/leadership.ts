@@ -10,14 +10,16 @@ import {
   type Zxid,
 } from "./values.ts";
 
-/** The leader's state for one learner connection. It is replaced when the learner reconnects. */
+/**
+ * A ZAB leader's state for one follower connection. It is replaced when the follower reconnects.
+ */
 export interface Learner {
   readonly acceptedEpoch: number;
-  /** The last zxid that the learner is known to have; null until it acknowledges the new epoch. */
+  /** The last transaction id known to be on the follower; null until it acks the new epoch. */
   readonly last: Zxid | null;
-  /** Whether the learner's ACKEPOCH counts for the quorum: it had not accepted the epoch before. */
+  /** Whether a follower's ack of the new epoch counts for the quorum: only its first one does. */
   readonly isCounted: boolean;
-  /** Whether the learner has acknowledged the initial history of the epoch (NEWLEADER). */
+  /** Whether a follower has acknowledged ZAB's NEWLEADER, and so the epoch's initial history. */
   readonly isReady: boolean;
 }
 
@@ -61,17 +63,15 @@ export class Leadership {
   }
 
   /**
-   * Removes a learner. One that was offered the epoch but has not acknowledged it is kept, since it
-   * is sent nothing until it does.
+   * Removes a disconnected follower. One that has not acknowledged the proposed new epoch is kept,
+   * since it is sent nothing until it does.
    */
   disconnect(learner: number): void {
     const last = this.#learners.get(learner)?.last ?? null;
     if (this.#epoch === null || last !== null) this.#learners.delete(learner);
   }
 
-  /**
-   * Whether a learner's ACKEPOCH shows a newer history, in which case this server must not lead.
-   */
+  /** Whether a follower's ACKEPOCH shows a newer log, in which case this server must not lead. */
   isBehind({ epoch, currentEpoch, last }: AckEpoch): boolean {
     if (this.#stage !== "discovery" || epoch !== this.#epoch || currentEpoch === null) return false;
     const lead = currentEpoch - this.#ledger.currentEpoch;
@@ -114,7 +114,7 @@ export class Leadership {
     const { last } = this.#ledger;
     const transaction = { zxid: (last > begin ? last : begin) + 1n, data };
     this.#ledger.append(transaction);
-    // Learners that are still synchronizing need the proposal too: their history does not have it.
+    // Followers still synchronizing need the proposal too: the log they were sent lacks it.
     const to = [...this.#learners].flatMap(([site, one]) => (one.last === null ? [] : [site]));
     return [{ to, kind: "proposal", transaction }, ...this.#commit()];
   }
@@ -123,14 +123,14 @@ export class Leadership {
     return [...this.#learners].flatMap(([site, { isReady }]) => (isReady ? [site] : []));
   }
 
-  /** Whether this leader and the learners that match the predicate form a majority. */
+  /** Whether this leader and the followers that match the predicate form a majority. */
   #isQuorum(predicate: (learner: Learner) => boolean): boolean {
     return 2 * (1 + [...this.#learners.values()].filter(predicate).length) > this.#servers.length;
   }
 
   /**
-   * Synchronizes a learner: sends the earlier epochs' history, NEWLEADER, then this epoch's
-   * proposals.
+   * Synchronizes a ZAB follower: sends the earlier epochs' transactions, NEWLEADER, then this
+   * epoch's proposals.
    */
   #synchronize(site: number, epoch: number, last: Zxid): readonly Message[] {
     const to = [site];

@@ -12,7 +12,7 @@ export class Ledger {
   #currentEpoch = 0;
   readonly #history: Transaction[] = [];
   #delivered = 0;
-  /** The number of delivered transactions already returned to the host. */
+  /** The number of committed transactions already handed to the application. */
   #emitted = 0;
   #records: DiskRecord[] = [];
 
@@ -46,12 +46,12 @@ export class Ledger {
     return this.#history.findLastIndex((one) => one.zxid <= zxid) + 1;
   }
 
-  /** Returns the DIFF, TRUNC or SNAP that synchronizes a learner whose last zxid is `last`. */
+  /** Returns ZooKeeper's DIFF, TRUNC or SNAP to synchronize a follower whose log ends at `last`. */
   differenceFrom(last: Zxid): Difference {
     const common = this.countTo(last);
     const after = this.#history[common - 1]?.zxid ?? 0n;
     if (after === last) return { by: "diff", after, missing: this.#history.slice(common) };
-    // TRUNC is safe only within one epoch, where histories are known to share a prefix.
+    // Truncating a follower's log is safe only within one epoch, where logs share a prefix.
     if (epochOf(after) === epochOf(last))
       return { by: "truncation", after, missing: this.#history.slice(common) };
     return { by: "snapshot", after, missing: [...this.#history] };
@@ -74,7 +74,7 @@ export class Ledger {
 
   /** Adopts the leader's history. A power failure can undo this until the next fsync. */
   learn({ by, after, missing }: Difference): void {
-    // A delayed DIFF must not remove transactions that this server has received since.
+    // A delayed catch-up message (DIFF) must not remove transactions received since it was sent.
     const keep = { diff: this.last, truncation: after, snapshot: 0n }[by];
     const written = missing.filter(({ zxid }) => zxid > keep);
     this.#write({ kind: "transactions", after: keep, written });

@@ -1,4 +1,4 @@
-/** Message, disk record and output types of ZAB. The host chooses their encoding. */
+/** Message, disk record and output types of ZAB. The application chooses their encoding. */
 import type { Addressed, Output } from "../../output.ts";
 
 /** A ZooKeeper transaction id: the epoch in the high 32 bits, a counter in the low 32 bits. */
@@ -16,8 +16,8 @@ export interface Transaction {
 }
 
 /**
- * A disk operation. Each of the two epochs is in a separate file, which is fsynced immediately.
- * Transactions are written without fsync; a record of kind `force` requests the fsync.
+ * A ZAB disk operation. The accepted and the current epoch each have a file, which is fsynced
+ * immediately. Transactions are written without fsync; a record of kind `force` requests it.
  */
 export type DiskRecord =
   /** Replaces all transactions after the zxid `after`. */
@@ -32,38 +32,48 @@ export type DiskRecord =
   /** ZAB's currentEpoch: the last epoch in which the server synchronized with the leader. */
   | { readonly kind: "current-epoch"; readonly epoch: number };
 
-/** The update that synchronizes a learner's history with the leader's. */
+/** The update that synchronizes a follower's transaction log with the leader's. */
 export interface Difference {
-  /** DIFF, TRUNC or SNAP. A snapshot replaces the whole history if the last epochs differ. */
+  /**
+   * How a follower's log is synchronized: ZooKeeper's DIFF, TRUNC or SNAP. A snapshot replaces the
+   * whole log if it ends in a different epoch.
+   */
   readonly by: "diff" | "truncation" | "snapshot";
-  /** The leader's highest zxid that does not exceed the learner's last zxid. */
+  /** The leader's highest transaction id (zxid) that does not exceed the follower's last one. */
   readonly after: Zxid;
   readonly missing: readonly Transaction[];
 }
 
-/** A ZAB message from the leader to a learner. */
+/** A ZAB message from the leader to a follower. */
 export type LeaderMessage =
   | { readonly kind: "leader-info"; readonly epoch: number }
   | ({ readonly kind: "difference"; readonly epoch: number } & Difference)
-  /** NEWLEADER: marks the end of the epoch's initial history. */
+  /** ZAB's NEWLEADER: ends the transfer of the transactions with which the new epoch starts. */
   | { readonly kind: "new-leader"; readonly epoch: number }
-  /** UPTODATE: the learner delivers all transactions up to `committed`, and may serve clients. */
+  /**
+   * ZAB's UPTODATE: the follower delivers all transactions up to `committed`, and may serve
+   * clients.
+   */
   | { readonly kind: "up-to-date"; readonly epoch: number; readonly committed: Zxid }
   | { readonly kind: "proposal"; readonly transaction: Transaction }
   | { readonly kind: "commit"; readonly zxid: Zxid };
 
-/** A ZAB message from a learner to the leader. */
+/** A ZAB message from a follower to the leader. */
 export type LearnerMessage =
   | { readonly kind: "follower-info"; readonly acceptedEpoch: number }
   | {
       readonly kind: "epoch-accepted";
       readonly epoch: number;
-      /** Null if the learner had already accepted this epoch, so that it is not counted twice. */
+      /**
+       * The follower's current epoch; null if it had already accepted the proposed epoch, so that
+       * it is not counted twice.
+       */
       readonly currentEpoch: number | null;
       readonly last: Zxid;
     }
   /**
-   * ACK: the transaction is durable on the learner. A zxid with counter 0 acknowledges NEWLEADER.
+   * ZAB's ACK: the transaction is durable on the follower. A transaction id with counter 0
+   * acknowledges NEWLEADER.
    */
   | { readonly kind: "ack"; readonly zxid: Zxid };
 
@@ -73,7 +83,7 @@ export type Content = { readonly kind: "leading" } | LeaderMessage | LearnerMess
 export type Message = Addressed & Content;
 
 /**
- * The effects that the host must perform, in this order: execute the disk operations sequentially,
+ * The I/O that the caller must perform, in this order: execute the disk operations sequentially,
  * send the messages, apply the delivered transactions to the database.
  */
 export interface Effects extends Output<Message, DiskRecord> {

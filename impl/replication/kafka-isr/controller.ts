@@ -6,10 +6,7 @@ export class Controller {
   readonly #replicas: readonly number[];
   #partition: Partition;
 
-  /**
-   * @param partition the latest partition state, which the host stores where all brokers can read
-   * it
-   */
+  /** @param partition the Kafka partition's latest state, stored where all brokers can read it */
   constructor(replicas: readonly number[], partition: Partition) {
     [this.#replicas, this.#partition] = [replicas, partition];
   }
@@ -18,7 +15,7 @@ export class Controller {
     return this.#partition;
   }
 
-  /** Sends the partition state to all replicas, as a new controller does after failover. */
+  /** Sends a Kafka partition's state to all replicas, as a new controller does after failover. */
   announce(): Output<Message> {
     return send({ to: this.#replicas, kind: "partition", ...this.#partition });
   }
@@ -29,7 +26,7 @@ export class Controller {
     return isr.includes(leader) ? this.#decide({ leader, epoch: epoch + 1 }) : NOTHING;
   }
 
-  /** Applies a leader's ISR change, unless it is based on a stale partition version. */
+  /** Applies a leader's change to the in-sync replica set, unless based on a stale version. */
   alterIsr({ isr, version }: AlterIsr): Output<Message> {
     return version === this.#partition.version ? this.#decide({ isr }) : NOTHING;
   }

@@ -11,7 +11,7 @@ export class Leadership {
   readonly #ends = new Map<number, number>();
   #isr: ReadonlySet<number>;
   #version: number;
-  /** The ISR requested from the controller; null if no request is pending. */
+  /** The in-sync replica set requested from Kafka's controller; null if no request is pending. */
   #proposed: ReadonlySet<number> | null = null;
 
   constructor(self: number, { isr, version }: Partition, log: Log, minInSync: number) {
@@ -42,7 +42,9 @@ export class Leadership {
     return this.#isr.size >= this.#minInSync;
   }
 
-  /** Adopts the ISR that the controller has decided, unless its version is stale. */
+  /**
+   * Adopts the in-sync replica set that Kafka's controller decided, unless its version is stale.
+   */
   learn({ isr, version }: Partition): void {
     if (version <= this.#version) return;
     [this.#isr, this.#version, this.#proposed] = [new Set(isr), version, null];
@@ -76,7 +78,7 @@ export class Leadership {
     return site === this.#self ? this.#log.end : (this.#ends.get(site) ?? 0);
   }
 
-  /** Builds an ISR change request; null if another one is still pending. */
+  /** Builds a request to change the in-sync replica set; null if another one is still pending. */
   #propose(isr: readonly number[]): AlterIsr | null {
     if (this.#proposed !== null) return null;
     this.#proposed = new Set(isr);

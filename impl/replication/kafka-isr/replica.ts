@@ -36,7 +36,9 @@ export class Replica {
   readonly #options: Options;
   readonly #log = new Log();
   #epoch = 0;
-  /** The partition's leader; null before the first epoch, and after a former leader restarts. */
+  /**
+   * The Kafka partition's leader; null before the first epoch, and after a former leader restarts.
+   */
   #leader: number | null = null;
   #leadership: Leadership | null = null;
   #unwritten: DiskRecord[] = [];
@@ -59,7 +61,7 @@ export class Replica {
       if (record.kind === "leader")
         [replica.#leader, replica.#epoch] = [record.leader, record.epoch];
     }
-    // A restarted leader has lost its ISR, so it may lead again only in a new epoch.
+    // A restarted leader has lost its in-sync replica set, so it may lead only in a new epoch.
     if (replica.#leader === self) replica.#leader = null;
     return replica;
   }

@@ -15,7 +15,7 @@ export interface EpochEnd {
   readonly end: number;
 }
 
-/** The partition state decided by the controller. Every change increments `version`. */
+/** A Kafka partition's state, as its controller decides it. Every change increments `version`. */
 export interface Partition {
   readonly leader: number;
   /** The leader epoch, which every election increments. */
@@ -47,7 +47,7 @@ export interface Fetched {
 export interface AlterIsr {
   readonly kind: "alter-isr";
   readonly isr: readonly number[];
-  /** The partition version on which the leader bases this ISR change. */
+  /** The version of the Kafka partition's state on which this in-sync replica change is based. */
   readonly version: number;
 }
 
@@ -60,11 +60,11 @@ export type DiskRecord =
   | { readonly kind: "leader"; readonly leader: number; readonly epoch: number }
   /** Replaces all log entries from `offset` onward. */
   | { readonly kind: "entries"; readonly offset: number; readonly entries: readonly Entry[] }
-  /** A high watermark checkpoint. The host may skip some, since a stale value is safe. */
+  /** A checkpoint of Kafka's high watermark. Some may be skipped, since a stale value is safe. */
   | { readonly kind: "high-watermark"; readonly highWatermark: number };
 
 /**
- * The host writes the records and then sends the messages. It need not fsync log entries, provided
- * that a replica that may have lost some leaves the ISR before it restarts.
+ * The caller writes the records and then sends the messages. It need not fsync log entries,
+ * provided that a replica that may have lost some leaves the in-sync set before it restarts.
  */
 export type Effects = Output<Message, DiskRecord>;

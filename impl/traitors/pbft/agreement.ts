@@ -18,7 +18,7 @@ export class Agreement {
     this.#group = group;
   }
 
-  /** The batch in the primary's pre-prepare; null until that is accepted. */
+  /** The batch of requests in the PBFT primary's pre-prepare; null until that is accepted. */
   get batch(): Batch | null {
     return this.#ordered?.batch ?? null;
   }
@@ -28,13 +28,16 @@ export class Agreement {
     return this.#isPrepared;
   }
 
-  /** PBFT's committed-local: the batch may be executed once all earlier slots have been. */
+  /** PBFT's committed-local: the requests may be executed once all earlier ones have been. */
   get isCommitted(): boolean {
     if (this.#ordered === null || !this.#isPrepared) return false;
     return isQuorum(this.commits.for(this.#ordered.digest).length, this.#group);
   }
 
-  /** Whether a vote for this digest can count: no different batch is pre-prepared in the slot. */
+  /**
+   * Whether a PBFT vote for this digest can count: no other batch of requests is pre-prepared with
+   * this sequence number.
+   */
   concerns(digest: string): boolean {
     return this.#ordered === null || this.#ordered.digest === digest;
   }

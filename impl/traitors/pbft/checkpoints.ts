@@ -17,12 +17,12 @@ export class Checkpoints {
     return this.#stable;
   }
 
-  /** The low water mark: the slot of the stable checkpoint, or 0 if there is none. */
+  /** PBFT's low water mark: the sequence number of the stable checkpoint, or 0 if there is none. */
   get low(): number {
     return this.#stable?.slot ?? 0;
   }
 
-  /** The votes for checkpoints that are not yet stable, by slot. */
+  /** The votes for PBFT checkpoints that are not yet stable, by sequence number. */
   get polls(): ReadonlyMap<number, Poll<SignedVote>> {
     return this.#polls;
   }

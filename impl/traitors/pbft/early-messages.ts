@@ -1,6 +1,7 @@
 /**
- * Buffers PBFT messages for a future view or window. To bound memory, it keeps one per sender,
- * kind, view and slot, and none further ahead than correct replicas usually are.
+ * Buffers PBFT messages for a future view or beyond the high water mark. To bound memory, it keeps
+ * one per sender, type, view and sequence number, and none further ahead than correct replicas
+ * usually are.
  */
 import { type Content, type Group, primaryOf } from "./messages.ts";
 import type { Replica } from "./replica.ts";
@@ -13,7 +14,7 @@ interface Early {
   readonly from: number;
   readonly content: Content;
 }
-/** The view and slot that a PBFT message refers to. A view-change has no slot. */
+/** The view and sequence number that a PBFT message refers to. A view-change has only a view. */
 interface Position {
   readonly view: number;
   readonly slot: number | null;
@@ -39,7 +40,7 @@ export class EarlyMessages {
     return this.#kept.size;
   }
 
-  /** Buffers a message if it is valid and belongs to a future view or window. */
+  /** Buffers a PBFT message if it is valid and for a future view or beyond the high water mark. */
   keep(from: number, content: Content, now: Now): void {
     const position = positionOf(content);
     if (position === null || !this.#isEarly(content, position, now)) return;
@@ -48,7 +49,9 @@ export class EarlyMessages {
       this.#kept.set(name, { from, content });
   }
 
-  /** Removes and returns the buffered messages that are no longer early, including stale ones. */
+  /**
+   * Removes and returns the buffered messages that the replica has now caught up with or passed.
+   */
   takeReady(now: Now): readonly Early[] {
     const ready = [...this.#kept].filter(
       ([, { content }]) => !this.#isEarly(content, positionOf(content)!, now),

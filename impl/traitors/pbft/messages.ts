@@ -6,11 +6,11 @@ export interface Group {
   readonly replicas: number;
   /** PBFT's f, the maximum number of faulty replicas. Progress needs it below a third of all. */
   readonly faulty: number;
-  /** The number of slots between the low water mark (stable checkpoint) and the high water mark. */
+  /** The distance between PBFT's low water mark (stable checkpoint) and its high water mark. */
   readonly window: number;
-  /** The number of slots between checkpoints. */
+  /** PBFT's checkpoint interval, in sequence numbers. */
   readonly interval: number;
-  /** The maximum total length of the operations in one batch. */
+  /** The maximum total length of the client operations in one batch of requests. */
   readonly batchLengthMax: number;
 }
 
@@ -32,7 +32,9 @@ export interface Request {
   readonly signature: Uint8Array;
 }
 
-/** The requests of one slot, in order. An empty batch is the null request of a view change. */
+/**
+ * The requests under one PBFT sequence number, in order. Empty for a view change's null request.
+ */
 export type Batch = readonly Request[];
 
 export interface Signature {
@@ -48,7 +50,7 @@ export interface Certificate {
   readonly signatures: readonly Signature[];
 }
 
-/** A stable checkpoint: proof that a quorum had the same state after a slot. */
+/** A stable checkpoint: proof that a quorum had the same state after a PBFT sequence number. */
 export interface Checkpoint {
   readonly slot: number;
   readonly digest: string;

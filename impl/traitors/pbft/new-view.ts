@@ -10,8 +10,8 @@ export const latestStable = (changes: readonly ViewChange[]): Checkpoint | null 
 };
 
 /**
- * Returns the batches that a new view must re-propose after the stable checkpoint, by slot. The
- * certificate of the highest view wins; gaps get an empty batch (null request).
+ * Returns the request batches that a new PBFT view must re-propose after the stable checkpoint, by
+ * sequence number. The certificate of the highest view wins; gaps get a null request.
  */
 export const reproposals = (changes: readonly ViewChange[]): ReadonlyMap<number, Batch> => {
   const low = latestStable(changes)?.slot ?? 0;

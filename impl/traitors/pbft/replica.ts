@@ -43,9 +43,11 @@ export class Replica {
   readonly #verification: Verification;
   readonly #state: State;
   readonly #checkpoints: Checkpoints;
-  /** The pre-prepares of the current view and their prepare and commit votes, by slot. */
+  /**
+   * The current PBFT view's pre-prepares and their prepare and commit votes, by sequence number.
+   */
   readonly #agreements = new Map<number, Agreement>();
-  /** For each slot after the stable checkpoint, the prepared certificate of the highest view. */
+  /** The highest-view prepared certificate of each sequence number after the stable checkpoint. */
   readonly #certificates = new Map<number, Certificate>();
   /** The view-change messages collected for the view in which this replica will be primary. */
   readonly #changes = new Map<number, ViewChange>();
@@ -89,7 +91,7 @@ export class Replica {
     return this.#changes;
   }
 
-  /** The next slot to assign; null if this replica is not the primary or the window is full. */
+  /** The next PBFT sequence number to assign; null on a backup or at the high water mark. */
   get nextSlot(): number | null {
     if (this.#isChanging || this.#primaryOf(this.#view) !== this.#self) return null;
     const { low } = this.#checkpoints;
@@ -99,15 +101,15 @@ export class Replica {
   }
 
   /**
-   * The stable checkpoint that needs a state transfer; null if the replica is up to date. The host
-   * fetches the snapshot from any replica that has it, and passes it to `install`.
+   * The stable PBFT checkpoint that needs a state transfer; null if the replica is up to date. The
+   * caller fetches the snapshot from any replica that has it, and passes it to `install`.
    */
   get missing(): Checkpoint | null {
     const { stable, low } = this.#checkpoints;
     return low > this.#state.slot ? stable : null;
   }
 
-  /** As the primary, assigns the next slot to a batch and sends the pre-prepare. */
+  /** As PBFT primary, assigns the next sequence number to a batch and sends the pre-prepare. */
   propose(batch: Batch): Output<Message> {
     const slot = this.nextSlot;
     if (slot === null || !this.#verification.isAllowed(batch)) return NOTHING;
@@ -162,7 +164,10 @@ export class Replica {
     return this.#agreements.get(slot)?.batch ?? null;
   }
 
-  /** Whether a slot is within two windows: others may have a newer stable checkpoint already. */
+  /**
+   * Whether a sequence number is within twice PBFT's water mark range: other replicas may have a
+   * newer stable checkpoint already.
+   */
   #isNear(slot: number): boolean {
     const { low } = this.#checkpoints;
     return Number.isInteger(slot) && slot > low && slot <= low + 2 * this.#group.window;
@@ -219,7 +224,7 @@ export class Replica {
     return [this.#multicast({ kind: "commit", view, slot, digest }), ...this.#execute()];
   }
 
-  /** Executes committed batches in slot order, up to the first uncommitted slot. */
+  /** Executes committed request batches by sequence number, up to the first uncommitted one. */
   #execute(): readonly Message[] {
     const messages: Message[] = [];
     for (;;) {
@@ -253,7 +258,7 @@ export class Replica {
     return isNew ? [...this.#stabilize(stable), ...this.#execute()] : [];
   }
 
-  /** Makes a checkpoint stable: garbage-collects the slots that it covers, and sends its proof. */
+  /** Makes a PBFT checkpoint stable: garbage-collects the log up to it, and sends its proof. */
   #stabilize(stable: Checkpoint | null): readonly Message[] {
     if (stable === null || stable.slot <= this.#checkpoints.low) return [];
     this.#checkpoints.settle(stable);

@@ -1,6 +1,6 @@
 /**
- * Wraps a PBFT replica for a host: queues client requests until they are executed, batches them as
- * soon as a slot is free, and buffers messages that arrive early.
+ * Wraps a PBFT replica for an application: queues client requests until they are executed, batches
+ * them as soon as a sequence number is free, and buffers messages that arrive early.
  */
 import { NOTHING, type Output, send } from "../../output.ts";
 import { ViewChangeTracker } from "./view-change-tracker.ts";
@@ -33,12 +33,12 @@ export class Server {
     return this.#replica;
   }
 
-  /** The buffered messages for a future view or window. */
+  /** The buffered PBFT messages for a future view or beyond the high water mark. */
   get early(): Pick<EarlyMessages, "size"> {
     return this.#early;
   }
 
-  /** The requests not yet executed. While there are any, the host runs the view-change timer. */
+  /** The requests not yet executed. While there are any, PBFT's view-change timer must run. */
   get waiting(): readonly Request[] {
     return [...this.#requests.values()];
   }

@@ -12,7 +12,7 @@ export type Statement = readonly [kind: string, ...facts: readonly Fact[]];
 
 export interface Keys {
   readonly sign: (statement: Statement) => Uint8Array;
-  /** Verifies a site's signature of a statement; false for a site without a public key. */
+  /** Verifies a node's signature of a statement; false for a node without a public key. */
   readonly isGenuine: (site: number, statement: Statement, signature: Uint8Array) => boolean;
 }
 

@@ -22,7 +22,7 @@ export class State {
     this.#service = service;
   }
 
-  /** The last slot that was executed. */
+  /** The last PBFT sequence number that was executed. */
   get slot(): number {
     return this.#slot;
   }
@@ -36,7 +36,7 @@ export class State {
     return this.#replies.get(client);
   }
 
-  /** Executes the next slot's batch, skipping requests that were already executed. */
+  /** Executes the next sequence number's batch of requests, skipping those already executed. */
   execute(batch: Batch): readonly Message[] {
     this.#slot++;
     return batch.flatMap(({ client, number, operation }): readonly Message[] => {

@@ -76,8 +76,8 @@ export class Verification {
   }
 
   /**
-   * Whether a view-change is well-formed: its certificates are from earlier views, within the
-   * window, and at most one per slot.
+   * Whether a PBFT view-change is well-formed: its certificates are from earlier views, between the
+   * water marks, and at most one per sequence number.
    */
   #isPlausible({ view, stable, prepared: certificates }: ViewChange): boolean {
     const low = stable?.slot ?? 0;

@@ -8,12 +8,12 @@ export interface Vertex extends UnlabelledVertex {
 }
 
 export interface UnlabelledVertex {
-  /** Whether the state is outside the scenario's bounds, so that its successors are unknown. */
+  /** Whether the state is outside the search bounds, so that its successors are unknown. */
   readonly isOutside: boolean;
   readonly edges: readonly Edge[];
-  /** The fairness classes that are disabled in this state only by a scenario limit. */
+  /** The actions, as units of fairness, that only a bound on their count disables in this state. */
   readonly limited: readonly string[];
-  /** Whether a scenario limit disables any step here, even one whose messages may all be lost. */
+  /** Whether a bound on action counts disables any step here, even one whose sends may be lost. */
   readonly isCutShort: boolean;
 }
 
@@ -22,7 +22,7 @@ interface Edge {
   readonly isFault: boolean;
   /** Whether the step is subject to weak fairness. */
   readonly isRequired: boolean;
-  /** The fairness classes that this step belongs to, even if the step itself is unfair. */
+  /** The fairness conditions that taking this step satisfies, even if the step itself is unfair. */
   readonly fairnessClasses: readonly string[];
 }
 
@@ -72,8 +72,9 @@ const reachedFrom = (
 
 /**
  * Whether a fair run can stop in a state, or revisit it infinitely often, without reaching the
- * goal.
- * @param withLimited whether steps disabled only by a scenario limit count as enabled for fairness.
+ * liveness goal.
+ * @param withLimited whether steps disabled only by a bound on their count are enabled for
+ * fairness.
  */
 const hasFairCycle = (graph: readonly Vertex[], home: number, withLimited: boolean): boolean => {
   const obligationsAt = (at: number): readonly string[] => {

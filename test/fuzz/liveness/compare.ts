@@ -24,7 +24,7 @@ import { graphFor, statesOf } from "./graph.ts";
 const MAX_STATES = 200;
 
 export interface Comparison {
-  /** The compared results, such as `eventually violated`, for feature coverage. */
+  /** The liveness verdicts compared, such as `eventually violated`, for coverage statistics. */
   readonly verdicts: readonly string[];
   readonly differences: readonly string[];
 }
@@ -72,7 +72,8 @@ const verdictsOf = ({ properties, vacuity, problem }: CheckReport): ReadonlyMap<
 
 /** Generates a random model that has only liveness properties. */
 export const randomLivenessModel = (prng: Prng): Model => {
-  // Omit the meter role: liveness checking tries steps beyond a limit, which overflow its schema.
+  // Omit the role that counts its steps up to an action limit: liveness checking tries steps beyond
+  // the limit, which would overflow that counter.
   const recipe = { ...randomRecipe(prng), meter: null };
   const model = modelOf(recipe);
   const looks = { prng, roles: recipe.roles, remembers: recipe.recorded.length > 0 };

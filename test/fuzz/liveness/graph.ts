@@ -50,7 +50,7 @@ export const statesOf = (
   return states;
 };
 
-/** Labels each state with the trigger and the goal of a liveness property. */
+/** Labels each state with whether P and Q of a liveness property P ~> Q hold in it. */
 export const graphFor = (
   property: Property,
   system: System,
@@ -115,7 +115,9 @@ const onlyRepeats = (
   );
 };
 
-/** Lists the state-changing timers and joint steps that are disabled only by an exhausted limit. */
+/**
+ * Lists the state-changing timers and multi-node steps that only a bound on their count disables.
+ */
 const limitedIn = (system: System, scenario: Scenario, world: World): readonly Action[] => {
   const isSpent = (tag: string): boolean => world.left[`limit of ${tag}`] === 0;
   if (!Object.keys(scenario.limits ?? {}).some(isSpent)) return [];

@@ -1,4 +1,6 @@
-/** Liveness test models: walkers on a given or random graph whose edges are timers and requests. */
+/**
+ * Liveness test models: nodes walk a given or random graph, moved by timers and client requests.
+ */
 import { Schema as S } from "@effect/schema";
 import {
   alwaysPossible,
@@ -30,7 +32,7 @@ const { model, observe, rules } = vocabulary({
     },
   },
 });
-/** Observes each walker's vertex, or -1 if it has crashed. */
+/** The graph vertex at which each node currently is, or -1 if the node has crashed. */
 export const seen = observe({ walker: ({ at }, { up }) => (up ? at : -1) });
 
 export const isIn =
@@ -39,16 +41,16 @@ export const isIn =
     walker.every((at) => places.includes(at));
 
 interface Walk {
-  /** Each timer's target vertex by source vertex; absent or null where the timer is disabled. */
+  /** For each timer, the graph edges along which it moves a node; absent or null where disabled. */
   readonly edges: { readonly [T in Timer]?: Readonly<Record<number, number | null>> };
-  /** The target vertices of client requests, by source vertex. */
+  /** The graph vertices to which a client request can move a node, by its current vertex. */
   readonly calls?: Readonly<Record<number, readonly number[]>>;
   readonly walkers?: number;
   readonly properties: Model["properties"];
   readonly scenario?: Partial<Scenario>;
 }
 
-/** Builds a model of graph walkers that start at vertex 0. */
+/** Builds a model whose nodes move along the edges of a graph, starting at vertex 0. */
 export const walkOn = ({ edges, calls = {}, walkers = 1, properties, scenario }: Walk): Model => {
   const expire = (timer: Timer) => (state: { readonly at: number }) => {
     const to = edges[timer]?.[state.at] ?? null;

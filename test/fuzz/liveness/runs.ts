@@ -6,7 +6,7 @@ import { inSeries, type Outcome, type Span } from "../series.ts";
 import { compareLiveness, randomLivenessModel } from "./compare.ts";
 import { randomGraph } from "./graphs.ts";
 
-/** The model generators for liveness fuzzing: general models, or walkers on random graphs. */
+/** The model generators for liveness fuzzing: general models, or nodes that walk random graphs. */
 export const GENERATORS = { models: randomLivenessModel, graphs: randomGraph } satisfies Record<
   string,
   (prng: Prng) => Model

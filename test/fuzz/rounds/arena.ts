@@ -112,7 +112,7 @@ export const between = (
     .toSorted((a, b) => menu.indexOf(a) - menu.indexOf(b));
 };
 
-/** Evaluates an observation on the correct nodes only: properties cannot see Byzantine ones. */
+/** Projects a state for a property, using correct nodes only: it cannot see Byzantine ones. */
 export const see = (
   { nodes }: Arena,
   loyal: readonly number[],

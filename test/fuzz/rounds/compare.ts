@@ -9,10 +9,10 @@ import { enumerate, type ReferenceResult } from "./reference.ts";
 import { traceError } from "./replay.ts";
 import type { Cost, Limits } from "./turns.ts";
 
-/** The reference's limit on rule calls. Most models need a few thousand, some millions. */
+/** The reference explorer's limit on rule calls. Most models need a few thousand, some millions. */
 const MAX_RULES = 7_000;
 
-/** Runs the reference on all properties of a random model; null if the model is too large. */
+/** Runs the reference explorer on all properties of a random model; null if it is too large. */
 export const referenceResult = (
   recipe: Recipe,
   talk: Limits["talk"] = "useful",
@@ -46,7 +46,8 @@ export const differencesIn = async (
 };
 
 /**
- * Also checks each violated property alone, since one violation can mask another with more lies.
+ * Also checks each violated property alone, since a violation can mask another that needs more
+ * Byzantine deviations from the protocol.
  */
 const variantsOf = (recipe: Recipe, result: ReferenceResult): readonly Recipe[] => {
   const hidden = violableIn(recipe).filter(({ name }) => result.costs.has(name));
@@ -56,7 +57,10 @@ const variantsOf = (recipe: Recipe, result: ReferenceResult): readonly Recipe[] 
 
 type ReportFields = ReadonlyMap<string, string>;
 
-/** Returns the expected report fields. After a violation, property statuses are not compared. */
+/**
+ * Returns what the engine must report, according to the reference explorer. After a violation, the
+ * statuses of individual properties are not compared.
+ */
 const expected = (recipe: Recipe, result: ReferenceResult): ReportFields => {
   const verdict = verdictOf(recipe, result);
   if (verdict === "vacuous" && result.loyal < 2) return new Map([["verdict", verdict]]);
@@ -90,14 +94,14 @@ export const verdictOf = (recipe: Recipe, result: ReferenceResult): CheckReport[
   return isNonVacuous ? "holds-within-bounds" : "vacuous";
 };
 
-/** Returns the minimal cost of any violation: fewest lies first, then fewest messages. */
+/** Returns the minimal cost of any violation: fewest Byzantine lies, then fewest messages. */
 export const cheapestIn = (recipe: Recipe, result: ReferenceResult): Cost | null => {
   if (result.loyal < 2) return null;
   const costs = violableIn(recipe).flatMap(({ name }) => result.costs.get(name) ?? []);
   return costs.toSorted((a, b) => a.lies - b.lies || a.length - b.length)[0] ?? null;
 };
 
-/** Lists the properties that can be violated, including witnesses declared unreachable. */
+/** Lists the properties that can be violated, including reachability goals declared unreachable. */
 const violableIn = (recipe: Recipe): Recipe["properties"] =>
   checkedIn(recipe).filter(
     ({ name, kind }) => kind !== "sometimes" || recipe.outOfReach.includes(name),
@@ -116,7 +120,7 @@ const fieldsOf = (report: CheckReport): ReportFields => {
   ]);
 };
 
-/** Compares the expected fields only: the engine may report more. */
+/** Compares only the report fields that the reference explorer has: the engine may report more. */
 const differencesBetween = (reference: ReportFields, engine: ReportFields): readonly string[] =>
   [...reference].flatMap(([name, value]) =>
     engine.get(name) === value
@@ -125,8 +129,8 @@ const differencesBetween = (reference: ReportFields, engine: ReportFields): read
   );
 
 /**
- * Checks that the engine reaches the reference's states. If no run terminates within the bounds,
- * the engine must report exactly that vacuity.
+ * Checks that the engine reaches the reference explorer's states. If no run terminates within the
+ * bounds, the engine must report the check as vacuous for exactly that reason.
  */
 const strayStates = (
   { ended }: ReferenceResult,

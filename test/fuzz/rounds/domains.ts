@@ -13,7 +13,10 @@ export interface Message {
   readonly key: string;
   readonly tag: string;
   readonly payload: object;
-  /** The message type and its `position` fields. Messages with equal slots are alternatives. */
+  /**
+   * A message's type and identifying (`position`) fields. Messages that agree in these are
+   * alternative versions of one message.
+   */
   readonly slot: string;
 }
 
@@ -50,7 +53,7 @@ const domain = (ast: AST.AST, setting: Setting<string, object>): readonly unknow
   if (AST.isRefinement(ast)) return domain(ast.from, setting).filter(S.is(S.make(ast)));
   if (AST.isLiteral(ast)) return [ast.literal];
   if (AST.isBooleanKeyword(ast)) return [false, true];
-  // Literals come first, so that null is the first value of a nullable type.
+  // Enumerate a union's literals first, so that null is the first value of a nullable type.
   if (AST.isUnion(ast))
     return [
       ...ast.types.filter(AST.isLiteral),

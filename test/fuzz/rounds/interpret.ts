@@ -1,4 +1,4 @@
-/** Builds a synchronous model from a recipe (its plain-data description), using the public API. */
+/** Builds a random synchronous model from its plain-data description, using the public API. */
 import { Schema as S } from "@effect/schema";
 import {
   add,
@@ -205,7 +205,7 @@ const shrunk = ({ count = 0, seen = new Set(), log = [] }: Local) => ({
   log: log.slice(1),
 });
 
-/** Builds a rule's sends, only to receivers whose role accepts the message type. */
+/** Builds the messages that a step sends, only to receivers whose role accepts their type. */
 const sendsOf = (moment: RuleSite, sends: readonly SendRecipe[]): readonly Send[] => {
   const { recipe, context } = moment;
   return sends.map(({ tag, to, value, at }) => {

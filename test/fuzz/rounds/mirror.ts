@@ -1,4 +1,4 @@
-/** Tests that the engine reaches the same states of the correct nodes as the reference. */
+/** Tests that the engine and the reference explorer reach the same states of the correct nodes. */
 import {
   always,
   atQuiescence,
@@ -10,7 +10,10 @@ import { SCENARIO } from "../names.ts";
 import { nameOf } from "./arena.ts";
 import type { ReferenceResult } from "./reference.ts";
 
-/** The number of sampled states. Each needs a separate `sometimes` property, and a few suffice. */
+/**
+ * How many of the reference explorer's states the engine must show reachable. Each needs a separate
+ * `sometimes` property, and a few suffice.
+ */
 const MAX_WITNESSES = 24;
 
 /**

@@ -25,7 +25,7 @@ interface Plan {
 }
 
 export const randomRecipe = (prng: Prng): Recipe => {
-  // Two traitors multiply the possible messages, so keep the rest of such a model small.
+  // Two Byzantine nodes multiply the possible messages, so keep the rest of such a model small.
   const wanted = prng.pick([0, 0, 1, 1, 1, 1, 1, 2, 2, 2]);
   const isTight = wanted > 1;
   const names = ["a", "b"].slice(0, prng.pick([1, 1, 2, 2, 2]));
@@ -110,7 +110,7 @@ interface Place {
   readonly population: number;
 }
 
-/** Generates a rule's reactions, biased so that nodes act in an early round and handle messages. */
+/** Generates a rule's guarded commands, biased so that nodes act early and handle messages. */
 const reactionsOf = (plan: Plan, place: Place): Reactions => {
   const { prng } = plan;
   const isRound = place.tag === "Round";

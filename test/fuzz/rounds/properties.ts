@@ -21,7 +21,8 @@ export const propertiesOf = (prng: Prng, roles: readonly RoleRecipe[]): Part => 
 };
 
 /**
- * Generates a property that usually forbids a conjunction: one clause often fails without any lie.
+ * Generates a property that usually forbids a conjunction of conditions: a single condition is
+ * often reachable even without Byzantine behaviour.
  */
 const propertyOf = (prng: Prng, roles: readonly RoleRecipe[], name: string): PropertyRecipe => {
   const kind = prng.pick(["always", "always", "always", "sometimes", "atQuiescence"] as const);
@@ -43,7 +44,7 @@ const clauseOf = (prng: Prng, role: RoleRecipe): Clause => {
   return { role: role.name, view, is: prng.pick(valuesOf(role, view)), how };
 };
 
-/** Lists the values to compare a field with, mostly excluding its initial value. */
+/** Lists the constants that a random property may compare a field with, mostly non-initial ones. */
 const valuesOf = (role: RoleRecipe, view: "phase" | Memory): readonly Clause["is"][] => {
   const { name, phases, population } = role;
   const values = {
@@ -59,8 +60,8 @@ const valuesOf = (role: RoleRecipe, view: "phase" | Memory): readonly Clause["is
 type Costs = ReadonlyMap<string, { readonly lies: number }>;
 
 /**
- * Selects a few of the generated properties. Usually drops those violated without any lie, which
- * would mask the others; sometimes keeps only those that need the most lies.
+ * Selects a few of the generated properties. Usually drops those violated without Byzantine lies,
+ * which would mask the others; sometimes keeps only those that need the most lies.
  */
 export const someOf = (prng: Prng, recipe: Recipe, costs: Costs): Recipe => {
   const liesFor = ({ name, kind }: PropertyRecipe): number | null =>

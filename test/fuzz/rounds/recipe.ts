@@ -38,10 +38,13 @@ export interface RoleRecipe {
   readonly phases: number;
   readonly memory: readonly Memory[];
   readonly receives: readonly string[];
-  /** The message fields that this role marks with `position`, as `Tag.field`; roles may differ. */
+  /**
+   * The fields, as `Type.field`, that tell apart one sender's messages of a type in a round (marked
+   * with `position`); they may differ between receiving roles.
+   */
   readonly positions: readonly string[];
   readonly initial: readonly StartRecipe[];
-  /** The role's reactions by message type or `Round`, and then by phase. */
+  /** A role's transitions by message type or end of round (`Round`), and then by node phase. */
   readonly rules: Readonly<Record<string, readonly Reactions[]>>;
 }
 
@@ -72,7 +75,9 @@ export interface Guard {
 
 export interface SendRecipe {
   readonly tag: string;
-  /** The receivers, filtered to those that accept the message. A role name means all its nodes. */
+  /**
+   * A message's receivers, limited to those that accept its type. A role name means all its nodes.
+   */
   readonly to: "self" | "sender" | "peers" | "others" | "everyone" | "twice" | (string & {});
   /**
    * The source of the payload value: a constant index, the received message, or the node's state.

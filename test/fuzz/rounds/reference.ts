@@ -10,11 +10,14 @@ import { isOver, roundsWithoutTraitors } from "./termination.ts";
 export interface ReferenceResult {
   readonly coalitions: number;
   readonly loyal: number;
-  /** The minimal cost of violating or meeting each property; absent if that is impossible. */
+  /**
+   * The fewest Byzantine lies, then messages, that violate or witness each property; absent if no
+   * run does.
+   */
   readonly costs: ReadonlyMap<string, Cost>;
-  /** The reachable states of the correct nodes, recorded after each node's turn. */
+  /** The reachable states of the correct nodes, recorded after each node's step in a round. */
   readonly reached: ReadonlySet<string>;
-  /** The states outside the scenario's `within` constraint, where only invariants are checked. */
+  /** The states outside the state constraint (`within`), where only invariants are checked. */
   readonly outside: ReadonlySet<string>;
   /** The states in which a run terminates. */
   readonly ended: ReadonlySet<string>;
@@ -38,9 +41,9 @@ interface Enumeration {
   readonly checked: Model["properties"];
   readonly within: Within | undefined;
   readonly findings: Findings;
-  /** The rounds of the longest run without traitors: a lower bound for runs with traitors. */
+  /** The length in rounds of the longest all-correct run: a lower bound for Byzantine runs. */
   readonly minRounds: number;
-  /** Memo of the properties that are violated or met in each state of the correct nodes. */
+  /** Cache of the properties violated or witnessed in each state of the correct nodes. */
   readonly verdicts: Map<string, readonly string[]>;
 }
 
@@ -120,7 +123,7 @@ const recordCosts = (
   }
 };
 
-/** Lists the properties that this state would violate or, for `sometimes`, meet. */
+/** Lists the safety properties that this state violates and the reachability goals it satisfies. */
 const shownIn = (
   { arena, checked }: Enumeration,
   { states, coalition }: World,

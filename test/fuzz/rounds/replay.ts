@@ -54,7 +54,7 @@ const errorFrom = (
   return isViolated ? null : "trace: its last state does not violate the property";
 };
 
-/** Replays one node's turn. Returns the next state, or the reason why the turn is invalid. */
+/** Replays one node's step in a synchronous round. Returns the next state, or why it is invalid. */
 const follow = (arena: Arena, before: World, step: Step, minRounds: number): World | string => {
   const world = before.waiting.length > 0 ? before : nextRound(arena, before);
   if (isOver(before, minRounds)) return "the run had already ended";
@@ -81,7 +81,7 @@ const follow = (arena: Arena, before: World, step: Step, minRounds: number): Wor
   return { ...after(world, at, reading), waiting };
 };
 
-/** Lists the messages read in a trace step, skipping the entries for omitted messages. */
+/** Lists the messages that a node received in a counterexample step, skipping omitted ones. */
 const saidIn = ({ nodes }: Arena, { at }: Turn, { reads }: Step): readonly Read[] =>
   reads.flatMap(({ from, message }) => {
     if (message === null) return [];

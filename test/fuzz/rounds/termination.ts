@@ -5,9 +5,7 @@ import type { Arena } from "./arena.ts";
 import { readingsOf, type Limits } from "./turns.ts";
 import { after, nextRound, startsOf, type World } from "./worlds.ts";
 
-/**
- * Returns the number of rounds of the longest run without traitors; null if over the work limit.
- */
+/** Returns the rounds in the longest run without Byzantine nodes; null if over the work limit. */
 export const roundsWithoutTraitors = (arena: Arena, limits: Limits): number | null => {
   let most = 0;
   for (let world of startsOf(arena, [])) {
@@ -26,7 +24,7 @@ export const roundsWithoutTraitors = (arena: Arena, limits: Limits): number | nu
   return most;
 };
 
-/** Whether a run has ended. With traitors it lasts at least as long as any run without them. */
+/** Whether a run has ended. With Byzantine nodes it lasts at least as long as any run without. */
 export const isOver = (world: World, minRounds: number): boolean =>
   world.waiting.length === 0 &&
   !world.fired &&

@@ -1,8 +1,7 @@
 /**
- * One correct node's turn in a round: enumerates every set of messages that traitors (Byzantine
- * nodes) can send to it, each with its number of lies.
- *
- * Imports nothing from `checks/` and merges no cases: the fuzz test relies on two independent
+ * One correct node's step in a synchronous round: enumerates every set of messages that Byzantine
+ * nodes can send to it, each with its number of lies (deviations from the protocol). Imports
+ * nothing from `checks/` and merges no cases: the fuzz test relies on two independent
  * implementations of the same semantics.
  */
 import { keyOf } from "../values.ts";
@@ -11,11 +10,11 @@ import type { Message } from "./domains.ts";
 
 export interface Limits {
   /**
-   * The Byzantine messages to try: all, only those that can matter, or only those with an effect (a
-   * deliberate bug, to test the fuzzer).
+   * The Byzantine messages to try: all, only those that can change the result, or only those that
+   * affect the receiver (a deliberate bug, to test the fuzzer).
    */
   readonly talk: "anything" | "useful" | "felt";
-  /** The remaining number of rule calls before the reference gives up. */
+  /** The remaining number of rule calls before the reference explorer gives up. */
   left: number;
 }
 
@@ -23,7 +22,7 @@ export interface Turn {
   readonly at: number;
   readonly round: number;
   readonly state: object;
-  /** All messages of the round; for a traitor, those that it would send if it were correct. */
+  /** All messages of the round; for a Byzantine node, those it would send if it were correct. */
   readonly inbox: readonly Envelope[];
   readonly coalition: readonly number[];
 }
@@ -36,7 +35,7 @@ export interface Read {
 /** Classifies a Byzantine node's message relative to the one that a correct node would send. */
 export type MessageKind = "silence" | "change" | "addition" | "pair" | "truth";
 
-/** The accumulated result of a node's complete or partial turn in a round. */
+/** The effects so far of the messages that one node has handled in a synchronous round. */
 interface PartialTurn {
   readonly state: object;
   readonly sends: readonly Envelope[];
@@ -46,7 +45,7 @@ interface PartialTurn {
 
 export interface Cost {
   readonly lies: number;
-  /** The number of messages read, plus expected messages that a traitor omitted. */
+  /** The number of messages received, plus expected messages that a Byzantine node omitted. */
   readonly length: number;
 }
 
@@ -54,7 +53,7 @@ export interface Reading extends PartialTurn, Cost {
   readonly talk: readonly MessageKind[];
 }
 
-/** Lists all outcomes of one node's turn in a round; null if the work limit is exceeded. */
+/** Lists all results of one node's step in a synchronous round; null if over the work limit. */
 export const readingsOf = (arena: Arena, turn: Turn, limits: Limits): readonly Reading[] | null => {
   const prescribed = prescribedIn(arena, turn);
   let partials: readonly PartialTurn[] = [startOf(turn)];
@@ -73,7 +72,7 @@ export const readingsOf = (arena: Arena, turn: Turn, limits: Limits): readonly R
   return partials.map((partial) => endOf(arena, turn, partial, prescribed));
 };
 
-/** Returns the outcome of a turn in which the Byzantine nodes send exactly the given messages. */
+/** Runs one node's step in a round in which Byzantine nodes send it exactly the given messages. */
 export const readingWith = (arena: Arena, turn: Turn, forged: readonly Read[]): Reading => {
   const prescribed = prescribedIn(arena, turn);
   let partial = startOf(turn);
@@ -119,8 +118,8 @@ const then = (partial: PartialTurn, effect: ReturnType<typeof apply>): PartialTu
 
 /**
  * Branches on sending or omitting a Byzantine message. One without effect matters only if a correct
- * node would have sent it, since sending it then saves a lie; otherwise it can only add a lie, and
- * is pruned.
+ * node would have sent it, since omitting it then counts as a deviation from the protocol;
+ * otherwise it can only add a deviation, and is pruned.
  */
 const sentOrOmitted = (
   partial: PartialTurn,

@@ -1,4 +1,4 @@
-/** Global states of the synchronous reference: initial states, turns and round changes. */
+/** Global states of the synchronous reference explorer: initial states, node steps, new rounds. */
 import { product } from "../values.ts";
 import { apply, between, posted, type Arena, type Envelope } from "./arena.ts";
 import type { Cost, Reading, Turn } from "./turns.ts";
@@ -6,11 +6,12 @@ import type { Cost, Reading, Turn } from "./turns.ts";
 export interface World extends Cost {
   readonly coalition: readonly number[];
   readonly round: number;
-  /** The nodes that have not yet taken their turn in this round. */
+  /** The nodes that have not yet taken their step in this synchronous round. */
   readonly waiting: readonly number[];
   readonly fired: boolean;
   /**
-   * The node states. A traitor's entry is its shadow: a correct copy whose sends are not delivered.
+   * The node states. For a Byzantine node, the state of a simulated correct copy whose messages are
+   * not delivered.
    */
   readonly states: readonly object[];
   readonly inbox: readonly Envelope[];
@@ -45,7 +46,9 @@ export const after = (world: World, at: number, reading: Reading): World => ({
   length: world.length + reading.length,
 });
 
-/** Starts the next round: runs the traitors' shadows (correct copies), then delivers all sends. */
+/**
+ * Starts the next round: simulates the Byzantine nodes as if correct, then delivers all messages.
+ */
 export const nextRound = (arena: Arena, world: World): World => {
   const { coalition, round, inbox, states } = world;
   const shadows = coalition.map((at) => ({
@@ -63,7 +66,7 @@ export const nextRound = (arena: Arena, world: World): World => {
   };
 };
 
-/** Computes a Byzantine node's turn as if it and all other Byzantine nodes were correct. */
+/** Computes a Byzantine node's step in a round as if all Byzantine nodes were correct. */
 const shadowTurn = (arena: Arena, turn: Turn): Pick<Reading, "state" | "sends"> => {
   let [state, sends] = [turn.state, [] as readonly Envelope[]];
   const step = (tag: string, event: object): void => {

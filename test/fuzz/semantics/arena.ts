@@ -23,9 +23,9 @@ export interface Cell {
 }
 export interface World {
   readonly cells: readonly Cell[];
-  /** The remaining amount of each fault budget and limit, by name. */
+  /** The remaining amount of each fault budget and each bound on an action's count, by name. */
   readonly left: Readonly<Record<string, number>>;
-  /** The directed links that a partition blocks, as sorted `linkOf` keys. */
+  /** The directed links that a network partition blocks, as sorted string keys. */
   readonly cut: readonly string[];
   readonly history: object;
   /** The Byzantine nodes, which are fixed throughout a run. */
@@ -43,7 +43,7 @@ export type Kind =
   | ("crash" | "power-loss" | "restart" | "joint" | "partition" | "one-way" | "heal");
 export interface Action {
   readonly kind: Kind;
-  /** The acting node; null for partitions and heals. */
+  /** The node that takes the action; null when the network partitions or heals. */
   readonly node: NodeId | null;
   readonly from: NodeId | null;
   readonly tag: string | null;
@@ -72,7 +72,7 @@ export const NOTHING = {
   partners: [],
 } as const;
 
-/** A model in a scenario, as a transition system. */
+/** A model with fixed bounds and faults, as a transition system. */
 export interface System {
   readonly nodes: readonly NodeId[];
   /** Whether the network may lose any message. */
@@ -82,7 +82,7 @@ export interface System {
   readonly see: (observation: Observation, world: World) => object;
 }
 
-/** The static context of a search: model, scenario and nodes. */
+/** The static context of a search: the model, its bounds and faults, and its nodes. */
 export interface Arena {
   readonly model: Model;
   readonly scenario: Scenario;
@@ -162,7 +162,7 @@ export const cellOf = (state: object, inbox: Cell["inbox"], up: boolean): Cell =
   return { key, state, inbox, up };
 };
 
-/** Returns a global state with one node's cell (local state and inbox) replaced. */
+/** Returns a global state with one node's local state and inbox replaced. */
 export const withCell = (world: World, at: number, cell: Cell): World => ({
   ...world,
   cells: world.cells.with(at, cell),

@@ -3,9 +3,9 @@ import type { Faults, Scenario } from "../../../models/language/protocol.ts";
 import type { World } from "./arena.ts";
 
 export interface Pool {
-  /** The counter's name in reports, such as `budget of crash`. */
+  /** The name of a fault budget or action limit in reports, such as `budget of crash`. */
   readonly pool: string;
-  /** The counter's name in a scenario's `unused` list. */
+  /** The name under which a configuration's `unused` list allows this budget to go unused. */
   readonly name: string;
   readonly amount: number;
 }
@@ -27,7 +27,7 @@ export const poolsOf = ({ faults = {}, limits = {} }: Scenario): readonly Pool[]
   ),
 ];
 
-/** Lists the budget counters that a step decremented. */
+/** Lists the fault budgets and action limits that a step decremented. */
 export const spentBetween = (before: Left, after: Left): readonly string[] =>
   Object.keys(before).filter((pool) => before[pool] !== after[pool]);
 
@@ -45,7 +45,7 @@ export const chargeFault = (
   return take(left, pool, 0);
 };
 
-/** Charges one timer, request or joint step to its limit; null if exhausted. */
+/** Counts one timer, request or multi-node step against its bound; null if that is exhausted. */
 export const chargeLimit = (left: Left, name: string): Left | null =>
   take(left, `limit of ${name}`, Infinity);
 

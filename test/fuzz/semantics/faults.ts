@@ -85,7 +85,7 @@ const stops = (
   return [{ ...NOTHING, kind: fault === "crash" ? "crash" : "power-loss", node, next }];
 };
 
-/** Whether a role has unsynced fields. Without them a power loss would just be a crash. */
+/** Whether a role has fields written without fsync. Otherwise a power loss is just a crash. */
 const mayLose = ({ model }: Arena, role: string): boolean =>
   Object.keys(model.vocabulary.roles[role]!.unsynced ?? {}).length > 0;
 

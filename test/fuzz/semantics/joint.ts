@@ -29,8 +29,9 @@ const isAvailable = ({ nodes }: Arena, world: World, at: number): boolean =>
   world.cells[at]!.up && !isTraitor(world, nodes[at]!.self);
 
 /**
- * Lists the possible partner sets of a joint step: nodes that are up, not Byzantine, and connected
- * to the initiator in both directions. With `partners: "all"`, every other node must qualify.
+ * Lists the possible partner sets of a multi-node atomic step: nodes that are up, not Byzantine,
+ * and connected to the initiator in both directions. With `partners: "all"`, every other node must
+ * qualify.
  */
 const setsOf = (
   arena: Arena,

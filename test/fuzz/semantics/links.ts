@@ -56,7 +56,7 @@ const partitions = (
   });
 };
 
-/** Lists the possible partition sides. A two-way partition is listed for only one of its halves. */
+/** Lists the node sets that a partition can cut off; for a two-way one, only one of its halves. */
 const sidesOf = (
   { scenario: { faults = {} }, setting: { everyone } }: Arena,
   fault: "partition" | "oneWay",

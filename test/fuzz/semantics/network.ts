@@ -7,7 +7,7 @@ import { isTraitor } from "./traitors.ts";
 export const kindOf = ({ scenario: { network = "bag" } }: Arena, tag: string): NetworkKind =>
   typeof network === "string" ? network : (network[tag] ?? "bag");
 
-/** Whether a declined message at the head of a queue is discarded, to unblock the queue. */
+/** Whether a message at the head of a queue is discarded if its handler is disabled. */
 export const isDiscarding = (arena: Arena, tag: string): boolean =>
   kindOf(arena, tag) === "fifo" && !arena.scenario.lossy;
 
@@ -38,7 +38,9 @@ const enter = (arena: Arena, inbox: Cell["inbox"], envelope: Envelope): Cell["in
   return arrange(arena, [...inbox.filter((other) => !isOlder(other)), envelope]);
 };
 
-/** Adds messages to inboxes, except those of traitors and, if links reset, of crashed nodes. */
+/**
+ * Adds messages to inboxes, except of Byzantine nodes and, if crashes reset links, crashed ones.
+ */
 export const post = (arena: Arena, world: World, from: NodeId, sends: readonly Sent[]): World => {
   const cells = world.cells.map((cell, at) => {
     if (isTraitor(world, arena.nodes[at]!.self)) return cell;

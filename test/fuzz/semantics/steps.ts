@@ -46,7 +46,7 @@ interface Step {
   readonly before?: object;
 }
 
-/** Updates the history variable after a step, if the step has a recorder. */
+/** Updates the history variable after a step, if the model defines an update for that step. */
 export const recordHistory = (
   arena: Arena,
   world: World,
@@ -74,7 +74,7 @@ export const copiesOf = (
 ): readonly Sent[] =>
   sends.flatMap(({ to, tag, payload }) => to.map((receiver) => ({ to: receiver, tag, payload })));
 
-/** An event that a rule accepts, with its effect on the inbox and limits already applied. */
+/** An event whose handler is enabled, already applied to the inbox and the action counters. */
 interface Event {
   readonly kind: "deliver" | "timer" | "request";
   readonly from: NodeId | null;
@@ -98,7 +98,7 @@ const eventsOf = (arena: Arena, world: World, at: number): readonly Event[] => [
   ...arena.nodes[at]!.spontaneous.flatMap((input): readonly Event[] => {
     if (!world.cells[at]!.up || isDetectorDisabled(arena, world, at, input)) return [];
     const fired = fireSpontaneous(arena, world, at, input);
-    // A timer is traitor-induced if it would be disabled were its peer correct and up.
+    // Detect timeouts that only a Byzantine peer causes: disabled if that peer were correct and up.
     const cells = world.cells.map((cell) => ({ ...cell, up: true }));
     const isInduced =
       world.traitors.length > 0 &&
@@ -130,7 +130,7 @@ const lies = (arena: Arena, world: World, at: number): readonly Event[] => {
   );
 };
 
-/** Fires a timer or request, and charges it to its limit. */
+/** Fires a timer or client request, and counts it against the bound on such actions. */
 export const fireSpontaneous = (
   arena: Arena,
   world: World,
@@ -173,7 +173,7 @@ export const steps = (arena: Arena, world: World, at: number): readonly Action[]
 };
 
 /**
- * Lists discards of declined messages at the head of a FIFO queue, which would otherwise block it.
+ * Lists actions that discard a FIFO queue's head whose handler is disabled, to unblock the queue.
  */
 const discards = (arena: Arena, world: World, at: number): readonly Action[] => {
   const cell = world.cells[at]!;

@@ -31,10 +31,10 @@ export const conform = async (model: string, ...args: readonly string[]): Promis
   return { status, verdict, shows: shownBy(results[0]) };
 };
 
-/** A state budget within which most defects are found, in seconds instead of up to a minute. */
+/** A state limit within which most planted bugs are found, in seconds instead of up to a minute. */
 const SMALL_BUDGET = ["--max-states", "40000"];
 
-/** Runs `conform` with a small state budget first, and unbounded only if that is exceeded. */
+/** Runs a conformance check with a small state limit, and unbounded only if that is exceeded. */
 export const conformQuickly = async (
   model: string,
   ...args: readonly string[]
@@ -53,7 +53,7 @@ export const argumentsFor = (
   return ["--impl", copyOf(folder, model, defect), "--scenario", scenario];
 };
 
-/** Converts the difference that `conform` reports to the format of the defect tables. */
+/** Converts a reported mismatch of model and implementation to the format that the tests expect. */
 const shownBy = ({ difference }: ConformResult): Shows | null => {
   if (difference === null) return null;
   const { node, event, fields, path } = difference;

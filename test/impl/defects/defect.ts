@@ -21,17 +21,23 @@ export interface Defect extends Mutation {
   readonly nightly?: true;
   /** The first difference between model and implementation that `conform` must report. */
   readonly shows: Shows;
-  /** The settings and expected result for finding the defect by random runs instead of search. */
+  /**
+   * The settings and expected result for finding a planted bug by random runs instead of search.
+   */
   readonly drawn?: Drawn;
-  /** A scenario that cannot trigger the defect, so that `conform` must pass in it. */
+  /**
+   * A model configuration that cannot trigger the planted bug, so the conformance check must pass.
+   */
   readonly hiddenIn?: string;
 }
 
 export interface Shows {
   readonly node: string;
-  /** The event's tag, its sender if it is a message, and its round unless that is 0. */
+  /**
+   * The event's name, its sender if it is a message, and its synchronous round unless that is 0.
+   */
   readonly event: string;
-  /** The length of the shortest path to the difference, in actions or turns. */
+  /** The number of steps in the shortest trace after which model and implementation differ. */
   readonly after: number;
   readonly differs: readonly string[];
 }
@@ -39,7 +45,7 @@ export interface Shows {
 interface Drawn {
   /** Model parameter overrides, such as `participants=20`. */
   readonly parameters: readonly string[];
-  /** The length of the shrunk run, in actions or turns. No single action can be removed from it. */
+  /** The number of steps in the shrunk failing run. No single action can be removed from it. */
   readonly after: number;
 }
 

@@ -10,7 +10,7 @@ export interface PlantedBug<Options, Probabilities> extends Mutation {
   readonly options?: Partial<Options>;
   /** Fixed fault probabilities. By default, each run draws them at random. */
   readonly probabilities?: Probabilities;
-  /** Matches the error message of the first violation. */
+  /** Matches the error message of the first invariant violation that the planted bug causes. */
   readonly shows: RegExp;
 }
 

@@ -7,9 +7,9 @@ const SITES = [1, 2, 3];
 
 export class Cluster {
   readonly hosts: readonly Host[] = SITES.map((site) => new Host(site, SITES));
-  /** Isolated sites: all their incoming and outgoing messages are dropped. */
+  /** Isolated servers: all their incoming and outgoing messages are dropped. */
   isolated: readonly number[] = [];
-  /** The ids of the reads served by each site, in order. */
+  /** The ids of the reads served by each server, in order. */
   readonly reads = new Map<number, number[]>(SITES.map((site) => [site, []]));
 
   host(site: number): Host {

@@ -1,4 +1,6 @@
-/** An in-memory host for a Multi-Paxos server: a disk, and a state machine that lists requests. */
+/**
+ * Runs a Multi-Paxos server in memory, with a mock disk and a state machine that lists requests.
+ */
 import { MultiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { Options } from "../../../impl/consensus/multi-paxos/options.ts";
 import type {
@@ -40,7 +42,7 @@ export class Host {
     return this.#applied;
   }
 
-  /** Gives the server an input and performs its effects, except sending the messages. */
+  /** Gives the server an input and performs the I/O that it requests, except sending messages. */
   step(input: (core: MultiPaxos) => Effects): Effects {
     const effects = input(this.#core);
     const { records, installed, applied } = effects;
@@ -50,7 +52,7 @@ export class Host {
     return effects;
   }
 
-  /** Returns the last applied slot and the serialized state machine, for a snapshot. */
+  /** Returns the last applied log index and the serialized state machine, for a snapshot. */
   takeSnapshot(): Pick<Snapshot, "slot" | "state"> {
     return { slot: this.#core.log.firstUnknown - 1, state: JSON.stringify(this.#applied) };
   }

@@ -40,7 +40,7 @@ const drawProbabilities = (prng: Prng): Probabilities => ({
   snapshotProbability: prng.pick([0, 0.05, 0.3]),
 });
 
-/** Only partitions, which often isolate the leader. Tests whether a lease outlasts an election. */
+/** Injects only partitions, often of the leader, to test whether a lease outlasts an election. */
 export const PARTITIONS_ONLY: Probabilities = { ...NO_FAULTS, partitionProbability: 0.03 };
 
 export class Simulator {
@@ -54,7 +54,7 @@ export class Simulator {
   readonly #numbers = new Map(CLIENTS.map((client) => [client, 1]));
   /** For each read id, the number of requests applied when the read was issued. */
   readonly #reads = new Map<number, number>();
-  /** Snapshots that a host has taken but not yet used for compaction. */
+  /** State machine snapshots that have been taken but not yet used for log compaction. */
   readonly #snapshots = new Map<Host, ReturnType<Host["takeSnapshot"]>>();
   readonly count = { applied: 0, reads: 0, installed: 0 };
   #now = 0;

@@ -9,7 +9,7 @@ import type { Prng } from "../../fuzz/prng.ts";
 
 const PAIRS = Array.from({ length: 10 }, () => generateKeyPairSync("ed25519"));
 
-/** Returns a site's signing keys. Sites numbered `group.replicas` and above are clients. */
+/** Returns a node's signing keys. Nodes numbered `group.replicas` and above are clients. */
 export const keysFor = (site: number, name = "test"): Keys =>
   keysOf(
     name,

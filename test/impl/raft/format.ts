@@ -68,7 +68,7 @@ const content = (one: Content): string => {
 const message = (one: Message): string =>
   `to ${one.to.join(" ")} in term ${one.term}: ${content(one)}`;
 
-/** Formats the effects, one per line, in the order in which the host performs them. */
+/** Formats the I/O that a Raft server requests, one action per line, in execution order. */
 export const formatEffects = (effects: Effects): readonly string[] => [
   ...effects.records.map((one) => `writes ${record(one)}`),
   ...effects.later.map((one) => `writes later ${record(one)}`),

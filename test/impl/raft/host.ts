@@ -1,4 +1,6 @@
-/** An in-memory host for a Raft server: a disk, and a state machine that lists applied entries. */
+/**
+ * Runs a Raft server in memory, with a mock disk and a state machine that lists applied entries.
+ */
 import type { Options } from "../../../impl/consensus/raft/options.ts";
 import { Raft } from "../../../impl/consensus/raft/raft.ts";
 import type { DiskRecord, Effects } from "../../../impl/consensus/raft/values.ts";
@@ -38,7 +40,7 @@ export class Host {
     return this.#applied;
   }
 
-  /** Gives the server an input and performs its effects, except sending the messages. */
+  /** Gives the server an input and performs the I/O that it requests, except sending messages. */
   step(input: (core: Raft) => Effects): Effects {
     const effects = input(this.#core);
     this.#disk = [

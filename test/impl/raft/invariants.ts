@@ -13,7 +13,7 @@ export class Invariants {
     return this.#applied.length;
   }
 
-  /** @param host the host that has just handled an input and performed its effects */
+  /** @param host the simulated server that has just handled an input and performed its I/O */
   check(
     host: Host,
     { records, later, committed, installed }: Effects,

@@ -61,7 +61,7 @@ export class ScriptRunner {
   #isEager = false;
   #lines: string[] = [];
 
-  /** Runs a script. Returns it with the actual outputs in place of the recorded ones. */
+  /** Runs a Raft test script. Returns it with the actual outputs in place of the recorded ones. */
   play(text: string): string {
     for (const line of text.split("\n").filter((one) => !one.startsWith("  "))) {
       this.#lines.push(line);
@@ -83,7 +83,7 @@ export class ScriptRunner {
     this.#step(host, () => input(host, ...words));
   }
 
-  /** Starts a cluster from a script line's arguments: site numbers and `name=value` options. */
+  /** Starts a Raft cluster from a test script line: server numbers and `name=value` options. */
   #begin(words: readonly string[]): void {
     const options = Object.fromEntries(
       words

@@ -49,7 +49,7 @@ const drawProbabilities = (choose: (chances: readonly number[]) => number): Prob
 const NO_FAULTS: Probabilities = drawProbabilities(() => 0);
 
 /**
- * Only partitions, which often isolate the leader. Tests whether a lease outlasts an election.
+ * Injects only partitions, often of the leader, to test whether a lease outlasts an election.
  * Writes are rare, so that a previously partitioned server is often up to date and electable.
  */
 export const PARTITIONS_ONLY: Probabilities = {

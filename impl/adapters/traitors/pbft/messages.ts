@@ -5,7 +5,7 @@ import type { Content, Message } from "../../../traitors/pbft/messages.ts";
 import { prepareStatement, checkpointStatement } from "../../../traitors/pbft/signing.ts";
 import type { Change, Order, Stable, Translator } from "./translator.ts";
 
-/** Returns the tag and the fields of a message in the model. */
+/** Translates a PBFT message of the implementation to the model's message type and fields. */
 export const toModel = (
   translator: Translator,
   message: Message,
@@ -46,8 +46,8 @@ export const toModel = (
 };
 
 /**
- * Whether every prepared certificate is filed under its own slot. A traitor (Byzantine node) in the
- * model can misfile one, which the implementation's message format cannot express.
+ * Whether every PBFT prepared certificate is filed under its own sequence number. A Byzantine node
+ * in the model can misfile one, which the implementation's message format cannot express.
  */
 const hasMatchingSlots = ({ prepared: certificates }: Change): boolean =>
   [...certificates].every(([slot, one]) => one.slot === slot);

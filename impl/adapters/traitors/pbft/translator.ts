@@ -48,7 +48,7 @@ export interface Change {
 export const NULL = "null";
 const LETTERS = ["a", "b", NULL];
 
-/** A replicated service that records the request (a letter) executed in each slot. */
+/** A replicated service that records the request (a letter) executed at each sequence number. */
 export const letterService = (): Service & { readonly letters: Map<number, Letter> } => {
   const letters = new Map<number, Letter>();
   return {
@@ -98,7 +98,7 @@ export class Translator {
     });
   }
 
-  /** Uses the slot as the request number, since replicas would skip a duplicate number. */
+  /** Numbers a request by its PBFT sequence number, since replicas skip duplicate numbers. */
   batchOf({ slot, request }: Omit<Order, "view">): Batch {
     if (request === NULL) return [];
     const [client, keys] = [this.group.replicas, this.keys.at(-1)!];
@@ -150,7 +150,7 @@ export class Translator {
     return { ...unsigned, ...this.signedBy(site, viewChangeStatement(unsigned)) };
   }
 
-  /** Signs one view-change message per quorum member, repeating the last if there are too few. */
+  /** Signs one PBFT view-change per quorum member, reusing the last given one if too few. */
   changesOf(changes: readonly Change[]): readonly ViewChange[] {
     return this.#signers().map((site) =>
       this.changeOf(site, changes[Math.min(site, changes.length - 1)]!),
@@ -171,7 +171,7 @@ export class Translator {
   }
 }
 
-/** Cache by parameters, since a conformance check starts many nodes with the same ones. */
+/** Cached by model parameters, since a conformance check starts many nodes with the same ones. */
 const TRANSLATORS = new Map<string, Translator>();
 export const translatorOf = (parameters: Parameters): Translator => {
   const name = JSON.stringify(parameters);
