@@ -115,7 +115,7 @@ const rerunCommand = ({ model, options, report }: MatcherOutcome): string | null
     ...(scenario !== undefined && { scenario }),
     ...(bug !== undefined && { bug }),
   };
-  // Without a counterexample, the result depends on the search limits, so include them.
+  // Without a counterexample, reproducing the result needs the same search limits, so print them.
   const limits = report.counterexample === null ? limitWords(options) : [];
   const path = report.counterexample?.path ?? null;
   if (seek !== undefined) return commandLine("witness", file, seek, ...choiceWords(chosen, limits));

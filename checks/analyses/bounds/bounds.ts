@@ -13,15 +13,21 @@ import type {
 import { type CheckRunner, runSequentially, type SuiteCheck } from "../suite/runner.ts";
 import { cellOf, planGrid, type CellPlan, type GridOptions } from "./cells.ts";
 
-/** Options of `bounds`. Search limits apply to each grid cell separately. */
+/** Options of `bounds`, a parameter sweep. Search limits apply to each combination separately. */
 export interface BoundsOptions extends GridOptions, LimitOptions, Pick<CheckOptions, "signal"> {
-  /** Called after each grid cell is checked, with its full report, including any counterexample. */
+  /**
+   * Called after each parameter combination is checked, with its full report, including any
+   * counterexample.
+   */
   readonly onReport?: (report: CheckReport, cell: CellSize) => void;
   readonly onProgress?: (progress: Progress, cell: CellSize) => void;
   readonly onPile?: (pile: UnboundedChannel, cell: CellSize) => void;
 }
 
-/** Coordinates of a grid cell: node count, traitor count, and any other numeric axes by name. */
+/**
+ * A point of a parameter sweep: node count, traitor count, and any other numeric parameters by
+ * name.
+ */
 export type CellSize = Pick<Cell, "nodes" | "traitors"> & Readonly<Record<string, number>>;
 
 /**
@@ -49,7 +55,7 @@ export const boundsWith = async (
     if (report.verdict === "invalid-model") throw invalidModelError(report);
     results.set(plan, cellOf(plan, report, report.verdict));
   }
-  // Grid cells that an interrupt left unchecked are reported as `budget-exceeded`.
+  // Parameter combinations that an interrupt left unchecked are reported as `budget-exceeded`.
   const cells = plans.map((plan): Cell => {
     const { blank, isEmpty } = plan;
     if (isEmpty) return blank;
@@ -100,13 +106,13 @@ const invalidModelError = ({ problem, verdict }: CheckReport): InvalidModel => {
   });
 };
 
-/** Default timeout, in seconds, for a grid cell whose state space may be too large to search. */
+/** Default timeout, in seconds, for a parameter combination whose state space may be too large. */
 const CELL_TIMEOUT_S = 10;
 
 /**
- * Returns the default timeout per grid cell; null if the user gave one or none is needed. A bug
- * that replaces rules but not the model's `recursion` disables compositional checking, so its cells
- * need a full state search, however large they are.
+ * Returns the default timeout per parameter combination; null if the user gave one or none is
+ * needed. An injected bug that replaces rules but not the model's `recursion` disables
+ * compositional checking, so every combination needs a full state search, however large.
  */
 export const defaultTimeout = (
   model: Model,

@@ -1,18 +1,25 @@
-/** Enumerates the traitors' strategies, case by case, for small grid cells that hold. */
+/**
+ * Lists the traitors' distinct strategies, for the small configurations of a parameter sweep in
+ * which all properties hold.
+ */
 import type { Model } from "../../../models/language/protocol.ts";
 import { parametersFromJson } from "../../model/parameters.ts";
 import type { BoundsReport } from "../../results/bounds-report.ts";
 import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
 import { scenes } from "../scenes/scenes.ts";
 
-/** Enumerating cases repeats a grid cell's search; this cap keeps the extra time negligible. */
+/** Listing traitor strategies repeats the search; this cap keeps the extra time negligible. */
 const MAX_STRATEGIES = 200;
-/** Size cap for models with signed messages, where traitor strategies cannot be counted. */
+/**
+ * State limit for listing traitor strategies if messages are signed, since the strategies then
+ * cannot be counted in advance.
+ */
 const MAX_STATES = 1_000;
 
 /**
- * Returns a `scenes` report for each grid cell, or null where no cases are enumerated.
- * @param options search limits, applied to each cell separately.
+ * Returns a report of the traitors' distinct strategies for each combination of a parameter sweep,
+ * or null where none are listed.
+ * @param options search limits, applied to each combination separately.
  */
 export const casesInCells = async (
   model: Model,

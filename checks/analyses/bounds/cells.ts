@@ -1,4 +1,4 @@
-/** Plans the cells of a `bounds` grid (parameters, predicted verdict) and fills in results. */
+/** Plans the checks of a parameter sweep (parameters, predicted verdict) and fills in results. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { leavesTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
@@ -20,11 +20,11 @@ type NodeCounts = Pick<Cell, "nodes" | "traitors">;
 export interface CellPlan {
   /** Parameters that override those of the scenario. */
   readonly replaced: Readonly<Record<string, unknown>>;
-  /** The grid cell's fields that are known before the search. */
+  /** The result fields for this parameter combination that are known before the search. */
   readonly blank: Cell;
   /**
-   * Whether the grid cell is skipped: fewer than two nodes are loyal, or the model rejects this
-   * combination of parameters.
+   * Whether this combination of parameters is skipped: fewer than two nodes are loyal, or the model
+   * rejects it.
    */
   readonly isEmpty: boolean;
 }
@@ -38,21 +38,24 @@ export interface GridOptions extends Pick<CheckOptions, "bug"> {
   readonly traitors?: string | number;
   /** Other parameters to vary instead of traitors, such as `{ prepare: "1..3" }`. */
   readonly axes?: Readonly<Record<string, string | number>>;
-  /** Parameters that override the scenario's in every grid cell. */
+  /** Parameters that override the scenario's throughout the parameter sweep. */
   readonly parameters?: Readonly<Record<string, unknown>>;
 }
 
-/** The cells of a grid in row-major order, and the names of the parameters that vary. */
+/**
+ * The combinations of a parameter sweep in row-major order, and the names of the parameters that
+ * vary.
+ */
 export interface GridPlan {
   readonly axes: readonly string[];
-  /** Whether the two axes are nodes and traitors, either by default or as given. */
+  /** Whether the swept parameters are the node and traitor counts, by default or as given. */
   readonly isNodesByTraitors: boolean;
   readonly cells: readonly CellPlan[];
 }
 
 /**
- * Plans every cell of a grid. Call it before the first check, so that usage errors surface
- * immediately rather than an hour into the run.
+ * Plans every check of a parameter sweep. Call it before the first check, so that usage errors
+ * surface immediately rather than an hour into the run.
  * @throws UsageError
  */
 export const planGrid = (model: Model, options: GridOptions): GridPlan => {
@@ -69,15 +72,15 @@ export const planGrid = (model: Model, options: GridOptions): GridPlan => {
     const replaced = { ...others, ...coordinates };
     return planCell(model, { given, withBug, replaced }, isNodesByTraitors);
   });
-  // If the model rejects every combination, throw the validation error of the first one.
+  // If the model rejects every parameter combination, throw the first one's validation error.
   if (!isNodesByTraitors && cells.every(({ isEmpty }) => isEmpty))
     parametersOf(model, withBug, cells[0]!.replaced);
   return { axes: [...axes.keys()], isNodesByTraitors, cells };
 };
 
 /**
- * Adds the default axes from the model's `grid`. If the user gave one axis, only the first default
- * axis is added, before it; if the user gave two or more, none is added.
+ * Adds the parameters that the model sweeps by default (its `grid`). If the user sweeps one
+ * parameter, only the first default is added, before it; if two or more, none is added.
  */
 const withDefaultAxes = ({ grid = {} }: Model, options: GridOptions): GridOptions => {
   const { axes: typed = {}, parameters = {} } = options;
@@ -95,7 +98,7 @@ const withDefaultAxes = ({ grid = {} }: Model, options: GridOptions): GridOption
   };
 };
 
-/** For a model that has only one of `nodes` and `traitors`, makes the given range the only axis. */
+/** For a model that has only one of `nodes` and `traitors`, sweeps only that parameter. */
 const withSingleAxis = (model: Model, options: GridOptions): GridOptions => {
   const { nodes, traitors, ...others } = options;
   const [only, ...more] = rangesOf(model).filter(({ name }) => /^(nodes|traitors)$/.test(name));
@@ -105,7 +108,7 @@ const withSingleAxis = (model: Model, options: GridOptions): GridOptions => {
   return { ...others, axes: { [only.name]: range } };
 };
 
-/** The Cartesian product of the axes, in row-major order. */
+/** The Cartesian product of the parameter ranges, in row-major order. */
 const combinationsOf = ([first, ...others]: readonly (readonly [
   string,
   Axis,
@@ -118,7 +121,7 @@ const combinationsOf = ([first, ...others]: readonly (readonly [
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** Sources of a grid cell's parameters: the scenario, the scenario plus bug, and overrides. */
+/** Sources of parameter values in a sweep: the scenario, the scenario plus bug, and overrides. */
 interface ParameterSources {
   readonly given: object;
   readonly withBug: object;
@@ -126,8 +129,8 @@ interface ParameterSources {
 }
 
 /**
- * Plans one grid cell. In a nodes-by-traitors grid it is empty if too few nodes are loyal; in other
- * grids, if the model rejects its combination of values.
+ * Plans one check of a parameter sweep. In a nodes-by-traitors sweep it is skipped if too few nodes
+ * are loyal; in other sweeps, if the model rejects its combination of values.
  * @throws UsageError if the model rejects node and traitor counts that leave enough loyal nodes.
  */
 const planCell = (
@@ -163,7 +166,7 @@ const sizeOf = (parameters: Values, countNodes: () => number): NodeCounts => ({
   traitors: Number(parameters["traitors"] ?? 0),
 });
 
-/** @throws UsageError unless each axis (by default nodes and traitors) is a model parameter. */
+/** @throws UsageError unless the model has every swept parameter (by default nodes, traitors). */
 const assertAxes = (model: Model, options: GridOptions): void => {
   const { bug, axes = {}, parameters = {}, nodes, traitors } = options;
   validateParts(model);
@@ -214,7 +217,7 @@ const blankOf = (size: NodeCounts, parameters: object, expected: Cell["expected"
   };
 };
 
-/** Extracts a grid cell's fields, except the verdict, from its check report. */
+/** Extracts the results that a parameter sweep shows, except the verdict, from a check report. */
 export const cellFieldsOf = ({
   method,
   states,

@@ -7,7 +7,7 @@ import type { Cell } from "../../results/bounds-report.ts";
 import { described, print, quote } from "../../model/schema/print.ts";
 
 /**
- * Evaluates a model's metrics for the parameters of one grid cell.
+ * Evaluates a model's metrics for one combination of parameter values.
  * @throws InvalidModel if a metric throws or does not return a finite number.
  */
 export const metricsOf = (

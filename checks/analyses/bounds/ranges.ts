@@ -1,4 +1,4 @@
-/** Builds the axes of a `bounds` grid from integer ranges: `3..7`, `4`, or lists of these. */
+/** Builds the axes of a parameter sweep from integer ranges: `3..7`, `4`, or lists of these. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidParameter } from "../../base/errors.ts";
 import { quote } from "../../model/schema/print.ts";
@@ -11,29 +11,31 @@ export interface Range {
   readonly most: number;
 }
 
-/** The values that a parameter takes in a grid: an integer range, or a list of literals. */
+/** The values that a parameter takes in a sweep: an integer range, or a list of literals. */
 export type Axis = Range | readonly Literal[];
 
-/** The parameters that a grid varies, with their values. The last axis forms the columns. */
+/**
+ * The parameters that a sweep varies, with their values. The last forms the result table's columns.
+ */
 export type Axes = ReadonlyMap<string, Axis>;
 
-/** Grid axes as the user specifies them: each a range string or a single number. */
+/** The parameters to sweep, as the user gives them: each a range string or a single number. */
 export interface AxisOptions {
   readonly nodes?: string | number;
   readonly traitors?: string | number;
   readonly axes?: Readonly<Record<string, string | number>>;
 }
 
-/** Default spans (maximum minus minimum) of the node axis and of other axes. */
+/** Default spans (maximum minus minimum) of the swept node count and of other swept parameters. */
 const NODES_SPAN = 4;
 export const DEFAULT_SPAN = 2;
-/** Default span of an axis that is derived from the model's parameters, not given by the user. */
+/** Default span (maximum minus minimum) of a parameter that is swept without the user naming it. */
 const DERIVED_SPAN = 5;
 
 /**
- * Resolves the axes of a grid. Without `axes`, these are nodes and traitors (by default their
- * smallest allowed values) or, if the model has a default node count, its other parameters. If one
- * parameter bounds another, its largest value is the bound for the whole axis.
+ * Resolves which parameters to sweep. Without `axes`, these are nodes and traitors (by default
+ * their smallest allowed values) or, if the model has a default node count, its other parameters.
+ * If one parameter bounds another, its largest value is the bound for the other's whole range.
  * @throws UsageError
  */
 export const axesOf = (
@@ -61,8 +63,8 @@ interface Sizes {
 type Values = Readonly<Record<string, unknown>>;
 
 /**
- * For a model with a default node count, uses every parameter that has no default as an axis.
- * Returns null if the user gave a node count, or fewer than two such parameters are unset.
+ * For a model with a default node count, sweeps every parameter that has no default. Returns null
+ * if the user gave a node count, or fewer than two such parameters are unset.
  */
 const parameterAxes = (model: Model, { nodes, traitors }: Sizes, others: Values): Axes | null => {
   if (model.defaults?.["nodes"] === undefined || nodes !== undefined) return null;
@@ -82,7 +84,7 @@ const nodeTraitorAxes = (model: Model, typed: Sizes, others: Values): Axes => {
   const declared = allowedRange(model, "nodes", others);
   const nodes = rangeOf("nodes", typed.nodes, declared, NODES_SPAN);
   const allowedTraitors = allowedRange(model, "traitors", { ...others, nodes: nodes.most });
-  // Traitors may exceed the parameter `nodes`, which may count only one role.
+  // The traitor count may exceed the parameter `nodes`, which may count only one role's nodes.
   const totalNodes =
     allowedTraitors.most > nodes.most ? totalNodesAt(model, nodes.most, others) : 0;
   const most = Math.min(allowedTraitors.most, Math.max(nodes.most, totalNodes));

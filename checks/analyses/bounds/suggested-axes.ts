@@ -1,4 +1,4 @@
-/** Suggests a working `bounds` command when the model lacks the requested grid axes. */
+/** Suggests a working `bounds` command when the model lacks the parameters to sweep. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { rangesOf } from "../../model/parameters.ts";
@@ -18,20 +18,20 @@ interface GridRequest extends AxisOptions {
   readonly parameters?: Values;
 }
 
-/** The maximum number of axes to suggest, since each one multiplies the number of grid cells. */
+/** The maximum number of parameters to suggest sweeping: each multiplies the number of checks. */
 const MAX_AXES = 3;
 
 /**
- * Suggests `bounds` options for an informative grid: it varies the parameters that the model's
- * `predicts` reads, near their values in the first scenario, and keeps ranges the user gave.
- * Returns null if the model has no numeric parameter.
+ * Suggests `bounds` options for an informative sweep: it varies the parameters that the model's
+ * predicted verdict (`predicts`) depends on, near their values in the first scenario, and keeps
+ * ranges the user gave. Returns null if the model has no numeric parameter.
  */
 export const suggestedAxes = (
   model: Model,
   requested: GridRequest = {},
 ): readonly string[] | null => {
   const { bug, axes = {}, parameters = {}, traitors } = requested;
-  // `bounds` always treats the node count as an axis, even if it has a single value.
+  // A parameter sweep always includes the node count, even if it has a single value.
   const { nodes = requested.nodes, ...others } = parameters;
   const typed: Values = {
     ...(nodes !== undefined && { nodes }),
@@ -60,7 +60,7 @@ export const suggestedAxes = (
   return [...words, ...fixed, ...(bug === undefined ? [] : ["--bug", bug])];
 };
 
-/** The hint for an error about missing grid axes: a `bounds` command that works for the model. */
+/** The hint for an error about unknown sweep parameters: a `bounds` command that works. */
 export const suggestionText = (model: Model, requested: GridRequest): string => {
   const file = fileOf(model) ?? "MODEL";
   const words = suggestedAxes(model, requested);
@@ -93,8 +93,8 @@ const isRelated = (model: Model, name: string): boolean =>
 
 /**
  * A short range near the parameter's value in the first scenario. It extends upwards if the model
- * predicts verdicts, to show the trend; otherwise downwards, so that no grid cell takes longer than
- * the scenario.
+ * predicts verdicts, to show the trend; otherwise downwards, so that no check of the sweep takes
+ * longer than the scenario.
  */
 const rangeNear = (model: Model, name: string, known: Values): Range => {
   const { least, most } = allowedRange(model, name, known);

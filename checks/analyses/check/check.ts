@@ -93,7 +93,7 @@ const checkWithFallbacks = async (
   }
 };
 
-/** The phases of a check. Each returns a value, from which the later ones read. */
+/** Runs the phases of a model check in order, passing each one's result to the later ones. */
 const checkInstance = async (
   instance: Instance,
   properties: readonly CheckedProperty[],

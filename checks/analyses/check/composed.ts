@@ -1,4 +1,7 @@
-/** Builds the report of a compositional check, which combines the outcomes of sub-instances. */
+/**
+ * Builds the report of a compositional check, which verifies a recursive protocol by combining the
+ * results of its recursive calls.
+ */
 import type { Composition } from "../../engine/composition/compose.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { strategyReplayer, turnsUntil } from "../../semantics/traces/round-counterexample.ts";

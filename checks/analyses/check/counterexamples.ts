@@ -28,7 +28,10 @@ const firstViolated = (
     .toSorted((a, b) => depth(a) - depth(b))[0];
 };
 
-/** Whether counterexamples are ranked by lie count. With `countsVotes`, no vote counts as a lie. */
+/**
+ * Whether counterexamples are ranked by their number of Byzantine lies. The reduction that delivers
+ * a quorum of votes in one step (`countsVotes`) treats no vote as a lie.
+ */
 export const hasCountedLies = ({ inRounds, traitors, scenario }: Instance): boolean =>
   inRounds || (traitors > 0 && scenario.countsVotes !== true);
 
@@ -49,7 +52,7 @@ export const findCounterexamples = async (
   const { count, watching } = request;
   const settled = search.monitor.settled.get(property)!;
   const replayer = replayerOf(search.tables, properties);
-  // With `countsVotes`, the number of votes that traitors cast is not minimised.
+  // If a quorum is delivered in one step (`countsVotes`), traitors' votes are not minimised.
   const minimal = !search.continuesTrace && instance.traitors === 0;
   const shown = { property, properties, minimal };
   const shape = (path: Path): string => traceShape(instance, replayer.traceOf(path));

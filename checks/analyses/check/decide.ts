@@ -10,7 +10,7 @@ export interface Decision {
   readonly liveness: readonly LivenessOutcome[];
   /** Assumptions about state-space reductions that could not be verified. */
   readonly unverified: readonly string[];
-  /** Report fields. The verdict is the one that applies if there is no counterexample. */
+  /** Fields of the check's report. Their verdict applies only if no counterexample is found. */
   readonly fields: Explored["counts"] &
     Explored["coverage"] &
     Pick<CheckReport, "verdict" | "properties" | "seconds" | "stopped">;

@@ -69,7 +69,7 @@ const transitionOf = (
     to,
     node: node < 0 ? null : idOf(node),
     action: leaving === undefined ? kind : `${kind}, crash`,
-    // A restart needs no label beyond its kind.
+    // In the drawn state graph, a node's restart is labelled just "restart", with no detail.
     about: kind === "restart" ? null : about,
   };
 };

@@ -78,7 +78,7 @@ const minimiseInRounds = async (
 ): Promise<MinimalRun | null> => {
   const { instance } = tables;
   const hasUnboundedRounds = minRounds(instance) >= MAX_ROUNDS;
-  // Each loyal node takes one turn per round, so the BFS depth bounds the number of rounds.
+  // Each loyal node takes one step per round, so the BFS depth bounds the number of rounds.
   const loyal = instance.nodes.length - instance.traitors;
   const maxRounds = hasUnboundedRounds ? Math.floor(Math.max(0, depth - 2) / loyal) : Infinity;
   const within = { maxRounds, meter };

@@ -15,7 +15,10 @@ export interface Traces {
   readonly samples: readonly Counterexample[];
 }
 
-/** May deepen the search. The reported counts and the drawn graph are from before that. */
+/**
+ * Finds the traces to report, which may extend the BFS. The reported state counts and the drawn
+ * state graph exclude that extension.
+ */
 export const minimise = async (
   { instance, properties, options }: CheckTask,
   { search, searchWithout }: Explored,

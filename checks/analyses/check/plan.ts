@@ -18,8 +18,8 @@ export const MAX_SEARCHED_STRATEGIES = 2_000_000;
  */
 const MAX_MESSAGES = 2_000;
 /**
- * Above this many choices in one menu (what a traitor may send to one node), compositional checking
- * is preferred to search.
+ * If a traitor can choose among more messages than this for one receiver, compositional checking is
+ * preferred to search.
  */
 const MAX_MENU_SIZE = 200;
 
@@ -28,7 +28,7 @@ export interface Plan {
   readonly adversary: Adversary | null;
 }
 
-/** @throws UsageError if `method` is composition and the model does not support it. */
+/** @throws UsageError if compositional checking is requested and the model does not support it. */
 export const planOf = (instance: Instance, chosen: Method | undefined): Plan => {
   const { traitors } = instance;
   const refusal = refusalOf(instance);
@@ -45,7 +45,10 @@ export const planOf = (instance: Instance, chosen: Method | undefined): Plan => 
   return { method, adversary: { traitors, coalitions, menu, strategies } };
 };
 
-/** Estimates whether a search would be too slow. Called only if composition is an alternative. */
+/**
+ * Estimates whether a state search would be too slow. Called only if compositional checking is an
+ * alternative.
+ */
 const isTooLarge = (instance: Instance, strategies: number | null): boolean => {
   const { relays, lieutenants } = rolesOf(instance);
   const read = readsOf(lieutenants.length, relays) * lieutenants.length;

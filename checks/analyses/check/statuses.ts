@@ -1,4 +1,7 @@
-/** Derives each property's status and the overall verdict, for both search and composition. */
+/**
+ * Derives each property's status and the overall verdict, for both state search and compositional
+ * checking.
+ */
 import {
   isViolation,
   isWitness,

@@ -14,7 +14,7 @@ export interface CheckTask {
   readonly options: CheckOptions;
 }
 
-/** A finished search. Later phases reuse its memos, so its statistics are snapshots. */
+/** A finished state search. Its statistics are copied, since later phases reuse its caches. */
 export interface Explored {
   readonly search: CheckingSearch;
   readonly counts: Pick<CheckReport, "states" | "initial" | "generated" | "cut" | "depth">;

@@ -25,7 +25,8 @@ export const findUnboundedChannel = (search: Search): UnboundedChannel | null =>
 };
 
 /**
- * The message type with the highest in-flight count in one state, sampled just before index `to`.
+ * The message type with the most messages in flight in one state, among the states that the BFS
+ * found just before state number `to`.
  */
 const peakInFlight = (search: Search, to: number): readonly [string | null, number] => {
   const { cells, envelopes, instance } = search.tables;

@@ -8,13 +8,16 @@ import { agreeingModel } from "./derived-models.ts";
 export interface ByzantineTolerance {
   /** The number of Byzantine servers tolerated; null if unknown. Most models have no traitors. */
   readonly mayLie: number | "not-modelled" | null;
-  /** Unverified assumptions of the checks that established `mayLie`; absent if there are none. */
+  /** Unverified assumptions behind the number of Byzantine servers tolerated; absent if none. */
   readonly assumptions?: readonly string[];
   /** A run in which two loyal servers disagree, with one more traitor than is tolerated. */
   readonly betrayal: { readonly traitors: number; readonly run: Counterexample } | null;
 }
 
-/** @param model a variant whose only scenario is the traitor-free one of `agreement`. */
+/**
+ * @param model a variant of the protocol with a single scenario: the traitor-free one that the
+ * model names for comparing agreement protocols.
+ */
 export const toleratedTraitors = async (
   model: Model,
   agreement: Agreement,

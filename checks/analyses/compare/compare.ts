@@ -39,7 +39,8 @@ export interface ComparedProtocol extends ByzantineTolerance {
    */
   readonly servers: readonly Server[];
   /**
-   * A shortest fault-free run to a decision; null if none was found, and then so are the metrics.
+   * A shortest fault-free run to a decision; null if none was found, in which case its message
+   * counts are null too.
    */
   readonly run: Counterexample | null;
   /** The number of inter-server messages in the run; `chain` is their longest causal chain. */
@@ -111,7 +112,8 @@ export const comparedProtocol = async (
   }
   const partitions = partitionsIn(servers, remaining);
   const lost = await partitionLoss(partitions, servers[0]!, async ({ server, after }) => {
-    // Partitions do not work with the reduction `countsVotes`; dropping it keeps the verdict.
+    // Network partitions rule out the reduction that delivers a quorum in one step. Dropping the
+    // reduction keeps the verdict.
     const { countsVotes: _, ...delivering } = scenario;
     const cut = { ...snapshots[after]!, scenarios: { cut: { ...delivering, apart: server } } };
     return assertValid(await runCheck(agreeingModel(cut, agreement), {}));
@@ -147,8 +149,8 @@ const nextDecisionMessages = async (
 };
 
 /**
- * Checks after each step whether the survivors can decide. A step by a node that then crashes
- * cannot affect them, so the previous result is reused.
+ * Checks, for a crash after each step of a run, whether the surviving nodes can still decide. A
+ * step by a node that then crashes cannot affect them, so the previous result is reused.
  */
 const decidesAfterEachStep = async (
   snapshots: readonly Model[],

@@ -11,12 +11,15 @@ type Sides = readonly [number, number];
 
 export interface PartitionResult {
   readonly sides: Sides;
-  /** The model's parameters; `limits` caps how often its timers, requests and joint steps fire. */
+  /**
+   * The model's parameters; `limits` caps how often its timers, requests and atomic multi-node
+   * steps fire.
+   */
   readonly parameters: Readonly<Record<string, Json>>;
   readonly limits: Readonly<Record<string, number>>;
   /** The maximum number of simultaneous leaders, where 2 means two or more; null if unknown. */
   readonly leaders: 0 | 1 | 2 | null;
-  /** A shortest run that reaches that number of leaders; null if no leader is elected. */
+  /** A shortest run with the most simultaneous leaders; null if no leader is elected. */
   readonly run: Counterexample | null;
   /** The state count of the last search, which is exhaustive if it found fewer than two leaders. */
   readonly states: number;
@@ -75,7 +78,7 @@ const checkPartition = async (
 
 /**
  * Annotates a trace with the partition, for a model that encodes connectivity in node state. Its
- * joint (multi-node) steps are given all nodes, so unreachable ones are removed as partners.
+ * atomic multi-node steps list all nodes as participants, so unreachable ones are removed.
  */
 const withPartition = (run: Counterexample, far: ReadonlySet<string>): Counterexample => {
   const steps = run.steps.map((step) => ({

@@ -40,7 +40,7 @@ interface CachedActions {
   readonly declined: readonly number[];
 }
 
-/** The actions that stop a node, and the data lost in each. */
+/** The faults that stop a node, and what each loses: nothing (crash) or unsynced writes. */
 const LOSSES: Readonly<Partial<Record<Action["kind"], Loss>>> = {
   crash: "nothing",
   "power-loss": "unsynced",
@@ -156,7 +156,10 @@ const baseKind = (kind: Action["kind"]): Action["kind"] => (kind === "suspect" ?
 const leavingOf = ({ leaving }: Action): Pick<Action, "leaving"> =>
   leaving === undefined ? {} : { leaving };
 
-/** Removes the mark of a lie: without a loyal copy of the traitor, a run cannot identify lies. */
+/**
+ * Strips the flag that marks a traitor's message as a lie: a conformance run does not track what
+ * the traitor would have sent if honest.
+ */
 const unmarked = (action: Action): Action => {
   const { said: _, ...rest } = action;
   return rest;

@@ -22,8 +22,8 @@ import {
 } from "./test-case-runner.ts";
 
 /**
- * A traversal of the stored states. `visit` yields the test cases that no earlier state has
- * covered.
+ * A traversal of the explored states. `visit` yields the conformance test cases that no earlier
+ * state has covered.
  */
 export interface Walk {
   readonly visit: (row: number) => Iterable<TestCase>;
@@ -32,8 +32,9 @@ export interface Walk {
 export class ActionsWalk implements Walk {
   readonly #search: Search;
   /**
-   * Per node, the visited cells (local state and inbox), paired with the environment column if the
-   * model has signatures. Nodes that are down after a power loss have a separate set.
+   * Per node, the visited (local state, inbox) pairs; if the model has signatures, each is paired
+   * with the global state outside the nodes. Nodes that are down after a power loss have a separate
+   * set.
    */
   readonly #visited: readonly Readonly<Record<Loss, PairMap>>[];
   /**
@@ -122,8 +123,8 @@ export class ActionsWalk implements Walk {
   }
 
   /**
-   * Returns the data that a stopped node lost, by finding its crash or power loss on the path to a
-   * state.
+   * Returns whether a stopped node lost its unsynced writes, by finding its crash or power loss on
+   * the path to a state.
    */
   #lossBefore(row: number, { index, faults }: Node): Loss {
     if (faults.powerLoss < 0) return "nothing";
@@ -135,7 +136,7 @@ export class ActionsWalk implements Walk {
     return parent >= 0 && left(at) < left(parent) ? "unsynced" : "nothing";
   }
 
-  /** Returns the remaining budgets in a stored state. */
+  /** Returns how many more faults and other bounded actions may happen from an explored state. */
   #remainingBudgets(row: number): readonly number[] {
     const { environment, instance } = this.#search.tables;
     return environment.value(this.#search.found.columns(row)[instance.nodes.length]!).left;

@@ -22,7 +22,7 @@ const player: Validator = (value, of, part) => {
 const adapterForm = record<Adapter>({ roles: each(player, "role") });
 
 /**
- * Validates the shape of an adapter, independently of any model.
+ * Validates the structure of an implementation's adapter, independently of any model.
  * @param where the adapter's name in error messages.
  * @throws UsageError
  */
@@ -48,7 +48,7 @@ const assertRoles = ({ name, vocabulary }: Model, { roles }: Adapter): void => {
 };
 
 /**
- * Checks that an adapter fits a model instance, by starting one node of each role.
+ * Checks that an implementation's adapter fits the model, by starting one node of each role.
  * @throws UsageError if a method that conformance testing needs is missing.
  */
 export const assertFits = (instance: Instance, adapter: Adapter): void => {

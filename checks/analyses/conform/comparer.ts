@@ -37,7 +37,7 @@ export interface Core {
 /** An event to deliver to a node, by event id. */
 export interface Stimulus {
   readonly event: number;
-  /** For a restart: the data lost when the node stopped. */
+  /** For a restart: whether the node lost its unsynced writes when it stopped. */
   readonly loss?: Loss;
 }
 

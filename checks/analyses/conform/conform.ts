@@ -101,7 +101,7 @@ const compared = async (
 };
 
 /**
- * Rejects models with joint steps (atomic across several nodes): an implementation handles one
+ * Rejects models with steps that are atomic across several nodes: an implementation handles one
  * event at one node.
  */
 const assertNoJointSteps = ({ model }: Instance): void => {

@@ -26,7 +26,7 @@ export class Cores {
   /** The running implementation nodes; null for roles that only the model plays. */
   readonly #cores: readonly (Core | InvalidResult | null)[];
   readonly #histories: EventHistory[];
-  /** For each node: the data lost when it last stopped. */
+  /** For each node: whether it lost its unsynced writes when it last stopped. */
   readonly #losses: Loss[];
 
   constructor(sources: Sources, adapter: Adapter, states: readonly object[]) {
@@ -60,7 +60,7 @@ export class Cores {
 
   /**
    * Delivers an event to both model and implementation, and compares the results.
-   * @param at the index of the action or turn that the event belongs to.
+   * @param at the index of the run's step that the event belongs to.
    */
   deliver(node: Node, event: number, at: number, isOffPath = false): void {
     const { index } = node;
@@ -97,7 +97,7 @@ export class Cores {
     const local = this.locals[node.index]!;
     if (this.comparer.ignores(() => core, node, local, stimuli)) return;
     this.found ??= this.#firstDivergence(node, all);
-    // A nondeterministic implementation may pass the replay, so redeliver to the running node.
+    // A nondeterministic bug may not recur on replay, so redeliver to the running node.
     for (const event of events) if (this.found === null) this.deliver(node, event, at, true);
   }
 

@@ -41,7 +41,7 @@ export const restartsIn = (instance: Instance, { role, state, context, faults }:
 /** Computes the model's state after a restart, memoised by local state. */
 export class Disks {
   readonly #sources: Sources;
-  /** Per node, the restart input (null without a `Restart` rule), and a memo of its results. */
+  /** Per node, the model's `Restart` handler (null if it has none), and a memo of its results. */
   readonly #restarts: readonly (Input | null)[];
   readonly #after: readonly Map<number, number>[];
 

@@ -34,7 +34,8 @@ export const exhaustive = async (
   const { maxStates, maxMemory, timeout = Infinity } = options;
   const onPause = (): void => watching.onProgress?.(comparison.progress(host));
   const pacer = new Pacer(host, { timeout, signal: watching.signal, onPause });
-  // The comparison takes about as long as the search, so the search gets half of the time.
+  // Testing the implementation takes about as long as exploring the model, so each gets half of the
+  // time.
   const bounds = { ...(maxStates && { maxStates }), ...(maxMemory && { maxMemory }) };
   const limits = limitsOf({ ...bounds, timeout: timeout / 2 }, host);
   const search = new Search(tablesOf(instance, false), [], limits, host);
@@ -83,8 +84,8 @@ class Comparison {
   }
 
   /**
-   * Yields the test cases of a state, then null, so that the timeout is checked even for states
-   * without test cases.
+   * Yields the conformance test cases of a state, then null, so that the timeout is checked even
+   * for states without test cases.
    */
   *#testCases(row: number): Generator<TestCase | null> {
     for (const testCase of this.#walk.visit(row))
@@ -132,7 +133,7 @@ class Comparison {
   }
 }
 
-/** Returns the trace of the first `actions` actions or turns on the path to a stored state. */
+/** Returns the trace of the first `actions` steps on the path to an explored state. */
 const traceTo = (search: Search, row: number, actions: number): Counterexample => {
   const path = search.found.pathTo(row);
   return replayerOf(search.tables, []).traceOf({

@@ -23,7 +23,7 @@ import { sourcesOf } from "./sources.ts";
  */
 type Choice = readonly [slot: number, pick: number, leaving: number];
 interface Schedule {
-  /** The index of the set of traitors. */
+  /** Selects which nodes are Byzantine, as an index into all possible sets of traitors. */
   readonly coalition: number;
   /** Per node, the index of its initial state. */
   readonly starts: readonly number[];
@@ -39,7 +39,10 @@ interface Schedule {
  * The range of the random action index: normally larger than a node's number of enabled actions.
  */
 const PICKS = 1 << 10;
-/** The range of the `leaving` bit set: one bit per message sent in a step. */
+/**
+ * The range of the random bit set that selects which messages a node still sends when it crashes
+ * mid-step.
+ */
 const SUBSETS = 1 << 12;
 
 export const randomActions = (instance: Instance, adapter: Adapter): RandomRun<Schedule> => {
@@ -157,7 +160,8 @@ const shrunk = (run: ActionsRun, adapter: Adapter, start: RunStart): Difference 
     return cores.found !== null && kindOf(sources.steps, cores.found) === kind ? other : null;
   };
   const actions = run.steps.filter((step) => step.kind !== "aside");
-  // Disabled events matter only if the implementation wrongly changed its state on one.
+  // Events that are disabled in the model are needed to reproduce the failure only if the
+  // implementation wrongly changed its state on one.
   const first = again(actions) ?? again(run.steps);
   if (first === null) return null;
   const shortest = again(ddmin(first.steps, (steps) => again(steps)?.steps ?? null));

@@ -16,7 +16,9 @@ export interface RandomRun<T> {
 
 export interface RunResult<T> {
   readonly cores: Cores;
-  /** The part of the generated value that had an effect, up to the first difference. */
+  /**
+   * The random choices that had an effect, up to where the implementation diverged from the model.
+   */
   readonly effective: T;
   /** Reports the difference between model and implementation, without shrinking the run. */
   readonly difference: () => Difference | null;
@@ -24,7 +26,7 @@ export interface RunResult<T> {
 
 interface TracedRun {
   readonly cores: Cores;
-  /** Returns the trace of the first `actions` actions or turns. */
+  /** Returns the trace of the run's first `actions` steps. */
   readonly trace: (actions: number) => Counterexample;
 }
 

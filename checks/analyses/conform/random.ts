@@ -1,6 +1,6 @@
 /**
- * Randomised conformance testing, for instances too large to test exhaustively. The seed determines
- * the runs. A failing run is shrunk until no step can be removed.
+ * Randomised conformance testing, for configurations too large to test exhaustively. The seed
+ * determines the runs. A failing run is shrunk until no step can be removed.
  */
 import * as fc from "fast-check";
 import type { Adapter } from "../../../impl/adapter.ts";

@@ -58,7 +58,7 @@ export class RoundsRun {
   #inboxes: number[][];
   #nextInboxes: number[][];
   #round = 0;
-  /** The number of turns that loyal nodes have taken. */
+  /** The number of steps that loyal nodes have taken, one per node and synchronous round. */
   #turns = 0;
   #anyRuleFired = false;
 
@@ -93,7 +93,7 @@ export class RoundsRun {
     }
   }
 
-  /** Returns the trace of the first `turns` turns. */
+  /** Returns the trace of the first `turns` steps, one per loyal node and synchronous round. */
   trace(turns: number): Counterexample {
     const strategy = { traitors: this.#traitors, outcomes: this.#outcomes, said: this.#said };
     return roundTraceOf(new RoundRun(this.#instance, strategy), turns);
@@ -118,8 +118,7 @@ export class RoundsRun {
   }
 
   /**
-   * Delivers an event to a traitor's shadow, an honest copy of the node whose output defines the
-   * truthful messages.
+   * Delivers an event to an honest copy of a traitor, whose output defines the truthful messages.
    */
   #playShadow(node: Node, event: number): void {
     const step = this.cores.step(node, event);

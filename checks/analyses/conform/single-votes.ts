@@ -23,8 +23,9 @@ export class SingleVotes {
   }
 
   /**
-   * Replays an event history with votes delivered one at a time, and returns the resulting state.
-   * @param cellAt returns the node's cell (state and inbox) before the action at an index.
+   * Replays a node's events with quorum votes delivered one at a time, and returns the resulting
+   * state.
+   * @param cellAt returns the node's local state and inbox before the action at an index.
    */
   replay(
     node: Node,
@@ -40,8 +41,8 @@ export class SingleVotes {
   }
 
   /**
-   * Yields the node's state after each single vote of every group that the search counts in one
-   * step.
+   * Yields a node's intermediate state after each vote, for every set of votes that the reduced
+   * search delivers in one step.
    */
   *counting(node: Node, cell: number, start: ReplayedNode, at: number): Generator<ReplayedNode> {
     for (const votes of votesSentTo(this.#tables, node, cell)) {
@@ -55,7 +56,8 @@ export class SingleVotes {
   }
 
   /**
-   * Expands an action into events: a vote is preceded by the other votes counted in the same step.
+   * Expands an action into single events: if the reduced search delivers several votes in one step,
+   * the others come first.
    */
   #eventsIn(node: Node, cell: number, event: number): readonly number[] {
     const { voteGroups, cells, envelopes } = this.#tables;

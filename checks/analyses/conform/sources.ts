@@ -1,4 +1,4 @@
-/** The model instance and its memo tables, as needed for conformance testing. */
+/** The instantiated model and its caches of messages and transitions, for conformance testing. */
 import { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { StepMemo } from "../../engine/memos/steps.ts";
 import type { Instance } from "../../model/instance.ts";

@@ -14,7 +14,7 @@ import type { Sources } from "./sources.ts";
 export interface EventHistory extends Stimulus {
   /** Null only in the sentinel for the empty history. */
   readonly prev: EventHistory | null;
-  /** The index in the path of the action or turn that the event belongs to. */
+  /** The index of the step in the model's path that the event belongs to. */
   readonly at: number;
   /** Whether the event is disabled in the model, and therefore not a step of the path. */
   readonly isOffPath?: boolean;
@@ -39,7 +39,7 @@ export interface TestCase {
   readonly initial: number;
   readonly local: number;
   readonly past: EventHistory;
-  /** The index in the path of the action or turn that the tested events belong to. */
+  /** The index of the step in the model's path that the tested events belong to. */
   readonly at: number;
   readonly expectations: readonly Expectation[];
 }
@@ -116,7 +116,7 @@ export class TestCaseRunner {
     );
     if (mismatch === null) return null;
     const first = this.firstDivergence(testCase, { prev: past, ...stimulus, at });
-    // A nondeterministic implementation may pass the replay. Report the original mismatch then.
+    // A nondeterministic bug may not recur on replay; then report the original mismatch.
     return first ?? { node, past, event: stimulus.event, at, local, step, mismatch };
   }
 

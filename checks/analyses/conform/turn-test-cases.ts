@@ -1,5 +1,5 @@
 /**
- * Generates conformance test cases for one node's turn in a synchronous round: the messages of
+ * Generates conformance test cases for one node's step in a synchronous round: the messages of
  * loyal nodes, any subset of each traitor's possible messages, and then the `Round` event. Each
  * event is tested in every local state that the node can have at that point. The implementation
  * must ignore events that are disabled in the model.
@@ -12,8 +12,8 @@ import type { Node } from "../../model/instance.ts";
 import type { TestCase, EventHistory, Expectation } from "./test-case-runner.ts";
 
 /**
- * The possible local states of a node partway through its turn, each with the events that lead to
- * it.
+ * The possible local states of a node partway through reading a round's messages, each with the
+ * events that lead to it.
  */
 type Frontier = ReadonlyMap<number, EventHistory>;
 
@@ -25,13 +25,13 @@ interface TurnPosition extends Pick<TestCase, "node" | "initial" | "at"> {
 
 export class TurnTestCases {
   readonly #tables: Tables;
-  /** Whether the search was complete, so that every step is cached. */
+  /** Whether the state search was complete, so that every transition is cached. */
   readonly #isComplete: boolean;
   /** For each node, the (local state, event) pairs already covered. */
   readonly #covered: readonly PairMap[];
   /**
-   * Per node, maps (local state, menu of forgeable messages) to the index from which all of the
-   * menu's messages are already covered.
+   * Per node, maps (local state, list of messages that a traitor can forge) to the index from which
+   * all of these messages already have a conformance test.
    */
   readonly #coveredFrom: readonly PairMap[];
 
@@ -42,7 +42,10 @@ export class TurnTestCases {
     this.#coveredFrom = tables.instance.nodes.map(() => new PairMap());
   }
 
-  /** Yields the test cases for a node's turn, given its cell (local state and inbox). */
+  /**
+   * Yields the conformance test cases for one node's step in a synchronous round, given its local
+   * state and inbox.
+   */
   *of(
     node: Node,
     cell: number,
@@ -68,7 +71,8 @@ export class TurnTestCases {
   }
 
   /**
-   * Yields the test cases for one event, in every state of the frontier. Returns the next frontier.
+   * Yields the conformance test cases for one event, in every local state that the node may be in.
+   * Returns the possible local states after the event.
    */
   *#read(place: TurnPosition, event: number, frontier: Frontier): Generator<TestCase, Frontier> {
     const { steps } = this.#tables;
@@ -85,8 +89,8 @@ export class TurnTestCases {
   }
 
   /**
-   * Yields the test cases for all subsets of a traitor's possible messages. Returns the next
-   * frontier.
+   * Yields the conformance test cases for all subsets of the messages that a traitor may send to a
+   * node. Returns the node's possible local states afterwards.
    */
   *#readTraitor(
     place: TurnPosition,
@@ -118,8 +122,9 @@ export class TurnTestCases {
   }
 
   /**
-   * Yields a test case with the forgeable messages, from index `first` on, that are not yet covered
-   * in a local state. Returns the model's transition for every message of the menu.
+   * Yields a conformance test case with the messages that a traitor can forge, from index `first`
+   * on, that are still untested in a local state. Returns the model's transition for every
+   * forgeable message.
    */
   *#coverOffers(
     place: TurnPosition,

@@ -1,6 +1,6 @@
 /**
  * Generates conformance test cases from the state space of a synchronous model: every message that
- * a node can receive in its turn.
+ * a node can receive in a round.
  */
 import type { Search } from "../../engine/search/search.ts";
 import type { TurnOutcome } from "../../engine/rounds/turns.ts";
@@ -12,11 +12,9 @@ import { TurnTestCases } from "./turn-test-cases.ts";
 export class TurnsWalk implements Walk {
   readonly #search: Search;
   readonly #testCases: TurnTestCases;
-  /** Per node, the visited cells (local state and inbox). */
+  /** Per node, the (local state, inbox) pairs already visited. */
   readonly #visited: readonly Set<number>[];
-  /**
-   * Memo of the turn that leads to each state from its BFS parent, for the paths looked up so far.
-   */
+  /** Memo of the transition into each state from its BFS parent, for the paths looked up so far. */
   readonly #taken = new Map<number, TurnOutcome>();
 
   constructor(search: Search) {
@@ -39,7 +37,7 @@ export class TurnsWalk implements Walk {
     yield* this.#testCases.of(node, cell, this.#pathTo(row, node));
   }
 
-  /** Returns the node whose turn it is; undefined at the end of a run. */
+  /** Returns the node that steps next in the synchronous round; undefined at the end of a run. */
   #nextIn(columns: readonly number[]): Node | undefined {
     const { instance, envelopes, cells } = this.#search.tables;
     return instance.nodes.find(({ index }) => {
@@ -48,7 +46,7 @@ export class TurnsWalk implements Walk {
     });
   }
 
-  /** Returns the turn that leads to a state from its BFS parent. */
+  /** Returns the transition (one node's step in a round) into a state from its BFS parent. */
   #turnTo(row: number, parent: number): TurnOutcome {
     const known = this.#taken.get(row);
     if (known !== undefined) return known;

@@ -1,6 +1,7 @@
 /**
- * Groups all runs with traitors into a few cases, up to symmetry: two runs are the same case if
- * their outcomes are equal under a permutation of same-role nodes and of order values.
+ * Groups all runs with traitors into a few symmetry classes: two runs are equivalent if their
+ * traitors, commander's order and votes are equal under a permutation of same-role nodes and of the
+ * orders.
  */
 import type { Observed } from "../../../models/language/protocol.ts";
 import { groupedBy } from "../../base/grouped.ts";
@@ -19,9 +20,9 @@ import type { Search } from "../../engine/search/search.ts";
 import { outcomeReader, type RunOutcome, type Vote } from "./run-outcome.ts";
 import type { SceneTable } from "./scene-table.ts";
 
-/** The maximum number of cases to list; more would be unreadable. */
+/** The maximum number of symmetry classes of runs to list; more would be unreadable. */
 const MAX_CASES = 12;
-/** The maximum number of runs to classify: every run's outcome is kept in memory as a string. */
+/** The maximum number of runs to classify by symmetry: each one's result is kept as a string. */
 const MAX_RUNS = 10_000;
 
 /**
@@ -63,18 +64,18 @@ const byRank = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]
   a < b ? -1 : 1;
 
 /**
- * Sort key for run outcomes: first those with a loyal commander, and among them those in which the
- * last nodes are the traitors, as in textbooks.
+ * Sort key for Byzantine Generals runs: first those with a loyal commander, and among them those in
+ * which the last nodes are the traitors, as in textbooks.
  */
 const rankOf = ({ nodes }: Instance, { traitors, order, votes }: RunOutcome): string => {
   const loyalties = nodes.map(({ id }) => (traitors.has(id) ? 1 : 0)).join("");
   return [order === null ? 1 : 0, textOf(order), loyalties, textOf(votes)].join(" ");
 };
 
-/** A permutation of node ids and order values. */
+/** A permutation of node ids and of the commander's possible orders, such as attack and retreat. */
 type Permutation = ReadonlyMap<Observed, Observed>;
 
-/** Returns all permutations of nodes and of order values; null if there are too many to try. */
+/** Returns all permutations of nodes and of the commander's orders; null if there are too many. */
 const permutationsIn = (
   instance: Instance,
   ends: readonly RunOutcome[],
@@ -99,8 +100,9 @@ const joined = (
 ): Permutation => new Map([...one, ...from.map((name, at) => [name, to[at]!] as const)]);
 
 /**
- * Returns the orbit of a run's outcome under the permutations, each image with its text. Some
- * images may be unreachable: if a tie counts as retreat, no tie counts as attack.
+ * Returns the orbit of a run's result under permutations of nodes and orders, each image with its
+ * text. Some images may be unreachable: if a tied vote means retreat, no run has a tie that means
+ * attack.
  */
 const imagesOf = (
   end: RunOutcome,

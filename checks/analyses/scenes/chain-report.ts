@@ -44,14 +44,17 @@ const viewsOf = (table: SceneTable, scene: number): Scene["views"] => {
   return Object.fromEntries(loyal);
 };
 
-/** Returns the first loyal node that cannot distinguish the two scenes. */
+/** Returns the first loyal node that cannot distinguish two runs: it receives the same in both. */
 const sharedBy = (table: SceneTable, scene: number, next: number): string => {
   const [here, there] = [table.of(scene).views, table.of(next).views];
   const reader = here.findIndex((view, at) => view >= 0 && view === there[at]);
   return table.readers[reader]!.id;
 };
 
-/** Checks a replay against the search result. @throws Error if a node's view differs. */
+/**
+ * Checks that replaying a run gives each loyal node the messages that the search found.
+ * @throws Error if they differ.
+ */
 const assertSame = (table: SceneTable, run: RoundRun, views: Scene["views"]): void => {
   for (const node of table.readers) {
     if (!run.snapshot.isLoyal(node.index)) continue;

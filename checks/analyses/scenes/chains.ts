@@ -1,15 +1,12 @@
 /**
- * Shortest indistinguishability chains of scenes (abstracted final states). In adjacent scenes some
- * loyal node has the same view, so it decides the same, and all loyal nodes must agree with it. A
- * chain between two scenes in which validity requires different decisions proves that no decision
+ * Shortest indistinguishability chains of runs, abstracted to "scenes". In adjacent runs some loyal
+ * node receives the same messages, so it decides the same, and all loyal nodes must agree with it.
+ * A chain between two runs in which validity requires different decisions proves that no decision
  * rule works.
  */
 import type { SceneTable } from "./scene-table.ts";
 
-/**
- * All scenes (abstracted final states) on shortest indistinguishability chains, grouped by position
- * in the chain.
- */
+/** All runs on shortest indistinguishability chains, grouped by position in the chain. */
 export type Layers = readonly (readonly number[])[];
 
 /**
@@ -44,8 +41,8 @@ const layersFrom = (table: SceneTable, links: Links, order: number): Layers | nu
 };
 
 /**
- * Returns BFS distances in the indistinguishability graph, in which scenes that share a view are
- * adjacent; -1 if unreachable.
+ * Returns BFS distances in the indistinguishability graph, in which two runs are adjacent if some
+ * loyal node cannot distinguish them; -1 if unreachable.
  */
 const stepsFrom = (table: SceneTable, links: Links, from: readonly number[]): Int32Array => {
   const steps = new Int32Array(table.size).fill(-1);
@@ -70,8 +67,8 @@ const stepsFrom = (table: SceneTable, links: Links, from: readonly number[]): In
 };
 
 /**
- * Inverted index from node views to the scenes that contain them, in CSR form: a view's scenes
- * begin at `starts[view]`.
+ * Inverted index from a node's view (the messages it received) to the runs in which it has that
+ * view, in CSR form: a view's runs begin at `starts[view]`.
  */
 interface Links {
   readonly starts: Int32Array;
@@ -98,9 +95,9 @@ interface Tail {
 }
 
 /**
- * Returns the cheapest chain through the BFS layers, by dynamic programming from the end. Ties go
- * to the lower scene id.
- * @param costOf returns undefined for scenes that must not be used.
+ * Returns the cheapest indistinguishability chain through the BFS layers, by dynamic programming
+ * from the end. Ties go to the run with the lower id.
+ * @param costOf returns undefined for runs that must not be used.
  * @returns null if no chain remains.
  */
 export const cheapestChain = (

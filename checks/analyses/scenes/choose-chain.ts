@@ -1,7 +1,7 @@
 /**
  * Chooses which shortest indistinguishability chain to report: minimal first in the lies of its
- * worst scene, then in total lies, since readers follow it scene by scene. A uniform-cost search by
- * number of lies finds the scenes, so runs with more lies are never explored.
+ * worst run, then in total lies, since readers follow it run by run. A uniform-cost search by
+ * number of lies finds the runs, so runs with more lies are never explored.
  */
 import { unlessInterrupted } from "../../base/errors.ts";
 import type { StrategyPrefix } from "../../semantics/adversary/strategy.ts";
@@ -15,11 +15,16 @@ import { SceneReader, type SceneTable } from "./scene-table.ts";
 
 export interface ChosenChain {
   readonly scenes: readonly (StrategyPrefix & { readonly scene: number })[];
-  /** Whether the chain is proved to have the minimal number of lies among the shortest chains. */
+  /**
+   * Whether the indistinguishability chain is proved to have the fewest lies of all shortest ones.
+   */
   readonly minimal: boolean;
 }
 
-/** @param stop polled regularly; once it returns true, any shortest chain is returned. */
+/**
+ * @param stop polled regularly; once it returns true, any shortest indistinguishability chain is
+ * returned.
+ */
 export const chainWithFewestLies = async (
   search: Search,
   table: SceneTable,

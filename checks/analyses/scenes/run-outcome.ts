@@ -14,7 +14,7 @@ import { observed, type SceneTable } from "./scene-table.ts";
 
 export type Vote = Required<Scenes>["vote"];
 
-/** The outcome of a finished run, with nodes identified by their ids. */
+/** The traitors, commander's order and votes of a finished run, with nodes identified by id. */
 export type RunOutcome = {
   readonly traitors: ReadonlySet<string>;
   /** The commander's order; null if a commander is a traitor. */
@@ -27,7 +27,7 @@ type ObservedBallot = {
   readonly decides: Observed;
 };
 
-/** Returns a function that extracts a run's outcome from its final state. */
+/** Returns a function that reads the traitors, commander's order and votes from a final state. */
 export const outcomeReader = (tables: Tables, { givers, scenes }: SceneTable, vote: Vote) => {
   const { instance } = tables;
   const orders = lookAt(tables, givers, scenes.order);

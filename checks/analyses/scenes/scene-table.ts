@@ -12,33 +12,41 @@ import { textOf } from "../../model/observed.ts";
 import { ABSENT, nodeProjection, type Projection } from "../../engine/evaluation/projections.ts";
 import { print } from "../../model/schema/print.ts";
 
-/** A scene (traitors, commander's order and node views), as interned ids. */
+/** An abstracted run, as interned ids: traitors, commander's order, and what each node received. */
 export interface SceneIds {
   readonly coalition: number;
   /** The id of the commander's order; -1 if validity requires no particular decision. */
   readonly order: number;
-  /** The id of each receiving node's view; -1 for a traitor. */
+  /** Per receiving node, the interned id of the messages it received; -1 for a traitor. */
   readonly views: readonly number[];
 }
 
 export class SceneTable {
-  /** The commanders, which give an order, and the nodes whose views are compared. */
+  /**
+   * The commanders, which give an order, and the nodes whose received messages are compared across
+   * runs.
+   */
   readonly givers: readonly Node[];
   readonly readers: readonly Node[];
   readonly scenes: Scenes;
   /** The text of each of the commander's orders, by id. */
   readonly orders: string[] = [];
   readonly #orderNumbers = new Map<string, number>();
-  /** Per view id, the index of the receiving node and the data it received. */
+  /** Per id of a view (what one node received in a run), that node's index and the data. */
   readonly #views: { readonly reader: number; readonly read: Observed }[] = [];
   readonly #viewNumbers: readonly Map<string, number>[];
   readonly #seen: SceneIds[] = [];
-  /** Per scene id, the first stored state that abstracts to that scene. */
+  /**
+   * Per abstracted run (traitors, order, messages received), the first final state that matches.
+   */
   readonly rows: number[] = [];
   readonly #folds: readonly PairMap[];
   #partial = 0;
 
-  /** @throws InvalidModel if the model's scenes observe an unknown role. */
+  /**
+   * @throws InvalidModel if the model's indistinguishability setup (`scenes`) names an unknown
+   * role.
+   */
   constructor(instance: Instance, scenes: Scenes) {
     this.scenes = scenes;
     this.givers = observed(instance, scenes.order, "order");
@@ -59,12 +67,12 @@ export class SceneTable {
     return this.#seen[scene]!;
   }
 
-  /** Returns the received data that a view id stands for. */
+  /** Returns the data that a node received in a run, given its interned id. */
   read(view: number): Observed {
     return this.#views[view]!.read;
   }
 
-  /** Returns the interned id of a scene, or null if it was never added. */
+  /** Returns the interned id of an abstracted run, or null if it was never added. */
   find(seen: SceneIds): number | null {
     let scene = 0;
     for (const [at, part] of partsOf(seen).entries()) {
@@ -117,7 +125,7 @@ const numberIn = (numbers: Map<string, number>, key: string, next: () => number)
 };
 
 /**
- * Returns the nodes of all roles that an observation function is defined for.
+ * Returns the nodes of all roles for which the model gives a function to read their state.
  * @throws InvalidModel if one of these roles is not in the model.
  */
 export const observed = (
@@ -135,15 +143,18 @@ export const observed = (
 };
 
 /**
- * Abstracts a packed state to its scene (traitors, order and views). Valid only for the tables that
- * encode the state.
+ * Abstracts a packed state to its traitors, the commander's order and what each node received.
+ * Valid only for states encoded with the given interning tables.
  */
 export class SceneReader {
   readonly #table: SceneTable;
   readonly #tables: Tables;
   readonly #orders: readonly Projection[];
   readonly #views: readonly Projection[];
-  /** Per receiving node, a cache from projection ids to view ids; -1 for a traitor. */
+  /**
+   * Per receiving node, maps the search's id of the data it received to the id used in
+   * indistinguishability chains; -1 for a traitor.
+   */
   readonly #numbers: readonly number[][];
 
   constructor(table: SceneTable, tables: Tables) {

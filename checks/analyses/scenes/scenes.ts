@@ -48,14 +48,17 @@ export const scenes = async (model: Model, options: ScenesOptions = {}): Promise
   };
   if (hasTooFewLoyal(instance)) return { ...named, outcome: "vacuous", verdict: "vacuous" };
   const { adversary } = planOf(instance, undefined);
-  // A null count means that the loyal nodes never terminate, so there are no final states.
+  // A null count of adversary strategies means that the loyal nodes never terminate, so there are
+  // no final states.
   const { strategies = 0 } = hasCountedStrategies(instance) ? (adversary ?? {}) : {};
   if ((strategies ?? Infinity) > (options.maxStrategies ?? MAX_SEARCHED_STRATEGIES))
     return { ...named, adversary, stopped: "strategies" };
   return { ...named, adversary, ...(await searchScenes(instance, table, options)) };
 };
 
-/** @throws UsageError for a model without `scenes` or without synchronous rounds. */
+/**
+ * @throws UsageError unless the model is synchronous and declares what nodes observe (`scenes`).
+ */
 export function assertScenes(model: Model): asserts model is Model & { readonly scenes: Scenes } {
   const { name, vocabulary } = model;
   if (model.scenes === undefined)
@@ -67,7 +70,7 @@ export function assertScenes(model: Model): asserts model is Model & { readonly 
     throw new UsageError(`${name} has no rounds, and scenes require a synchronous model`);
 }
 
-/** Default values for the report of the `scenes` command. */
+/** Default values for the report of `scenes`, the search for an indistinguishability proof. */
 const blank = {
   version: 1,
   adversary: null,
@@ -92,7 +95,7 @@ const searchScenes = async (
   options: ScenesOptions,
 ): Promise<Partial<ScenesReport>> => {
   const properties = propertiesOf(instance, undefined, true);
-  // A violation by the model's own rule must not end the search, which needs all final states.
+  // A property violation must not end the search: indistinguishability needs all final states.
   const idle = properties.map((property) => ({ ...property, decides: false }));
   const limits = limitsOf(options, host);
   const rows: number[] = [];
@@ -103,7 +106,7 @@ const searchScenes = async (
   const own = search.stopped === null ? ownRule(idle, search) : null;
   const { vote } = table.scenes;
   const works = found.outcome === "no-chain" && own?.verdict === "holds-within-bounds";
-  // Undefined if no case analysis applies; null if there are too many cases.
+  // The runs up to symmetry: undefined if not applicable, null if there are too many to list.
   const cases = works && vote !== undefined ? casesOf(search, table, vote, rows) : undefined;
   return {
     ...found,

@@ -24,7 +24,7 @@ import { PathWalker, type WalkedPath } from "./walker.ts";
 export interface Schedule {
   /** The path in the format of `strategos replay MODEL --path`. */
   readonly path: string;
-  /** The number of actions or, in synchronous models, of turns. */
+  /** The number of steps: actions or, in synchronous models, one per node and round. */
   readonly length: number;
   /** The number of faults and lies in the schedule. */
   readonly wrongs: number;

@@ -9,7 +9,7 @@ import type { Instance } from "../../model/instance.ts";
 import type { Random } from "../../base/random.ts";
 import type { Move } from "./walker.ts";
 
-/** Weights are drawn between 2^-bits and 1. */
+/** The random scheduler's weights for rules, nodes and lies are drawn between 2^-bits and 1. */
 const PENALTY_BITS = { rule: 12, node: 3, lie: 6 } as const;
 /** Actions that lead to an unvisited state get up to 2^20 times their weight. */
 const NOVELTY_BITS = 20;
@@ -65,16 +65,16 @@ export class BiasedPicker {
   }
 
   /**
-   * Returns the class of a move, for weighting. In synchronous models all moves of a state are
-   * turns of one node, and are classed by their number of lies.
+   * Returns the class of a transition, for random weighting. In synchronous models all transitions
+   * from a state are steps of one node, and are classed by their number of lies.
    */
   #kindOf({ action, faultsAndLies }: Move): string {
     return this.#instance.inRounds ? String(faultsAndLies) : nameOf(this.#instance, action);
   }
 
   /**
-   * @param count the number of moves of this kind. They share one weight, since a lie or a crash
-   * has many variants.
+   * @param count the number of enabled transitions in the same class. They share one random weight,
+   * since a lie or a crash has many variants.
    */
   #weightOfMove({ action, faultsAndLies }: Move, kind: string, count: number): number {
     if (this.#instance.inRounds) return this.#lieWeight ** faultsAndLies / count;
@@ -105,7 +105,10 @@ export class BiasedPicker {
   }
 }
 
-/** Timers, requests and joint steps are weighted by rule, other actions by kind. */
+/**
+ * The key for an action's random weight: the rule name for timers, requests and atomic multi-node
+ * steps, otherwise the kind of action.
+ */
 const nameOf = ({ nodes, joint }: Instance, { kind, node, subject, leaving }: Action): string => {
   if (leaving !== undefined) return "mid-step";
   if (kind === "joint") return joint[subject]!.name;

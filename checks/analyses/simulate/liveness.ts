@@ -86,8 +86,8 @@ export class LivenessChecker {
    */
   counterexampleOf(path: Path): Counterexample | null | undefined {
     const { property } = this;
-    // Round-trip through a trace, as `replay` would, to drop the steps of traitors' shadows (their
-    // honest copies).
+    // Round-trip through a trace, as `replay` would, to drop the steps that only compute what
+    // traitors would send if honest.
     const run = endOf(
       this.#interpreter,
       this.#walker.traceOf(withFewestLies(this.#walker.tables, path)),

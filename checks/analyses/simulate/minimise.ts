@@ -10,7 +10,7 @@ import type { WalkedPath, PathWalker } from "./walker.ts";
 
 /**
  * Shrinks a violating path until it is 1-minimal: removing any one action (in synchronous models,
- * any one lie or the last turn) loses the violation.
+ * any one lie or the last step) loses the violation.
  */
 export const minimised = (
   walker: PathWalker,
@@ -64,7 +64,8 @@ const withFewerLies = (
 
 /**
  * Minimises a path by delta debugging (ddmin).
- * @param play executes the enabled picks up to the violation; returns null if there is none.
+ * @param play executes the chosen actions that are enabled, up to the violation; returns null if
+ * there is none.
  */
 const withFewerActions = (
   path: WalkedPath,

@@ -63,8 +63,8 @@ function* byActions({ moves }: WalkedPath): Generator<readonly PickMove[]> {
 const first: PickMove = (possible) => possible[0] ?? null;
 
 /**
- * Shrink candidates for synchronous models, in which no turn can be removed from the middle:
- * prefixes, from half the length up; then the full path with the lies of one turn minimised.
+ * Shrink candidates for synchronous models, in which no step can be removed from the middle:
+ * prefixes, from half the length up; then the full path with the lies in one step minimised.
  */
 function* inRounds({ moves }: WalkedPath): Generator<readonly PickMove[]> {
   for (let left = moves.length >> 1; left < moves.length; left = (left + moves.length + 1) >> 1)
@@ -75,8 +75,9 @@ function* inRounds({ moves }: WalkedPath): Generator<readonly PickMove[]> {
 }
 
 /**
- * Picks the same turn when a path is replayed. After earlier changes its index may denote a
- * different turn, so if the number of lies differs, picks the turn with the fewest lies instead.
+ * Picks the same transition when a synchronous path is replayed. After earlier changes its index
+ * may denote another one, so if the number of lies differs, picks the transition with the fewest
+ * lies instead.
  */
 const sameTurn =
   ({ action, faultsAndLies }: Move): PickMove =>

@@ -116,7 +116,7 @@ const lengthsIn = (
 
 /**
  * Returns the rule of each enabled stuttering step, which random schedules skip. Synchronous models
- * have none, since passing the turn to the next node changes the state.
+ * have none, since every step changes which node runs next.
  */
 const idleRules = (tables: Tables, { columns, moves }: RunState): readonly string[] => {
   if (tables.instance.inRounds) return [];
@@ -128,8 +128,8 @@ const idleRules = (tables: Tables, { columns, moves }: RunState): readonly strin
 };
 
 /**
- * Returns the stuttering rules that a transition list stores only as rule ids after its actions,
- * which is the common case.
+ * Returns the rules whose steps leave the state unchanged and are therefore cached only as rule
+ * ids, not as transitions. Most stuttering steps are stored this way.
  */
 const unlisted = ({ lists, steps }: Tables, columns: readonly number[]): readonly string[] => {
   const numbers: number[] = [];

@@ -4,7 +4,8 @@ import type { StateChecker, RunState } from "../../engine/evaluation/state-check
 import type { Move, WalkedPath, PathWalker } from "./walker.ts";
 
 /**
- * Picks one of the enabled moves, or returns null to skip to the next picker without taking a step.
+ * Picks one of the enabled transitions, or returns null to take no step and let the next callback
+ * pick.
  */
 export type PickMove = (possible: readonly Move[], columns: readonly number[]) => Move | null;
 
@@ -12,8 +13,8 @@ export type PickMove = (possible: readonly Move[], columns: readonly number[]) =
 export type StopWhen = (moment: RunState) => boolean;
 
 /**
- * Walks until there are no more picks, no action is enabled, the state is outside the bounds, or
- * `stopWhen` returns true.
+ * Executes a path until the callbacks that choose its steps run out, no action is enabled, the
+ * state is outside the bounds, or `stopWhen` returns true.
  */
 export const walk = (
   walker: PathWalker,

@@ -21,7 +21,7 @@ import type { Counterexample } from "../../results/report.ts";
 
 /** An enabled action, with its index and its successor state. */
 export interface Move extends NumberedAction, Successor {
-  /** The number of lies in this move, plus 1 if the move is a fault. */
+  /** The number of Byzantine lies in this transition, plus 1 if the transition is a fault. */
   readonly faultsAndLies: number;
 }
 
@@ -42,7 +42,8 @@ export class PathWalker {
     this.instance = instance;
     this.properties = properties;
     const tables = tablesOf(instance, readsHistory(instance, properties));
-    // Only the lie-counting tables distinguish a traitor's lies from its honest messages.
+    // Distinguishing a traitor's lies from its honest messages needs the transition tables that
+    // track what it would send if honest.
     const counts = instance.inRounds || instance.traitors > 0;
     this.tables = counts ? countingTables(tables) : tables;
     this.starts = distinctStarts(this.tables);
@@ -68,7 +69,7 @@ export class PathWalker {
   }
 
   /**
-   * Returns the number of steps in a path's trace. Turns of traitors are excluded: they only
+   * Returns the number of steps in a path's trace. Steps of traitors are excluded: they only
    * compute what an honest node would send.
    */
   lengthOf({ traitors, actions }: Path): number {

@@ -14,7 +14,10 @@ export interface Expectation {
   readonly missed?: string;
   /** Expected counts, which must match exactly; counts that the model does not pin are absent. */
   readonly counts: Readonly<Partial<Record<"states" | "generated" | "depth" | "length", number>>>;
-  /** The suffix of "as expected" that names the scenario or bug; empty if nothing is pinned. */
+  /**
+   * The suffix of the message "as expected" that names the scenario or bug; empty if the model
+   * records no expected result.
+   */
   readonly of: string;
 }
 
@@ -73,7 +76,7 @@ const ofBug = (model: Model, name: string, scenario: string): Expectation => {
   const bug = model.bugs[name];
   const of = ` of the bug ${name}`;
   if (bug === undefined) return { verdict: "violated", counts: {}, of };
-  // A bug that breaks a `sometimes` makes it unreachable, so there is no trace length to compare.
+  // A bug that breaks a reachability property (`sometimes`) has no trace, so no length to compare.
   if (isWitnessIn(model, bug.breaks, scenario))
     return { verdict: "vacuous", missed: bug.breaks, counts: {}, of };
   const counts = bug.in === scenario ? { length: bug.length } : {};

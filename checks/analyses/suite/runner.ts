@@ -37,7 +37,8 @@ export const runSequentially: CheckRunner = async function* (checks, signal) {
 };
 
 /**
- * Garbage beyond this many bytes is collected before a check, so it does not count as its memory.
+ * Above this many bytes, garbage is collected before a check, so that it does not inflate the
+ * check's measured memory.
  */
 const MAX_GARBAGE_BYTES = 256 * 2 ** 20;
 
@@ -93,7 +94,7 @@ export const runWithMemoryShare = async (
 
 /** Builds an "interrupted" result for a check whose process was killed before it reported. */
 export const interruptedOutcome = async ({ model, options }: SuiteCheck): Promise<CheckOutcome> => {
-  // A negative strategy limit makes `check` return before it searches.
+  // A negative limit on adversary strategies makes `check` return before it searches.
   const unsearched = { ...options, method: "search", maxStrategies: -1 } as const;
   const { report, memory } = await runSuiteCheck({ model, options: unsearched }, undefined);
   return { report: { ...report, stopped: "interrupt" }, memory };

@@ -11,6 +11,6 @@ export interface Invocation extends Pick<Operation, "client" | "key" | "call" | 
 export interface Completion extends Pick<Operation, "client" | "line"> {
   /** Jepsen's `ok`, `fail` (did not take effect) and `info` (may take effect at any time). */
   readonly kind: "answered" | "failed" | "unknown";
-  /** The returned value; null unless `answered`, and for operations that return nothing. */
+  /** The operation's return value; null if it did not succeed or returns nothing. */
   readonly answer: Json;
 }

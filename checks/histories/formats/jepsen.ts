@@ -35,7 +35,10 @@ function* withoutNemesis(entries: Iterable<Entry>): Generator<Entry> {
 
 const indexOf = ({ fields }: Entry): number => Number(fields["index"] ?? Number.NaN);
 
-/** Sorts entries by `index` if all have a distinct one: files may be concatenated in any order. */
+/**
+ * Sorts Jepsen operations by `index` if all have a distinct one: files may be concatenated in any
+ * order.
+ */
 const inOrder = (entries: readonly Entry[]): readonly Entry[] => {
   const indexes = new Set(entries.map(indexOf));
   if (indexes.has(Number.NaN) || indexes.size < entries.length) return entries;

@@ -12,7 +12,10 @@ import { briefly, keyOf, nameOf, type Entry } from "./entry.ts";
 import type { Call } from "../linearizability/history.ts";
 import type { Event } from "./event.ts";
 
-/** Each line has exactly one of these fields: `do` for an invocation, the others to complete it. */
+/**
+ * Each line of a history has exactly one of these fields: `do` for an invocation, `answer` or
+ * `outcome` for a completion.
+ */
 const EVENT_FIELDS = ["do", "answer", "outcome"] as const;
 
 export const isNative = ({ fields }: Entry): boolean => "client" in fields;

@@ -74,7 +74,10 @@ const rejectOverlap = ({ client, call, line: since }: Invocation, { line }: Invo
   );
 };
 
-/** Infers the object type that supports all operations of a history, or else the first one. */
+/**
+ * Infers the object type (register, queue, ...) that supports all operations of a history or,
+ * failing that, its first operation.
+ */
 export const objectOf = (operations: readonly Operation[]): ObjectKind => {
   const withCalls = (some: readonly Operation[]): ObjectKind | undefined =>
     OBJECTS.find((object) => some.every(({ call }) => callsOf(object).includes(call.do)));

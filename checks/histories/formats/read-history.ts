@@ -44,7 +44,10 @@ export const readWithSkipped = (
   return read;
 };
 
-/** Picks the parser for a history file. Each call of the result iterates from the first entry. */
+/**
+ * Picks the parser for a history file. Each call of the returned function iterates over the file's
+ * records from the start.
+ */
 const readerOf = (text: string): (() => Iterable<Entry>) => {
   if (/^\s*</.test(text)) {
     // An HTML timeline cannot be streamed: its entries must be sorted first.

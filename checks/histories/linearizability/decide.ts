@@ -38,7 +38,9 @@ const FIRST_TURN = 1 << 10;
 /** The number of search steps between checks of the time and memory limits. */
 const POLL_INTERVAL = 1 << 6;
 
-/** @param starts one function per partition that creates its search, on its first turn. */
+/**
+ * @param starts per partition of the history, a function that creates its search when first needed.
+ */
 export const decide = async (
   starts: readonly (() => ResumableSearch)[],
   { pacer, bytes }: Limits,

@@ -70,17 +70,20 @@ export type HistorySpec = Required<Pick<CheckHistoryOptions, "object" | "guarant
 export interface CheckHistoryResult {
   readonly verdict: "yes" | "no" | "unknown";
   /**
-   * For a "no": the smallest set of operations found that has no valid order, in invocation order.
-   * For linearizability, which is checked per key, they all have the same key.
+   * If the history is inconsistent: the smallest set of operations found that has no valid order,
+   * in invocation order. For linearizability, which is checked per key, they all have the same key.
    */
   readonly conflict: readonly Operation[] | null;
-  /** For a "no": whether `conflict` is proved to be of minimum size. */
+  /** If the history is inconsistent: whether the counterexample is proved to be of minimum size. */
   readonly isFewest?: boolean;
   /**
    * For a register or a store: the initial value that was assumed. Pass it when rechecking a
    * sub-history, for which the default may differ.
    */
   readonly initial?: Json;
-  /** For an "unknown": the limit that was hit and on which key, or why the check does not apply. */
+  /**
+   * If the verdict is "unknown": the limit that was hit and on which key, or why the check does not
+   * apply.
+   */
   readonly reason: string | null;
 }

@@ -25,7 +25,8 @@ export const partlyOrderedQueue = (
         return { state: withRank(state, ranks.get(operation)!), answer: null };
       if (state === "") return { state, answer: null };
       const firstEnd = endOf(enqueues[rankAt(state, 0)]!);
-      // Among equal elements, dequeue the one whose enqueue completed first: it blocks the most.
+      // Among equal elements, dequeue the one whose enqueue completed first: FIFO order makes the
+      // most other elements wait for it.
       for (let at = 0; at < state.length; at += WIDTH) {
         const { start, call: entered } = enqueues[rankAt(state, at)]!;
         if (start <= firstEnd && entered["value"] === answer)

@@ -26,7 +26,10 @@ export interface PrecedenceOrder {
 
 interface PendingOperation {
   readonly operation: number;
-  /** Program order: the first `position` operations of this chain must be linearized first. */
+  /**
+   * Program order: the first `position` operations of client number `chain` must be linearized
+   * before this operation.
+   */
   readonly chain: number;
   readonly position: number;
 }

@@ -45,8 +45,9 @@ export const isQueueLinearizable = (operations: readonly Operation[]): boolean |
 };
 
 /**
- * Matches pending dequeues to the elements never dequeued, earliest to oldest. Greedy matching
- * suffices: an older element blocks every operation that a younger one does.
+ * Matches pending dequeues to the elements never dequeued, the earliest dequeue to the oldest
+ * element. Greedy matching suffices: any operation that must wait for a younger element to leave
+ * the queue must also wait for an older one.
  */
 const matchPendingDequeues = (
   elements: readonly Element[],

@@ -112,9 +112,9 @@ export class OrderSearch implements ResumableSearch {
   }
 
   /**
-   * The cache key of the current configuration, excluding pending operations. At the next
-   * completion each chain has at most one operation in progress, so one bit per chain suffices.
-   * Without real time, the key holds every chain's position.
+   * The cache key of the current partial linearization, excluding pending operations. At the next
+   * completion each chain (totally ordered sequence of operations) has at most one in progress, so
+   * one bit per chain suffices. Without real time, the key holds every chain's position.
    */
   #keyOf(deadline: number): Uint8Array {
     const { chains, ends } = this.#precedence;
@@ -155,7 +155,10 @@ export class OrderSearch implements ResumableSearch {
     }
   }
 
-  /** Pushes successors that omit an optional operation, but only once it blocks others. */
+  /**
+   * Pushes DFS successors that leave an optional operation out of the linearization, but only once
+   * later operations are waiting for it.
+   */
   #pushSkipped(end: number): void {
     const { chains, ends, optional } = this.#precedence;
     for (let chain = 0; chain < chains.length; chain++) {
@@ -191,7 +194,10 @@ export class OrderSearch implements ResumableSearch {
     return isRedundant ? IMPOSSIBLE : next;
   }
 
-  /** Pushes a copy of the current configuration, with the counter at `column` incremented. */
+  /**
+   * Pushes a DFS successor: a copy of the current partial linearization, advanced by one operation
+   * from the chain or group at `column`.
+   */
   #pushStep(column: number, state: number, before: number): void {
     if (state === IMPOSSIBLE) return;
     this.#push(this.#configuration);

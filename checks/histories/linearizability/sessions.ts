@@ -135,7 +135,10 @@ const pastOf = (guarantee: Guarantee, seen: Writes, written: Writes): Writes => 
   return guarantee === "writes-follow-reads" ? new Map(seen) : new Map();
 };
 
-/** Merges a write's dependencies into `seen`. Returns the size of the new sets, as its cost. */
+/**
+ * Adds the writes that a write depends on to those that a client has seen. Returns the size of the
+ * new sets, as the work done.
+ */
 const merge = (seen: Writes, past: Writes): number => {
   let size = 0;
   for (const [key, writes] of past) {

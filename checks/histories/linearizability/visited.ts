@@ -9,7 +9,10 @@ export class VisitedConfigurations {
   readonly #width: number;
   /** For each cache entry, the number of operations used from each group of pending operations. */
   #used = new Uint8Array(1 << 10);
-  /** Linked lists of entries per key: `#last` holds heads, `#before` links; both as index + 1. */
+  /**
+   * Linked lists of cache entries per key: `#last` holds the heads and `#before` the links, both as
+   * index + 1.
+   */
   #last = new Int32Array(1 << 8);
   #before = new Int32Array(1 << 8);
   #size = 0;

@@ -74,7 +74,10 @@ class CycleSearch {
     this.#edges = new Int32Array(size);
   }
 
-  /** The vertices that have the pattern's required first edge within their SCC. */
+  /**
+   * The vertices where a matching cycle can start: those with an edge of the required first kind
+   * within their SCC.
+   */
   starts(): readonly number[] {
     const { width } = this.#layers;
     const offset = this.#first.from * width;

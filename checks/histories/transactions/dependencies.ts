@@ -23,7 +23,10 @@ export interface Edge {
   readonly from: number;
   readonly to: number;
   readonly kind: Kind;
-  /** The list behind this dependency, if any; `seen` counts the versions `from` read or wrote. */
+  /**
+   * The list (key) that causes this dependency edge, if any; `seen` counts the versions of it that
+   * the source transaction read or wrote.
+   */
   readonly list: List | null;
   readonly seen: number;
 }
@@ -95,7 +98,10 @@ const addList = (graph: Graph, list: List, isCommitted: (by: number) => boolean)
 class Group {
   readonly #graph: Graph;
   readonly #positions: ReadonlyMap<number, number>;
-  /** Auxiliary vertices that reach each suffix (`#after`) and prefix (`#before`) of the members. */
+  /**
+   * Auxiliary vertices of the dependency graph that reach each suffix (`#after`) and prefix
+   * (`#before`) of a group of transactions.
+   */
   readonly #after: readonly number[];
   readonly #before: readonly number[];
 
@@ -106,7 +112,7 @@ class Group {
     this.#before = this.#chain(members);
   }
 
-  /** Adds a dependency from a transaction to every member of the group except itself. */
+  /** Adds a dependency edge from a transaction to every other transaction in this group. */
   addEdges(from: number, kind: Kind, list: List, seen: number): void {
     const position = this.#positions.get(from);
     const junctions =
@@ -117,7 +123,10 @@ class Group {
       if (junction !== undefined) this.#graph.add(from, junction, kind, list, seen);
   }
 
-  /** Builds a chain of auxiliary vertices, each with an edge to one member and its predecessor. */
+  /**
+   * Builds a chain of auxiliary vertices, each with an edge to one transaction and an edge to the
+   * previous auxiliary vertex.
+   */
   #chain(members: readonly number[]): readonly number[] {
     return members.map((member, position) => {
       const junction = this.#graph.junction();

@@ -13,7 +13,10 @@ export interface Move {
 }
 
 export interface Layers extends Graph {
-  /** The number of vertices per layer; vertex `v` of layer `l` has index `l * width + v`. */
+  /**
+   * The number of vertices per layer (copy of the dependency graph); vertex `v` of layer `l` has
+   * index `l * width + v`.
+   */
   readonly width: number;
   readonly size: number;
   /** For each edge of the product graph, the index of its edge in the dependency graph. */

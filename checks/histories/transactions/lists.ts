@@ -16,7 +16,7 @@ export interface List {
   readonly longestBy: number;
   /** The version order: the longest read, without garbage, aborted or duplicate elements. */
   readonly versions: readonly Version[];
-  /** The position in `versions` of each element. */
+  /** The position of each element in the list's version order. */
   readonly positionOf: ReadonlyMap<Name, number>;
 }
 
@@ -25,7 +25,10 @@ export interface Read {
   readonly elements: readonly Name[];
   /** Whether this read is a prefix of the longest read of the list. */
   readonly isPrefix: boolean;
-  /** Whether the reader itself appended the last element; such a read implies no dependency. */
+  /**
+   * Whether the reading transaction itself appended the last element it read; such a read implies
+   * no dependency.
+   */
   readonly isOwn: boolean;
 }
 

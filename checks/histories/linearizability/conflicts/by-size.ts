@@ -13,7 +13,7 @@ const STEPS = 256;
 const STEPS_PER_OPERATION = 4;
 
 export class ConflictsBySize {
-  /** Whether every candidate subset so far was decided within the step budget. */
+  /** Whether every subset of operations tested so far was decided within the step budget. */
   isExact = true;
   readonly #subsets: Subsets;
   readonly #known: ReadonlySet<Operation>;
@@ -27,7 +27,10 @@ export class ConflictsBySize {
     this.#budget = budget;
   }
 
-  /** Finds at most `maxSize` operations, source writes included, with no valid order; or null. */
+  /**
+   * Finds at most `maxSize` operations with no valid order, counting the writes they read from; or
+   * null.
+   */
   async find(maxSize: number): Promise<readonly Operation[] | null> {
     const candidates = hittingSets({
       sets: this.#corrections,
@@ -44,7 +47,10 @@ export class ConflictsBySize {
     return null;
   }
 
-  /** Adds a correction set for each operation that still fits. Disjoint sets prune the most. */
+  /**
+   * Adds one correction set (operations whose removal leaves a valid order) per operation that the
+   * counterexample can still hold. Disjoint sets prune the most.
+   */
   async #addCorrections(ordered: readonly Operation[], maxSize: number): Promise<void> {
     const kept = [...ordered];
     for (let size = ordered.length + 1; size <= maxSize; size++) {
@@ -56,7 +62,10 @@ export class ConflictsBySize {
     }
   }
 
-  /** Greedily grows an orderable subset, and returns its complement: a correction set. */
+  /**
+   * Greedily grows a subset of operations that has a valid order, and returns its complement: a
+   * correction set.
+   */
   async #correctionOf(
     ordered: readonly Operation[],
     maxSize: number,
@@ -78,7 +87,7 @@ export class ConflictsBySize {
     };
     const taken = new Set(ordered);
     const others = this.#subsets.all.filter((one) => !taken.has(one));
-    // Skip reads that depend on too many writes to fit in a conflict of this size.
+    // Skip reads that depend on too many writes to fit in a counterexample of this size.
     const fitting = new Set(
       others.filter((one) => !this.#budget.isSpent && this.#subsets.countSources(one) <= maxSize),
     );

@@ -7,8 +7,9 @@ import type { Operation } from "../history.ts";
 import { HAVOC } from "../havoc.ts";
 
 /**
- * Replaces the optional operations in each long gap (an interval in which no required operation is
- * in progress) by one havoc operation. Both lists are in invocation order.
+ * Replaces the optional operations (those outside the candidate counterexample) in each long gap by
+ * one havoc operation, which may leave any state. A gap is an interval in which no required
+ * operation is in progress. Both lists are in invocation order.
  * @param support the optional operations, all completed.
  * @param maxPerGap a gap with at most this many operations is kept as it is.
  */

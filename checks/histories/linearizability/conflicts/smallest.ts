@@ -30,7 +30,10 @@ export const smallestConflict = async (
   return minimumOf(subsets, new Set(shown), new Budget(limits, steps));
 };
 
-/** Finds a first counterexample, starting with the operations just before the search failed. */
+/**
+ * Finds an unminimized counterexample, starting with the operations just before the point where the
+ * search for a valid order failed.
+ */
 const firstConflict = async (
   subsets: Subsets,
   { reached }: Refuted,
@@ -41,7 +44,8 @@ const firstConflict = async (
     .filter(({ end }) => (end === null ? reached === Infinity : end <= reached))
     .toSorted((one, other) => (one.end ?? one.start) - (other.end ?? other.start));
   if (fastPathVerdict(subsets.all, spec) === false) {
-    // The fast path also decides subsets that include all operations they may depend on.
+    // The search-free linearizability test also decides subsets of the history, if they include all
+    // operations that they may depend on.
     const isConflict = async (some: readonly Operation[]): Promise<boolean> => {
       const supported = subsets.withSupport(some);
       return (await budget.run(searchFor(supported, spec), supported.length)) === false;
@@ -55,7 +59,10 @@ const firstConflict = async (
   );
 };
 
-/** Adds a source write for each read in a conflict, then drops operations made redundant. */
+/**
+ * Adds to a counterexample a write for each value that it reads, then drops operations made
+ * redundant.
+ */
 const explained = (
   conflict: readonly Operation[],
   subsets: Subsets,

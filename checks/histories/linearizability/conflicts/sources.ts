@@ -18,7 +18,7 @@ export const sourcesIn = (
   writersOf: GroupsOf,
 ): GroupsOf => {
   if (object === "lock") return forEachKey(all, acquiresIn);
-  // Every observed value other than the initial one needs a source write.
+  // Every observed value other than the initial one needs a write that produced it.
   return (operation) => {
     const observed = observedBy(operation);
     return observed === undefined || textOf(observed) === textOf(initial)
@@ -47,7 +47,7 @@ export const forEachKey = (
   return (operation) => indexes.get(operation.key)!(operation);
 };
 
-/** The transitive closure of a set of operations under `groupsOf`. */
+/** The transitive closure of a set of operations under the dependency relation `groupsOf`. */
 export const closureOf = (some: Iterable<Operation>, groupsOf: GroupsOf): Set<Operation> => {
   const all = new Set(some);
   const added = new Set<readonly Operation[]>();

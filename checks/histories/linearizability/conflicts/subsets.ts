@@ -16,14 +16,23 @@ import {
   writersIn,
 } from "./sources.ts";
 
-/** An approximate check abstracts away gaps with more than this many optional operations. */
+/**
+ * When a subset of a history is checked approximately, a stretch of more than this many other
+ * operations is abstracted to one arbitrary state change.
+ */
 const GAP = 32;
 /** Cost model: collecting this many related operations takes about as long as one search step. */
 const OPERATIONS_PER_STEP = 8;
 
-/** Options that make a conflict test faster, but more often inconclusive. */
+/**
+ * Options that make testing a subset of operations for a valid order faster, but more often
+ * inconclusive.
+ */
 interface Effort {
-  /** Return null if the result depends on a long run of operations outside the subset. */
+  /**
+   * Whether the test may give up (null) if its result depends on a long sequence of operations
+   * outside the tested subset.
+   */
   readonly isApproximate?: boolean;
   /** The step limit for a single search. */
   readonly steps?: number;
@@ -44,7 +53,7 @@ export class Subsets {
     this.#supportOf = supportIn(this.all, spec, writersOf);
   }
 
-  /** The groups of writes that an operation may have read. A conflict includes one from each. */
+  /** The groups of writes that an operation may have read. A counterexample has one from each. */
   sourcesOf(operation: Operation): Groups {
     return candidateSources(operation, this.#sourcesOf);
   }
@@ -69,8 +78,8 @@ export class Subsets {
   }
 
   /**
-   * Whether the operations, plus the writes that are their only possible sources, form a conflict;
-   * null if undecided within the budget.
+   * Whether the operations, plus the writes that they must have read, have no valid order; null if
+   * undecided within the budget.
    */
   async isConflict(
     some: Iterable<Operation>,
@@ -94,7 +103,10 @@ export class Subsets {
     return isOrdered === null ? null : !isOrdered;
   }
 
-  /** The writes that an operation must have read. Costs budget: a long string has thousands. */
+  /**
+   * The writes that an operation must have read. Charged to the step budget, since a long string
+   * may consist of thousands of appends.
+   */
   #onlySourcesOf(operation: Operation, budget: Budget): Groups {
     const groups = budget.isSpent ? [] : this.#sourcesOf(operation);
     budget.spend(groups.length / OPERATIONS_PER_STEP);

@@ -31,14 +31,18 @@ const byValue = (part: readonly Operation[], initial: Json, writersOf: GroupsOf)
     : [];
   return (operation) => {
     const { call, answer } = operation;
-    // Any write may have replaced a value that blocks an append, or made a compare-and-set fail.
+    // Any write may matter: it may have enabled an append by replacing a non-string, or made a
+    // compare-and-set fail.
     if (call.do === "append") return isAllText ? [] : [changes];
     if (call.do === "compare-and-set" && answer === false) return [changes];
     return observedBy(operation) === undefined ? [] : [...writersOf(operation), emptying];
   };
 };
 
-/** A queue operation's support: all operations on equal elements, and all pending dequeues. */
+/**
+ * The operations that can make a queue operation legal: all operations on equal elements, and all
+ * pending dequeues.
+ */
 const byElement = (part: readonly Operation[]): GroupsOf => {
   const elementOf = (one: Operation): Json => writtenBy(one) ?? one.answer ?? null;
   const elements = groupedBy(part, (one) => textOf(elementOf(one)));
@@ -47,7 +51,10 @@ const byElement = (part: readonly Operation[]): GroupsOf => {
     elementOf(one) === null ? [] : [elements.get(textOf(elementOf(one)))!, pendingDequeues];
 };
 
-/** A lock operation's support is its own client's operations: others release only their holds. */
+/**
+ * Only the same client's operations can make a lock operation legal: other clients release only
+ * what they acquired.
+ */
 const byHolder = (part: readonly Operation[]): GroupsOf => {
   const byClient = groupedBy(part, ({ client }) => client);
   return ({ client }) => [byClient.get(client)!];
