@@ -26,7 +26,8 @@ export default defineConfig({
 function contentSecurityPolicy(): Plugin {
   return {
     name: "content-security-policy",
-    // Hashes the final text, after all other plugins.
+    // Hashes the inline scripts and styles for the content security policy, after all other plugins
+    // have run.
     writeBundle({ dir = "" }) {
       const file = join(dir, "index.html");
       const html = readFileSync(file, "utf8");

@@ -12,7 +12,7 @@ interface Entry {
 }
 
 /**
- * Selects the entry for the named model, or all entries if no name is given.
+ * Selects the named protocol, or all protocols if no name is given.
  * @throws UsageError for an unknown name.
  */
 export const selectEntries = <E extends Entry>(
@@ -27,7 +27,7 @@ export const selectEntries = <E extends Entry>(
   throw new UsageError(unknownName(kind, name, known));
 };
 
-/** Analyses each entry's model, in order. Ctrl-C stops all remaining searches. */
+/** Loads and analyses the model of each protocol, in order. Ctrl-C stops all remaining searches. */
 export const analyseEach = async <E extends Entry, Result>(
   entries: readonly E[],
   analyse: (model: Model, entry: E, runCheck: RunCheck) => Promise<Result>,

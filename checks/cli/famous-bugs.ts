@@ -1,4 +1,7 @@
-/** Hints from `check` to `gallery`, since users confuse the names of famous bugs and of models. */
+/**
+ * Hints that point users of `check` to the `gallery` command (published protocol bugs), since they
+ * confuse bug names with model names.
+ */
 import { gallery, type FamousBug } from "../../models/gallery.ts";
 import { commandLine } from "../base/command-line.ts";
 import { choiceWords } from "../reports/text/command-lines.ts";

@@ -37,7 +37,8 @@ let firstAt: number | undefined;
  */
 const forwardInterrupt = (duplicates: number): void => {
   untilSigint(() => (duplicates > 0 ? forwardInterrupt(duplicates - 1) : sleep(Infinity)));
-  // Post at every nesting level: a duplicate SIGINT may have aborted the inner level's post.
+  // Notify the main thread at every level of nested SIGINT handlers: a duplicate signal may have
+  // aborted the inner level before it did so.
   parentPort?.postMessage("SIGINT", []);
   firstAt ??= performance.now();
   sleep(firstAt + duplicateMs - performance.now());

@@ -1,6 +1,6 @@
 /**
- * Shows the verdict grid, or one of its cells (a counterexample or all traitor behaviours). The URL
- * hash selects the cell.
+ * Shows the table of verdicts by parameter values, or the details of one check (a counterexample or
+ * all traitor behaviours). The URL hash selects the check.
  */
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import type { BoundsPage as Page, CellView } from "../../checks/reports/page/document.ts";
@@ -34,13 +34,19 @@ export const BoundsPage = ({ page }: { readonly page: Page }) => {
   );
 };
 
-/** Returns the grid cell that the URL hash selects; null if the whole grid is shown. */
+/**
+ * Returns the cell of the verdict table that the URL hash selects; null if the whole table is
+ * shown.
+ */
 const useShown = (opening: readonly CellView[]): CellView | null => {
   const hash = useHash();
   return opening.find((cell) => `#${idOf(cell)}` === hash) ?? null;
 };
 
-/** Restores the focus to the cell that was open when the reader returns to the grid. */
+/**
+ * When the reader returns to the table of verdicts, moves the keyboard focus to the cell whose
+ * details were open.
+ */
 const useReturningFocus = (shown: CellView | null): void => {
   const before = useRef<CellView | null>(null);
   useLayoutEffect(() => {

@@ -1,6 +1,6 @@
 /**
- * Detail view of one grid cell: its counterexample or all traitor behaviours, with links to the
- * grid and to the other cells that have details.
+ * Detail page for one cell of the verdict table: its counterexample or all traitor behaviours, with
+ * links to the table and to the other cells that have details.
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { CellView, Excerpts } from "../../checks/reports/page/document.ts";

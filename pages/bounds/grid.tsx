@@ -6,7 +6,7 @@ import type { BoundsPage, CellView } from "../../checks/reports/page/document.ts
 import { idOf, hasDetails } from "./ids.ts";
 import { Table } from "./table.tsx";
 
-/** A grid with more columns than this takes the full page width. */
+/** A table of verdicts with more columns than this takes the full page width. */
 const MANY = 4;
 
 /** Returns the length of the longest word in the row headers, to size their column. */
@@ -72,7 +72,7 @@ const Metrics = ({ figures }: Pick<BoundsPage, "figures">) => (
   </div>
 );
 
-/** Hint on which grid cells can be opened, and what they show. */
+/** Hint on which cells of the verdict table can be opened, and what they show. */
 const DetailHint = ({ cells }: { readonly cells: readonly CellView[] }) => (
   <>
     {cells.some(({ counterexample }) => counterexample !== null) ? (

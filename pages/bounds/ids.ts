@@ -1,12 +1,15 @@
-/** URL fragments for the grid cells that have a detail view. */
+/** URL fragments for the cells of the verdict table that have a detail page. */
 import type { CellView } from "../../checks/reports/page/document.ts";
 
-/** Returns the URL fragment of a grid cell, such as `nodes-3-traitors-1`. */
+/** Returns the URL fragment of one cell of the verdict table, such as `nodes-3-traitors-1`. */
 export const idOf = ({ place }: Pick<CellView, "place">): string => place.replaceAll(/[, ]+/g, "-");
 
-/** The URL fragment of the grid. */
+/** The URL fragment that shows the whole table of verdicts. */
 export const GRID = "grid";
 
-/** Whether a grid cell has a detail view: a counterexample or a case analysis. */
+/**
+ * Whether a cell of the verdict table has a detail page: a counterexample or all traitor
+ * behaviours.
+ */
 export const hasDetails = ({ counterexample, cases }: CellView): boolean =>
   counterexample !== null || cases !== null;

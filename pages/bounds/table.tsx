@@ -1,4 +1,4 @@
-/** An HTML table over the axes of a parameter grid, for verdicts or metrics. */
+/** An HTML table of verdicts or metrics by the values of model parameters. */
 import type { ComponentChildren } from "preact";
 import type { Layout } from "../../checks/reports/grid/layout.ts";
 

@@ -1,5 +1,5 @@
 /**
- * The impossibility proof as a list of sentences. Hovering over one highlights the nodes and scenes
+ * The impossibility proof as a list of sentences. Hovering over one highlights the nodes and runs
  * that it mentions.
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
@@ -17,7 +17,8 @@ export const Argument = ({ argument, step, go, point }: Props) => {
   const list = useRef<HTMLOListElement>(null);
   // Use a layout effect: focusing a sentence selects it, which must not undo a later key press.
   useLayoutEffect(() => {
-    // Moves the focus only if it is already in the list.
+    // Move the keyboard focus to the current sentence only if the focus is already within the
+    // proof.
     if (list.current?.contains(document.activeElement) === true)
       list.current.querySelector<HTMLElement>("[aria-current]")?.focus();
   }, [step]);

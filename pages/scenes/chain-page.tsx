@@ -1,6 +1,6 @@
 /**
- * Shows the chain of indistinguishable scenes beside the proof, which keys and buttons step
- * through.
+ * Shows a chain of indistinguishable runs beside the impossibility proof, which keys and buttons
+ * step through.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { ScenesPage } from "../../checks/reports/page/document.ts";

@@ -1,6 +1,6 @@
 /**
- * Draws scenes (runs) side by side. A connector marks the node that cannot distinguish two
- * neighbours.
+ * Draws the runs of an impossibility proof side by side. A connector marks the node that cannot
+ * distinguish two adjacent runs.
  */
 import { Fragment } from "preact";
 import type { ReadingView, SceneView } from "../../checks/reports/page/document.ts";
@@ -12,9 +12,11 @@ interface Props {
   readonly highlight: Highlight;
 }
 
-/** Number of colours for the connectors between scenes; adjacent connectors differ. */
+/** Number of colours for the lines that connect indistinguishable runs; adjacent lines differ. */
 const TIES = 3;
-/** Number of CSS grid rows above the nodes' views: the scene number, and the traitors. */
+/**
+ * Number of CSS grid rows above the nodes' received messages: the run's number, and its traitors.
+ */
 const ABOVE = 2;
 
 export const Chain = ({ chain, doubt, highlight }: Props) => {
@@ -127,8 +129,8 @@ const Decisions = ({ decisions }: { readonly decisions: readonly Decision[] }) =
 };
 
 /**
- * The connector between a scene and the next. Hidden from screen readers, since the nodes' views
- * carry the same information.
+ * The line that connects two runs that a node cannot distinguish. Hidden from screen readers, since
+ * the text shown for that node says the same.
  */
 const Tie = ({ scene: { readings }, number, highlight }: SceneProps) => {
   const at = readings.findIndex(({ twin }) => twin === number + 1);

@@ -1,12 +1,15 @@
-/** Computes which nodes and scenes to highlight for a sentence of the impossibility proof. */
+/** Computes which nodes and runs to highlight for a sentence of the impossibility proof. */
 import type { ArgumentStep } from "../../checks/reports/page/document.ts";
 
 export interface Highlight {
   /** Whether no proof sentence is selected, so that nothing is highlighted. */
   readonly isEmpty: boolean;
-  /** Whether the current proof sentence mentions this node in this scene. */
+  /** Whether the current sentence of the impossibility proof mentions this node in this run. */
   readonly mentions: (scene: number, node: string) => boolean;
-  /** Whether the current proof sentence derives this node's decision in this scene. */
+  /**
+   * Whether the current sentence of the impossibility proof derives this node's decision in this
+   * run.
+   */
   readonly concludes: (scene: number, node: string) => boolean;
   /** The decisions that the proof derives for this node, in order. */
   readonly decisionsOf: (scene: number, node: string) => readonly Decision[];

@@ -17,7 +17,10 @@ export const ScenesPage = ({ page }: { readonly page: Page }) => (
   </>
 );
 
-/** The body of the `scenes` page without its header; also embedded in grid cells. */
+/**
+ * The indistinguishability proof or the tables of traitor behaviours, without a page header; also
+ * embedded in the report of a parameter sweep.
+ */
 export const ScenesBody = ({ page }: { readonly page: Page }) => {
   const { tone, headline, meaning, looked, chain, cases, command } = page;
   return (

@@ -69,7 +69,10 @@ const wordOf = (holds: boolean, kind: string): string => {
   return isWitnessKind(kind) || isLiveness(kind) ? "open" : "fails";
 };
 
-/** Returns the label for a property's current value. A witness that was met may be false again. */
+/**
+ * Returns the label for a property's current truth value. A reachability goal that was met may be
+ * false again.
+ */
 const statusLabelOf = (holds: boolean, wasMet: boolean, kind: string): string => {
   if (!isWitnessKind(kind)) return holds ? "holds" : isLiveness(kind) ? "pending" : "fails";
   return holds ? "met" : wasMet ? "was met" : "not yet";

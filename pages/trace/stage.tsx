@@ -28,7 +28,7 @@ const TILT = 55;
 const maxNameWidth = ({ tilted, gap }: Diagram): number =>
   tilted === null ? gap - 4 : (tilted - 8) / Math.sin((TILT * Math.PI) / 180);
 
-/** Scrolls minimally to show a row and the node that acts in it. */
+/** Scrolls the space-time diagram just enough to show a step and the node that takes it. */
 const show = (box: HTMLElement, row: Row, diagram: Diagram): void => {
   const names = box.firstElementChild?.clientHeight ?? 0;
   const [above, below] = [row.top - MARGIN, row.top + row.height + names + MARGIN];
@@ -87,7 +87,7 @@ export const Stage = ({ view, diagram, step, go }: Props) => {
           ))}
         </svg>
         <Sentences view={view} diagram={diagram} step={step} go={go} />
-        {/** Dims later steps. Not at the last step, so that undelivered messages stay visible. */}
+        {/** Dims later trace steps. Off at the last step, to keep undelivered messages visible. */}
         <div class="veil" style={{ top: `${isEnd ? height : row.top + row.height}px` }} />
       </div>
     </div>

@@ -117,7 +117,7 @@ const withModelNames = (model: Model, flags: BoundsFlags): BoundsFlags => {
   };
 };
 
-/** Whether a `--param` value is a range or list (`1..3`, `10,25,40`), and so a grid axis. */
+/** Whether a `--param` value is a range or list (`1..3`, `10,25,40`) of values to check in turn. */
 const isRange = ([, value]: Assignment): boolean => /^\d+(?:(?:\.\.|,)\d+)+$/.test(value);
 
 const optionsOf = (model: Model, flags: BoundsFlags): BoundsOptions => {
@@ -138,13 +138,20 @@ const optionsOf = (model: Model, flags: BoundsFlags): BoundsOptions => {
 
 interface GridOutcome {
   readonly report: BoundsReport;
-  /** The counterexample of each grid cell, in report order; null for cells without one. */
+  /**
+   * The counterexample of each parameter combination, in report order; null where there is none.
+   */
   readonly failures: readonly (Failure | null)[];
-  /** The enumerated traitor strategies of each small grid cell that holds; null for other cells. */
+  /**
+   * The enumerated traitor behaviours of each parameter combination that is small and has no
+   * violation; null for the others.
+   */
   readonly cases: readonly (ScenesReport | null)[];
 }
 
-/** Checks all grid cells. If the model is invalid, prints the error and returns null. */
+/**
+ * Checks every parameter combination. If the model is invalid, prints the error and returns null.
+ */
 const checkGrid = async (
   runner: CheckRunner,
   model: Model,

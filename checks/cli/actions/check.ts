@@ -192,7 +192,7 @@ const otherScenariosHint = ({ name, flags, model, expected }: CheckResult): read
   return [`one of ${length} scenarios; ${commandLine("check", ...all, name)} checks them all`];
 };
 
-/** Hints on how to enable a model's famous bugs, shown when the model holds without them. */
+/** Hints on how to enable a protocol's published bugs, shown when the model holds without them. */
 const famousBugHints = ({ name, flags, report }: CheckResult): readonly string[] =>
   flags.bug === undefined && report.verdict === "holds-within-bounds" ? famousBugsOf(name) : [];
 

@@ -117,8 +117,8 @@ interface Scenarios {
 }
 
 /**
- * Selects the scenarios to compare: all by default, but only the first if parameters are
- * overridden. Random runs include `nightly` scenarios, which take no longer to sample.
+ * Selects the scenarios for conformance testing: all by default, but only the first if parameters
+ * are overridden. Random runs include the slow `nightly` scenarios, which take no longer to sample.
  */
 const scenariosOf = ({ model, flags }: ConformRequest): Scenarios => {
   const names = Object.keys(model.scenarios);

@@ -18,7 +18,8 @@ export const runMerge = (files: readonly string[], flags: ReporterFlags): ExitSt
   for (const [model, own] of models) {
     for (const result of own) output.print(output.onResult(result, null));
     const isWhole = !interrupted && nightly.every((check) => check.model !== model);
-    // An unsharded run has already reported dead rules, and an incomplete run cannot detect them.
+    // An unsharded run has already reported the rules that never fire, and an incomplete run cannot
+    // detect them.
     const deadRules = isSharded && isWhole ? findDeadRules(own) : [];
     output.print(output.silentRules(model, deadRules));
     // Keep source locations only for rules that fired in no shard.

@@ -38,7 +38,8 @@ export interface ScenesFlags extends ParameterFlags, LimitOptions, OutFlags {
 export const runScenes = async (name: string, flags: ScenesFlags): Promise<ExitStatus> => {
   assertForceHasOut(flags);
   const { model } = await loadModel(name);
-  // Check for `scenes` first: a model without it would otherwise fail on an unknown parameter.
+  // First check that the model supports the `scenes` command, or the user would get a misleading
+  // error about an unknown parameter.
   assertScenes(model);
   const parameters = chosenParameters(model, assignmentsOf(flags));
   const destination = destinationOf("scenes", flags);
@@ -68,7 +69,8 @@ const explored = async (model: Model, options: ScenesOptions): Promise<ScenesRep
 };
 
 /**
- * `scenes` exits with 0 whether or not a decision rule exists, since neither is pinned as expected.
+ * The command exits with 0 whether or not a correct decision rule exists: models declare neither
+ * result as expected.
  */
 const statusOf = ({ outcome }: ScenesReport): ExitStatus => {
   if (outcome === "budget-exceeded") return 3;

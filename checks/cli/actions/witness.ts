@@ -1,4 +1,7 @@
-/** `strategos witness MODEL PROPERTY`: finds a shortest trace that satisfies a `sometimes`. */
+/**
+ * `strategos witness MODEL PROPERTY`: finds a shortest trace that satisfies a reachability
+ * (`sometimes`) property.
+ */
 import type { Model } from "../../../models/language/protocol.ts";
 import { assertWitness } from "../../model/properties/witnesses.ts";
 import {

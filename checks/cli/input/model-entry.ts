@@ -10,7 +10,7 @@ import { rangesOf } from "../../model/parameters.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 
 /**
- * Builds a model's entry for `list`.
+ * Builds the description of a model that the `list` command prints.
  * @param source the model's source text, whose comments describe its parameters.
  * @throws UsageError for a scenario with invalid bounds.
  */

@@ -23,7 +23,7 @@ export const assigned = (text: string, before: CheckFlags["param"]): CheckFlags[
   assignment(text),
 ];
 
-/** Adds the options that choose parameters, for commands that check one instance of a model. */
+/** Adds the options that set model parameters, for commands that check a single configuration. */
 export const addParameters = (command: Command): Command =>
   command
     .option(

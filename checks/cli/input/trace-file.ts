@@ -12,7 +12,7 @@ export interface TraceFile extends Violation {
   readonly counterexample: Counterexample;
   readonly property: string;
   readonly module?: string;
-  /** The original document, and the name of its schema. */
+  /** The trace file's original JSON document, and the name of its schema. */
   readonly published: Published;
 }
 

@@ -89,7 +89,7 @@ class Pool {
   readonly #checks: readonly SuiteCheck[];
   readonly #conditions: PoolOptions;
   readonly #slots: readonly Slot[];
-  /** Aborted once the consumer has stopped reading results. */
+  /** Aborted once the caller has stopped reading check results from the process pool. */
   readonly #closed = new AbortController();
   readonly #signal: AbortSignal;
   readonly #workers = new Set<Worker>();
@@ -172,7 +172,8 @@ class Pool {
   }
 
   /**
-   * Wraps a check so that it shows progress only while its result is the next one to be yielded.
+   * Wraps one of several parallel checks so that it shows progress only while its result is the
+   * next one to be reported.
    */
   #watched(at: number) {
     const { model, options } = this.#checks[at]!;
@@ -219,7 +220,10 @@ class Pool {
     else this.#slots[at]!.resolve(outcome);
   }
 
-  /** Handles a check whose worker died. It is retried here, unless a signal killed the worker. */
+  /**
+   * Handles a check whose worker process died: the main process retries it, unless a signal killed
+   * the worker.
+   */
   async #handleExit(at: number, signal: string | null): Promise<void> {
     if (this.#closed.signal.aborted) return;
     if (signal === null) return void this.#retries.push(at);

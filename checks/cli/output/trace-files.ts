@@ -153,7 +153,7 @@ interface TraceContent {
   readonly model: Model;
   readonly trace: Counterexample;
   readonly end: string;
-  /** Title, end and commands for the HTML page. */
+  /** Texts for the trace's HTML page: title, how the trace ends, and commands that reproduce it. */
   readonly words: Parameters<typeof pageOfTrace>[3];
 }
 
@@ -170,7 +170,9 @@ export const writeTrace = (
   return destination.save(WITNESS_FILES.map(({ textOf }) => textOf(written)));
 };
 
-/** Rebuilds the model instance (scenario, bug, parameters, reductions) that produced a trace. */
+/**
+ * Rebuilds the model configuration (scenario, bug, parameters, reductions) that produced a trace.
+ */
 const instanceIn = (
   model: Model,
   { scenario, bug, parameters }: Pick<CheckReport, "scenario" | "bug" | "parameters">,

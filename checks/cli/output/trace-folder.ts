@@ -17,8 +17,8 @@ export interface SavedTrace {
 
 export interface TraceFolder extends Pick<Destination, "folder" | "discard"> {
   /**
-   * Saves one text per file name. If there is no trace, pass a noun such as "witness" instead, for
-   * the message that nothing was written.
+   * Saves a trace, given the content of each of its files. If there is no trace, pass a noun such
+   * as "witness" instead, for the message that nothing was written.
    */
   readonly save: (texts: readonly string[] | string) => SavedTrace;
 }

@@ -11,7 +11,10 @@ export interface TextRange {
   readonly line: number;
 }
 
-/** The source range of a pinned count's number literal; null if it is missing or ambiguous. */
+/**
+ * The source range of the number literal of an expected count in a model; null if it is missing or
+ * ambiguous.
+ */
 export const placeOf = (source: string, pin: ChangedCount): TextRange | null => {
   const tokens = tokensOf(source);
   const roots = tokens.flatMap((_, at) => rootAt(tokens, at, pin));
@@ -37,8 +40,9 @@ export const writtenAs = (old: string, value: number): string => {
 const valueOf = (literal: string): number => Number(literal.replaceAll("_", ""));
 
 /**
- * Returns the token index of a `scenarios` or `bugs` value that may hold the pinned count. Values
- * that cannot be analysed fully, such as objects with spreads, are candidates too.
+ * Returns the token index of a model's `scenarios` or `bugs` value that may hold the expected count
+ * to rewrite. Values that cannot be analysed fully, such as objects with spreads, are candidates
+ * too.
  */
 const rootAt = (
   tokens: readonly Token[],
@@ -99,7 +103,10 @@ const membersOf = (tokens: readonly Token[], open: number): readonly number[] =>
   return found;
 };
 
-/** The token at `at` if the whole value is a plain number literal; otherwise null. */
+/**
+ * The token at the given index, if it is a plain number literal and a property's whole value;
+ * otherwise null.
+ */
 const literalAt = (tokens: readonly Token[], at: number): Token | null => {
   const [token, next] = [tokens[at], tokens[at + 1]];
   if (token?.kind !== "number" || !(isMark(next, ",") || isMark(next, "}"))) return null;

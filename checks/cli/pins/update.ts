@@ -17,7 +17,10 @@ export interface Source {
 
 export interface Update extends ChangedCount {
   readonly file: string;
-  /** Null if no unambiguous number literal was found; the count must then be edited by hand. */
+  /**
+   * Source line of the expected count; null if no unambiguous number literal was found, so that it
+   * must be edited by hand.
+   */
   readonly line: number | null;
 }
 
@@ -39,8 +42,8 @@ export const sourceOf = (
 };
 
 /**
- * Rewrites every pinned count that can be located, in one atomic write. Counts that cannot be
- * located are returned with `line: null`.
+ * Rewrites the changed expected counts in a model's source, in one atomic write. Counts that cannot
+ * be located are returned with `line: null`.
  */
 export const update = (
   { file, text }: Source,

@@ -11,8 +11,8 @@ import { sourceOf, update, type Update } from "./update.ts";
 export interface Updates {
   readonly statusOf: (result: CheckResult) => UpdateStatus;
   /**
-   * Writes a model's changed counts to its source. Returns its results, each marked `ok` if all of
-   * its changed counts were written.
+   * Writes a model's changed expected counts to its source. Returns its check results, each marked
+   * `ok` if all of its changed counts were written.
    */
   readonly write: (model: Model, results: readonly CheckResult[]) => readonly CheckResult[];
   readonly textOf: (model: Model) => string;
@@ -46,8 +46,8 @@ export const updatesOf = (subjects: readonly Loaded[]): Updates => {
 };
 
 /**
- * Marks a result as passing once all its changed counts are written. The model need not be
- * reloaded, since each update replaced exactly the pinned literal.
+ * Marks a check as passing once all its changed expected counts are written to the model's source.
+ * No reload is needed, since each update replaced exactly the old number literal.
  */
 const accepted = (result: CheckResult, updates: readonly Update[]): CheckResult => {
   const isOfResult = ({ of, name }: Update): boolean =>

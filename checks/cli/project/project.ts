@@ -21,7 +21,10 @@ export interface Project {
   readonly hasTypes: boolean;
 }
 
-/** @throws UsageError */
+/**
+ * Finds the npm project that contains the current folder.
+ * @throws UsageError
+ */
 export const projectHere = (): Project => {
   const found = above("package.json");
   if (found === null)

@@ -1,4 +1,7 @@
-/** JSON fields that qualify a verdict: assumptions, disabled reductions and sampled checks. */
+/**
+ * JSON fields that qualify a verdict: assumptions, disabled state-space reductions, and checks that
+ * ran on a sample only.
+ */
 import { Schema as S } from "@effect/schema";
 import { REDUCTIONS } from "../../results/trace.ts";
 

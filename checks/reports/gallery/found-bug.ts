@@ -28,8 +28,8 @@ export const fixedModelOf = ({ model, shown }: FamousBug): string =>
   "bug" in shown ? model : (shown.of ?? model);
 
 /**
- * Combines a gallery entry with its check report.
- * @param sound the bug-free model, as named by `soundModelOf`.
+ * Combines the description of a published bug with the report of the check that reproduces it.
+ * @param sound the bug-free model, as named by `fixedModelOf`.
  * @returns null if the check stopped before it found the bug.
  */
 export const foundBug = (

@@ -1,19 +1,19 @@
-/** Builds the command line that repeats the check for one cell of a parameter grid. */
+/** Builds the command line that repeats the check of one combination in a parameter sweep. */
 import { commandLine } from "../../base/command-line.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import { print } from "../../model/schema/print.ts";
 import { type Assignment, assignmentWords } from "../text/command-lines.ts";
 
 interface Choices {
-  /** Parameters given on the command line, with their values in this grid cell. */
+  /** Parameters given on the command line, with their values in this check of a parameter sweep. */
   readonly given?: readonly Assignment[];
   readonly bug?: string | undefined;
 }
 
 /**
- * Returns the command line that checks the parameter values of one grid cell.
+ * Returns the command line that checks one combination of a parameter sweep.
  * @param words the command and the model, as in `check paxos`.
- * @param axes the parameters that the grid varies. Default: nodes and traitors.
+ * @param axes the parameters that the sweep varies. Default: nodes and traitors.
  */
 export const cellCommand = (
   words: readonly string[],

@@ -1,4 +1,4 @@
-/** Renders the grid of `bounds` as Markdown for GitHub. */
+/** Renders the verdicts of a parameter sweep (`bounds`) as a Markdown table for GitHub. */
 import { capitalised } from "../text/listed.ts";
 import { code, escaped } from "../text/markdown.ts";
 import { gridTexts, type Grid } from "./grid.ts";
@@ -13,8 +13,8 @@ export const gridMarkdown = (drawn: Grid): string => {
 };
 
 /**
- * Renders the grid without heading and run time, so that the text is the same on every machine.
- * Used by the generated protocol pages.
+ * Renders the table of verdicts without heading and run time, so that the text is the same on every
+ * machine. Used by the generated protocol pages.
  */
 export const gridBody = (drawn: Grid): string => {
   const grid = gridTexts(drawn);

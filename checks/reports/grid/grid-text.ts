@@ -1,4 +1,4 @@
-/** Renders the grid of `bounds` for a terminal. */
+/** Renders the verdicts of a parameter sweep (`bounds`) as a table for a terminal. */
 import type { Cell } from "../../results/bounds-report.ts";
 import { aligned, paint, wrapped, type Style } from "../text/terminal.ts";
 import { gridTexts, type Grid } from "./grid.ts";

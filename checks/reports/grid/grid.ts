@@ -1,4 +1,4 @@
-/** Texts of a grid of verdicts, shared by its renderers: terminal, Markdown and page. */
+/** Texts of a table of verdicts by parameter values, shared by terminal, Markdown and HTML. */
 import { match } from "ts-pattern";
 import type { Model } from "../../../models/language/protocol.ts";
 import { counted, grouped } from "../../base/counted.ts";
@@ -19,18 +19,27 @@ import { resilienceText } from "./resilience.ts";
 export interface Grid {
   readonly model: string;
   readonly bug: string | null;
-  /** The parameters that the grid varies; the last one is the column axis. */
+  /** The model parameters that are swept; the last one varies across the table's columns. */
   readonly axes: readonly string[];
   readonly cells: readonly Cell[];
-  /** Bounds shared by all checks of the grid: network, faults and time limit, one clause each. */
+  /**
+   * Bounds shared by all checks of a parameter sweep: network, faults and time limit, one clause
+   * each.
+   */
   readonly bounds: readonly string[];
-  /** Unit of counterexample lengths: `message` in rounds, otherwise `action`. */
+  /**
+   * Unit of counterexample lengths: `message` for models with synchronous rounds, otherwise
+   * `action`.
+   */
   readonly unit: string;
-  /** Returns the command line that reproduces the counterexample of a cell. */
+  /** Returns the command line that reproduces the counterexample of one parameter combination. */
   readonly commandOf: (cell: Cell) => string;
 }
 
-/** Adds to a report of `bounds` what its renderers need: bounds, unit of lengths, and commands. */
+/**
+ * Adds to the report of a parameter sweep what its renderers need: network and fault bounds, the
+ * unit of counterexample lengths, and commands that reproduce them.
+ */
 export const gridOf = (
   model: Model,
   { bug, axes = ["nodes", "traitors"], cells }: BoundsReport,
@@ -55,15 +64,15 @@ export const gridOf = (
 };
 
 /**
- * Layout and legend of a verdict grid, and its comparison with the predicted verdicts. The cells
- * come from `bounds`, or from the scenarios of `check --all`.
+ * Layout and legend of a table of verdicts by parameter values, and its comparison with the
+ * predicted verdicts. The verdicts come from `bounds`, or from the scenarios of `check --all`.
  */
 interface TableTexts<C extends Cell> extends Layout<C> {
-  /** Explains the words and marks that occur in the table. */
+  /** Legend of the words and marks in the table of verdicts. */
   readonly legend: readonly string[];
   /** One sentence on whether the verdicts match those that theory predicts. */
   readonly agreement: string;
-  /** Grid cells whose verdict contradicts the model's prediction. */
+  /** Parameter combinations whose verdict contradicts the one that the model predicts. */
   readonly differing: readonly C[];
 }
 
@@ -82,7 +91,7 @@ export const tableTexts = <C extends Cell>(
 };
 
 interface CellTexts extends Cell {
-  /** The cell's position in the grid, such as `nodes 3, traitors 1`. */
+  /** The parameter values of this check, such as `nodes 3, traitors 1`. */
   readonly place: string;
   readonly word: string;
   /** Summary of the counterexample, such as `ic2, 1 lie, 2 messages`; null if there is none. */
@@ -92,20 +101,25 @@ interface CellTexts extends Cell {
   readonly command: string;
 }
 
-/** Cells of a grid row with the same failure summary, and the command for the first of them. */
+/**
+ * Checks in one row of the verdict table that have the same counterexample summary, and the command
+ * that repeats the first of them.
+ */
 type FailureTexts = Pick<CellTexts, "place" | "failure" | "command">;
 
-/** All texts of a verdict grid. Control characters in names are escaped. */
+/**
+ * All texts of a table of verdicts by parameter values. Control characters in names are escaped.
+ */
 interface GridTexts extends TableTexts<CellTexts> {
   readonly model: string;
   /** The part of the title after the model name, such as `verdicts by nodes and traitors`. */
   readonly subject: string;
-  /** Parameters that are not grid axes, and the bounds that all cells share. */
+  /** The parameters that are not swept, and the bounds that all checks of the sweep share. */
   readonly bounds: readonly string[];
   readonly time: string;
   /** The resilience bound that the verdicts follow, such as n > 3m; null if there is none. */
   readonly resilience: string | null;
-  /** All cells, row by row. */
+  /** All cells of the table of verdicts, row by row. */
   readonly cells: readonly CellTexts[];
   readonly failures: readonly FailureTexts[];
   readonly figures: readonly MetricTable[];
@@ -124,7 +138,7 @@ export const gridTexts = (drawn: Grid): GridTexts => {
     model: `${model}${bug === null ? "" : ` with the bug ${bug}`}`,
     subject: `verdicts by ${listed(grid.axes)}`,
     bounds: [...others.map((name) => parameterText(grid, name)), ...grid.bounds],
-    // Sum over all cells, not wall-clock time: they may have been checked in parallel.
+    // Sum of the times of all checks, not wall-clock time: they may have run in parallel.
     time: `${counted(cells.length, "cell")}, ${secondsText(seconds)} of work`,
     resilience: resilienceText(cells, grid.axes),
     cells,
@@ -152,8 +166,8 @@ const failuresIn = (row: readonly CellTexts[], columnAxis: string): readonly Fai
 };
 
 /**
- * Formats a verdict for the grid: `holds`, `violated: 1 lie`. A trailing `*` marks a compositional
- * check, and `†` a verdict with unverified assumptions.
+ * Formats a verdict for a table: `holds`, `violated: 1 lie`. A trailing `*` marks a result of
+ * compositional verification, and `†` a verdict with unverified assumptions.
  */
 export const wordOf = ({ verdict, lies, method, interrupted, assumptions }: Cell): string => {
   if (interrupted) return verdict === "violated" ? "violated, interrupted" : "interrupted";
@@ -168,8 +182,8 @@ export const wordOf = ({ verdict, lies, method, interrupted, assumptions }: Cell
 };
 
 /**
- * Formats a parameter that is not a grid axis: `m = 1` if it is constant, `m = traitors` if it
- * equals an axis.
+ * Formats a parameter that is not swept: `m = 1` if it is constant, `m = traitors` if it equals a
+ * swept one.
  */
 const parameterText = ({ axes, cells }: Grid, name: string): string => {
   const values = cells.map(({ parameters }) => print(parameters[name]));
@@ -224,7 +238,8 @@ const UNKNOWN =
   `${grouped(MAX_SEARCHED_STRATEGIES)} strategies`;
 
 const agreementOf = (cells: readonly Cell[], differing: number, bug: string | null): string => {
-  // A prediction of "n/a" predicts nothing, so a checked cell neither confirms nor refutes it.
+  // A predicted verdict of "n/a" predicts nothing, so an actual verdict neither confirms nor
+  // refutes it.
   const unpredictedCells = cells.filter(
     ({ expected, verdict }) => expected === "n/a" && verdict !== "n/a",
   );
@@ -256,7 +271,10 @@ const comparisonOf = (
     : `all ${all} are those that ${theory}`;
 };
 
-/** Whether a cell's verdict contradicts the model's prediction. False if either is missing. */
+/**
+ * Whether a check's verdict contradicts the one that the model predicts. False if either is
+ * missing.
+ */
 const differs = ({ expected, verdict }: Cell): boolean =>
   expected !== null && expected !== "n/a" && expected !== verdict && verdict !== "budget-exceeded";
 

@@ -1,18 +1,20 @@
-/** Lays out the cells of a grid as rows and columns, by the values of its axes. */
+/** Lays out the results of a parameter sweep as rows and columns, by parameter values. */
 import { groupedBy } from "../../base/grouped.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 
-/** A parameter value on a grid axis: a number, or the name of an enumerated value. */
+/** One value of a swept parameter: a number, or the name of an enumerated value. */
 type AxisValue = number | string;
 
-/** A parameter grid laid out as a table of rows and columns. */
+/** The results of a parameter sweep, laid out as a table of rows and columns. */
 export interface Layout<C> {
-  /** The parameters that vary from row to row, usually `nodes`. */
+  /** The model parameters that vary from row to row of the results table, usually `nodes`. */
   readonly rowAxes: readonly string[];
-  /** The parameter that varies from column to column, usually `traitors`. */
+  /**
+   * The model parameter that varies across the columns of the results table, usually `traitors`.
+   */
   readonly columnAxis: string;
   readonly columns: readonly AxisValue[];
-  /** Rows with their values of `rowAxes`. */
+  /** The rows of the results table, each with the parameter values that label it. */
   readonly rows: readonly { readonly values: readonly AxisValue[]; readonly cells: readonly C[] }[];
 }
 
@@ -21,7 +23,7 @@ export const valueOn = (axis: string, { nodes, traitors, parameters }: Cell): Ax
   return typeof value === "number" ? value : String(value);
 };
 
-/** Groups the grid cells that have the same values on the given axes. */
+/** Groups the results of a parameter sweep that agree on the given parameters. */
 export const groupedOn = <C extends Cell>(
   axes: readonly string[],
   cells: readonly C[],
@@ -29,7 +31,10 @@ export const groupedOn = <C extends Cell>(
   ...groupedBy(cells, (cell) => axes.map((name) => valueOn(name, cell)).join()).values(),
 ];
 
-/** Lays out grid cells as a table. The last of `axes` is the column axis. */
+/**
+ * Lays out the results of a parameter sweep as a table. The last parameter in `axes` varies across
+ * the columns.
+ */
 export const layoutOf = <C extends Cell>(
   cells: readonly C[],
   axes: readonly string[],

@@ -13,8 +13,8 @@ export interface MetricTable extends Layout<string> {
 }
 
 /**
- * Returns one table for each metric that varies along several axes. Metrics that vary along the
- * same single axis share a table. Empty for a model without metrics.
+ * Returns one table for each of a model's metrics that depends on several swept parameters. Metrics
+ * that depend on the same single parameter share a table. Empty for a model without metrics.
  */
 export const metricTables = (
   cells: readonly Cell[],
@@ -57,7 +57,7 @@ const layoutOfMetric = (
   };
 };
 
-/** Drops the grid axes along which a metric is constant, but keeps at least one. */
+/** Drops the swept parameters on which a metric does not depend, but keeps at least one. */
 const axesOf = (
   valueIn: (cell: Cell) => number | undefined,
   cells: readonly Cell[],

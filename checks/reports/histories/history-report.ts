@@ -22,7 +22,7 @@ export interface HistoryReport extends CheckHistoryResult, Pick<CheckHistoryOpti
 interface Words {
   readonly yes: string;
   readonly no: string;
-  /** The guarantee's ordering requirement, worded to follow "cannot be ordered so that". */
+  /** The consistency model's ordering requirement, worded to follow "cannot be ordered so that". */
   readonly requirement: string;
 }
 

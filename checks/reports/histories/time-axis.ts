@@ -27,7 +27,8 @@ export interface PlacedCall {
 }
 
 /**
- * Maximum number of calls to draw. A conflict may have thousands, such as all adds to a counter.
+ * Maximum number of client calls to draw. A consistency violation may involve thousands, such as
+ * all adds to a counter.
  */
 export const MAX_DRAWN_CALLS = 40;
 
@@ -55,8 +56,8 @@ export const timeAxisOf = (conflict: readonly Operation[]): TimeAxis => {
 };
 
 /**
- * Selects the calls to draw: the last ones of the conflict. Up to half of the slots are reserved
- * for reads, however early.
+ * Selects which calls of a consistency violation to draw: the last ones. Up to half of the maximum
+ * is reserved for reads, however early.
  */
 const drawnOf = (conflict: readonly Operation[]): readonly Operation[] => {
   const reads = conflict.filter(({ call }) => READ_OPERATIONS.has(call.do));

@@ -1,6 +1,6 @@
 /**
- * Builds the HTML page data for `bounds`: the verdict grid, with a counterexample for each violated
- * cell.
+ * Builds the HTML page data for a parameter sweep (`bounds`): the table of verdicts, with a
+ * counterexample for each violation.
  */
 import type { Instance } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/report.ts";
@@ -11,7 +11,9 @@ import type { BoundsPage, CellView, ScenesPage, TraceView } from "./document.ts"
 import { excerptsIn } from "./trace-page.ts";
 import { traceView } from "./trace-view.ts";
 
-/** The counterexample of a violated grid cell, and the model instance that it belongs to. */
+/**
+ * A counterexample from a parameter sweep, and the model with the parameter values that gave it.
+ */
 export interface Failure {
   readonly instance: Instance;
   readonly trace: Counterexample;
@@ -20,9 +22,9 @@ export interface Failure {
 type CellTexts = ReturnType<typeof gridTexts>["cells"][number];
 
 /**
- * Builds the page data of a verdict grid. Both lists are in the order of the grid's cells.
- * @param failures the counterexample of each cell; null if it is not violated.
- * @param cases the table of traitor behaviours of each cell; null if it has none.
+ * Builds the HTML page data of a parameter sweep. Both lists are in the order of its checks.
+ * @param failures the counterexample of each check; null if it found no violation.
+ * @param cases the table of traitor behaviours of each check; null if it has none.
  */
 export const pageOfGrid = (
   drawn: Grid,

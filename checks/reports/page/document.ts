@@ -35,68 +35,86 @@ export interface BoundsPage extends Page, Layout<CellView> {
   readonly kind: "bounds";
   /** The resilience bound that the verdicts follow, such as n > 3m; null if there is none. */
   readonly resilience: string | null;
-  /** Explains the words and marks that occur in the grid. */
+  /** Legend of the words and marks in the table of verdicts. */
   readonly legend: readonly string[];
-  /** Summary lines: number of cells and run time, then the comparison with predicted verdicts. */
+  /** Summary lines: number of checks and run time, then the comparison with predicted verdicts. */
   readonly summary: readonly string[];
   /** Tables of the metrics that the model computes from its parameters. */
   readonly figures: readonly MetricTable[];
-  /** Source excerpts for all counterexamples of the grid. */
+  /** Source excerpts for all counterexamples of the parameter sweep. */
   readonly excerpts: Excerpts;
 }
 
 export interface CellView extends Pick<Cell, "verdict"> {
-  /** The verdict as the terminal grid shows it: `holds`, `violated: 1 lie`. */
+  /** The verdict as the terminal shows it: `holds`, `violated: 1 lie`. */
   readonly word: string;
-  /** The cell's position, such as `nodes 3, traitors 1`; unique within the grid. */
+  /**
+   * The parameter values of this check, such as `nodes 3, traitors 1`; unique within the report.
+   */
   readonly place: string;
-  /** Details of the check: counterexample summary, state count and method, strategies, run time. */
+  /**
+   * Details of the check: counterexample summary, state count, checking method, traitor strategies,
+   * run time.
+   */
   readonly details: readonly string[];
   /** Mismatch with the predicted verdict: `expected violated, actual vacuous`; null if none. */
   readonly difference: string | null;
   readonly counterexample: TraceView | null;
-  /** All traitor behaviours, if the properties hold and there are few cases; otherwise null. */
+  /**
+   * All traitor behaviours, if the properties hold and there are few enough to list; otherwise
+   * null.
+   */
   readonly cases: ScenesPage | null;
 }
 
 /** Data of the HTML report of `scenes`: an indistinguishability proof, or a case analysis. */
 export interface ScenesPage extends Page, ScenesResult {
   readonly kind: "scenes";
-  /** Search statistics, and a sentence that defines the counted terms. */
+  /** Search statistics, and a sentence that defines what they count. */
   readonly looked: readonly string[];
   /**
-   * The chain of pairwise indistinguishable scenes (runs). Empty if none exists or none was found
-   * in time; the other fields of the proof are then empty or null too.
+   * The chain of runs for an impossibility proof: some node cannot distinguish each from the next.
+   * Empty if none exists or none was found in time; the other fields of the proof are then empty or
+   * null too.
    */
   readonly chain: readonly SceneView[];
-  /** A remark that the number of lies is not proved minimal; null if it is. */
+  /** A remark that the number of traitors' lies is not proved minimal; null if it is. */
   readonly doubt: string | null;
   readonly duties: readonly Condition[];
   readonly argument: readonly ArgumentStep[];
   readonly conclusion: string | null;
-  /** The case analysis; empty unless the model's decision rule is correct and has few cases. */
+  /**
+   * Tables of all traitor behaviours; empty unless the model's decision rule is correct and there
+   * are few enough to list.
+   */
   readonly cases: readonly CasesView[];
   readonly command: string;
 }
 
-/** All cases (runs up to symmetry) with the same traitors and the same commander's order. */
+/** All runs, up to symmetry, that have the same traitors and the same order from the commander. */
 export interface CasesView {
-  /** Title of the case group: `loyal commander, order attack; traitor lieutenant3`. */
+  /** Title of a group of runs: `loyal commander, order attack; traitor lieutenant3`. */
   readonly title: string;
-  /** Why the loyal nodes decide correctly in these cases; null if the votes do not explain it. */
+  /**
+   * Why the loyal nodes decide correctly in this group of runs; null if their votes do not explain
+   * it.
+   */
   readonly why: string | null;
-  /** The nodes whose votes are counted: one column each. */
+  /** The nodes from which loyal nodes take votes; each is a column of the table of votes. */
   readonly senders: readonly string[];
   readonly cases: readonly CaseView[];
 }
 
 export interface CaseView {
-  /** Title of the case, such as `case 2: 12 runs`. */
+  /** Title of a class of symmetric runs, such as `case 2: 12 runs`. */
   readonly title: string;
   /** One table row for each loyal node that decides. */
   readonly rows: readonly {
     readonly node: string;
-    /** The vote counted from each sender; null if the node counts none from that sender. */
+    /**
+     * The vote that a loyal node takes from each sender to reach its decision; null where it takes
+     * none.
+     */
     readonly votes: readonly (string | null)[];
     readonly decides: string;
   }[];
@@ -105,20 +123,23 @@ export interface CaseView {
 export interface ScenesResult {
   readonly tone: "good" | "bad" | "doubtful";
   readonly headline: string;
-  /** One or more sentences that explain the headline of the result. */
+  /** One or more sentences that explain the finding on whether a correct decision rule exists. */
   readonly meaning: string;
 }
 
 export interface SceneView extends Pick<Scene, "traitors"> {
-  /** Heading lines of the scene: `loyal commander, order attack`, `traitor lieutenant2`. */
+  /**
+   * Heading lines of one run in an indistinguishability proof: `loyal commander, order attack`,
+   * `traitor lieutenant2`.
+   */
   readonly titles: readonly string[];
-  /** The commanders: nodes that give the order. */
+  /** The commanders, as in the Byzantine generals problem: nodes that give the order. */
   readonly givers: readonly string[];
-  /** The view of each deciding node, in the same order in every scene. */
+  /** What each deciding node has received in this run. Nodes are in the same order in every run. */
   readonly readings: readonly ReadingView[];
-  /** The formatted number of lies in the scene, such as `1 lie`. */
+  /** The formatted number of traitors' lies in this run, such as `1 lie`. */
   readonly lieCount: string;
-  /** One sentence for each lie. */
+  /** One sentence for each lie that a traitor tells in this run. */
   readonly lies: readonly string[];
 }
 
@@ -127,8 +148,8 @@ export interface ReadingView {
   /** The messages that the node has read, line by line; null for a traitor. */
   readonly lines: readonly string[] | null;
   /**
-   * Number of the adjacent scene that this node cannot distinguish from this one, if the node links
-   * the chain there; otherwise null.
+   * Number of the adjacent run in the impossibility proof that this node cannot distinguish from
+   * this run; null if the proof does not use this node there.
    */
   readonly twin: number | null;
 }
@@ -139,12 +160,15 @@ export interface Condition {
   readonly text: string;
 }
 
-/** One sentence of the proof, with the nodes and the scenes (numbered from 1) that it is about. */
+/**
+ * One sentence of an indistinguishability proof, with the nodes and the runs (numbered from 1) that
+ * it is about.
+ */
 export interface ArgumentStep {
   readonly sentence: string;
   readonly scenes: readonly number[];
   readonly nodes: readonly string[];
-  /** The decision that this step of the proof derives. */
+  /** The decision that a node is forced to take, by this step of the impossibility proof. */
   readonly decides: { readonly scene: number; readonly node: string; readonly order: string };
 }
 
@@ -222,10 +246,11 @@ export interface TraceView {
 }
 
 export interface StepView {
-  /** Description of the step; null for a turn in which the node does nothing. */
+  /** Description of the step; null if the node does nothing in this synchronous round. */
   readonly sentence: string | null;
   /**
-   * Further clauses about the step. State changes are excluded: the page diffs the states itself.
+   * Further details of a trace step, as phrases. State changes are excluded: the HTML page diffs
+   * the states itself.
    */
   readonly details: readonly string[];
   /** Source locations of the rules that fired. */

@@ -74,8 +74,8 @@ const stepsOf = (
   const describe = inRounds ? turnDescriber("lies-elsewhere") : describeAction;
   return steps.map((step) => {
     const description = describe(step, states, arrays);
-    // Collect state changes to filter them from the details: the page renders them itself. In a
-    // joint step they are prefixed with the node name.
+    // Collect state changes to filter them from the step's details: the HTML page renders them
+    // itself. In an atomic step of several nodes they are prefixed with the node name.
     const changes = new Set(
       changedBy(step).flatMap(({ node, state }) => {
         const text = changesText(states[node] ?? null, state, arrays?.[node]);

@@ -9,7 +9,10 @@ interface ResultCell extends Cell {
   readonly scenario: string;
 }
 
-/** Returns the grid as lines of Markdown; empty if it would have fewer than two cells. */
+/**
+ * Returns a Markdown table of verdicts by node and traitor count; no lines if it would have fewer
+ * than two cells.
+ */
 export const gridOfResults = (results: readonly CheckResult[]): readonly string[] => {
   const cells = results
     .flatMap(cellsOf)
@@ -46,8 +49,8 @@ const cellsOf = (result: CheckResult): readonly ResultCell[] => {
 };
 
 /**
- * Renders one grid cell. Scenarios of the same size may differ in other bounds, so each is listed
- * with its own verdict.
+ * Renders the verdicts for one node count and traitor count. Scenarios of that size may differ in
+ * other bounds, so each is listed with its own verdict.
  */
 const cellText = (cells: readonly ResultCell[]): string => {
   const [first, ...others] = cells;

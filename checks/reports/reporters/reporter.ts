@@ -7,7 +7,7 @@ import type {
 } from "../../results/check-all-report.ts";
 
 /**
- * Status of a result under `--update`: `new` if its pinned counts changed and will be rewritten in
+ * Status of a check under `--update`: `new` if its expected counts changed and will be rewritten in
  * the model, `refused` if its verdict or violated property changed. Null otherwise.
  */
 export type UpdateStatus = "new" | "refused" | null;

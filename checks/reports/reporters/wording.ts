@@ -50,7 +50,7 @@ export const warningsOf = ({ results }: CheckAllReport): readonly string[] => {
   );
 };
 
-/** Name of the whole run, for formats in which only checks have names. */
+/** Name for a whole run of checks, in report formats where only single checks have names. */
 export const RUN_NAME = "strategos check";
 export const INTERRUPTED = "interrupted before the end";
 

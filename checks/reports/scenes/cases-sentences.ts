@@ -7,7 +7,10 @@ import type { Case, ScenesReport } from "../../results/scenes-report.ts";
 import type { CaseView, CasesView } from "../page/document.ts";
 import { titlesOf, valueText } from "./scenes-sentences.ts";
 
-/** Groups cases into tables, one for each set of traitors and commander's order. */
+/**
+ * Groups the enumerated traitor behaviours into tables, one for each set of traitors and
+ * commander's order.
+ */
 export const casesViews = (report: ScenesReport, cases: readonly Case[]): readonly CasesView[] => {
   const numbers = new Map(cases.map((one, at) => [one, at + 1]));
   const groups = groupedBy(cases, ({ traitors, order }) => JSON.stringify([traitors, order]));
@@ -23,7 +26,7 @@ export const casesViews = (report: ScenesReport, cases: readonly Case[]): readon
   });
 };
 
-/** Returns all nodes whose votes are counted, commanders first. */
+/** Returns all nodes from which a loyal node takes a vote, commanders first. */
 const sendersIn = (
   { givers, readers }: ScenesReport,
   cases: readonly Case[],
@@ -42,7 +45,10 @@ const caseView = ({ runs, votes }: Case, number: number, senders: readonly strin
   })),
 });
 
-/** Returns, for each case, every loyal node's counted votes and decision as strings. */
+/**
+ * Returns, for each traitor behaviour, the votes that every loyal node uses and its decision, as
+ * strings.
+ */
 const talliesIn = (cases: readonly Case[]) =>
   cases.map(({ votes }) =>
     Object.values(votes).map(({ counts, decides }) => ({

@@ -4,7 +4,10 @@ import type { CasesView } from "../page/document.ts";
 import { aligned, lengthOf, paint, widthMax, wrapped } from "../text/terminal.ts";
 import { casesViews } from "./cases-sentences.ts";
 
-/** Returns one paragraph (a list of lines) for each group of cases. */
+/**
+ * Returns one paragraph (a list of lines) for each group of runs with the same traitors and
+ * commander's order.
+ */
 export const casesShown = (
   report: ScenesReport,
   cases: readonly Case[],
@@ -17,7 +20,10 @@ export const casesShown = (
 
 const NONE = "-";
 
-/** Renders a group of cases as a table of votes; null if it is wider than the terminal. */
+/**
+ * Renders the loyal nodes' votes in a group of runs as a table; null if it is wider than the
+ * terminal.
+ */
 const tableOf = ({ senders, cases }: CasesView): readonly string[] | null => {
   const rows = [
     ["  votes from", ...senders, "decides"],

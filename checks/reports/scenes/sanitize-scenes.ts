@@ -1,6 +1,6 @@
 /**
- * Escapes control characters in the names of a `scenes` report. Model values are left to `print`,
- * except for strings that are displayed without it.
+ * Escapes control characters in the names of an indistinguishability report. Model values are left
+ * to the pretty-printer, except for strings that are displayed without it.
  */
 import type { Json } from "../../results/report.ts";
 import type { VoteTally, Case, Scene, ScenesReport } from "../../results/scenes-report.ts";
@@ -31,8 +31,8 @@ const sanitizeScene = (scene: Scene): Scene => ({
 });
 
 /**
- * Escapes the strings in a node's view that are displayed without `print`: the view itself, its
- * items and its field names.
+ * Escapes control characters in what a node has received, where strings bypass the pretty-printer:
+ * the value itself, its items and its field names.
  */
 const sanitizeView = (view: Json): Json => {
   if (typeof view === "string") return sanitize(view);

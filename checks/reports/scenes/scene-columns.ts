@@ -1,4 +1,7 @@
-/** Lays out scenes (runs) side by side, or stacked if the terminal is too narrow. */
+/**
+ * Lays out the runs of an indistinguishability proof side by side, or stacked if the terminal is
+ * too narrow.
+ */
 import type { Scene, ScenesReport } from "../../results/scenes-report.ts";
 import { titlesOf, twinOf, viewTexts } from "./scenes-sentences.ts";
 import { paint, widthMax, wrapped } from "../text/terminal.ts";
@@ -8,7 +11,7 @@ interface Line {
   readonly text: string;
   readonly hang: number;
 }
-/** The lines that show one node's view, for each scene of the chain. */
+/** The lines that show what one node has received, in each run of an indistinguishability proof. */
 type Block = readonly (readonly Line[])[];
 
 /** Maximum height of a table in lines, so that its header stays on screen. */
@@ -36,7 +39,10 @@ const readingOf = (chain: readonly Scene[], at: number, node: string): readonly 
   ];
 };
 
-/** Lays out scenes in columns; null if a column would be too narrow or the table too tall. */
+/**
+ * Lays out runs side by side, a column each; null if a column would be too narrow or the table too
+ * tall.
+ */
 const sideBySide = (
   titles: readonly (readonly string[])[],
   readings: readonly Block[],

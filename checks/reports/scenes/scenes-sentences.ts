@@ -27,7 +27,7 @@ export const boundsOf = ({ parameters }: ScenesReport): readonly string[] => [
 ];
 
 /**
- * Returns the search statistics, and a sentence that defines the counted terms; empty if the search
+ * Returns the search statistics, and a sentence that defines what they count; empty if the search
  * did not start.
  */
 export const searchStatistics = (report: ScenesReport): readonly string[] => {
@@ -66,7 +66,8 @@ export const resultOf = (report: ScenesReport, limits: LimitOptions): ScenesResu
 
 const noChain = (report: ScenesReport): Pick<ScenesResult, "headline" | "meaning"> => {
   const { model, cases, adversary } = report;
-  // The traitors' menu (a fixed set of forgeable messages) is null only if messages are signed.
+  // Traitors choose from a fixed set of forgeable messages; that set is null only if messages are
+  // signed.
   const signed =
     adversary?.menu === null
       ? " Messages are signed: a traitor can withhold a loyal node's message, but not alter it."
@@ -111,7 +112,10 @@ const stopOf = (report: ScenesReport, limits: LimitOptions): string => {
   return `There are ${many} of the traitors, and up to ${grouped(MAX_SEARCHED_STRATEGIES)} are searched.`;
 };
 
-/** Returns the heading lines of a scene: `loyal commander, order attack`, `traitor lieutenant2`. */
+/**
+ * Returns the heading lines of a Byzantine agreement run: `loyal commander, order attack`, `traitor
+ * lieutenant2`.
+ */
 export const titlesOf = (
   { givers }: ScenesReport,
   { traitors, order }: Pick<Scene, "traitors" | "order">,
@@ -127,8 +131,8 @@ export const titlesOf = (
 };
 
 /**
- * Returns the index of the adjacent scene that this node cannot distinguish from scene `at`, or
- * null if the node does not link the chain there.
+ * Returns the index of the adjacent run in the impossibility proof that this node cannot
+ * distinguish from the given run; null if the proof does not use this node there.
  */
 export const twinOf = (chain: readonly Scene[], at: number, node: string): number | null => {
   if (chain[at]!.shared === node) return at + 1;
@@ -142,7 +146,10 @@ export const viewTexts = (view: Json): readonly string[] => {
   return Object.entries(view).map(([name, value]) => `${name}: ${valueText(value)}`);
 };
 
-/** Renders a value without quotes around strings, since models format their own views. */
+/**
+ * Renders a value without quotes around strings, since a string may be the model's own rendering of
+ * what a node has received.
+ */
 export const valueText = (value: Json): string =>
   typeof value === "string" ? value : print(value);
 
@@ -165,8 +172,8 @@ const isOrAre = (nodes: readonly string[], what: string): string =>
   `${nodes.join(" and ")} ${nodes.length === 1 ? "is" : "are"} ${what}`;
 
 /**
- * Returns the impossibility proof sentence by sentence, from the commander's order in the first
- * scene to the contradiction in the last.
+ * Returns the impossibility proof sentence by sentence, from the commander's order in the first run
+ * to the contradiction in the last.
  */
 export const argumentOf = (
   { givers }: ScenesReport,

@@ -19,15 +19,18 @@ export interface CheckTextOptions {
   /** Network, faults and limits of the scenario. */
   readonly bounds: readonly string[];
   /**
-   * Whether the nodes act in synchronous rounds. Depth then counts turns, and lengths count
-   * messages.
+   * Whether the nodes act in synchronous rounds. Search depth then counts single nodes' steps, and
+   * trace lengths count messages.
    */
   readonly inRounds: boolean;
   /** Whether parameters of the scenario were overridden. */
   readonly hasOtherParameters: boolean;
   /** Whether the search continued from the end of a trace. */
   readonly continuesTrace: boolean;
-  /** The number of counterexamples requested, and whether sample traces were. */
+  /**
+   * The number of counterexamples that the user requested, and whether sample traces were
+   * requested.
+   */
   readonly wanted: RequestedTraces;
   /** Whether to print the full coverage tables, not only a summary. */
   readonly hasAllCoverage: boolean;
@@ -219,7 +222,7 @@ const propertiesOf = (
 
 /**
  * Returns a hint on how to show the counterexample of another violated property.
- * @param isOneShown false if a bug violates only properties other than its target.
+ * @param isOneShown false if an injected bug violates only properties other than the intended one.
  */
 const moreText = (name: string, isOneShown: boolean): string =>
   paint(
@@ -259,7 +262,10 @@ const problemOf = ({ problem }: CheckReport): readonly string[] => {
     .map(([name, value]) => wrapped(`${name.padEnd(9)} `, value ?? ""));
 };
 
-/** Overridden parameters have no pinned result, so all properties are expected to hold. */
+/**
+ * With overridden parameters the model declares no expected result, so all properties are expected
+ * to hold.
+ */
 const NOT_PINNED = "exit status 1, since a property is violated (0 with --expect violated)";
 
 const endOf = (report: CheckReport, options: CheckTextOptions): readonly string[] => {

@@ -13,8 +13,8 @@ import { aligned, paint, wrapped } from "../text/terminal.ts";
 const MAX_LEVELS = 8;
 const MAX_FIELDS = 3;
 /**
- * The hint on state explosion blames an event if it has over this many times as many values as any
- * state field.
+ * The hint on state explosion blames a type of message or other event if it has over this many
+ * times as many distinct values as any state field.
  */
 const WIDE = 10;
 

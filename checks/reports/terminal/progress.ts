@@ -10,7 +10,10 @@ export interface ProgressLine {
    * can skip progress reports.
    */
   readonly show?: (progress: Progress) => void;
-  /** Shows the progress of other work, as a text and the seconds since its start. */
+  /**
+   * Shows the progress of work other than a state search, as a text and the seconds since its
+   * start.
+   */
   readonly showText?: (text: string, seconds: number) => void;
   readonly clear: () => void;
 }

@@ -25,7 +25,8 @@ export const boundsOf = (
   const { synchronous, roles } = model.vocabulary;
   const hasMessages = Object.values(roles).some(({ receives = {} }) => !isEmpty(receives));
   const network = synchronous || hasMessages ? networkOf(model, scenario) : null;
-  // Keep `lossy` in the bounds: with that reduction disabled, any message may still be lost.
+  // Still report the network as `lossy`: with the state-space reduction of that name disabled, any
+  // message may still be lost.
   const unused = fallbacks.filter(
     ({ reduction, property }) => property === null && reduction !== "lossy",
   );

@@ -1,4 +1,7 @@
-/** Formats the caveats of a verdict: assumptions, disabled reductions and sampled checks. */
+/**
+ * Formats the caveats of a verdict: assumptions, disabled state-space reductions, and checks that
+ * ran on a sample only.
+ */
 import type { CheckReport } from "../../results/report.ts";
 import { listed } from "./listed.ts";
 import { sanitize } from "./terminal.ts";

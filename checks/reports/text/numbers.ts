@@ -8,7 +8,10 @@ export const liesText = (lies: number): string => {
   return lies === 1 ? "1 lie" : `${grouped(lies)} lies`;
 };
 
-/** Formats a number of states or, for a compositional check, of outcome vectors. */
+/**
+ * Formats a number of states or, for compositional verification, of "outcome vectors": possible
+ * combinations of the nodes' decisions.
+ */
 export const statesText = (states: number, method: Method): string =>
   counted(states, method === "search" ? "state" : "outcome vector");
 

@@ -22,7 +22,7 @@ export const headerCommentOf = (source: string): HeaderComment => {
   };
 };
 
-/** The first sentence of a summary, for lists. */
+/** The first sentence of a model's summary, for lists of models. */
 export const firstSentenceOf = (summary: string): string =>
   summary.split(/(?<=[.?!]) (?=[A-Z`])/, 1).join("");
 
@@ -44,9 +44,8 @@ const textOf = (comment: string): string =>
 const onOneLine = (text: string): string => text.trim().replaceAll(/\s+/g, " ");
 
 /**
- * Returns the comment directly above an entry of `properties`, `scenarios` or `bugs`. Returns null
- * if there is none, if the model is not formatted as the formatter does, or if it has two such
- * entries.
+ * Returns the source comment directly above a model's property, scenario or bug. Returns null if
+ * there is none, if the source is not auto-formatted, or if the name is declared twice.
  */
 export const commentAbove = (source: string, table: string, name: string): string | null => {
   const [head, ...more] = source.split(`\n  ${table}: {\n`).slice(1);
@@ -56,8 +55,8 @@ export const commentAbove = (source: string, table: string, name: string): strin
 };
 
 /**
- * Returns the comment directly above a parameter, in the schema of the vocabulary or in a constant
- * `Parameters` before it; null if there is none.
+ * Returns the source comment directly above a model parameter, in the `parameters` schema or in a
+ * constant `Parameters`; null if there is none.
  */
 export const commentOfParameter = (source: string, name: string): string | null => {
   const [, inside = ""] = SCHEMA_OF_PARAMETERS.exec(source) ?? [];

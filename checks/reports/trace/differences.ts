@@ -31,7 +31,10 @@ export const differencesOf = (
 
 interface ValuePath {
   readonly path: string;
-  /** The value's path with `*` for any index or map key, used to look up the kind of an array. */
+  /**
+   * The value's path with `*` for any index or map key, used to look up whether a JSON array
+   * encodes a list or a map.
+   */
   readonly pattern: string;
   readonly kinds: ArrayKinds | undefined;
 }

@@ -11,7 +11,7 @@ const WIDTH = 100;
  */
 export const literal = (value: unknown, indent = 0, taken: number = indent): string => {
   const short = inline(value);
-  // One more column, for the comma or semicolon that follows.
+  // Leave room on the line for the comma or semicolon that follows the value.
   if (taken + short.length + 1 <= WIDTH || typeof value !== "object" || value === null)
     return short;
   const inner = " ".repeat(indent + 2);

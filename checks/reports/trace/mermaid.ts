@@ -149,7 +149,7 @@ const actionOf = (step: Step, number: number, chart: Chart): readonly string[] =
     .exhaustive();
 };
 
-/** Renders a node's turn in a synchronous round; no lines if it reads and changes nothing. */
+/** Renders one node's step of a synchronous round; no lines if it receives and changes nothing. */
 const turnOf = (step: Step, chart: Chart): readonly string[] => {
   const clauses = changesOf(step, chart);
   const id = chart.id(step.node);

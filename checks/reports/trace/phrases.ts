@@ -1,4 +1,7 @@
-/** Clauses about a step that several renderers share: sends, state changes and source locations. */
+/**
+ * Phrases that describe a trace step, shared by several renderers: sends, state changes and source
+ * locations.
+ */
 import type { Json, Step } from "../../results/report.ts";
 import type { ArrayKinds } from "../../results/trace.ts";
 import { printShort } from "../../model/schema/truncate.ts";
@@ -23,7 +26,8 @@ export const sendsOf = (sends: Step["sends"]): readonly string[] =>
 
 /**
  * Describes the side effects of a delivery: earlier messages that it skips (`after the loss of
- * Entry {n: 1}`), and votes counted along with it (`with the votes of node2, node3`).
+ * Entry {n: 1}`), and other nodes' votes received in the same step (`with the votes of node2,
+ * node3`).
  */
 export const sideEffectsOf = ({ lost = [], counted = [] }: Step): readonly string[] =>
   [

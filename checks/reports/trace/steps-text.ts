@@ -36,11 +36,12 @@ export const openingText = (
     ...inFlightTexts(sent, Object.keys(initial).length).map((one) => `initially in flight ${one}`),
   ].map((text) => wrapped("  ", text, 6, width));
 
-/** Maximum printed length of the chosen fields of an initial state. */
+/** Maximum printed length of the nondeterministically chosen fields of a node's initial state. */
 const MAX_CHOSEN = 240;
 
 /**
- * Describes the chosen initial states, grouping equal ones: `reader starts with {tolerates: 1}`.
+ * Describes the nodes' nondeterministically chosen initial states, grouping equal ones: `reader
+ * starts with {tolerates: 1}`.
  */
 export const chosenTexts = (chosen: Counterexample["chosen"] = {}): readonly string[] =>
   [...groupedBy(Object.keys(chosen), (node) => printShort(chosen[node]!, MAX_CHOSEN))].map(

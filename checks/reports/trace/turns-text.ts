@@ -1,5 +1,5 @@
 /**
- * Describes a node's turn in a synchronous round: the messages read, state changes and sends.
+ * Describes one node's step of a synchronous round: the messages read, state changes and sends.
  * Source locations are printed only once, since the same few rules fire repeatedly.
  */
 import type { Read, Step } from "../../results/report.ts";
@@ -9,13 +9,16 @@ import { broadcastsOf, changesText, placesOf, sendsOf } from "./phrases.ts";
 import type { StepDescriber } from "./swimlane/swimlane.ts";
 import { paint, NO_BREAK_SPACE, nonBreaking, unbrokenIfShort } from "../text/terminal.ts";
 
-/** Maximum number of messages to list in a turn. Above that, only the lies are listed. */
+/**
+ * Maximum number of received messages to list in one node's step of a synchronous round. Above
+ * that, only traitors' lies are listed.
+ */
 const MAX_LISTED = 6;
 
 /**
- * Returns a function that describes the turns of one trace, in order. It returns null for an idle
- * turn: nothing read, changed or sent.
- * @param marks whether lies are marked among the messages, or shown elsewhere.
+ * Returns a function that describes the steps of a trace with synchronous rounds, in order. It
+ * returns null for an idle step: nothing read, changed or sent.
+ * @param marks whether traitors' lies are marked among the messages, or shown elsewhere.
  */
 export const turnDescriber = (
   marks: "with-lies" | "lies-elsewhere" = "with-lies",
@@ -66,7 +69,10 @@ const readsOf = (reads: readonly Read[]): readonly string[] => {
     : [`${countText(reads)}:`, ...lies.map((lie) => `  ${readText(lie)}`)];
 };
 
-/** Describes the messages read in a turn, without marking the lies. */
+/**
+ * Describes the messages that a node receives in a synchronous round, without marking traitors'
+ * lies.
+ */
 const readsWithoutMarks = (reads: readonly Read[]): readonly string[] =>
   reads.length <= MAX_LISTED
     ? reads.map((read) => readText({ ...read, lie: false }))

@@ -59,7 +59,7 @@ export const lieTexts = (steps: readonly Step[]): readonly string[] =>
 /** Maximum number of nodes whose causal past is described. */
 const MAX_DESCRIBED = 6;
 
-/** Maximum number of similar nodes to list; more are counted or grouped. */
+/** Maximum number of similar nodes to name when explaining a trace; more are counted or grouped. */
 export const MAX_LISTED = 4;
 
 /**
@@ -77,7 +77,8 @@ export const causalPastTexts = (
     .filter((node) => !traitors.includes(node))
     .slice(0, MAX_DESCRIBED)
     .flatMap((node) => {
-      // Traitors take no steps, so they have no clock entry. Their messages are listed as lies.
+      // Traitors take no steps, so they have no vector clock entry. Their messages are listed as
+      // lies.
       const clock = Object.entries(heard[node] ?? {}).filter(
         ([other]) => other !== node && !traitors.includes(other),
       );

@@ -1,4 +1,6 @@
-/** Lays out messages as arrows. If a turn reads several messages, the arrowheads are stacked. */
+/**
+ * Lays out messages as arrows. If a node receives several in one step, the arrowheads are stacked.
+ */
 import type { Flight } from "../../../checks/semantics/explanation/flight.ts";
 import type { TraceView } from "../../../checks/reports/page/document.ts";
 import { labelOf } from "./label.ts";
@@ -15,7 +17,10 @@ export interface Arrow {
   readonly isPast: boolean;
 }
 
-/** Maximum number of arrows into one step that get labels. Lies are counted separately. */
+/**
+ * Maximum number of message arrows into one step that get labels. Traitors' lies are counted
+ * separately.
+ */
 const MAX_LABELLED = 8;
 const HEAD_GAP = 15;
 
@@ -58,7 +63,8 @@ const withoutOverlaps = (arrows: readonly Arrow[]): readonly Arrow[] => {
 };
 
 /**
- * Positions the arrowheads. Those of one row are spread over its height, ending at the step's mark.
+ * Positions the heads of message arrows. Those into one step are spread over the height of its row
+ * in the diagram, ending at the step's mark.
  */
 const headsOf = (flights: readonly Flight[], places: Places): readonly Point[] => {
   const arriving = new Map<number, Flight[]>();

@@ -33,7 +33,7 @@ const ROW = {
   end: 38,
   heading: 22,
 } as const;
-/** Maximum number of messages in a turn whose arrows are drawn at full spacing. */
+/** Maximum number of messages received in one step whose arrows are drawn at full spacing. */
 const MAX_APART = 8;
 
 export const diagramOf = (view: TraceView): Diagram => {

@@ -5,7 +5,7 @@ export interface Places {
   readonly lanes: readonly Lane[];
   /** One row for the initial state, then one for each step. */
   readonly rows: readonly Row[];
-  /** The distance between lanes. */
+  /** The horizontal distance between adjacent nodes in the space-time diagram. */
   readonly gap: number;
   readonly height: number;
 }
@@ -30,7 +30,7 @@ export interface Row {
   readonly step: Step | null;
   /** Whether the step is in the causal past of the trace's outcome. */
   readonly isPast: boolean;
-  /** Whether the step is a turn without any effect. */
+  /** Whether this is a node's step of a synchronous round in which nothing happens. */
   readonly isIdle: boolean;
 }
 

@@ -94,7 +94,7 @@ const Fault = ({ x, y, glyph, word }: Signed & { readonly glyph: keyof typeof GL
   </g>
 );
 
-/** Connects all participants of a joint step. */
+/** Draws a line that connects all participants in an atomic step of several nodes. */
 const Joint = ({ step, y, places }: Props) => {
   const all = [step.node, ...step.partners.map(({ node }) => node)].map((node) =>
     xOf(node, places),

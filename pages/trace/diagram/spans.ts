@@ -7,7 +7,7 @@ export interface Span {
   readonly kind: "down" | "cut-off" | "one-way";
   readonly node: string;
   readonly x: number;
-  /** The width of the shaded area. */
+  /** The width of the shading that marks a node as down or partitioned. */
   readonly width: number;
   readonly top: number;
   readonly bottom: number;

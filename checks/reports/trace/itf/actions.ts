@@ -9,7 +9,10 @@ export const START: Itf = variantOf("init", NOTHING);
 type Tagged = { readonly tag: string; readonly payload: Json };
 type Fields = readonly (readonly [name: string, value: Itf])[];
 
-/** Encodes a step as an ITF variant tagged with its action kind, with only that kind's fields. */
+/**
+ * Encodes a trace step as a variant in Apalache's trace format, tagged with the type of action and
+ * with only that type's fields.
+ */
 export const actionOf = (instance: Instance, step: Step): Itf => {
   const { action, node, from, side, partners, unsent } = step;
   const sent = (some: readonly Sent[]): Itf => some.map((one) => sentOf(instance, one));
@@ -58,14 +61,18 @@ const sentOf = (instance: Instance, sent: Sent): Itf =>
 
 const MESSAGES: ReadonlySet<Step["action"]> = new Set(["deliver", "discard", "drop", "duplicate"]);
 
-/** Encodes the event of a step: a message, timer, request or joint step. */
+/**
+ * Encodes what triggers a trace step: a message, timer, request or atomic action of several nodes.
+ */
 const eventOf = (instance: Instance, { action, node }: Step, tagged: Tagged): Itf => {
   if (MESSAGES.has(action)) return receivedOf(instance, node, tagged);
   const inputs = nodeOf(instance, node)?.inputs ?? [];
   return typed(tagged, inputs.find(({ tag }) => tag === tagged.tag)?.shape);
 };
 
-/** Encodes a message in ITF, using the schema that its receiver declares for it. */
+/**
+ * Encodes a message in Apalache's trace format, using the schema that its receiver declares for it.
+ */
 const receivedOf = (instance: Instance, to: string | null, tagged: Tagged): Itf => {
   const receives = nodeOf(instance, to)?.receives ?? [];
   return typed(tagged, receives.find(({ tag }) => tag === tagged.tag)?.shape);
@@ -74,6 +81,9 @@ const receivedOf = (instance: Instance, to: string | null, tagged: Tagged): Itf 
 const nodeOf = ({ nodes, indexOf }: Instance, name: string | null): Node | undefined =>
   nodes[indexOf.get(name ?? "") ?? -1];
 
-/** Encodes a payload by its schema. A joint step has neither fields nor a schema. */
+/**
+ * Encodes an event's payload by its schema. An atomic action of several nodes has neither payload
+ * nor schema.
+ */
 const typed = ({ tag, payload }: Tagged, shape: Node["shape"] | undefined): Itf =>
   variantOf(tag, itfOf(shape ?? { kind: "struct", fields: [] }, payload));

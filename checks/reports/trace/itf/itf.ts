@@ -81,8 +81,8 @@ const localsOf = ({ nodes }: Instance, { initial, steps }: Counterexample): read
  */
 const environmentsOf = (instance: Instance, trace: Counterexample): readonly Variables[] => {
   const properties = trace.why === null ? [] : propertiesOf(instance, [trace.why.property], false);
-  // Update the history variable only if the property reads it: otherwise the search never ran its
-  // recorders, and they may throw.
+  // Update the history variable only if the property reads it: otherwise the search never ran the
+  // model's code that updates it, which may throw.
   const interpreter = new Interpreter(instance, readsHistory(instance, properties));
   const taken = follow(interpreter, endOf(interpreter, trace));
   return taken.map(({ world }) => environmentOf(interpreter, world));

@@ -1,11 +1,11 @@
 /**
  * Converts the steps of a trace to events with one host each, as vector clocks require.
  * - A node's first event is its start, which sends the messages that are initially in flight.
- * - A joint step is an event of its initiator, then one of each partner; later events follow all of
- *   them.
+ * - An atomic step of several nodes is an event of its initiator, then one of each partner; later
+ *   events follow all of them.
  * - Network steps, such as drops and partitions, are sequential events of the host `network`.
- * - A traitor takes no steps; its messages are events just before the turn that reads them.
- * - An idle turn has no event.
+ * - A traitor takes no steps; its messages are events just before the step that receives them.
+ * - A node that does nothing in a synchronous round has no event for it.
  */
 import { actorsOf, causesOf } from "../../../semantics/explanation/causality.ts";
 import { circumstancesOf } from "../../../semantics/explanation/circumstances.ts";

@@ -15,15 +15,15 @@ import { turnDescriber } from "../turns-text.ts";
 /** Descriptions of the ShiViz events that one trace step produces. */
 export interface EventTexts {
   readonly text: string;
-  /** Events of the traitors whose messages are read in the step. */
+  /** Log entries for the traitors whose messages are received in this step. */
   readonly said: readonly { readonly traitor: string; readonly text: string }[];
-  /** One text for each partner of a joint step. */
+  /** One log entry for each other participant in an atomic step of several nodes. */
   readonly joined: readonly string[];
 }
 
 /** Maximum printed length of a node's initial state. */
 const MAX_STATE = 240;
-/** Maximum number of messages to list; more are counted. */
+/** Maximum number of messages to list in one log entry; the rest are only counted. */
 const MAX_LISTED = 6;
 
 export const startText = (trace: Counterexample, node: string): string => {
@@ -48,7 +48,7 @@ const partitionText = (
 
 /**
  * Returns a stateful function that describes each step of the trace; call it in step order. That
- * function returns null for an idle turn.
+ * function returns null if a node does nothing in its step of a synchronous round.
  */
 export const eventDescriber = (
   trace: Counterexample,

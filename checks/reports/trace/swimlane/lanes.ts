@@ -37,13 +37,16 @@ export const lanesFor = (nodes: readonly string[], steps: number, width: number)
     : { nodes, gap: below, start, textWidth: width - BELOW, isBelow: true };
 };
 
-/** Returns the width of all lanes. One column on either side is for marks beside a lane. */
+/**
+ * Returns the width of all lanes of a swimlane diagram, with one character on either side for marks
+ * beside a lane.
+ */
 export const widthOf = (nodes: readonly string[], gap: number): number =>
   nodes.length === 0 ? 0 : 1 + nodes.length * gap + 1;
 
 export const columnOf = (at: number, gap: number): number => 1 + at * gap;
 
-/** Maximum number of long node names to stagger above their lanes, one per line. */
+/** Maximum number of long node names to print above a swimlane diagram, staggered one per line. */
 const MAX_STAGGERED = 7;
 
 /**
@@ -72,7 +75,10 @@ export const headingOf = (
   });
 };
 
-/** Staggers shared name prefixes, each above the first lane that has it. */
+/**
+ * Prints shared prefixes of node names above a swimlane diagram, one per line, each over the first
+ * node that has it.
+ */
 const staggeredPrefixes = (prefixes: readonly string[]): readonly (readonly string[])[] =>
   prefixes.flatMap((prefix, at) =>
     prefix === prefixes[at - 1] ? [] : [[...prefixes.slice(0, at).map(() => "│"), prefix]],

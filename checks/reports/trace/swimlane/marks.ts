@@ -4,7 +4,7 @@ import type { Read, Step } from "../../../results/report.ts";
 import { paint } from "../../text/terminal.ts";
 import { columnOf, widthOf, type Lanes } from "./lanes.ts";
 
-/** A row of the diagram, with one glyph for each column. */
+/** A row of a swimlane diagram, with one glyph for each terminal column. */
 type Picture = string[];
 
 const MARKS = {
@@ -119,8 +119,8 @@ const drawArrow = (
 };
 
 /**
- * Draws the arrows of all messages read in a turn. Marks can overlap, so the more important ones
- * are drawn last: accepted over ignored, and lies over honest messages.
+ * Draws the arrows of all messages that a node receives in a synchronous round. Marks can overlap,
+ * so the more important ones are drawn last: accepted over ignored, and lies over honest messages.
  */
 const drawReads = (
   picture: Picture,
@@ -146,13 +146,14 @@ const drawLine = (picture: Picture, a: number, b: number, line: string, crossing
 
 const drawJointStep = (picture: Picture, columns: readonly (number | null)[]): void => {
   const known = columns.filter((column) => column !== null);
-  // Without columns, the minimum and maximum are infinite, and the line would never end.
+  // If no participant is in the diagram, the minimum and maximum position are infinite, and drawing
+  // the line would never end.
   if (known.length === 0) return;
   drawLine(picture, Math.min(...known), Math.max(...known), "═", "╪");
   for (const column of known) put(picture, column, MARKS.joint);
 };
 
-/** Draws a line from the first lane to the last, with the same mark in each. */
+/** Draws a horizontal line across a swimlane diagram, with the same mark at each node. */
 const drawAcross = (picture: Picture, { nodes, gap }: Lanes, line: string, mark: string): void => {
   drawLine(picture, columnOf(0, gap), columnOf(nodes.length - 1, gap), line, line);
   for (const at of nodes.keys()) put(picture, columnOf(at, gap), mark);
