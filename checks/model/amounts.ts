@@ -16,7 +16,7 @@ export const amountOf = (where: string, amount: unknown): number => {
 };
 
 /**
- * Rejects the first name that is not in `known`.
+ * Rejects the first user-supplied name that is not in `known`.
  * @param all every name in the model, of which only `known` are allowed here.
  * @param why the reason why the other names are not allowed.
  * @throws UsageError

@@ -62,7 +62,10 @@ export const callModel = <T>(call: () => T, place: DefectLocation): T => {
   return result;
 };
 
-/** Wraps an exception as `InvalidModel`. `mutated` finds the field if frozen input was written. */
+/**
+ * Wraps an exception from protocol code as `InvalidModel`. If the code wrote to its frozen input,
+ * `mutated` finds the field that it wrote.
+ */
 const toInvalidModel = (
   error: unknown,
   place: DefectLocation,

@@ -23,14 +23,17 @@ export const FAULTS: readonly Fault[] = [
 interface Pool {
   /** Display name, such as `the budget of crash for worker` or `the limit of Tick`. */
   readonly name: string;
-  /** The name to list in a scenario's `unused` to allow this budget never to be spent. */
+  /** The name that a scenario lists in `unused` to accept that this fault or input never occurs. */
   readonly unusedName: string;
   readonly amount: number;
 }
 
 export interface Budgets {
   readonly pools: readonly Pool[];
-  /** The index of the counter that limits a timer, request or joint step; -1 if unlimited. */
+  /**
+   * The index of the counter that limits how often a timer, request or multi-node step may occur;
+   * -1 if unlimited.
+   */
   readonly ofLimit: (name: string) => number;
   /** The index of a fault's budget for a role, message or timer; -1 if the fault is disabled. */
   readonly ofFault: (fault: Fault, name: string) => number;
@@ -107,7 +110,10 @@ const rejectInfinite = (fault: Fault, amount: number): void => {
     throw new UsageError("faults.powerLoss: expected a whole number, actual Infinity");
 };
 
-/** Faults whose budget is given as `{ sides, times }`, not by role or tag. */
+/**
+ * The network partition faults, whose limits are given as `{ sides, times }`, not per role or
+ * message type.
+ */
 const PARTITION_FAULTS: ReadonlySet<Fault> = new Set(["partition", "oneWay"]);
 
 /** Error hints that explain why a fault does not apply to a given role, message or timer. */
@@ -145,7 +151,7 @@ const faultTargets = (
   };
 };
 
-/** The tags that `limits` accepts: timers, requests and joint steps. */
+/** The names that a scenario's `limits` accepts: timers, requests and atomic multi-node steps. */
 export const limitableTags = ({ vocabulary, joint = {} }: Model): readonly string[] => [
   ...namesOf(Object.values(vocabulary.roles).flatMap(({ timers, requests }) => [timers, requests])),
   ...Object.keys(joint),

@@ -35,7 +35,10 @@ export const assertCheckable = (model: Model, name: string): void => {
   throw new UsageError(`${what}: ${property.kind} cannot be checked yet in synchronous rounds`);
 };
 
-/** Adds a `not-judged` report for each selected but unsupported property, in declaration order. */
+/**
+ * Adds a report with status `not-judged` (not checked) for each selected but unsupported property,
+ * in declaration order.
+ */
 export const withUnchecked = (
   model: Model,
   chosen: readonly string[] | undefined,

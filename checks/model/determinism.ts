@@ -20,7 +20,10 @@ const timer = Object.getPrototypeOf(performance) as { now: () => number };
 
 let depth = 0;
 let read: string | null = null;
-/** Index + 1 of the active clock offset; 0 selects the real clock and real randomness. */
+/**
+ * Index + 1 of the offset by which the fake clock is shifted; 0 selects the real clock and real
+ * randomness.
+ */
 let moment = 0;
 const originals = { Date, random: Math.random, now: timer.now };
 

@@ -17,7 +17,10 @@ export const firstDifference = (a: unknown, b: unknown, path = ""): string | nul
   return null;
 };
 
-/** Lists of different lengths are reported as a whole: any item could be the missing one. */
+/**
+ * If two lists differ in length, reports the whole list as the difference: any item could be the
+ * missing one.
+ */
 const ofLists = (a: readonly unknown[], b: readonly unknown[], path: string): string | null => {
   if (a.length !== b.length) return path;
   for (const [index, item] of a.entries()) {

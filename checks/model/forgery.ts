@@ -79,7 +79,7 @@ export const uncheckedOf = (rule: AnyRule): AnyRule =>
 /**
  * Checks that a step forges no signature.
  * @param before the node's previous state, and the signed values that it has received.
- * @param signers the nodes that may sign in this step; several in a joint step.
+ * @param signers the nodes that may sign in this step; several in an atomic multi-node step.
  * @throws InvalidModel if the node sends or stores a signature that it neither made nor received.
  */
 export const assertNoForgery = (

@@ -11,7 +11,10 @@ import type { Instance } from "./instance.ts";
 import { outcomesOf } from "./outcomes.ts";
 import { insideSchema } from "./inside-schema.ts";
 
-/** Marks initial states taken from the middle of a run, which may hold other nodes' signatures. */
+/**
+ * Marks initial states taken from the middle of a run. Unlike true initial states, they may hold
+ * other nodes' signatures.
+ */
 export const FROM_RUN: unique symbol = Symbol("from a run");
 
 /**

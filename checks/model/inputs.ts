@@ -15,12 +15,15 @@ export interface Input {
   readonly name: string;
   readonly tag: string;
   readonly rule: AnyRule;
-  /** The rule as the author wrote it; null if the engine supplies the whole effect. */
+  /**
+   * The event's handler as the model's author wrote it; null if the checker supplies the whole
+   * effect.
+   */
   readonly written: AnyRule | null;
   readonly payload: object;
   readonly fields: Codec;
   readonly shape: Shape;
-  /** The index of the budget that limits this event; -1 if unlimited. */
+  /** The index of the counter that limits how often this event may occur; -1 if unlimited. */
   readonly budget: number;
   /** Set if the timer is a failure detector, which fires only when its peer is silent. */
   readonly detects: Detection | null;
@@ -31,7 +34,10 @@ interface Detection {
   readonly peer: string;
   /** Whether the failure detector also suspects a peer that is behind a network partition. */
   readonly detectsPartitions: boolean;
-  /** The index of the budget for false suspicions; -1 if there are none. */
+  /**
+   * The index of the counter that limits the failure detector's false suspicions; -1 if none are
+   * allowed.
+   */
   readonly suspect: number;
 }
 

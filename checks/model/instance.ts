@@ -1,6 +1,7 @@
 /**
- * A model instantiated with a scenario, parameters and optionally a bug: nodes, contexts, codecs
- * and budgets. The engine reads only instances, never the model's definition.
+ * A model instantiated with a scenario, parameters and optionally an injected bug: its nodes, their
+ * constants, codecs and fault budgets. The checker reads only this form, never the model's
+ * definition.
  */
 import type {
   Bug,
@@ -57,7 +58,7 @@ export interface Instance {
   readonly nodes: readonly Node[];
   readonly indexOf: ReadonlyMap<string, number>;
   readonly budgets: Budgets;
-  /** Every partition that may happen; empty if the scenario allows none. */
+  /** Every network partition that may happen; empty if the scenario allows none. */
   readonly partitions: readonly Partition[];
   /** The network partition in the initial state; empty in most scenarios. */
   readonly apart: Cut;
@@ -74,7 +75,10 @@ export interface Node {
   readonly context: Context;
   readonly state: Codec;
   readonly shape: Shape;
-  /** The message types that the node handles, in declaration order; indexed by tag number. */
+  /**
+   * The message types that the node handles, in declaration order. A type's index is its numeric
+   * id.
+   */
   readonly receives: readonly Message[];
   readonly tagNumber: ReadonlyMap<string, number>;
   /**
@@ -84,7 +88,10 @@ export interface Node {
   readonly inputs: readonly Input[];
   /** The rule that the node runs at the end of each round; null in asynchronous models. */
   readonly roundEnd: RoundEnd | null;
-  /** The budget index for each kind of node fault; -1 if it cannot happen to this node. */
+  /**
+   * For each kind of node fault, the index of the counter that limits it; -1 if it cannot happen to
+   * this node.
+   */
   readonly faults: Readonly<Record<NodeFault, number>>;
   /** Whether the node is down in the initial state. */
   readonly startsDown: boolean;
@@ -103,19 +110,25 @@ export interface Message {
    * Tests whether the message can never again affect a node in a given state; null if undeclared.
    */
   readonly obsolete: Obsolete | null;
-  /** Set if `countsVotes` collects this message in quorums instead of delivering it singly. */
+  /**
+   * Set if the vote-counting reduction (`countsVotes`) delivers a whole quorum of these messages in
+   * one step instead of singly.
+   */
   readonly votes: Votes | null;
   readonly payload: Codec;
   readonly shape: Shape;
   readonly slot: Slot;
   readonly network: NetworkKind;
-  /** The budget indices for loss and duplication of this message; -1 if the fault is disabled. */
+  /**
+   * The indices of the counters that limit loss and duplication of this message; -1 if the fault is
+   * disabled.
+   */
   readonly drop: number;
   readonly duplicate: number;
 }
 
 interface RoundEnd {
-  /** The rule's name, as `role.Round`. */
+  /** The name of the end-of-round rule, as `role.Round`. */
   readonly name: string;
   readonly tag: "Round";
   readonly rule: AnyRule;
@@ -149,7 +162,7 @@ export const instanceOf = (model: Model, choice: Choice): Instance => {
   return instanceWithout(chosen, choice.without ?? []);
 };
 
-/** Instantiates a model with exactly the given reductions of its scenario disabled. */
+/** Instantiates a model with exactly the given state-space reductions of its scenario disabled. */
 export const instanceWithout = (
   chosen: Pick<Instance, "model" | "scenarioName" | "bugName" | "bug" | "parameters">,
   reductions: readonly Reduction[],

@@ -8,12 +8,15 @@ import { assertNoForgery } from "./forgery.ts";
 import type { Instance } from "./instance.ts";
 import type { JointStep } from "./joint-steps.ts";
 
-/** Thrown when a probed rule reads a partner. Preallocated, since stack traces are expensive. */
+/**
+ * Aborts a trial run of a multi-node rule when it reads the state of a node other than the
+ * initiator. Preallocated, since stack traces are expensive.
+ */
 const UNKNOWN = new InvalidModel("only the state of the node is known", { rule: "joint" });
 
 /**
- * Whether a node in this state might initiate a joint step: its guard holds, and the rule does not
- * return null before reading a partner's state.
+ * Whether a node in this state might initiate an atomic multi-node step: its guard holds, and the
+ * rule does not return null before reading another participant's state.
  * @throws InvalidModel
  */
 export const mayInitiate = (instance: Instance, step: JointStep, state: object): boolean => {
@@ -32,14 +35,16 @@ export const mayInitiate = (instance: Instance, step: JointStep, state: object):
       callModel(() => rule(state, unknown, together, context), { rule: name }) !== null || hasLooked
     );
   } catch {
-    // The rule read a partner, or threw an error that the real call will throw again.
+    // The step may be enabled: its rule read another participant's state, or threw an error that
+    // will recur when the step is really executed.
     return true;
   }
 };
 
 /**
- * Runs the rule of a joint (multi-node) step; returns null if it is not enabled.
- * @throws InvalidModel if the rule throws, or returns anything but null or one outcome per node.
+ * Runs the rule of an atomic multi-node step; returns null if it is not enabled.
+ * @throws InvalidModel if the rule throws, or returns anything but null or, for each node, a next
+ * state with its sent messages.
  */
 export const applyJointRule = (
   instance: Instance,

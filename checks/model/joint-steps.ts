@@ -13,29 +13,29 @@ type Joint = NonNullable<Model["joint"]>[string];
 
 export interface JointStep {
   readonly tag: string;
-  /** The values of the step's fields. */
+  /** The values of the multi-node step's parameters. */
   readonly payload: object;
   readonly shape: Shape;
-  /** The rule's name, as `joint.Tag`. */
+  /** The name of the multi-node step's rule, as `joint.Tag`. */
   readonly name: string;
   readonly rule: Joint["rule"];
-  /** The guard on the initiating node's state; null if there is none. */
+  /** The multi-node step's guard on the initiating node's state; null if there is none. */
   readonly when: NonNullable<Joint["when"]> | null;
-  /** Index of the initiating node. */
+  /** Index of the node that initiates the multi-node step. */
   readonly node: number;
   readonly partners: readonly number[];
-  /** Indices of all participants: the initiating node, then its partners. */
+  /** Indices of all participants of the multi-node step, the initiating node first. */
   readonly nodes: readonly number[];
   /** The network links that the step needs to be up, each encoded as `from * nodes + to`. */
   readonly links: readonly number[];
-  /** The index of the budget that limits this step; -1 if unlimited. */
+  /** The index of the counter that limits how often this step may occur; -1 if unlimited. */
   readonly budget: number;
 }
 
-/** The maximum number of candidate partners for which all subsets are enumerated. */
+/** The maximum number of nodes whose subsets are all tried as participants of a multi-node step. */
 const MAX_PARTNERS = 12;
 
-/** Wildcard that lets a joint step's partners have any role. */
+/** Wildcard that lets the other participants of an atomic multi-node step have any role. */
 const ANY_ROLE = "*";
 
 interface Participant {
@@ -77,7 +77,10 @@ const validateJoint = (
     );
 };
 
-/** The joint steps that a node can initiate: one per payload and set of partners. */
+/**
+ * The atomic multi-node steps that a node can initiate: one per payload and set of other
+ * participants.
+ */
 const stepsOf = (
   tag: string,
   { with: others, partners, fields = {}, when, rule }: Joint,

@@ -19,14 +19,20 @@ export type PropertyScope = "state" | "final" | "deadlock" | "step" | "run";
 
 interface KindRules {
   readonly scope: PropertyScope;
-  /** True for reachability goals, met where the predicate holds; others fail where it does not. */
+  /**
+   * True if the property is a reachability goal, met once its predicate holds. Any other property
+   * is violated when its predicate is false.
+   */
   readonly isWitness: boolean;
-  /** The models that support this kind; `without rounds` excludes synchronous models. */
+  /**
+   * Which models this kind of property can be checked in; `without rounds` excludes synchronous
+   * models.
+   */
   readonly supportedIn: "all" | "without rounds";
 }
 
 /**
- * The combinations that the engine supports: reachability goals only over all states, and
+ * The kinds of property that the checker supports: reachability goals only over all states, and
  * properties of whole runs only in asynchronous models.
  */
 type Supported = KindRules &
@@ -53,6 +59,9 @@ export const isLiveness = (kind: string): boolean =>
   kind !== "alwaysPossible" &&
   Object.entries(KINDS).some(([name, { scope }]) => name === kind && scope === "run");
 
-/** Whether a property kind is a witness (reachability goal). Accepts kinds of other versions. */
+/**
+ * Whether a kind of property is a reachability goal. Accepts any string, since other versions of
+ * this tool may define other kinds.
+ */
 export const isWitnessKind = (kind: string): boolean =>
   Object.entries(KINDS).some(([name, { isWitness }]) => name === kind && isWitness);

@@ -6,10 +6,14 @@
 import { misspelt } from "../base/names.ts";
 import { throwLocation } from "../base/host/host.ts";
 
-/** The misspelt field accesses of each model instance, keyed by its parameters' prototype. */
+/**
+ * The misspelt field names that each instantiated model has read, keyed by the prototype of its
+ * parameters object.
+ */
 const notes = new WeakMap<object, Set<string>>();
 /**
- * Caches one prototype for all contexts of a model instance, to keep property access monomorphic.
+ * Caches one prototype for all the context objects passed to a model's rules, to keep property
+ * access monomorphic.
  */
 const ofContexts = new WeakMap<Set<string>, object>();
 
@@ -37,7 +41,8 @@ export const guardedNodes = <T extends object>(nodes: T, parameters: object): T 
   Object.setPrototypeOf(nodes, guardOf("nodes", [], misspeltReadsOf(parameters))) as T;
 
 /**
- * Adds detection of misspelt names to a context. Fields that only some contexts have are exempt.
+ * Adds detection of misspelt field names to the context object passed to model code. Fields that
+ * only some callers supply are exempt.
  */
 export const guardedContext = <T extends object>(context: T): T => {
   const misread = misspeltReadsOf((context as { parameters?: unknown }).parameters ?? {});

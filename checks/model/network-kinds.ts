@@ -4,8 +4,9 @@ import type { NetworkKind, Scenario } from "../../models/language/protocol.ts";
 export const NETWORKS: readonly NetworkKind[] = ["bag", "set", "fifo", "queue", "latest"];
 
 /**
- * The network kind for a message type. A lossy `fifo` is treated as a `queue`: a message that its
- * handler rejects blocks nothing there, so it needs no discard action.
+ * The delivery semantics of a message type. A lossy `fifo` (which discards messages that their
+ * handler rejects) is treated as a `queue` (which keeps them): under loss they block nothing, so no
+ * discard action is needed.
  */
 export const kindOfNetwork = (
   { network = "bag", lossy }: Pick<Scenario, "network" | "lossy">,

@@ -8,7 +8,7 @@ import { callModel } from "./apply.ts";
 import { described, print } from "./schema/print.ts";
 
 /**
- * Calls an observation function and returns its canonicalized value.
+ * Calls a function that projects a state for a property, and returns its canonicalized result.
  * @throws InvalidModel if it throws, or returns a value that cannot be compared.
  */
 export const observedBy = (look: () => unknown, place: DefectLocation): Observed =>
@@ -19,7 +19,11 @@ export interface Seen {
   readonly value: Observed;
 }
 
-/** Calls an observation function; returns its value and canonical string. @throws InvalidModel */
+/**
+ * Calls a function that projects a state for a property; returns the result and its canonical
+ * string.
+ * @throws InvalidModel
+ */
 export const readBy = (look: () => unknown, place: DefectLocation): Seen =>
   callModel(() => read(look(), place, () => ""), place);
 

@@ -6,7 +6,10 @@ import { warn } from "./warnings.ts";
 
 export type Obsolete = Extract<NonNullable<Model["obsolete"]>[string], (...of: never[]) => boolean>;
 
-/** The `obsolete` predicate for one message type of a role; null if there is none. */
+/**
+ * The predicate that tells when a message of one type can never again affect a node of a role; null
+ * if there is none.
+ */
 export const obsoleteOf = (
   { obsolete }: Model,
   bug: Bug | null,

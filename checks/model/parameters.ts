@@ -54,7 +54,10 @@ export const withDefaults = (model: Model, chosen: Values): Values => {
 const withPrototypeOf = (one: object, values: Values): Values =>
   Object.setPrototypeOf(values, Object.getPrototypeOf(one) as object) as Values;
 
-/** The parameters passed to a default's function; reading a later-declared default throws. */
+/**
+ * The parameters passed to a function that computes a default value. Reading a parameter whose
+ * default is declared later throws.
+ */
 const withoutLater = (known: Values, later: readonly string[]): Values => {
   const given = withPrototypeOf(known, { ...known });
   for (const name of later)
@@ -182,7 +185,7 @@ const namedBounds = (ast: AST.AST): Bounds | null => {
   return typeof bounds?.min === "string" || typeof bounds?.max === "string" ? bounds : null;
 };
 
-/** A parameter's shape, leaving open any bound that refers to another parameter. */
+/** A parameter's schema, leaving open any bound that refers to another parameter. */
 const outlineOf = ({ ast }: Parameter): Shape => {
   const bounds = namedBounds(ast);
   if (bounds === null) return shapeOf(S.make(ast), {});

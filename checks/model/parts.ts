@@ -101,7 +101,7 @@ const joint = record<Joint>({
   when: optional(callable),
   rule: callable,
 });
-/** Validates a table that has, per role, one function or one function per event tag. */
+/** Validates a table that has, per role, one function or one function per event type. */
 const functions = each(
   orUndefined((value, of, part) => {
     if (typeof value !== "function") each(orUndefined(callable))(value, of, part);

@@ -14,7 +14,8 @@ type Permutable = Pick<
 >;
 
 /**
- * All permutations of nodes within each role that is not `ordered`; the identity comes first.
+ * All permutations of nodes within each role that is symmetric (not marked `ordered`); the identity
+ * comes first.
  * @throws UsageError if the group is too large, is trivial with the scenario's own parameters, or
  * does not preserve the scenario's partitions.
  */
@@ -108,7 +109,8 @@ export const productsOf = (permutations: readonly Permutation[]): readonly Int32
 const factorial = (n: number): number => (n < 2 ? 1 : n * factorial(n - 1));
 
 /**
- * For each permutation of one symmetry class, a function that merges it into a full permutation.
+ * For each permutation of one class of interchangeable nodes, a function that merges it into a
+ * permutation of all nodes.
  */
 const permutersOf = (group: readonly Node[]): readonly ((one: Permutation) => Permutation)[] => {
   const places = group.map(({ index }) => index);

@@ -1,4 +1,4 @@
-/** The `quorum` function of a rule's context. */
+/** The `quorum` function with which rules test whether a set of nodes is a quorum. */
 import type { Model, NodeId, Setting } from "../../models/language/protocol.ts";
 import { WrongCall } from "../base/errors.ts";
 import { described, print } from "./schema/print.ts";

@@ -33,7 +33,10 @@ export const recorded = (
   { node, tag, event, before, after }: Recorded,
 ): object => recorder(history, event, guardedContext({ ...node.context, before, after, tag }));
 
-/** A role's catch-all history recorder, if any. Only these are called for joint steps. */
+/**
+ * The function that updates the history variable after every step of a role, if any. Multi-node
+ * steps call only these, not the per-event ones.
+ */
 const wholeRecorderOf = ({ history }: Model, { role }: Node): Recorder | null => {
   const given = history?.record[role];
   return typeof given === "function" ? given : null;
@@ -44,8 +47,8 @@ export const isJointStepRecorded = ({ model, nodes }: Instance, step: JointStep)
   step.nodes.some((at) => wholeRecorderOf(model, nodes[at]!) !== null);
 
 /**
- * The history variable after a joint step: applies each participant's recorder in turn. Runs model
- * code, so call it within `callModel`.
+ * The history variable after an atomic multi-node step: applies each participant's update function
+ * in order. Runs model code, so call it within `callModel`.
  */
 export const recordJointStep = (
   { model, nodes }: Instance,

@@ -64,14 +64,14 @@ const restartRule = (start: Fields, { durable, rule, state: codec }: Role): AnyR
 const canonical = (codec: Codec, state: Fields): Fields =>
   deepFreeze(codec.decode(codec.encode(state)) as Fields);
 
-/** An initial state with the durable fields of a crashed node. */
+/** Combines an initial state with the durable fields of a crashed node's state. */
 const withDurable = (start: Fields, state: Fields, durable: readonly string[]): Fields => {
   const others = Object.entries(start).filter(([field]) => !durable.includes(field));
   const own = Object.entries(state).filter(([field]) => durable.includes(field));
   return Object.fromEntries([...others, ...own]);
 };
 
-/** The field names of a state's shape; null if it is not a struct or a union of structs. */
+/** The field names in a state's schema; null if it is not a struct or a union of structs. */
 const fieldsOf = (shape: Shape): readonly string[] | null => {
   if (shape.kind === "refined") return fieldsOf(shape.of);
   if (shape.kind === "struct") return shape.fields.map(({ name }) => name);

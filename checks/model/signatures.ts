@@ -28,14 +28,19 @@ interface Schema {
   readonly codec: Codec;
   /** Cache of canonical keys by signed value; most are looked up repeatedly. */
   readonly keys: WeakMap<object, string>;
-  /** For an anonymous certificate, the votes that it proves; otherwise null. */
+  /**
+   * For a threshold certificate, which hides its signers: the votes that it proves. Otherwise null.
+   */
   readonly proves: Pick<Certificate, "votes" | "needed"> | null;
 }
 
 /** An anonymous certificate: like a threshold signature, it does not identify its signers. */
 export interface Certificate {
   readonly schema: number;
-  /** The schema index of the votes that form the certificate; `needed` is the threshold. */
+  /**
+   * The index of the schema of the votes that form the quorum certificate; `needed` is the
+   * threshold.
+   */
   readonly votes: number;
   readonly needed: number;
   readonly isMixed: boolean;
@@ -55,7 +60,7 @@ export class Signatures {
   readonly #numbers = new Map<symbol | string, number>();
   readonly #finders = new WeakMap<Shape, Finder | null>();
 
-  /** @param shapes the shapes of all messages and node states. */
+  /** @param shapes the schemas of all messages and node states. */
   constructor(shapes: readonly Shape[], ids: readonly string[]) {
     this.#ids = ids;
     for (const shape of shapes) this.#register(shape);
@@ -66,11 +71,12 @@ export class Signatures {
     return this.#schemas.length === 0;
   }
 
-  /** The index of a signed shape's schema. */
+  /** The index of a schema among all schemas of cryptographically signed values. */
   schemaOf = (shape: SignedShape): number => this.#numbers.get(this.#nameOf(shape))!;
 
   /**
-   * The schemas from which a signed value can be built: its own and, for a certificate, its votes'.
+   * The schemas from which a signed value can be built: its own and, for a quorum certificate, that
+   * of its votes.
    */
   schemasOf(shape: SignedShape): readonly number[] {
     const schema = this.schemaOf(shape);
@@ -78,7 +84,9 @@ export class Signatures {
     return proves === null ? [schema] : [schema, proves.votes];
   }
 
-  /** The schemas of all signed values that may be needed to construct a value of this shape. */
+  /**
+   * The schemas of all signed values that may be needed to construct a value of the given schema.
+   */
   schemasWithin(shape: Shape): readonly number[] {
     const own = hasSignatures(shape) ? this.schemasOf(shape) : [];
     return [...own, ...partsOf(shape).flatMap((inner) => this.schemasWithin(inner))];
@@ -121,8 +129,8 @@ export class Signatures {
   }
 
   /**
-   * The certificates of other schemas that can be assembled from the signatures in an anonymous
-   * certificate, regardless of who its signers are.
+   * The certificates of other schemas that can be assembled from the signatures in a threshold
+   * certificate, whoever its undisclosed signers are.
    */
   partsOfCertificate({ schema, value }: SignedValue): readonly SignedValue[] {
     const { proves } = this.#schemas[schema]!;
@@ -130,7 +138,8 @@ export class Signatures {
     const contents = value instanceof Set ? [...(value as ReadonlySet<object>)] : [value as object];
     return this.certificates.flatMap(({ votes, needed, isMixed, schema: other }) => {
       if (other === schema || votes !== proves.votes || needed > proves.needed) return [];
-      // A proper subset of a certificate's contents is guaranteed only one signature per item.
+      // If a certificate covers several values, a proper subset of them is only known to have one
+      // signature per value.
       const fits = ({ length }: readonly object[]): boolean =>
         length > 0 &&
         (isMixed || length === 1) &&
@@ -173,7 +182,10 @@ export class Signatures {
     this.#add(this.#nameOf(shape), plain, { votes, needed: shape.needed });
   }
 
-  /** The key of a signed schema. Certificates with the same vote type and threshold share one. */
+  /**
+   * The key that identifies a schema of signed values. Quorum certificates with the same vote type
+   * and threshold share one.
+   */
   #nameOf({ kind, signed, needed }: SignedShape): symbol | string {
     return needed === undefined ? signed : `${kind} of ${needed} ${this.#numbers.get(signed)}`;
   }

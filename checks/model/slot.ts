@@ -9,9 +9,15 @@ import { shapeOfFields } from "./schema/read.ts";
 import type { Shape } from "./schema/shape.ts";
 
 export interface Slot {
-  /** A message's slot key. Messages with the same tag, sender, round and key replace each other. */
+  /**
+   * The key formed from a message's identifying (`position`) fields. Messages with the same type,
+   * sender, round and key replace each other.
+   */
   readonly of: (payload: object) => string;
-  /** The shape of a message's contents: the fields that are not marked `position`. */
+  /**
+   * The schema of a message's contents: all fields except those that identify the message (marked
+   * `position`).
+   */
   readonly contents: Shape;
 }
 

@@ -159,7 +159,10 @@ export const validateScenario = (model: Model, name: string): void => {
   for (const witness of outOfReach) refuse("witness", witness, witnesses);
 };
 
-/** Rejects options that affect single votes: `countsVotes` assumes that every vote reaches all. */
+/**
+ * Rejects scenario options that affect single votes, such as message loss: the vote-counting
+ * reduction assumes that every vote reaches all nodes.
+ */
 const refuseWithVotes = ({ name: of, votes, scenarios }: Model, name: string): void => {
   const { faults = {}, lossy, caps, apart } = scenarios[name]!;
   const refuse = (why: string): never => {

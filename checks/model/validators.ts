@@ -124,7 +124,7 @@ export const orUndefined =
 /** @throws UsageError if the value is not a schema, or is from another library or version. */
 const assertSchema = (where: string, schema: unknown): void => {
   if (S.isSchema(schema) && isReadable(schema.ast)) return;
-  // Related schema libraries also keep the syntax tree under `ast`.
+  // Detect a schema from a related library, which also keeps its syntax tree under `ast`.
   const isForeign = (typeof schema === "function" || isObject(schema)) && "ast" in schema;
   throw new UsageError(
     isForeign

@@ -1,4 +1,7 @@
-/** The public result types of `bounds`. Scripts rely on these JSON fields. */
+/**
+ * The public result types of `bounds`, which tabulates verdicts by parameter values. Scripts rely
+ * on these JSON fields.
+ */
 import type { Prediction } from "./check-all-report.ts";
 import type { Json, Method } from "./report.ts";
 
@@ -50,8 +53,11 @@ export interface BoundsReport {
   readonly model: string;
   /** The name of the injected bug; null if there is none. */
   readonly bug: string | null;
-  /** The parameters that the table varies, the last one by column. Default: nodes and traitors. */
+  /**
+   * The parameters that the table of verdicts varies, the last one across its columns. Default: the
+   * numbers of nodes and of Byzantine nodes.
+   */
   readonly axes?: readonly string[];
-  /** One result per combination of parameters, sorted by the values of the axes. */
+  /** One result per combination of parameter values, sorted by those values. */
   readonly cells: readonly Cell[];
 }

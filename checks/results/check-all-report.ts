@@ -19,7 +19,10 @@ export interface CheckResult extends CheckReport {
    * nodes and traitors are not varied.
    */
   readonly predicted?: Prediction | null;
-  /** Rule coverage. `source` is set for rules that fire in no scenario of the run or shard. */
+  /**
+   * Which of the model's rules fired. A rule that fires in no scenario of the test run or shard
+   * also has its location in `source`.
+   */
   readonly rules: readonly (RuleReport & { readonly source?: string })[];
 }
 

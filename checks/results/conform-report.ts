@@ -34,7 +34,10 @@ export interface Random {
   readonly runs: number;
   /** The number of random runs completed. */
   readonly done: number;
-  /** The number of choices per random run; in synchronous rounds, of altered Byzantine messages. */
+  /**
+   * The number of random choices per test run; in synchronous rounds, the number of messages that
+   * Byzantine nodes alter.
+   */
   readonly steps: number;
 }
 
@@ -60,8 +63,8 @@ export interface Difference {
   /** The paths of the fields that differ, such as `state.phase` or `sends`. */
   readonly fields: readonly string[];
   /**
-   * Earlier events given to the implementation that are not steps of `path`: those of the same
-   * round, or those without effect.
+   * Earlier events given to the implementation that are not steps of the model's trace (`path`):
+   * those of the same round, or those without effect.
    */
   readonly told: readonly DeliveredEvent[];
   readonly traitors: readonly string[];

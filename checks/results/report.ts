@@ -56,13 +56,19 @@ export interface CheckOptions extends LimitOptions {
   readonly signal?: AbortSignal;
   /** Whether to continue after a violation, so that every property gets a status. */
   readonly goOn?: boolean;
-  /** Whether to verify the `symmetric` and `countsVotes` reductions exhaustively, at any cost. */
+  /**
+   * Whether to verify the soundness of the symmetry and vote-counting reductions exhaustively, at
+   * any cost.
+   */
   readonly verifyReductions?: boolean;
   /** The number of causally distinct counterexamples to look for. Default: 1. */
   readonly counterexamples?: number;
   /** The number of sample traces to report if nothing is violated. Default: 0. */
   readonly samples?: number;
-  /** Searches only for this `sometimes` goal; the trace that reaches it is the `counterexample`. */
+  /**
+   * Searches only for this reachability goal (a `sometimes` property). The trace that reaches it is
+   * reported as the `counterexample`.
+   */
   readonly seek?: string;
   /** Starts the search from the last state of this trace instead of the initial states. */
   readonly from?: {
@@ -140,7 +146,10 @@ export interface CheckReport extends Stop {
   readonly property: string | null;
   /** The status of each property that was selected for checking. */
   readonly properties: readonly PropertyReport[];
-  /** The number of distinct states explored; for `composition`, of combined outcomes. */
+  /**
+   * The number of distinct states explored. In compositional checking, the number of combinations
+   * of sub-protocol results.
+   */
   readonly states: number;
   /** The number of initial states. */
   readonly initial: number;
@@ -148,7 +157,10 @@ export interface CheckReport extends Stop {
    * States generated, as in TLC: initial states plus every enabled action of every expanded state.
    */
   readonly generated: number;
-  /** The number of distinct states left unexpanded because they violate the `within` constraint. */
+  /**
+   * The number of distinct states left unexpanded because they violate the state constraint
+   * (`within`).
+   */
   readonly cut: number;
   /** The number of BFS levels, including that of the initial states. */
   readonly depth: number;
@@ -158,7 +170,10 @@ export interface CheckReport extends Stop {
   readonly rules: readonly RuleReport[];
   /** Warnings about probably misspelt field names that the model's functions read. */
   readonly misread: readonly string[];
-  /** Probable bugs in the model, each with its source location. Includes those in `misread`. */
+  /**
+   * Probable bugs in the model, each with its source location. Includes the misspelt field names in
+   * `misread`.
+   */
   readonly warnings: readonly string[];
   /** Reasons why a result without violations may be vacuous, one line each. */
   readonly vacuity: readonly string[];
@@ -170,7 +185,10 @@ export interface CheckReport extends Stop {
   readonly sampled?: readonly string[];
   /** Coverage statistics of the search; null if no search was run. */
   readonly coverage: Coverage | null;
-  /** The trace that violates the property, or reaches the `seek` goal; null if there is none. */
+  /**
+   * The trace that violates the property, or reaches the goal that was searched for; null if there
+   * is none.
+   */
   readonly counterexample: Counterexample | null;
   /**
    * Why the counterexample may not be the canonically first of the shortest ones: there were too
@@ -189,7 +207,10 @@ export interface CheckReport extends Stop {
 /** A state-space reduction that was disabled because it could have changed the verdict. */
 export interface Fallback {
   readonly reduction: Reduction;
-  /** The liveness property rechecked without the reduction; null if the whole check was. */
+  /**
+   * The liveness property that was rechecked without the state-space reduction; null if the whole
+   * check was repeated without it.
+   */
   readonly property: string | null;
   /** Explains why the reduction could have been unsound. */
   readonly reason: string;
@@ -238,7 +259,9 @@ export interface Coverage {
     /** The event's rule, as `role.Tag` or `joint.Name`. */
     readonly rule: string;
     readonly values: number;
-    /** Whether the event is a Byzantine message, rather than a timer, request or joint step. */
+    /**
+     * Whether the event is a Byzantine message, rather than a timer, request or multi-node step.
+     */
     readonly isForged: boolean;
   };
 }
@@ -262,8 +285,8 @@ export interface Adversary {
   /** The number of coalitions (possible sets of Byzantine nodes). */
   readonly coalitions: number;
   /**
-   * The size of the largest menu: the messages that a Byzantine node can choose to send to one
-   * receiver. For `composition`, the number of values that one message can carry. Null with signed
+   * The maximum number of messages that a Byzantine node can choose from for one receiver. In
+   * compositional checking, the number of values that one message can carry. Null with signed
    * messages, where it depends on the signatures received.
    */
   readonly menu: number | null;

@@ -12,7 +12,8 @@ export interface ScenesReport extends Stop {
   readonly parameters: Readonly<Record<string, Json>>;
   readonly adversary: Adversary | null;
   /**
-   * `chain`: indistinguishable runs prove that no decision rule works. `no-chain`: some rule does.
+   * The result of the search for an impossibility proof. `chain`: a chain of indistinguishable runs
+   * proves that no decision rule works. `no-chain`: some rule works.
    */
   readonly outcome: "chain" | "no-chain" | "vacuous" | "budget-exceeded";
   /** The verdict of `check` on the model's own decision rule. */
@@ -26,7 +27,8 @@ export interface ScenesReport extends Stop {
   /** The nodes that receive messages and decide (the lieutenants). */
   readonly readers: readonly string[];
   /**
-   * The number of scenes: distinct combinations of Byzantine nodes, order given and final views.
+   * The number of distinct runs, identified by their Byzantine nodes, the commander's order and the
+   * messages that each node received.
    */
   readonly scenes: number;
   /** The number of distinct views: pairs of a correct node and the messages it received. */
@@ -34,7 +36,8 @@ export interface ScenesReport extends Stop {
   /** The indistinguishability chain that proves impossibility; null if none was found. */
   readonly chain: readonly Scene[] | null;
   /**
-   * Whether it is proved that no indistinguishability chain of this length has fewer lies per run.
+   * Whether it is proved that no chain of indistinguishable runs of this length has fewer Byzantine
+   * lies per run.
    */
   readonly minimal: boolean;
   /**
@@ -42,16 +45,18 @@ export interface ScenesReport extends Stop {
    * rule is correct and the model declares how its nodes vote.
    */
   readonly cases: readonly Case[] | null;
-  /** Whether `cases` is null because there are too many to list. */
+  /** Whether the list of Byzantine behaviours (`cases`) is null because there are too many. */
   readonly tooManyCases: boolean;
   /** The number of distinct global states. */
   readonly states: number;
-  /** The number of states excluded by the scenario's `within` constraint. */
+  /** The number of states excluded by the scenario's state constraint (`within`). */
   readonly cut: number;
   readonly seconds: number;
 }
 
-/** A scene: one run of an indistinguishability chain, summarized by the nodes' final views. */
+/**
+ * One run in a chain of indistinguishable runs, summarized by the messages that each node received.
+ */
 export interface Scene {
   readonly traitors: readonly string[];
   /** The order that the commander gave; null if the commander is Byzantine. */
@@ -70,7 +75,7 @@ export interface Scene {
 
 /**
  * A representative run, and the number of runs equivalent to it under permutations of nodes or of
- * order values.
+ * the values that the commander can order.
  */
 export interface Case extends Pick<Scene, "traitors" | "order"> {
   readonly runs: number;

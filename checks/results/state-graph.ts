@@ -9,7 +9,9 @@ export interface StateGraph {
 
 export interface GraphState {
   readonly isInitial: boolean;
-  /** Whether the state violates the scenario's `within` constraint, and so was not expanded. */
+  /**
+   * Whether the state violates the scenario's state constraint (`within`), and so was not expanded.
+   */
   readonly isOutside: boolean;
   /** The properties that were first violated or met in this state. */
   readonly settles: readonly string[];

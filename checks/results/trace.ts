@@ -105,7 +105,9 @@ export interface Why {
     readonly kind: string;
     readonly holds: readonly boolean[];
   }[];
-  /** The steps in the causal past of the trace's outcome, as ascending one-based numbers. */
+  /**
+   * The steps in the causal past of the violation or reached goal, as ascending one-based numbers.
+   */
   readonly past: readonly number[];
   /** Vector clocks: for each node, every other node's last step in its causal past, or 0. */
   readonly heard: Readonly<Record<string, Readonly<Record<string, number>>>>;
@@ -122,9 +124,9 @@ export interface Message {
 /** A message that leaves the network as a side effect of a step. */
 export interface Vanished extends Message {
   /**
-   * Why the message was removed: `replaced` by a newer one in a `latest` network, declared
-   * `obsolete` by the model, or `reset` because its receiver is down and the scenario has
-   * `resetsLinks`.
+   * Why the message left the network: `replaced` by a newer one where only the latest is kept,
+   * declared `obsolete` by the model, or `reset` because its receiver is down and crashes reset
+   * links (`resetsLinks`).
    */
   readonly reason: "replaced" | "obsolete" | "reset";
 }
@@ -173,7 +175,10 @@ export interface Step {
   readonly node: string | null;
   /** The sender of the message that is delivered, discarded, dropped or duplicated. */
   readonly from: string | null;
-  /** The message, timer or request with its fields; null for crashes and synchronous turns. */
+  /**
+   * The message, timer or request that triggers the step, with its fields; null for a crash or a
+   * node's step in a synchronous round.
+   */
   readonly message: { readonly tag: string; readonly payload: Json } | null;
   /** The rule that fired, as `role.Tag`. */
   readonly rule: string | null;
@@ -194,7 +199,8 @@ export interface Step {
   /** For a delivery from a lossy FIFO queue, the earlier messages that are lost; absent if none. */
   readonly lost?: readonly { readonly tag: string; readonly payload: Json }[];
   /**
-   * With `countsVotes`, the senders of the identical votes counted before this one; absent if none.
+   * If a quorum of votes is delivered in one step (`countsVotes`), the senders of the identical
+   * votes counted before this one; absent if none.
    */
   readonly counted?: readonly string[];
   /** Messages that the step removes from the network without delivering them; absent if none. */

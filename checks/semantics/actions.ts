@@ -1,10 +1,13 @@
-/** Actions encoded as integers: the kind in the low bits, the subject above them. */
+/**
+ * Actions encoded as integers: the kind of action in the low bits, and above them the id of the
+ * message, timer or other object that it acts on.
+ */
 import { ACTION_KINDS, type ActionKind } from "../results/trace.ts";
 
 /**
- * One scheduler choice. Depending on the kind, `subject` is the id of a message (delivered,
- * discarded, dropped or duplicated), a node's input, a joint step or a partition. `node` is -1 for
- * actions that belong to no node.
+ * One scheduler choice. Depending on the kind of action, `subject` is the id of a message
+ * (delivered, discarded, dropped or duplicated), a node's timer, request or restart, a multi-node
+ * step or a partition. `node` is -1 for actions that belong to no node.
  */
 export interface Action {
   readonly kind: ActionKind;
@@ -56,7 +59,7 @@ export const isFault = ({ kind, leaving }: Action): boolean =>
 export const isOptional = (kind: Kind, isLossy: boolean): boolean =>
   FAULTS.has(kind) || (isLossy && kind === "deliver");
 
-/** Whether traitors control whether an action happens. */
+/** Whether Byzantine nodes control whether an action happens. */
 export const isTraitorControlled = ({ said, isInduced }: Action): boolean =>
   said !== undefined || isInduced === true;
 
@@ -67,7 +70,7 @@ export const isTraitorControlled = ({ said, isInduced }: Action): boolean =>
 export const isOptionalAction = (action: Action, isLossy: boolean): boolean =>
   isTraitorControlled(action) || isFault(action) || isOptional(action.kind, isLossy);
 
-/** Whether two actions are equal, ignoring whether they are marked as lies. */
+/** Whether two actions are equal, ignoring whether they are marked as Byzantine lies. */
 export const isSameAction = (one: Action, other: Action | undefined): boolean =>
   one.kind === other?.kind &&
   one.node === other.node &&

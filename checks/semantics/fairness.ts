@@ -99,9 +99,10 @@ export class Fairness {
   }
 
   /**
-   * Returns an action's fairness classes: its own, and the class of all steps of its node. Each
-   * message and each timer value has a separate class. All values of a request share one, as do
-   * those of a joint step with the same partners: the choice of value is not subject to fairness.
+   * Returns the sets of actions under weak fairness that an action belongs to: its own, and that of
+   * all steps of its node. Each message and each timer value has a separate set. All values of a
+   * request share one, as do those of a multi-node step with the same participants: the choice of
+   * value is not subject to fairness.
    */
   classesOf({ kind, node, subject }: Action): readonly string[] {
     const { nodes, joint } = this.#instance;
@@ -133,8 +134,9 @@ export class Fairness {
   }
 
   /**
-   * Returns the budget whose exhaustion would truncate a run artificially, or -1. Exhausting the
-   * budget of a request or of an unfair action ends a run legitimately.
+   * Returns the index of the counter that limits this action, if exhausting it would truncate a run
+   * artificially; otherwise -1. Exhausting the limit of a request or of an unfair action ends a run
+   * legitimately.
    */
   limitOf(action: Action): number {
     const { kind, node, subject } = action;

@@ -16,12 +16,12 @@ export interface Agreement {
   >;
   /** One sentence that explains the limit of the protocol's fault tolerance. */
   readonly because: string;
-  /** Bounds that allow one decision. Their limits are reset after a fault. */
+  /** A scenario whose bounds allow one consensus decision. Its limits are reset after a fault. */
   readonly scenario: Scenario;
   /** Whether nodes with the same index, such as `acceptor1` and `learner1`, are on one server. */
   readonly shared?: true;
   /**
-   * Parameters for a second decision under the same leader. Default: it costs as much as the first.
+   * Parameters for a second consensus decision by the same leader. Default: same cost as the first.
    */
   readonly again?: Scenario["parameters"];
   /** Parameter overrides that keep the search with Byzantine servers small. */

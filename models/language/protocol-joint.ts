@@ -7,19 +7,19 @@ import type { Cited, Context, Outcome } from "./protocol-rules.ts";
 import type { NodeId } from "./protocol-values.ts";
 
 /**
- * The result of a joint step: an outcome for the initiating node, and one per partner, in order.
+ * A multi-node step's result: next state and sends of the initiator, then of the others, in order.
  */
 export interface JointOutcome<State = object, Partner = object> {
   readonly node: Outcome<State>;
   readonly partners: readonly Outcome<Partner>[];
 }
 
-/** The event of a joint step: its fields, and the partners' ids in the order of their states. */
+/** A multi-node step's parameters, and the other nodes' ids in the order of their states. */
 export type Together<F = unknown> = {
   readonly partners: readonly NodeId[];
 } & (F extends S.Struct.Fields ? S.Struct.Type<F> : unknown);
 
-/** Returns the next states of a node and its partners, or `null` if the joint step is disabled. */
+/** Returns the next states of all nodes in a multi-node step, or `null` if it is disabled. */
 type JointRule<State = object, Partner = object, C = Context, F = unknown> = Cited<
   [node: State, partners: readonly Partner[], together: Together<F>, context: C],
   JointOutcome<State, Partner>
@@ -39,17 +39,17 @@ export interface Joint<
   F = unknown,
 > {
   readonly role: RoleName;
-  /** The role of the partners. `"*"` allows any role, and mixed roles in one step. */
+  /** The role of the other nodes in a multi-node step. `"*"` allows any mix of roles. */
   readonly with: With;
-  /** The number of partners, or `"all"` other nodes of the role. Default: any non-empty set. */
+  /** How many other nodes join the step, or `"all"` of the role. Default: any non-empty set. */
   readonly partners?: number | "all";
   /** The schemas of the step's parameters. The checker tries every combination of their values. */
   readonly fields?: F;
   /**
-   * A guard on the initiating node, evaluated once per local state. If it is false, no set of
-   * partners is tried.
+   * A guard on the node that initiates a multi-node step, evaluated once per local state. If it is
+   * false, no set of other participants is tried.
    */
   readonly when?: (node: State, context: C) => boolean;
-  /** Returns the outcome, or `null` if the step is not enabled. */
+  /** Returns the nodes' next states and sent messages, or `null` if the step is not enabled. */
   readonly rule: JointRule<State, Partner, C, F>;
 }

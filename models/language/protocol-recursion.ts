@@ -1,6 +1,6 @@
 /**
  * The types of two optional declarations: a protocol's recursive structure, for compositional
- * checking, and the observations that `strategos scenes` uses.
+ * checking, and the projections of final states that indistinguishability proofs use.
  */
 import type { NodeId, Observation, Send } from "./protocol-values.ts";
 
@@ -20,12 +20,12 @@ export interface Recursion<
   /** The role of the commander, and the role of all other nodes. */
   readonly commander: RoleName;
   readonly lieutenants: RoleName;
-  /** All possible orders. */
+  /** All values that the commander can order, as in the Byzantine Generals problem. */
   readonly orders: readonly Order[];
   readonly relays: (parameters: Parameters) => number;
   /**
-   * Returns the decision of a lieutenant that received `own`. `said` holds the results of the
-   * others' sub-instances, sorted as in `orders`: the vote must not depend on their senders.
+   * A lieutenant's decision in Byzantine Generals, given the order `own`. `said` holds the results
+   * of the others' recursive calls, sorted as in `orders`: the vote must not depend on senders.
    */
   readonly vote: (own: Order, said: readonly Order[]) => Order;
   /**
@@ -48,15 +48,15 @@ export interface Scenes {
   readonly order: Observation;
   readonly views: Observation;
   /**
-   * Set if the views omit part of what nodes received. Equal views then prove nothing, so
-   * `strategos scenes` gives a result only if no chain of indistinguishable runs exists.
+   * Set if the nodes' views omit part of what they received. Equal views then do not make runs
+   * indistinguishable, so `strategos scenes` gives a result only if no chain of such runs exists.
    */
   readonly viewsAreSummaries?: true;
-  /** Lets `strategos scenes` explain why the votes of loyal nodes agree. */
+  /** How to read nodes' votes, so that `strategos scenes` can explain why correct nodes agree. */
   readonly vote?: Vote;
 }
 
-/** Observations of the votes that each node counted, and of its decision. */
+/** Projections of a node's state to the votes that it counted, and to its decision. */
 interface Vote {
   /** The votes that a node counted: a record or a map from sender to vote. */
   readonly counts: Observation;

@@ -13,7 +13,7 @@ export type Rule<State, Event, Context> = Cited<
   Outcome<State>
 >;
 
-/** A rule function, of one node or of a joint step, with an optional citation. */
+/** The function for a step of one or several nodes, with an optional citation of the paper. */
 export interface Cited<Given extends readonly unknown[], Result> {
   (...given: Given): Result | null;
   /** The section of the paper that the rule implements, such as "5.4.1". */
@@ -62,7 +62,7 @@ export type Obsolete<State = object, Message = object, C = Context> = (
   context: C,
 ) => boolean;
 
-/** For each role, one obsolete-message predicate for all messages, or one per message tag. */
+/** Per role, predicates for messages that can have no more effect: one for all, or one per type. */
 export type ObsoleteTable = Readonly<
   Record<string, Obsolete | Readonly<Record<string, Obsolete>> | undefined>
 >;
@@ -102,7 +102,7 @@ export type Seen<O> = {
 };
 type Result<F> = F extends (...of: never[]) => infer R ? R : never;
 
-/** A predicate over observed values. */
+/** A property's predicate, over the values that it reads from nodes and the history variable. */
 interface Condition {
   readonly observation: Observation;
   holds(...seen: readonly object[]): boolean;
@@ -123,7 +123,7 @@ export interface Response extends Condition {
   due(...seen: readonly object[]): boolean;
 }
 /**
- * The union of all property types. A new kind with a different shape needs a separate interface.
+ * The union of all property types. A new kind of property with other fields needs a new interface.
  */
 export type Property = StateProperty | StepProperty | Response;
 

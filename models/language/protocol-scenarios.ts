@@ -50,7 +50,7 @@ export interface Faults<
   readonly powerLoss?: Budget<RoleName>;
   /** A crashed node restarts, keeping only its durable fields. */
   readonly restart?: Budget<RoleName>;
-  /** A false suspicion: a `perfect` or `silence` timer expires although its peer has not failed. */
+  /** A false suspicion: a failure detector's timer expires although its peer has not failed. */
   readonly suspect?: Budget<Perfect>;
   /**
    * A network partition into two sides, any two by default. No message crosses it until it heals.
@@ -79,8 +79,8 @@ export interface Scenario<
    */
   readonly lossy?: true;
   /**
-   * Limits how often a timer, request or joint step may happen in a run, over all nodes and roles
-   * together. Default: whenever its guard allows.
+   * Limits how often a timer, request or multi-node step may happen in a run, over all nodes and
+   * roles together. Default: whenever its guard allows.
    */
   readonly limits?: { readonly [T in Limited]?: number };
   readonly faults?: Faults<RoleName, Message, Timer>;
@@ -168,7 +168,7 @@ interface Holds {
 interface Violated<PropertyName extends string> {
   readonly verdict: "violated";
   readonly property: PropertyName;
-  /** The length of the shortest counterexample, in actions; in rounds, in messages read. */
+  /** The shortest counterexample's length in actions or, if synchronous, in messages received. */
   readonly length?: number;
 }
 
@@ -183,8 +183,8 @@ export interface Bug<
   readonly breaks: PropertyName;
   readonly in: ScenarioName;
   /**
-   * The length of the shortest counterexample, in actions; in rounds, in messages read. Ignored for
-   * a `sometimes`, which fails by being unreachable and has no counterexample: write 0.
+   * The shortest counterexample's length in actions or, if synchronous, in messages received.
+   * Ignored for a reachability goal (`sometimes`), which has no counterexample: write 0.
    */
   readonly length: number;
   /**
@@ -195,7 +195,7 @@ export interface Bug<
   readonly rules?: Tables;
   /** Parameters that differ from those of the scenario, such as the size of a quorum. */
   readonly parameters?: Parameters;
-  /** Overrides for parts of the model's joint steps, by step name. */
+  /** The bug's overrides for parts of the model's atomic multi-node steps, by step name. */
   readonly joint?: Readonly<Record<string, Partial<Joint>>>;
   readonly durable?: Durable;
   readonly quorum?: Quorum;
@@ -204,8 +204,8 @@ export interface Bug<
    */
   readonly obsolete?: ObsoleteTable;
   /**
-   * Overrides for the model's `recursion`. A bug that replaces rules needs them in order to be
-   * checked compositionally.
+   * The bug's overrides for the model's declared recursive structure. A bug that replaces rules
+   * needs them in order to be checked compositionally.
    */
   readonly recursion?: Partial<Recursion>;
 }

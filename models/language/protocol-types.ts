@@ -130,8 +130,8 @@ type ReceiverOf<V extends Vocabulary, T> = {
 }[RoleOf<V>];
 
 /**
- * The events of declared messages. Mapped over the tags themselves, so that an editor jumps from a
- * rule to its tag.
+ * The events of receiving each declared message type. Mapped over the type names themselves, so
+ * that an editor jumps from a rule to the declaration of its message.
  */
 type Received<T, More> = {
   readonly [K in keyof T]: Plain<{ readonly from: NodeId } & More & Payload<T[K]>>;
@@ -176,7 +176,7 @@ type ObservationOf<V extends Vocabulary> = Plain<
 >;
 
 /**
- * The argument of `model`: the definition of a protocol, typed by its vocabulary.
+ * The argument of `model`: a protocol's definition, typed by its state and message schemas.
  *
  * @public Exported for the types of a vocabulary that several files share.
  */
@@ -230,8 +230,8 @@ export interface Definition<
   readonly obsolete?: ObsoleteIn<V>;
   /**
    * Messages that are only counted, each with the state field that collects their senders: a set of
-   * nodes, or of records with the message's fields and the sender as `by`. A scenario with
-   * `countsVotes` delivers them together in one step.
+   * nodes, or of records with the message's fields and the sender as `by`. The vote-counting
+   * reduction (`countsVotes`) delivers them together in one step.
    */
   readonly votes?: {
     readonly [R in RoleOf<V>]?: {
@@ -242,13 +242,13 @@ export interface Definition<
   readonly quorum?: Quorum<ParametersOf<V>>;
   readonly properties: Readonly<Record<P, Property>>;
   /**
-   * Enables compositional checking of instances too large to search. The declared recursion is
-   * compared with the rules wherever a search can finish.
+   * The protocol's recursive structure, for compositional checking of configurations too large to
+   * search. It is compared with the rules wherever a search can finish.
    */
   readonly recursion?: RecursionOf<V, O>;
   /**
-   * Observations of final states for `strategos scenes`: the commander's order, and the messages
-   * that each node has received.
+   * Projections of final states for indistinguishability proofs (`strategos scenes`): the
+   * commander's order, and the messages that each node has received.
    */
   readonly scenes?: Scenes;
   readonly scenarios: Readonly<
@@ -284,7 +284,7 @@ type RecursionOf<V extends Vocabulary, O extends string> = Recursion<
   O,
   { readonly [R in RoleOf<V>]: StateOf<V, R> }
 >;
-/** Any joint step over the roles of vocabulary `V`. `F` is the schema of the step's fields. */
+/** Any atomic multi-node step of the protocol `V`. `F` is the schema of the step's fields. */
 type JointOf<V extends Vocabulary, F = unknown> = {
   [R in RoleOf<V>]:
     | {
@@ -351,13 +351,13 @@ type Recording<V extends Vocabulary, J extends string> = V extends WithHistory
     }
   : Empty;
 
-/** The functions of one protocol, typed by its vocabulary. */
+/** The functions for writing one protocol's model, typed by its state and message schemas. */
 export interface Language<V extends Vocabulary> {
   /** Creates a message to one node or to several. To reply, use `to(from, ...)`. */
   readonly to: <T extends TagOf<V, "receives">>(
     receivers: NodeId | NodesOf<ReceiverOf<V, T>>,
     tag: T,
-    // Optional, not absent, so that a misspelt tag with a payload is reported as a misspelt tag.
+    // Optional, not absent, so that the compiler blames a misspelt message type, not its payload.
     ...payload: Empty extends MessageOf<V, T> ? [payload?: Nothing] : [payload: MessageOf<V, T>]
   ) => Send;
   /**
@@ -366,8 +366,8 @@ export interface Language<V extends Vocabulary> {
    */
   readonly rules: { readonly [R in keyof V["roles"]]: (table: RulesOf<V, R>) => RulesOf<V, R> };
   /**
-   * Defines an observation: projections of node states, typed by the schemas. `NoInfer` keeps those
-   * types when the call is an argument of `always`.
+   * Defines what a property reads: projections of node states, typed by the schemas. `NoInfer`
+   * keeps those types when the call is an argument of `always`.
    */
   readonly observe: <O extends ObservationOf<V>>(observation: O) => NoInfer<O>;
   readonly model: <

@@ -10,7 +10,7 @@ export const NodeId: S.brand<typeof S.String, "NodeId"> = S.String.pipe(S.brand(
 export type NodeId = string & Brand.Brand<"NodeId">;
 
 /**
- * The nodes of one role. A plain list at run time; its type restricts the tags that `to` accepts.
+ * The nodes of one role. A plain list at run time; its type limits which messages they can be sent.
  */
 export type NodesOf<Role extends string> = readonly NodeId[] & {
   readonly [ofRole]?: Role | undefined;

@@ -1,7 +1,7 @@
 /** The types of a vocabulary: the state, messages, timers and requests of each role. */
 import type { Schema as S } from "@effect/schema";
 
-/** A role: one kind of node. Its rules need an entry for each tag declared here. */
+/** A role: one kind of node. It needs a rule for each message, timer and request declared here. */
 export interface Role {
   readonly state: S.Schema.AnyNoContext;
   /**
@@ -17,8 +17,8 @@ export interface Role {
   /** The messages that this role handles. A traitor (Byzantine node) can forge any of them. */
   readonly receives?: Tags;
   /**
-   * The timers of this role. A field of type `NodeId` names the peer that a `perfect` or `silence`
-   * timer watches.
+   * The timers of this role. If a timer acts as a failure detector, its field of type `NodeId`
+   * names the peer that it watches.
    */
   readonly timers?: Tags;
   /** Inputs from a client or the application. Every value of their fields is tried. */
@@ -45,22 +45,22 @@ export interface Vocabulary {
 }
 
 /**
- * Declares the fields of each tag. The tags `Round` and `Restart` and the field `from` are reserved
- * for the engine, and in synchronous rounds the field `round`.
+ * Declares the fields of each message, timer or request. The names `Round` and `Restart` and the
+ * field `from` are reserved for the engine, and in synchronous rounds the field `round`.
  */
 export type Tags = Readonly<Record<string, Fields>>;
 export type Fields = S.Struct.Fields;
 
 export type Empty = Record<never, never>;
 export type Kind = "receives" | "timers" | "requests";
-/** The tags of one kind that a role declares. */
+/** The messages, timers or requests that a role declares, as selected by `K`. */
 export type Declared<R, K extends Kind> = R extends { readonly [P in K]: infer T extends Tags }
   ? T
   : Empty;
 
 /**
- * Constraints on a vocabulary beyond its shape: durable fields exist, no role declares a tag twice,
- * and no name is reserved.
+ * Extra compile-time checks on a protocol's declarations: durable fields exist, no role declares an
+ * event name twice, and no name is reserved.
  */
 export type Consistent<V extends Vocabulary> = {
   readonly roles: {

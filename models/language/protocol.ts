@@ -70,8 +70,8 @@ export { S as Schema };
 export const PeerId: unique symbol = Symbol.for("strategos/peer");
 
 /**
- * The schema of a node's peers. In a timer, a request or a joint step it stands for the other nodes
- * of the same role, and never for the node itself: `timers: { Heartbeat: { peer: Peer } }`.
+ * The schema of a node's peers. In a timer, a request or a multi-node step it stands for the other
+ * nodes of the same role, and never for the node itself: `timers: { Heartbeat: { peer: Peer } }`.
  */
 export const Peer: S.Schema<NodeId, string> = NodeId.annotations({ [PeerId]: true });
 
@@ -160,7 +160,7 @@ export function mixedCertificate(vote: S.Struct<S.Struct.Fields>, needed: Bound)
 
 const exactly = (needed: Bound) => ({ [BoundsId]: { min: needed, max: needed } });
 
-/** The annotation that `position` sets. */
+/** The schema annotation for fields that identify a message, as set by `position`. */
 export const PositionId: unique symbol = Symbol.for("strategos/position");
 
 /**

@@ -7,7 +7,7 @@ import { put } from "./collections.ts";
 import type { Property } from "./protocol-rules.ts";
 import { NodeId } from "./protocol-values.ts";
 
-/** Each session guarantee: an `of` operation is never older than the client's earlier `after`. */
+/** Per guarantee: a client's `of` operation is never older than its earlier `after` operation. */
 const GUARANTEES = {
   "read-your-writes": { of: "read", after: "write" },
   "monotonic-reads": { of: "read", after: "read" },
@@ -16,7 +16,7 @@ const GUARANTEES = {
 } as const;
 
 interface Versions {
-  /** For each client, the minimum version that the guarantee allows from now on. */
+  /** For each client, the oldest data version that the session guarantee allows from now on. */
   readonly latest: ReadonlyMap<NodeId, number>;
   /** The first violation: a version that was too old, and the minimum that was allowed. */
   readonly outdated: {

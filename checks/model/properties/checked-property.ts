@@ -19,7 +19,8 @@ export interface CheckedProperty {
 /**
  * The properties to check: the selected ones, or all. With an injected bug, only the property that
  * it should violate decides the verdict; earlier violations of others are only reported.
- * @param replaced whether parameters were overridden, in which case `outOfReach` is ignored.
+ * @param replaced whether parameters were overridden, in which case the scenario's list of
+ * unreachable goals (`outOfReach`) is ignored.
  */
 export const propertiesOf = (
   { model, scenario, bug }: Instance,

@@ -61,7 +61,10 @@ export const isTriggered = (
   return evaluatePredicate((...it) => definition.due(...it), [seen], `property ${name}`);
 };
 
-/** Whether the predicate applies to this state: one for quiescent states may throw in others. */
+/**
+ * Whether a property should be evaluated in this state. A predicate meant for quiescent states may
+ * throw in other states.
+ */
 const isInScope = (snapshot: Snapshot, scope: PropertyScope): boolean => {
   switch (scope) {
     case "state":
@@ -85,11 +88,16 @@ export interface ObservedValue {
   /** The observed node; null for the history variable. */
   readonly node: Node | null;
   readonly value: Observed;
-  /** Whether the observation read `inboxEmpty`. */
+  /**
+   * Whether the property read `inboxEmpty`, and so depends on the messages in flight to the node.
+   */
   readonly looksAtInbox: boolean;
 }
 
-/** Evaluates an observation on each loyal (non-Byzantine) node, then on the history variable. */
+/**
+ * Computes the values that a property reads: of each non-Byzantine node, then of the history
+ * variable.
+ */
 export const observedValues = (
   snapshot: Snapshot,
   observation: Observation,
@@ -123,7 +131,8 @@ export const observedValues = (
 };
 
 /**
- * Builds a predicate's argument: a list of observed values per role, and the history variable's.
+ * Builds the argument of a property's predicate: per role, the values read from its nodes, plus the
+ * value read from the history variable.
  */
 export const predicateInput = (
   observation: Observation,

@@ -1,4 +1,4 @@
-/** Compiles a shape to a decoder for what `encoderOf` writes. */
+/** Compiles a schema to a decoder for the bytes that `encoderOf` writes. */
 import { type Input, widthOf } from "./bytes.ts";
 import type { Field, Shape } from "./shape.ts";
 

@@ -19,8 +19,9 @@ export class NotFinite extends UsageError {
 }
 
 /**
- * Enumerates all values of a shape.
- * @param peers the values of `Peer`. Default: all nodes, for when the receiver is unknown.
+ * Enumerates all values of a schema.
+ * @param peers the node ids allowed in a `Peer` field. Default: all nodes, for when the receiver is
+ * unknown.
  * @throws NotFinite if the domain is infinite or has more than a million values.
  */
 export const domainOf = (
@@ -30,7 +31,7 @@ export const domainOf = (
 ): readonly unknown[] => valuesOf(shape, { nodes, peers }, "");
 
 /**
- * Enumerates all payloads of a timer, request or joint step.
+ * Enumerates all payloads of a timer, request or multi-node step.
  * @throws UsageError that names the rule, if the domain is not finite.
  */
 export const payloadsOf = (
@@ -45,7 +46,10 @@ export const payloadsOf = (
   }
 };
 
-/** Enumerates the values of a shape, restricting signed values to those that `sign` returns. */
+/**
+ * Enumerates the values of a schema, restricting cryptographically signed values to those that
+ * `sign` returns.
+ */
 export const signedDomainOf = (
   shape: Shape,
   nodes: readonly string[],
@@ -53,7 +57,7 @@ export const signedDomainOf = (
 ): readonly unknown[] => valuesOf(shape, { nodes, peers: nodes, sign }, "");
 
 /**
- * Returns the signed values of a shape that can be produced without forgery.
+ * Returns the values of a schema that can be produced without forging a signature.
  * @param contents enumerates the unsigned contents.
  */
 export type Sign = (shape: SignedShape, contents: () => readonly object[]) => readonly unknown[];

@@ -1,4 +1,4 @@
-/** Compiles a shape to a function that validates and encodes a value in a single pass. */
+/** Compiles a schema to a function that validates and encodes a value in a single pass. */
 import { UsageError } from "../../base/errors.ts";
 import { Output, widthOf } from "./bytes.ts";
 import { accepts } from "./explain.ts";
@@ -7,7 +7,10 @@ import { bareShapes, chooserOf, classesOfValues, isScalar } from "./members.ts";
 import { isPlainObject } from "./plain.ts";
 import type { Field, Shape } from "./shape.ts";
 
-/** Compiles an encoder. It returns false, leaving garbage output, for a value outside the shape. */
+/**
+ * Compiles an encoder. It returns false, leaving garbage output, for a value that violates the
+ * schema.
+ */
 export const encoderOf = (shape: Shape, nodes: readonly string[]): Write => {
   const encoder = (inner: Shape): Write => encoderOf(inner, nodes);
   switch (shape.kind) {

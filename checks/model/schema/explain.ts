@@ -82,8 +82,8 @@ export const schemaErrorOf = (
 };
 
 /**
- * Whether a value matches a shape, ignoring node ids (see `members.ts`). The fallback for union
- * members that no cheaper test distinguishes.
+ * Whether a value matches a schema, accepting any string as a node id (see `members.ts`). The
+ * fallback for union members that no cheaper test distinguishes.
  */
 export const accepts = (shape: Shape, value: unknown): boolean =>
   schemaErrorOf(shape, null, value) === null;
@@ -104,7 +104,10 @@ const mismatch = (
   actual = actualOf(value),
 ): OutsideSchema => new OutsideSchema(path, expectedOf(shape, nodes), actual);
 
-/** Prints a value that failed a refinement. Its structure is valid, so it is safe to print. */
+/**
+ * Prints a value that a schema's custom predicate rejected. Its structure is valid, so it is safe
+ * to print.
+ */
 const refinedText = (value: unknown): string =>
   typeof value === "string" ? literalText(value) : print(value);
 

@@ -27,7 +27,10 @@ export const inOrder = (write: Write): WriteAll => {
   };
 };
 
-/** Whether the item at `first..second` sorts before the last one, which starts at `second`. */
+/**
+ * Whether the encoded item in the byte range `first..second` sorts before the last item written,
+ * which starts at `second`.
+ */
 const precedes = ({ bytes, at }: Output, first: number, second: number): boolean =>
   compareRanges(bytes, first, second, second, at) < 0;
 

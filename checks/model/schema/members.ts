@@ -68,7 +68,10 @@ export const classesOfValues = (shape: Shape): readonly Class[] => {
 export const isScalar = (one: Class): boolean =>
   one === "null" || one === "string" || one === "number" || one === "boolean";
 
-/** Flattens nested unions and strips refinements. Any other shape is returned as a single item. */
+/**
+ * Flattens a schema's nested unions into a list of members, without their custom predicates. Any
+ * other schema yields a single item.
+ */
 export const bareShapes = (shape: Shape): readonly Shape[] => {
   if (shape.kind === "refined") return bareShapes(shape.of);
   return shape.kind === "union" ? shape.members.flatMap(bareShapes) : [shape];

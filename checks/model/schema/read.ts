@@ -1,5 +1,6 @@
 /**
- * Translates a schema to a `Shape`. Only this file and its helpers depend on the schema library.
+ * Translates a schema to the checker's own representation, `Shape`. Only this file and its helpers
+ * depend on the schema library.
  */
 import { Option, Schema as S, SchemaAST as AST } from "@effect/schema";
 import { PeerId, SignedId } from "../../../models/language/protocol.ts";
@@ -172,7 +173,10 @@ const tuple = (ast: AST.TupleType, place: ReadContext): Shape => ({
   }),
 });
 
-/** Converts a list schema to a shape. Also accepts non-empty lists written as `[T, ...T[]]`. */
+/**
+ * Converts a list schema to the checker's own representation. Also accepts non-empty lists written
+ * as `[T, ...T[]]`.
+ */
 const list = (ast: AST.TupleType, place: ReadContext): Shape => {
   const [rest, another] = ast.rest;
   const isUniform = ast.elements.every(
@@ -210,8 +214,8 @@ const constructorOf = (ast: AST.Declaration): string => {
 // ── Refinements ─────────────────────────────────────────────────────────────────────────────────
 
 /**
- * Turns filters that are bounds into bounds of the shape, so that its domain can be enumerated.
- * Other filters remain predicates.
+ * Turns schema filters that limit a number or a length into explicit bounds, so that the values can
+ * be enumerated. Other filters remain predicates.
  */
 const refined = (outermost: AST.Refinement, place: ReadContext): Shape => {
   const [base, steps] = unwound(outermost);

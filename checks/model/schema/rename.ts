@@ -9,7 +9,7 @@ export type Renamer = (value: unknown, rename: Rename) => unknown;
 
 const KNOWN = new WeakMap<Shape, Renamer>();
 
-/** The cached function that renames node ids in values of a shape. It does not validate them. */
+/** The cached function that renames node ids in values of a schema. It does not validate them. */
 export const renamerOf = (shape: Shape): Renamer => {
   const renamer = KNOWN.get(shape) ?? compiled(shape);
   KNOWN.set(shape, renamer);

@@ -17,7 +17,7 @@ export type Shape =
   /** A dictionary: a plain object if `record` is true, otherwise a `Map`. */
   | { readonly kind: "map"; readonly key: Shape; readonly value: Shape; readonly record: boolean }
   | { readonly kind: "union"; readonly members: readonly Shape[] }
-  /** A shape narrowed by a user-defined predicate. */
+  /** A schema narrowed by a user-defined predicate. */
   | {
       readonly kind: "refined";
       readonly of: Shape;
@@ -30,16 +30,22 @@ export interface StructShape extends Signing {
   readonly fields: readonly Field[];
 }
 
-/** A set. If signed, it is a certificate whose signers may have signed different contents. */
+/**
+ * The schema of a set. If marked as signed, the set is a quorum certificate whose signers may have
+ * signed different contents.
+ */
 interface SetShape extends Signing {
   readonly kind: "set";
   readonly item: Shape;
 }
 
 interface Signing {
-  /** Set if the value is signed. The symbol identifies the `signed(...)` schema. */
+  /**
+   * Present if values of this schema are cryptographically signed. The symbol identifies the
+   * `signed(...)` call that declared it.
+   */
   readonly signed?: symbol;
-  /** For a certificate that does not list its signers in `by`: the number of signatures needed. */
+  /** For a quorum certificate that does not list its signers: the number of signatures needed. */
   readonly needed?: number;
 }
 
@@ -51,17 +57,20 @@ export interface Field {
   readonly documentation?: string;
 }
 
-/** Whether values of a shape contain signatures at any depth. */
+/** Whether values of a schema contain cryptographic signatures at any depth. */
 export const isSigned = (shape: Shape): boolean =>
   hasSignatures(shape) || partsOf(shape).some(isSigned);
 
 export type SignedShape = (StructShape | SetShape) & { readonly signed: symbol };
 
-/** Whether the shape itself is signed, ignoring nested shapes. */
+/**
+ * Whether a schema is that of a cryptographically signed value. Signed values nested in it do not
+ * count.
+ */
 export const hasSignatures = (shape: Shape): shape is SignedShape =>
   (shape.kind === "struct" || shape.kind === "set") && shape.signed !== undefined;
 
-/** The direct child shapes of a shape. */
+/** The schemas directly nested in a schema. */
 export const partsOf = (shape: Shape): readonly Shape[] => {
   switch (shape.kind) {
     case "struct":

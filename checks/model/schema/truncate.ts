@@ -46,9 +46,10 @@ const shortRecord = (value: { readonly [field: string]: Json }, most: number): s
 };
 
 /**
- * Binary search for the largest number of parts whose rendered text still fits.
- * @param parts the total number of parts. The text must grow with the number shown.
- * @returns the text with no parts, if even that is too long.
+ * Binary search for the largest number of items or characters that can be printed within a length
+ * limit.
+ * @param parts the total number of them. The text must grow with the number shown.
+ * @returns the text with none shown, if even that is too long.
  */
 export const longestWithin = (
   parts: number,

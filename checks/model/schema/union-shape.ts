@@ -4,7 +4,7 @@ import { bareShapes } from "./members.ts";
 import type { Shape } from "./shape.ts";
 
 /**
- * Builds the shape of a union. Literals come first, so that a literal is never mistaken for a node
+ * Builds the schema of a union. Literals come first, so that a literal is never mistaken for a node
  * id or another string.
  * @throws UsageError if members cannot be distinguished.
  */

@@ -2,7 +2,10 @@
 import { print, quote } from "./print.ts";
 import type { Shape } from "./shape.ts";
 
-/** Describes what a shape allows. @param nodes null if the node ids are unknown. */
+/**
+ * Describes the values that a schema allows.
+ * @param nodes null if the node ids are unknown.
+ */
 export const expectedOf = (shape: Shape, nodes: readonly string[] | null): string => {
   switch (shape.kind) {
     case "literal":

@@ -8,8 +8,8 @@ export interface Forgery {
   readonly tag: number;
   readonly payload: object;
   /**
-   * The key of the message's slot (tag and position fields). Messages in one slot are alternatives
-   * to each other.
+   * A key of the message's type and identifying (`position`) fields. Messages with equal keys are
+   * alternative contents for the same message.
    */
   readonly slot: string;
 }

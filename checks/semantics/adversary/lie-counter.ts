@@ -1,10 +1,14 @@
 /**
- * Counts one traitor's lies to one receiver in one round, incrementally in delivery order. A lie is
- * a message slot (tag and position fields) whose content differs from what an honest node would
- * send. This measure is ours: Lamport, Shostak & Pease do not count lies.
+ * Counts one Byzantine node's lies to one receiver in one round, incrementally in delivery order.
+ * Messages with the same type and identifying (`position`) fields form a slot; a lie is a slot
+ * whose content differs from what an honest node would send. This measure is ours: Lamport, Shostak
+ * & Pease do not count lies.
  */
 
-/** A message that a traitor can send, and the slot (tag and position fields) it occupies. */
+/**
+ * A message that a Byzantine node can send. `slot` is a key shared by messages that are
+ * alternatives to each other.
+ */
 export interface PossibleMessage {
   readonly slot: string;
   /** Whether an honest node would send this message. */
@@ -12,8 +16,8 @@ export interface PossibleMessage {
 }
 
 /**
- * The lie-counting state of a message slot, kept until the slot's last candidate message is
- * processed.
+ * Whether a Byzantine node has sent anything, and whether it has lied, within one group of
+ * alternative messages. Kept until the group's last message is processed.
  */
 interface OpenSlot {
   readonly slot: string;
@@ -30,8 +34,8 @@ export interface LieCount {
 
 export class LieCounter {
   /**
-   * Per message slot, the index of its last candidate; and the slots that an honest node would
-   * fill.
+   * For each group of alternative messages that a Byzantine node can send, the index of its last
+   * message; and the groups from which an honest node would send one.
    */
   readonly #last = new Map<string, number>();
   readonly #expected = new Set<string>();
@@ -46,7 +50,10 @@ export class LieCounter {
     });
   }
 
-  /** Returns the lie count after the message at index `place` is sent or withheld. */
+  /**
+   * Returns a Byzantine node's lie count after it sends or withholds the candidate message at index
+   * `place`.
+   */
   after(lieCount: LieCount, said: boolean, place: number): LieCount {
     const { slot, isTrue } = this.#messages[place]!;
     const differs = said !== isTrue;
@@ -63,8 +70,9 @@ export class LieCounter {
   }
 
   /**
-   * Finalises the message slots that have no candidate after index `place`. An empty slot that an
-   * honest node would have filled counts as an event.
+   * Finalises the lie count for each group of alternative messages that has none after index
+   * `place`. Sending nothing where an honest node would have sent a message counts as one event of
+   * the trace.
    */
   closed(lieCount: LieCount, place: number): LieCount {
     const over = lieCount.open.filter(({ slot }) => this.#last.get(slot)! <= place);
@@ -76,8 +84,8 @@ export class LieCounter {
 }
 
 /**
- * Returns a key for the unfinished slots of a lie count. Counts with equal keys grow identically on
- * the remaining messages.
+ * Returns a key for the part of a Byzantine node's lie count that is not final yet. Counts with
+ * equal keys grow identically on the remaining messages.
  */
 export const openKey = ({ open }: LieCount): string =>
   open

@@ -1,25 +1,28 @@
 /**
- * The Byzantine adversary: menus of the messages that a traitor can send to a node. Menus are
- * derived from the message schemas, so models need not define them.
+ * The Byzantine adversary: computes the sets of messages ("menus") that a traitor can send to a
+ * node. They are derived from the message schemas, so models need not define them.
  */
 import type { Instance, Message, Node } from "../../model/instance.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import type { Forgery } from "./forgeries.ts";
 import { forgeriesBy } from "./signing.ts";
 
-/** A menu: the messages that a traitor can send to one receiver in one round. */
+/** The messages that a Byzantine node can choose to send to one receiver in one round. */
 export interface Menu {
-  /** A unique id for use in memo keys: menus that differ in any message have different ids. */
+  /**
+   * A unique id of this set of forgeable messages, for use in memo keys: different sets have
+   * different ids.
+   */
   readonly key: number;
-  /** The messages, in delivery order. A traitor may send any subset. */
+  /** The messages that a Byzantine node can forge, in delivery order. It may send any subset. */
   readonly offers: readonly Offer[];
 }
 
 interface Offer {
   readonly envelope: number;
   /**
-   * The key of the message's slot (tag and position fields). Messages in one slot are alternatives
-   * to each other.
+   * A key of the message's type and identifying (`position`) fields. Messages with equal keys are
+   * alternative contents for the same message.
    */
   readonly slot: string;
 }
@@ -37,11 +40,14 @@ export interface Speaker {
 export interface Adversary {
   menu(reader: Node, speaker: Speaker): Menu;
   /**
-   * Returns the forgeable messages of one type. Depends only on the signatures which that type can
-   * contain.
+   * Returns the messages of one type that a Byzantine node can forge. Of the signatures it has
+   * collected, only those that the type can contain matter.
    */
   menuOf(reader: Node, tag: number, speaker: Speaker): Menu;
-  /** Per message type (`role.Tag`), the maximum number of forgeable payloads in any menu so far. */
+  /**
+   * Per message type (`role.Tag`), the maximum number of payloads that a Byzantine node could
+   * choose from so far.
+   */
   readonly widths: ReadonlyMap<string, number>;
 }
 
@@ -51,7 +57,8 @@ export class Menus implements Adversary {
   readonly #envelopes: EnvelopeTable;
   #size = 0;
   /**
-   * Memo of menus, keyed by sender, receiver, tag, round and the signatures available to traitors.
+   * Memo of the messages that a Byzantine node can send, keyed by sender, receiver, message type,
+   * round and the signatures available to it.
    */
   readonly #menus = new Map<string, Menu>();
   /**
@@ -60,8 +67,8 @@ export class Menus implements Adversary {
    */
   readonly #forgeries = new Map<string, readonly Forgery[]>();
   /**
-   * Deduplicates menus: keyed by the list of forgeable messages, then by sender, receiver, tag and
-   * round.
+   * Shares equal sets of messages that a Byzantine node can send: keyed by the list of forgeable
+   * messages, then by sender, receiver, message type and round.
    */
   readonly #menusByForgeries = new Map<readonly Forgery[], Map<string, Menu>>();
   /** Per message type, the schemas of the signed values that it can contain. */

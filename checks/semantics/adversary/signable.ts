@@ -22,7 +22,7 @@ interface Sources {
   readonly traitors: readonly string[];
 }
 
-/** Ascending indices into the list of signable contents. */
+/** Ascending indices into the list of all values that can be signed under one schema. */
 type Indices = readonly number[];
 
 export class Signable {
@@ -30,7 +30,7 @@ export class Signable {
   readonly #sources: Sources;
   /** Maps the key of a signed vote to its signer and the index of the signed content. */
   readonly #votes = new Map<string, { readonly at: number; readonly by: string }>();
-  /** Memo of sets of signable contents, keyed by their indices. */
+  /** Memo of sets of values that can be signed, keyed by the indices of their members. */
   readonly #sets = new Map<string, ReadonlySet<object>>();
 
   constructor(contents: readonly object[], sources: Sources) {
@@ -49,9 +49,9 @@ export class Signable {
   }
 
   /**
-   * Returns the contents that traitors can certify: those with a quorum of signatures, or in a
-   * collected certificate.
-   * @param shown the certificates that traitors have collected.
+   * Returns the values for which Byzantine nodes can present a quorum certificate: those with a
+   * quorum of signatures, or in a collected certificate.
+   * @param shown the certificates that they have collected.
    */
   proved(
     votes: readonly KnownValue[],
@@ -64,9 +64,9 @@ export class Signable {
   }
 
   /**
-   * Returns the sets of contents that traitors can certify: those with a distinct signer per member
-   * and a quorum of signers in total, and those in a collected certificate. Sorted by size, then by
-   * index.
+   * Returns the sets of values for which Byzantine nodes can present one quorum certificate: those
+   * with a distinct signer per value and a quorum of signers in total, and those in a collected
+   * certificate. Sorted by size, then by index.
    */
   provedSets(
     votes: readonly KnownValue[],
@@ -84,7 +84,7 @@ export class Signable {
     let chosen: readonly Indices[] = [[]];
     for (let size = 1; size <= needed; size++) {
       const larger = chosen.flatMap((before) => {
-        // A traitor signs at most one member of the set.
+        // Each Byzantine node signs at most one of the values in a certificate.
         const isFull = before.filter(isOwn).length >= traitors.length;
         return (isFull ? ofOthers : all)
           .filter((at) => at > (before.at(-1) ?? -1))

@@ -75,13 +75,16 @@ class Forger {
   readonly #instance: Instance;
   readonly #own: readonly string[];
   /**
-   * Memo of forgeable values per schema, keyed by the relevant signatures and the value lists of
-   * its parts.
+   * Memo of forgeable values per schema, keyed by the relevant signatures and by the forgeable
+   * values of its nested schemas.
    */
   readonly #made = new Map<Shape, Map<string, ForgeableValues>>();
   readonly #numbers = new Map<string, number>();
   readonly #forgeries = new Map<string, readonly Forgery[]>();
-  /** Memo of signable contents per schema, keyed by the value lists of its parts. */
+  /**
+   * Memo of the values that can be signed under each schema, keyed by the forgeable values of its
+   * nested schemas.
+   */
   readonly #signable = new Map<Shape, Map<string, Signable>>();
   readonly #keys = new WeakMap<object, string>();
   #lists = 0;
@@ -117,8 +120,8 @@ class Forger {
   }
 
   /**
-   * @param parts a key for the value lists of the shape's signed parts, which determine its
-   * contents.
+   * @param parts a key for the forgeable values of the signed schemas nested in this schema, which
+   * determine its own values.
    */
   #list(shape: Shape, known: CollectedSignatures, parts: string): ForgeableValues {
     const { everyone } = this.#instance.setting;
@@ -130,8 +133,9 @@ class Forger {
       all.set(parts, signable);
       return this.#sign(inner, signable, known);
     });
-    // Only lists of signed values need interning, as different signatures often yield equal lists.
-    // Other lists are identified by their parts.
+    // Only lists of signed values need interning, as different collected signatures often allow the
+    // same forgeries. Any other list of forgeable values is identified by those of its nested
+    // schemas.
     if (!hasSignatures(shape)) return { number: this.#lists++, values };
     const codec = codecOf(shape, everyone);
     const keyOf = (value: object): string => {

@@ -7,13 +7,19 @@ import type { Outcome } from "../../../models/language/protocol.ts";
 export interface Strategy {
   /** The node indices of the traitors, ascending. */
   readonly traitors: readonly number[];
-  /** Each node's initial state; for a traitor, that of its shadow (an honest copy of the node). */
+  /**
+   * Each node's initial state; for a Byzantine node, that of the honest copy against which its lies
+   * are measured.
+   */
   readonly outcomes: readonly Outcome<object>[];
   /** All messages from traitors to loyal nodes. Among themselves, traitors follow the protocol. */
   readonly said: readonly Said[];
 }
 
-/** An adversary strategy, and the number of loyal nodes' turns to execute. */
+/**
+ * A Byzantine adversary's strategy, and how far to run it: the number of steps of correct nodes,
+ * one per node and round.
+ */
 export interface StrategyPrefix {
   readonly strategy: Strategy;
   readonly turns: number;

@@ -8,7 +8,7 @@ export const pastOf = (
   predecessors: readonly (readonly number[])[],
 ): readonly number[] => {
   const past = new Set(targets);
-  // Predecessors have smaller numbers, so one backward pass suffices.
+  // A step's causal predecessors have smaller numbers, so one backward pass suffices.
   for (let step = predecessors.length; step > 0; step--)
     if (past.has(step)) for (const earlier of predecessors[step - 1]!) past.add(earlier);
   return [...past].toSorted((a, b) => a - b);

@@ -1,7 +1,7 @@
 /**
  * Computes the causal order of a trace: Lamport's happens-before, extended to faults.
  *
- * - A step follows the previous step of its node. A joint step belongs to all its nodes.
+ * - A step follows the previous step of its node. A multi-node step belongs to all its nodes.
  * - A delivery, loss or duplication follows the step that sent the message; among equal copies, the
  *   earliest in flight. Initial messages have no cause.
  * - A loss or duplication belongs to no node. It follows the last restart of the receiver, which
@@ -9,15 +9,16 @@
  *   follows the losses of earlier messages.
  * - A failure detector's timeout follows the peer's crash, the losses of the peer's messages, or
  *   the partition that it detects.
- * - A delivery or joint step over a previously partitioned link follows the last heal, even if the
- *   message was sent later. A heal follows the partitions that it ends, and a partition follows the
- *   heal of the links that it cuts again.
- * - A turn in a synchronous round follows the turns that sent the messages it receives. Missing
- *   messages do not count, or every turn would follow the whole previous round. Traitors have no
- *   turns, and their messages have no cause unless messages are signed (`SignatureSources`).
+ * - A delivery or multi-node step over a previously partitioned link follows the last heal, even if
+ *   the message was sent later. A heal follows the partitions that it ends, and a partition follows
+ *   the heal of the links that it cuts again.
+ * - A node's step in a synchronous round follows the steps that sent the messages it receives.
+ *   Missing messages do not count, or every step would follow the whole previous round. Traitors
+ *   take no steps, and their messages have no cause unless messages are signed
+ *   (`SignatureSources`).
  *
- * Budgets, and the absence of a step, are not causes. If either of two steps may be the cause, both
- * are included.
+ * Fault budgets, and the absence of a step, are not causes. If either of two steps may be the
+ * cause, both are included.
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
 import { isInOrder } from "../../model/network-kinds.ts";
@@ -133,7 +134,7 @@ export interface TraceState {
   readonly signatureSources: SignatureSources;
 }
 
-/** Actions that happen to a message in flight. They belong to no node. */
+/** The kinds of action that affect a message in flight and belong to no node. */
 const MESSAGE_FAULTS: ReadonlySet<Step["action"]> = new Set(["drop", "duplicate"]);
 
 /** The nodes that take part in a step. */
@@ -225,7 +226,7 @@ const unblockedBy = (
     : [];
 
 /**
- * Returns the causal predecessors of a message received in a synchronous turn. A missing message
+ * Returns the causal predecessors of a message received in a synchronous round. A missing message
  * has none.
  */
 const readAt = (now: TraceState, node: string, read: Read, number: number): readonly number[] => {

@@ -64,8 +64,8 @@ export const culpritsOf = (checked: CheckedProperty, snapshots: readonly Snapsho
     );
   const minimal = minimalSubset(after, isSettledWithout);
   const needed = minimalSubset(after, (kept) => isSettledWithout(kept) && isSettledBefore(kept));
-  // For a liveness violation, blame every role that the goal reads, even if the goal is false
-  // without any node.
+  // For a liveness violation, blame the nodes of every role that the goal reads, even if the goal
+  // is false with all nodes removed.
   const isAwaited = ({ name }: ObservedValue): boolean =>
     scope === "run" && whole.read.has(name) && !minimal.some((one) => one.name === name);
   const nodes = after.filter((one) => minimal.includes(one) || isAwaited(one));
@@ -87,7 +87,10 @@ const minimalSubset = (
   return kept.map((place) => after[place]!);
 };
 
-/** Returns the points of the trace at which the removed nodes have distinct states. */
+/**
+ * Returns the points of the trace at which the nodes that are not blamed for the violation have
+ * distinct states.
+ */
 const differentMoments = (
   moments: readonly (readonly ObservedValue[])[],
   kept: ReadonlySet<number>,
@@ -102,8 +105,8 @@ const differentMoments = (
 };
 
 /**
- * Evaluates a property's predicate and records what it reads. The result is null if it throws,
- * since it may rely on nodes that were removed.
+ * Evaluates a property's predicate on a subset of the nodes, and records what it reads. The result
+ * is null if it throws, since it may rely on the omitted nodes.
  */
 const evaluateWatched = (
   { name, definition }: CheckedProperty,

@@ -22,8 +22,9 @@ export interface Flight {
    */
   readonly ended: number | null;
   /**
-   * The message's fate. `discarded`: no rule fired. `replaced`: overwritten by a later message in a
-   * `latest` network. `silence`: the receiver detected that an expected message was not sent.
+   * The message's fate. `discarded`: no rule fired. `replaced`: overwritten by a later message, in
+   * a network that keeps only the latest. `silence`: the receiver detected that an expected message
+   * was not sent.
    */
   readonly fate: "delivered" | "discarded" | "lost" | "replaced" | "silence" | "pending";
   readonly lie: boolean;

@@ -16,8 +16,8 @@ export const flightsOf = (
 };
 
 /**
- * Messages to traitors. Traitors take no turns, so these count as delivered when the next round
- * begins.
+ * Messages to Byzantine nodes. A trace has no steps for such nodes, so the messages count as
+ * delivered when the next round begins.
  */
 const toTraitors = (
   { inFlight }: TraceState,
@@ -32,8 +32,8 @@ const toTraitors = (
   );
 
 /**
- * Returns the messages still in flight. Each matched copy is removed, so that equal copies get
- * different sending steps.
+ * Returns the messages still in flight at the end of a trace. Each is matched with a different
+ * send, so that equal copies get different sending steps.
  */
 const pendingIn = (
   { inFlight, circumstances }: TraceState,

@@ -57,7 +57,7 @@ export class InFlightMessages {
 
   /**
    * Puts a message in flight. Returns the messages that it replaces.
-   * @param senders the possible senders: several only for a joint step.
+   * @param senders the possible senders: several only for an atomic multi-node step.
    * @param sent for a duplicate, the step that sent the original.
    */
   send(
@@ -168,8 +168,8 @@ export class InFlightMessages {
 const emptied = (channel: Channel): readonly Ended[] => {
   const { from, message } = channel;
   return copiesIn(channel).map((copy) => {
-    // A copy is shared by the channels of all its possible senders, so mark it instead of removing
-    // it.
+    // A message from a multi-node step is listed under each of its possible senders, so mark it as
+    // gone instead of removing it from one list.
     copy.isTaken = true;
     return { ...message, from, sent: copy.sent, since: copy.since };
   });

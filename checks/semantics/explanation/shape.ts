@@ -1,5 +1,5 @@
 /**
- * The causal shape of a trace, used to decide whether two counterexamples differ in more than node
+ * The causal graph of a trace, used to decide whether two counterexamples differ in more than node
  * names and the order of independent steps.
  */
 import type { Instance } from "../../model/instance.ts";
@@ -55,7 +55,8 @@ export const shapeOf = (
     heights.push(1 + Math.max(0, ...followed.map((step) => heights[step - 1]!)));
   const numbers: number[] = steps.map(() => 0);
   const lines: string[] = [];
-  // Causes lie in lower layers of the DAG, so their line numbers are already assigned.
+  // A step's causes lie in lower layers of the causal graph, so their lines in the output text are
+  // already numbered.
   for (const layer of layersOf(heights)) {
     const counts = new Map<string, number[]>();
     for (const at of layer) {

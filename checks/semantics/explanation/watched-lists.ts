@@ -3,15 +3,19 @@
  */
 
 export interface ListReads {
-  /** The roles whose list of node values the predicate accessed. */
+  /** The roles whose nodes a property's predicate read. */
   readonly read: Set<string>;
   /**
-   * The roles whose list of node values the predicate read past the end, by index or by iterator.
+   * The roles for which a property's predicate tried to read more nodes than it was given, by index
+   * or by iterator.
    */
   readonly overrun: Set<string>;
 }
 
-/** Wraps the lists in a predicate's input in proxies that record accesses in `reads`. */
+/**
+ * Wraps the per-role lists of node values passed to a property's predicate in proxies that record
+ * accesses in `reads`.
+ */
 export const watched = (input: object, reads: ListReads): object =>
   Object.fromEntries(
     Object.entries(input).map(([role, list]) => [

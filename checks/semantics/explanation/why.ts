@@ -43,8 +43,8 @@ export const whyOf = (ending: Ending): Why => {
 };
 
 /**
- * Per evaluation point of a property, whether every step counts as a cause. It does for quiescence,
- * deadlock and liveness, where all steps contribute to the lack of progress.
+ * For each kind of property, whether every step of a counterexample counts as a cause. It does for
+ * quiescence, deadlock and liveness, where all steps contribute to the lack of progress.
  */
 const DEPENDS_ON_ALL_STEPS: Readonly<Record<PropertyScope, boolean>> = {
   state: false,

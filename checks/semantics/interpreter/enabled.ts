@@ -16,7 +16,7 @@ import { deliverable, discardsDeclined } from "../network/inbox.ts";
 import { RuleRunner } from "./rule-runner.ts";
 import { isSilent, isSilentByChoice, mayCrashDuring, type World } from "./world.ts";
 
-/** Whether a node's rule accepts an event: a `messageEvent` or an `inputEvent`. */
+/** Whether a node's rule is enabled for an event: a message, or a timer, request or restart. */
 type Guard = (world: World, node: Node, event: number) => boolean;
 
 export class EnabledActions {
@@ -25,7 +25,10 @@ export class EnabledActions {
   readonly #rules: RuleRunner;
   readonly #accepts: Guard;
 
-  /** @param accepts replaces running the rules of single nodes, for example by a memo. */
+  /**
+   * @param accepts tests whether a node's rule is enabled, in place of running the rule; for
+   * example a memoised version.
+   */
   constructor(instance: Instance, envelopes: EnvelopeTable, accepts?: Guard) {
     this.#instance = instance;
     this.#envelopes = envelopes;
@@ -59,14 +62,17 @@ export class EnabledActions {
     ];
   }
 
-  /** Lists the actions that belong to no single node: joint steps, partitions, and the heal. */
+  /**
+   * Lists the actions that belong to no single node: multi-node steps, network partitions, and
+   * healing the network.
+   */
   global(world: World): readonly Action[] {
     return [...this.#jointSteps(world), ...this.#partitions(world), ...this.#heal(world)];
   }
 
   /**
    * Lazily yields the actions other than faults and forged messages: deliveries and discards first,
-   * then timers, requests and restarts, joint steps, and the heal.
+   * then timers, requests and restarts, multi-node steps, and healing the network.
    */
   *faultFree(world: World): Generator<Action> {
     const { nodes } = this.#instance;
@@ -77,8 +83,8 @@ export class EnabledActions {
   }
 
   /**
-   * Lists the events that may reach a running node, but that its rules decline, so that they are no
-   * action: messages, then timers and requests, whatever their budgets.
+   * Lists the events that may reach a running node but whose rule is not enabled: messages, then
+   * timers and requests, regardless of their limits.
    */
   declined(world: World, node: Node): readonly number[] {
     if (!isActive(world, node.index)) return [];
@@ -171,7 +177,7 @@ export class EnabledActions {
   #forgeable(world: World, node: Node): readonly number[] {
     const { traitors, known } = world;
     const senders = traitors.filter((from) => this.#isConnected(world, from, node));
-    // Return early: without traitors, message schemas may be too large to enumerate.
+    // Return early if no node is Byzantine: the message schemas may then be too large to enumerate.
     if (senders.length === 0) return [];
     const forgeries = forgeriesBy(new Set(traitors), [...known.values()], this.#instance, node);
     return senders.flatMap((from) =>
@@ -207,5 +213,5 @@ const isActive = ({ up, traitors }: World, node: number): boolean =>
 /** Whether a fault's budget exists and is not used up. */
 const hasBudget = ({ left }: World, pool: number): boolean => pool >= 0 && left[pool]! > 0;
 
-/** Whether the limit of a timer, request or joint step, if it has one, is not used up. */
+/** Whether the limit of a timer, request or multi-node step, if it has one, is not used up. */
 const isWithinLimit = (world: World, pool: number): boolean => pool < 0 || hasBudget(world, pool);

@@ -124,7 +124,7 @@ export class Interpreter {
     return this.#sendAll(fired, node, action);
   }
 
-  /** Returns the view of a global state that properties are evaluated on. */
+  /** Wraps a global state in the interface through which properties read it. */
   snapshot(world: World): Snapshot {
     return {
       instance: this.instance,

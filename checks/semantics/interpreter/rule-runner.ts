@@ -46,7 +46,7 @@ export class RuleRunner {
     this.#voteGroups = new VoteGroups(instance, envelopes);
   }
 
-  /** Whether a node's rule accepts an event: a `messageEvent` or an `inputEvent`. */
+  /** Whether a node's rule is enabled for an event: a message, or a timer, request or restart. */
   accepts(world: World, node: Node, event: number): boolean {
     const subject = event >> 1;
     if (event === inputEvent(subject)) {

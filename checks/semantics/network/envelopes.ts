@@ -13,9 +13,9 @@ import { ByteTable } from "../../base/memory/byte-table.ts";
 
 /** Bytes before the payload: two each for receiver, sender and tag, four for the round. */
 const HEADER = 10;
-/** The tag of pseudo-messages that give a node its turn in synchronous rounds. */
+/** The type id of the pseudo-message that marks which node steps next in a synchronous round. */
 const TURN = 0xffff;
-/** The tag of pseudo-messages that record a signature collected by traitors. */
+/** The type id of pseudo-messages that record a signature collected by Byzantine nodes. */
 const KNOWN = 0xfffe;
 /** The maximum number of decoded messages to cache; rules receive the same messages repeatedly. */
 const MAX_CACHED_EVENTS = 1 << 16;
@@ -55,12 +55,16 @@ export class EnvelopeTable implements Envelopes {
   /** Returns the round in which a message is received; 0 in asynchronous models. */
   round = (envelope: number): number => this.#rounds[envelope]!;
   /**
-   * Whether an id is the pseudo-message that gives its receiver the turn in a synchronous round.
+   * Whether an id is the pseudo-message that marks its receiver as the next node to step in a
+   * synchronous round.
    */
   isTurn = (envelope: number): boolean => this.#tags[envelope] === TURN;
   /** Whether an id is a pseudo-message that records a signed value collected by traitors. */
   isKnown = (envelope: number): boolean => this.#tags[envelope] === KNOWN;
-  /** Whether any rule has fired so far in the round of a turn token. */
+  /**
+   * Whether any rule has fired so far in a synchronous round, as recorded in the pseudo-message
+   * that marks the next node to step.
+   */
   anyRuleFired = (turn: number): boolean => this.key(turn)[HEADER] === 1;
 
   compare = (a: number, b: number): number =>
@@ -107,7 +111,7 @@ export class EnvelopeTable implements Envelopes {
     return (sender, receiver, tag, payload) => this.intern(sender, receiver, tag, payload, round);
   };
 
-  /** Interns the token that gives a node its turn in a synchronous round. */
+  /** Interns the pseudo-message that marks a node as the next to step in a synchronous round. */
   internTurn(node: number, round: number, anyRuleFired: boolean): number {
     return this.#intern(node, node, TURN, round, Uint8Array.of(anyRuleFired ? 1 : 0));
   }
@@ -122,8 +126,8 @@ export class EnvelopeTable implements Envelopes {
   }
 
   /**
-   * Normalises the id of a collected signature for a later round: once usable, its round is reset
-   * to 0.
+   * Normalises a signature collected by Byzantine nodes: once they can use it, its first usable
+   * round is reset to 0. Returns its interned id.
    */
   knownBy(known: number, round: number): number {
     if (this.round(known) === 0 || this.round(known) > round) return known;

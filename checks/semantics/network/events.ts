@@ -5,10 +5,10 @@
 export const messageEvent = (envelope: number): number => envelope << 1;
 export const inputEvent = (input: number): number => (input << 1) | 1;
 /**
- * Encodes the end of a synchronous round. It reuses the input bit, since synchronous models have no
- * inputs.
+ * Encodes the end of a synchronous round as an integer event. It reuses the encoding of timers and
+ * requests, which synchronous models do not have.
  */
 export const roundEvent = (round: number): number => inputEvent(round);
 
-/** Sentinel step id: no rule is enabled. */
+/** Sentinel returned in place of a transition's id when no rule is enabled. */
 export const NONE = -1;

@@ -12,8 +12,8 @@ import type { EnvelopeTable } from "./envelopes.ts";
 import type { Inbox } from "./inbox.ts";
 
 /**
- * Adds a signed value to a list. Of two values that differ only in their round, the earlier is
- * kept.
+ * Adds a signed value to those that Byzantine nodes have collected. Of two values that differ only
+ * in their first usable round, the earlier is kept.
  */
 export const withEarliest = (known: Inbox, value: number, envelopes: EnvelopeTable): Inbox => {
   const before = [...known].find((other) => envelopes.hasSameContent(other, value));
@@ -53,7 +53,10 @@ export class SignatureLearner {
     }
   }
 
-  /** Adds a signed value to a sorted list, replacing a quorum of votes by their certificate. */
+  /**
+   * Adds a signed value to the sorted list that Byzantine nodes have collected, replacing a quorum
+   * of votes by their certificate.
+   */
   readonly learn = (known: readonly number[], value: number): readonly number[] => {
     const proof = this.#proofOf(value);
     if (proof === null) return known.includes(value) ? known : ascending([...known, value]);
@@ -84,8 +87,9 @@ export class SignatureLearner {
   }
 
   /**
-   * Returns the schemas of the votes that a message carries individually, not as a certificate.
-   * Excludes votes counted in one step, which `Forwarding` relays.
+   * Returns the schemas of the signed votes that a message carries individually, not as a quorum
+   * certificate. Excludes votes whose quorum is delivered in one step: `Forwarding` models how
+   * Byzantine nodes relay those.
    */
   readonly #shownIn = ({ shape, votes }: Message): readonly number[] => {
     const { signatures } = this.#instance;

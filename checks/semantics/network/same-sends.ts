@@ -22,7 +22,7 @@ const effectOf = (sends: readonly number[], envelopes: EnvelopeTable): string =>
     const to = envelopes.receiver(envelope);
     inboxes[to] = enter(inboxes[to] ?? [], envelope, envelopes);
   }
-  // Include all sent messages: after a mid-step crash any subset may be sent, even a message that a
-  // later one would overwrite.
+  // Compare all sent messages, even one that a later message would overwrite: if the node crashes
+  // mid-step, any subset may be sent.
   return `${inboxes.join(";")} ${sends.toSorted((a, b) => a - b).join()}`;
 };

@@ -17,10 +17,13 @@ export class RelayedVote extends InvalidModel {}
 export class VoteGroups {
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
-  /** Memo from a vote to its group id: the same vote as if cast by its receiver. */
+  /**
+   * Memo from a vote to an id shared by all matching votes: that of the same vote as if cast by its
+   * receiver.
+   */
   readonly #groupIds: number[] = [];
   readonly #direct: number[] = [];
-  /** Memo of forwarded votes, by traitor and vote. */
+  /** Memo of the messages in which Byzantine nodes forward signed votes, by node and vote. */
   readonly #forwarded: number[][] = [];
   /** Memo from a vote to the matching votes of other nodes, by sender. */
   readonly #casts = new Map<number, number[]>();
@@ -109,7 +112,8 @@ export class VoteGroups {
     for (const vote of inbox) {
       if (this.of(vote) === null) continue;
       const isOfTraitor = traitors.includes(this.#envelopes.sender(vote));
-      // Ignore votes sent by a traitor's shadow (its honest copy).
+      // Ignore votes sent by the honest copy of a Byzantine node, which is simulated only to detect
+      // lies.
       if (this.isCast(vote)) {
         if (!isOfTraitor) sent.push(vote);
       } else if (isOfTraitor) forwarded.push(vote);
@@ -121,7 +125,7 @@ export class VoteGroups {
     return [sent, forwarded];
   }
 
-  /** Returns the votes of a group that are counted before `last`. */
+  /** Returns those of a list of matching votes that the receiver counts before the vote `last`. */
   before(votes: readonly number[], last: number): readonly Vote[] {
     return votes.slice(0, votes.indexOf(last)).map((vote) => ({
       by: this.#instance.nodes[this.#envelopes.sender(this.direct(vote))]!.id,

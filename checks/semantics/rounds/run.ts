@@ -22,17 +22,26 @@ export class RoundRun {
   readonly envelopes: EnvelopeTable;
   readonly strategy: Strategy;
   readonly turns: Turn[] = [];
-  /** The number of lies that loyal nodes have received, at most one per message slot. */
+  /**
+   * The number of Byzantine lies that correct nodes have received. Alternative contents for the
+   * same message count once.
+   */
   lies = 0;
   /** Whether the run is over: a round has passed in which no rule fired. */
   hasEnded = false;
-  /** The state of every node; for a traitor, the state of its shadow (honest copy). */
+  /**
+   * The state of every node; for a Byzantine node, that of an honest copy that receives the same
+   * messages.
+   */
   readonly states: object[];
   /** The honest messages by receiver, for delivery in this round and in the next. */
   #inboxes: number[][];
   #nextInboxes: number[][];
   #round = 0;
-  /** The node whose turn is next, and whether a rule of a loyal node has fired in this round. */
+  /**
+   * The node that steps next in this synchronous round, and whether a rule of a correct node has
+   * fired in the round.
+   */
   #nextNode = 0;
   #anyRuleFired = false;
   readonly #traitors: ReadonlySet<number>;
@@ -61,16 +70,22 @@ export class RoundRun {
     }
   }
 
-  /** The messages that loyal nodes send on startup. Throws once a turn has been taken. */
+  /**
+   * The messages that correct nodes send on startup. Throws once any correct node has taken a step.
+   */
   get initialMessages(): readonly number[] {
     if (this.turns.length > 0) throw new Error("the initial messages have already been delivered");
     const sent = this.#inboxes.flatMap((inbox) => this.#inOrder(inbox));
     return sent.filter((envelope) => !this.#traitors.has(this.envelopes.sender(envelope)));
   }
 
-  /** Runs until loyal nodes have taken `turns` turns in total, or the run has ended. */
+  /**
+   * Runs until correct nodes have taken `turns` steps in total (one per node and round), or the run
+   * has ended.
+   */
   run(turns: number): this {
-    // Traitors' turns are not counted, so also take those that come next: they may end the round.
+    // Steps of Byzantine nodes do not count towards the limit, so also take those that come next:
+    // they may end the round.
     while (!this.hasEnded && (this.turns.length < turns || this.#traitors.has(this.#nextNode)))
       this.#play();
     return this;
@@ -80,7 +95,7 @@ export class RoundRun {
     return this.#round;
   }
 
-  /** A snapshot of the current state for properties; later turns do not change it. */
+  /** A snapshot of the current state for evaluating properties; later steps do not change it. */
   get snapshot(): Snapshot {
     const { hasEnded } = this;
     const isEmpty = this.instance.nodes.map(({ index }) =>
@@ -100,7 +115,10 @@ export class RoundRun {
     };
   }
 
-  /** Executes the next node's turn, and begins a new round after the last node. */
+  /**
+   * Executes the next node's step of the synchronous round, and begins a new round after the last
+   * node.
+   */
   #play(): void {
     const node = this.instance.nodes[this.#nextNode]!;
     if (this.#traitors.has(node.index)) this.#shadow(node);
@@ -256,8 +274,8 @@ export const minRounds = (instance: Instance): number => {
 };
 
 /**
- * Runs an instance without traitors, until it ends or for `MAX_ROUNDS`. The run therefore contains
- * no messages that are sent only in response to a traitor.
+ * Runs a synchronous model without Byzantine nodes, until it ends or for `MAX_ROUNDS`. The run
+ * therefore contains no messages that are sent only in response to a Byzantine node.
  */
 export const loyalRun = (instance: Instance, outcomes: Strategy["outcomes"]): RoundRun =>
   new RoundRun({ ...instance, traitors: 0 }, { traitors: [], outcomes, said: [] }).run(

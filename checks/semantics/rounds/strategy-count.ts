@@ -31,7 +31,8 @@ export const countStrategies = (instance: Instance): number | null => {
     const spoken = slotsIn(instance, outcomes);
     if (spoken === null) return null;
     for (const traitors of coalitions) {
-      // A traitor's own initial state is not part of its strategy: count only the first.
+      // A Byzantine node's own initial state is not part of its strategy, so count only its first
+      // possible initial state.
       if ([...traitors].some((node) => chosen[node] !== 0)) continue;
       const open = spoken.filter(({ from, to }) => traitors.has(from) && !traitors.has(to));
       sum += open.reduce((product, { values }) => product * values, 1);

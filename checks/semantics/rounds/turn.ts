@@ -1,4 +1,4 @@
-/** The turns of loyal nodes, as recorded by the reference interpreter for synchronous rounds. */
+/** What each correct node does in a synchronous round, as recorded by the reference interpreter. */
 import type { AnyRule } from "../../model/apply.ts";
 
 /** A message that a node received, or an expected message that a traitor omitted. */

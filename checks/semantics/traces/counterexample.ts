@@ -139,8 +139,9 @@ const deliveredBy = (actions: readonly Action[]): ReadonlySet<number> =>
   new Set(actions.flatMap((one) => (one.kind === "deliver" ? [one.subject] : [])));
 
 /**
- * Returns the messages that vanish from the network as a side effect of the action at index `at`.
- * @param taken the results of `follow`.
+ * Returns the messages that vanish from the network as a side effect of a path's action at index
+ * `at`.
+ * @param taken the results of replaying the path with `follow`.
  */
 const vanishedBy = (
   interpreter: Interpreter,

@@ -124,8 +124,8 @@ export const obligationAfter = (
 };
 
 /**
- * Whether a lasso's cycle is weakly fair. A run that stutters only because a scenario bound is
- * exhausted is not.
+ * Whether a lasso's cycle is weakly fair. A run that stutters only because a scenario's bound is
+ * exhausted does not count as fair.
  */
 const isFair = (interpreter: Interpreter, { worlds, actions, loop }: Run): boolean => {
   const { instance, envelopes } = interpreter;
@@ -147,7 +147,7 @@ const isFair = (interpreter: Interpreter, { worlds, actions, loop }: Run): boole
 };
 
 /**
- * Returns the timers and joint steps that would change the state if their budgets were not
+ * Returns the timers and multi-node steps that would change the state if their limits were not
  * exhausted.
  * @param mayLose whether the messages they send may be lost.
  */

@@ -35,7 +35,8 @@ export const followRounds = (
   );
   const choices = matchingOutcomes(instance, initial);
   let refusal: unknown = null;
-  // Several initial outcomes may have the recorded state, but send different messages.
+  // Several ways for a node to start may have the recorded initial state, but send different
+  // messages.
   const starts = [...combinations(choices.map(({ length }) => length))].map((chosen) =>
     choices.map((some, node) => some[chosen[node]!]!),
   );
@@ -92,7 +93,10 @@ const follow = (
   return run;
 };
 
-/** @throws CannotHappen if a recorded step differs from the turn that the current model takes. */
+/**
+ * @throws CannotHappen if a recorded step differs from the node's step in that round of the current
+ * model.
+ */
 const compare = (run: RoundRun, step: RecordedStep, turn: Turn | undefined): void => {
   const refuse = (why: string): never => {
     throw new CannotHappen(`it cannot happen: ${why}`);

@@ -21,7 +21,7 @@ export const strategyReplayer = (instance: Instance): Replayer<StrategyPrefix> =
   snapshots: ({ strategy, turns }) => {
     const { length } = new RoundRun(instance, strategy).run(turns).turns;
     const run = new RoundRun(instance, strategy);
-    // The final snapshot must include the end of the run, which is not a turn but is visible to
+    // The final snapshot must include the end of the run, which is no node's step but is visible to
     // properties.
     return Array.from(
       { length: length + 1 },
@@ -30,7 +30,10 @@ export const strategyReplayer = (instance: Instance): Replayer<StrategyPrefix> =
   },
 });
 
-/** Returns the trace of the first `turns` turns of a run, whether or not it violates a property. */
+/**
+ * Returns the trace of the first `turns` steps of correct nodes in a synchronous run, whether or
+ * not it violates a property.
+ */
 export const roundTraceOf = (run: RoundRun, turns: number): Counterexample => {
   const { instance, strategy } = run;
   const initial = Object.fromEntries(
@@ -56,8 +59,8 @@ export const roundTraceOf = (run: RoundRun, turns: number): Counterexample => {
 };
 
 /**
- * Returns the number of loyal nodes' turns after which an adversary strategy first violates a
- * property.
+ * Returns the number of steps of correct nodes (one per node and round) after which a Byzantine
+ * strategy first violates a property.
  * @throws Error if it never does, which is an engine bug.
  */
 export const turnsUntil = (

@@ -153,8 +153,8 @@ const sentText = (interpreter: Interpreter, envelope: number): string => {
 };
 
 /**
- * The maximum number of messages per step whose subsets are tried. Steps that send more never crash
- * mid-step.
+ * The maximum number of messages that a step may send for a crash in mid-step to be explored, since
+ * every subset of them is tried.
  */
 const MAX_SENDS = 16;
 

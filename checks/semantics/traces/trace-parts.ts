@@ -25,8 +25,8 @@ export interface ReplayedRun<T> {
 }
 
 /**
- * Returns each node's initial outcomes that match the recorded state. If the model's fields have
- * changed, only the common fields are compared.
+ * Returns each node's possible initial states that match the recorded one, with the messages sent
+ * on startup. If the model's fields have changed, only the common fields are compared.
  * @throws CannotHappen if a node has no match.
  */
 export const matchingOutcomes = (
@@ -47,7 +47,7 @@ export const matchingOutcomes = (
   });
 
 /**
- * Returns an OutsideSchema error instead of throwing it, so that it can explain why a trace is
+ * Returns a schema violation instead of throwing it, so that it can explain why a trace is
  * rejected.
  */
 const orOutsideSchema = (read: () => string): string | OutsideSchema => {

@@ -36,8 +36,9 @@ export class UnreducedRun {
   }
 
   /**
-   * Translates the reduced path up to action index `to`. A one-step vote count becomes individual
-   * deliveries, and a delivery that overtakes messages is preceded by explicit drops.
+   * Translates a path of the reduced model, up to action index `to`, into an unreduced one. A
+   * quorum of votes received in one step becomes individual deliveries, and a delivery that
+   * overtakes messages is preceded by explicit drops.
    * @throws Impossible if an action is not enabled without the reductions.
    */
   advance(to: number = this.#path.actions.length): void {
