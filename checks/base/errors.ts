@@ -12,7 +12,7 @@ export class UsageError extends Error {
  */
 export class InvalidParameter extends UsageError {
   readonly parameter: string;
-  /** The message after the parameter's name: `: expected ...`, ` is missing: ...`. */
+  /** The error text that follows the invalid parameter's name, such as `: expected ...`. */
   readonly fault: string;
   constructor(parameter: string, fault: string) {
     super(`parameter ${parameter}${fault}`);

@@ -27,7 +27,7 @@ const MANY = 8;
 const NEAREST = 3;
 
 interface NameContext {
-  /** The owner of the names, such as a model; mentioned in the error message. */
+  /** What the known names belong to, such as a model; mentioned in the "unknown name" error. */
   readonly of?: string;
   /** Returns the command that lists all names; null if there is none. */
   readonly list?: () => string | null;

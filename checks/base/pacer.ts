@@ -28,7 +28,7 @@ export class Pacer {
   readonly host: Host;
   /** The reason why `isOver` stopped the work; null while it is running. */
   stopped: "time" | "interrupt" | null = null;
-  /** The last result of `isSliceOver`, as a plain field for inner loops. */
+  /** Whether the time slice had ended at the last check; a plain field, cheap for inner loops. */
   wasSliceOver = false;
   readonly #options: PacerOptions;
   readonly #since: number;

@@ -10,7 +10,10 @@ export class FieldMemo<T> {
   readonly #call: (left: object, right: object) => T;
   readonly #left: Side;
   readonly #right: Side;
-  /** Incremented when the function reads a new field, which renumbers the equivalence classes. */
+  /**
+   * Incremented when the memoized function reads a new field, which regroups its arguments into new
+   * equivalence classes.
+   */
   version = 0;
   #indices = new PairMap();
   #results: T[] = [];
@@ -65,9 +68,9 @@ export class FieldMemo<T> {
   }
 }
 
-/** Partitions the records of one argument into equivalence classes by the fields read so far. */
+/** Groups a memoized function's arguments into classes that agree on all fields read so far. */
 class Side {
-  /** Names of all fields that were read so far. */
+  /** Names of all record fields that the memoized function has read so far. */
   readonly fields = new Set<string>();
   readonly #record: (id: number) => object;
   readonly #text: (value: unknown) => string;
@@ -111,7 +114,7 @@ class Side {
       },
     });
   }
-  /** Marks all fields as read, and returns the record without a Proxy. */
+  /** Treats all of a record's fields as read, and returns it without the read-tracking Proxy. */
   readAll(id: number): object {
     const record = this.#record(id);
     for (const name of Object.keys(record)) this.fields.add(name);

@@ -1,23 +1,25 @@
 /**
- * An integer hash map keyed by a tag and a projection of a row (an array of non-negative integers).
- * The tag determines which columns are projected; their number is fixed per map.
+ * An integer hash map keyed by a tag and selected elements of an array of non-negative integers.
+ * The tag determines which elements are selected; their number is fixed per map.
  */
 import { allocated } from "./byte-table.ts";
 
 export class ProjectionMap {
   readonly #width: number;
-  /** Layout of an entry: value + 1 (0 if the slot is empty), the tag, the projected columns. */
+  /**
+   * Hash slots. Each holds value + 1 (0 if empty), then the key: a tag and the selected integers.
+   */
   #slots = new Int32Array(0);
   #bits = 0;
   #size = 0;
 
-  /** @param columns the number of projected columns in each key. */
+  /** @param columns the number of integers in each key, besides its tag. */
   constructor(columns: number) {
     this.#width = columns + 2;
     this.#allocate(6);
   }
 
-  /** Looks up the tag with the given columns of `row`; returns -1 if the key is absent. */
+  /** Looks up the key made of `tag` and the elements of `row` at `columns`; -1 if it is absent. */
   get(tag: number, columns: readonly number[], row: Int32Array): number {
     return this.#slots[this.#find(tag, columns, row)]! - 1;
   }

@@ -92,7 +92,9 @@ export class RejectionCache {
   }
 }
 
-/** One field of the left or right argument, with a cache of its serialized values by record id. */
+/**
+ * A field of one of the cached function's two arguments, with its serialized values by record id.
+ */
 class Field {
   readonly #side: 0 | 1;
   readonly #textOf: (id: number) => string;

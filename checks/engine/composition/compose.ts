@@ -1,6 +1,6 @@
 /**
- * Compositional checking of recursive protocols such as OM(m): computes every reachable outcome,
- * with its minimal number of lies, from the outcomes of the sub-instances.
+ * Compositional checking of recursive protocols such as OM(m): computes every reachable combination
+ * of decisions, with its minimal number of lies, from those of the recursive calls.
  */
 import type { Strategy } from "../../semantics/adversary/strategy.ts";
 import type { Limits } from "../search/limits.ts";
@@ -21,11 +21,11 @@ import { strategyOf, type Setup } from "./strategy.ts";
 export interface Composition {
   /** One status for each checked property, in the same order. */
   readonly statuses: readonly Status[];
-  /** The number of tuples of receiver states and of outcomes that were examined. */
+  /** The work done: the number of examined tuples of receivers' voting states or decisions. */
   readonly states: number;
-  /** The number of initial cases: each order, with a loyal and with a traitorous commander. */
+  /** The number of initial configurations: each order, with a loyal and a traitorous commander. */
   readonly initial: number;
-  /** The number of rounds in which messages are read. */
+  /** The number of synchronous rounds in which nodes receive messages. */
   readonly depth: number;
   readonly seconds: number;
   /** The limit that stopped the computation, if any. Properties still undecided are unknown. */
@@ -52,7 +52,7 @@ interface MinimalViolation {
   readonly strategy: Strategy;
 }
 
-/** An outcome that violates a property or meets a witness. */
+/** A combination of final decisions that violates a property or meets a witness. */
 interface SettlingOutcome {
   readonly property: CheckedProperty;
   readonly part: Part;
@@ -62,8 +62,8 @@ interface SettlingOutcome {
 }
 
 /**
- * Checks properties by composition, on final states only: a lieutenant decides in the last round.
- * `maxDepth` does not apply, since there are no BFS levels.
+ * Checks a recursive protocol such as OM(m) compositionally, on final states only: a lieutenant
+ * decides in the last round. `maxDepth` does not apply, since there are no BFS levels.
  * @throws UsageError for a property that depends on more than final states.
  * @throws InvalidModel if the declared recursion does not match the instance.
  */
@@ -97,7 +97,7 @@ export const compose = async (
   };
 };
 
-/** Lists the top-level cases: each order, with a loyal and with a traitorous commander. */
+/** Lists the top-level calls of OM(m): each order, with a loyal and a traitorous commander. */
 const partsOf = ({ lieutenants, traitors, relays }: Roles, starts: Starts): readonly Part[] => {
   const orders = numbers(starts.outcomes.length).filter((order) => starts.outcomes[order] !== null);
   return orders.flatMap((order) => {

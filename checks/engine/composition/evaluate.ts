@@ -1,4 +1,4 @@
-/** Evaluates properties on the final outcomes that compositional checking computes. */
+/** Evaluates properties on the nodes' final decisions, as computed by compositional checking. */
 import type { Observed } from "../../../models/language/protocol.ts";
 import { guardedContext } from "../../model/misspelt-reads.ts";
 import { UsageError } from "../../base/errors.ts";
@@ -25,7 +25,7 @@ export const rejectUnsupported = (properties: readonly CheckedProperty[]): void 
       throw new UsageError(`property "${name}" cannot be checked by composition: it needs a path`);
 };
 
-/** The kinds of property that composition supports: it computes only final states of runs. */
+/** The kinds of property that compositional checking supports: it computes only final states. */
 const IS_SUPPORTED: Readonly<Record<PropertyScope, boolean>> = {
   state: true,
   final: true,
@@ -35,8 +35,8 @@ const IS_SUPPORTED: Readonly<Record<PropertyScope, boolean>> = {
 };
 
 /**
- * Whether an outcome violates a property or meets a witness. Nodes of one role are symmetric, so
- * one assignment of decisions to nodes represents all.
+ * Whether the nodes' final decisions violate a property or meet a witness. Nodes of one role are
+ * symmetric, so one assignment of decisions to nodes represents all.
  */
 export const settles = (
   setup: Pick<Setup, "roles" | "starts">,

@@ -8,7 +8,7 @@
  */
 import { VoteAutomaton, multisets, numbers, type Voting } from "./vote-automaton.ts";
 
-/** A sub-instance of the recursion, reduced to what its outcomes depend on: the memo key. */
+/** A recursive call of OM(m), reduced to what the receivers' decisions depend on: the memo key. */
 export interface Part {
   readonly commander: "loyal" | "traitor";
   /** The number of loyal receivers, and of traitors among the receivers. */
@@ -20,7 +20,7 @@ export interface Part {
   readonly order: number;
 }
 
-/** A reachable outcome of an instance, and how to reach it with the minimal number of lies. */
+/** A reachable combination of decisions in OM(m), and how to reach it with the fewest lies. */
 export interface ReachableOutcome {
   /** The decisions ("attack", "retreat") of the loyal receivers, as sorted indices. */
   readonly outcome: readonly number[];
@@ -42,17 +42,20 @@ export interface Tally {
   readonly lies: number;
   readonly before: Tally | null;
   /**
-   * The order that each receiver of the previous tally got from the last relay; -1 for its sender.
+   * The order that the last relay gave each receiver, in their sequence before it; -1 for its
+   * sender.
    */
   readonly said: readonly number[];
 }
 
-/** A canonical key for an outcome, invariant under permutation of the receivers. */
+/** A canonical key for the receivers' decisions, invariant under permutation of the receivers. */
 export const keyOf = (outcome: readonly number[]): string => outcome.toSorted(ascending).join();
 
 const ascending = (a: number, b: number): number => a - b;
 
-/** Encodes a receiver's state as an integer: its votes so far and its order, until relayed. */
+/**
+ * Encodes an OM(m) receiver's state as an integer: its votes, and the order it has yet to relay.
+ */
 export class ReceiverStates {
   readonly #automaton: VoteAutomaton;
   readonly #spoken: number;
@@ -88,7 +91,7 @@ export class ReceiverStates {
 type Steps<T> = Generator<undefined, T>;
 
 export class Outcomes {
-  /** The number of distinct tuples of receiver states and of outcomes found so far. */
+  /** The number of distinct tuples of receivers' voting states or decisions found so far. */
   examined = 0;
   readonly #voting: Voting;
   readonly #receiverStates = new Map<number, ReceiverStates>();
@@ -99,7 +102,7 @@ export class Outcomes {
     this.#voting = voting;
   }
 
-  /** Returns the receiver-state encoding for an instance with this number of receivers. */
+  /** Returns the integer encoding of voting states for an OM(m) call with this many receivers. */
   receiverStatesAmong(receivers: number): ReceiverStates {
     const known = this.#receiverStates.get(receivers);
     if (known !== undefined) return known;
@@ -108,12 +111,15 @@ export class Outcomes {
     return receiverStates;
   }
 
-  /** Returns the memoised outcomes of an instance or sub-instance; undefined if not computed. */
+  /** Returns the memoised decisions reachable in a call of OM(m); undefined if not computed. */
   known(part: Part): ReachableOutcomes | undefined {
     return this.#reached.get(keyOfPart(part));
   }
 
-  /** Computes an instance's outcomes, memoised. Yields at least every few thousand tuples. */
+  /**
+   * Computes the decisions reachable in a call of OM(m), memoised. Pauses at a `yield` at least
+   * every few thousand tuples.
+   */
   *reach(part: Part): Steps<ReachableOutcomes> {
     const known = this.known(part);
     if (known !== undefined) return known;
@@ -137,9 +143,7 @@ export class Outcomes {
     return best;
   }
 
-  /**
-   * Computes the outcomes for fixed orders from the commander, not counting the commander's lies.
-   */
+  /** Computes the reachable decisions given the commander's messages, not counting its lies. */
   *#reachAfter(sent: readonly number[], part: Part): Steps<readonly ReachableOutcome[]> {
     const { loyal, traitors, relays, order } = part;
     if (relays === 0 || loyal === 0 || loyal + traitors === 1)
@@ -179,7 +183,9 @@ export class Outcomes {
     return tallies;
   }
 
-  /** Computes the sub-instances' outcomes, keyed by the order relayed; -1 for a traitor's relay. */
+  /**
+   * Computes the results of OM(m)'s recursive calls, keyed by the order relayed; -1 for a traitor.
+   */
   *#smaller(
     sent: readonly number[],
     { loyal, traitors, relays, order }: Part,
@@ -195,15 +201,15 @@ export class Outcomes {
   }
 }
 
-/** The sub-instance in which a loyal receiver relays its order to all other receivers. */
+/** The recursive call of OM(m) in which a loyal receiver relays its order to all the others. */
 export const smallerOfLoyal = (
   { loyal, traitors, relays }: Pick<Part, "loyal" | "traitors" | "relays">,
   own: number,
 ): Part => ({ commander: "loyal", loyal: loyal - 1, traitors, relays: relays - 1, order: own });
 
 /**
- * The sub-instance in which a traitor relays its order. Traitors do not lie to each other, so its
- * lies are counted against the commander's true order.
+ * The recursive call of OM(m) in which a traitor relays its order. Traitors do not lie to each
+ * other, so its lies are counted against the commander's true order.
  */
 export const smallerOfTraitor = ({
   loyal,
@@ -223,12 +229,14 @@ const keyOfPart = ({ commander, loyal, traitors, relays, order }: Part): string 
 
 /** The distinct vote tallies after one more relay, each with its minimal number of lies. */
 class BestTallies {
-  /** The number of tallies added since the caller last reset this counter. */
+  /** The number of vote tallies added since the caller last reset this counter. */
   uncounted = 0;
   readonly #best = new Map<string, Tally>();
   readonly #receiverStates: ReceiverStates;
   readonly #orders: number;
-  /** Whether the relaying node is loyal: then it is first in the tally, and skips itself. */
+  /**
+   * Whether the relaying node is loyal: then it is the first receiver, and sends itself nothing.
+   */
   readonly #isLoyal: boolean;
 
   constructor(receiverStates: ReceiverStates, orders: number, isLoyal: boolean) {
@@ -241,7 +249,9 @@ class BestTallies {
     return [...this.#best.values()];
   }
 
-  /** Adds an outcome of the relay's sub-instance, in every distinct assignment to the receivers. */
+  /**
+   * Adds the orders that one relay yields to a vote tally, in every assignment to the receivers.
+   */
   add(before: Tally, { outcome, lies }: ReachableOutcome): void {
     const { receiverStates } = before;
     const left = numbers(this.#orders).map((order) => outcome.filter((o) => o === order).length);

@@ -1,4 +1,7 @@
-/** Reconstructs the traitors' messages by backtracking through the memo of optimal outcomes. */
+/**
+ * Reconstructs the traitors' messages in OM(m) by backtracking through the dynamic-programming
+ * table.
+ */
 import {
   keyOf,
   smallerOfLoyal,
@@ -18,7 +21,7 @@ export interface TraitorMessage {
   readonly order: number;
 }
 
-/** A sub-instance of the recursion, with the concrete nodes that take part in it. */
+/** A recursive call of OM(m), with the concrete nodes that take part in it. */
 export interface NamedPart {
   readonly part: Part;
   readonly path: readonly number[];
@@ -28,7 +31,7 @@ export interface NamedPart {
 
 /**
  * Returns the traitors' messages that lead each loyal node to its decision in `target`, with the
- * minimal number of lies. Throws if the instance's outcomes were never computed.
+ * minimal number of lies. Throws if this call of OM(m) was never solved.
  */
 export const rebuild = (
   outcomes: Outcomes,
@@ -56,7 +59,7 @@ export const rebuild = (
   return [...(part.commander === "traitor" ? sent : []), ...passedOn];
 };
 
-/** One receiver's relay, and the order that each receiver obtains from it. */
+/** One lieutenant's relay of the commander's order, and what each receiver obtains from it. */
 interface RelayTurn {
   /** The index of the relaying node among the loyal receivers; -1 for a traitor. */
   readonly speaker: number;
@@ -64,8 +67,8 @@ interface RelayTurn {
 }
 
 /**
- * Matches receivers to tuple positions so that each ends with its target decision. Returns the
- * order that each receives from the commander, and the relays.
+ * Maps nodes to the anonymous receivers of an OM(m) solution, so that each ends with its target
+ * decision. Returns the order that each receives from the commander, and the relays.
  */
 const assigned = (
   outcomes: Outcomes,

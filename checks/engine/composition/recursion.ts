@@ -10,7 +10,7 @@ import { numbers, type Voting } from "./vote-automaton.ts";
 export const recursionOf = ({ model, bug }: Instance): Recursion | null =>
   model.recursion === undefined ? null : { ...model.recursion, ...bug?.recursion };
 
-/** Returns the reason why an instance cannot be checked by composition, or null if it can. */
+/** Returns why a model instance cannot be checked compositionally, or null if it can. */
 export const refusalOf = (instance: Instance): string | null => {
   const { model, scenario, scenarioName, bug, bugName, inRounds } = instance;
   if (recursionOf(instance) === null) return `${model.name} declares no recursion`;

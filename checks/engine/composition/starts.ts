@@ -1,4 +1,7 @@
-/** Maps each order to the commander's initial state, and to the states that properties observe. */
+/**
+ * Maps each order, such as "attack", to the commander's initial state and to the node states that
+ * properties observe.
+ */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { deepFreeze } from "../../model/freeze.ts";
@@ -7,7 +10,7 @@ import type { Instance, Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
 import { callRecursion, placeOf, type Roles } from "./recursion.ts";
 
-/** The commander's initial states and the observable node states, indexed by order. */
+/** The commander's initial states and the observable node states, for each order it can give. */
 export interface Starts {
   /** The commander's initial state and sends for each order; null if it never has that order. */
   readonly outcomes: readonly (Outcome<object> | null)[];
@@ -39,7 +42,7 @@ export const startsOf = (instance: Instance, roles: Roles): Starts => {
   };
 };
 
-/** Returns, for each order, the canonical node state that represents it. */
+/** Returns, for each order such as "attack", the canonical node state that represents it. */
 const statesOf = ({ recursion }: Roles, { role, state }: Node): readonly object[] => {
   const place = placeOf(`shows.${role}`);
   return recursion.orders.map((order) => {

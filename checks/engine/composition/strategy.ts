@@ -1,4 +1,6 @@
-/** Converts an outcome found by composition into a traitor strategy that the engine can replay. */
+/**
+ * Converts decisions that compositional checking found reachable into replayable traitor messages.
+ */
 import type { Said, Strategy } from "../../semantics/adversary/strategy.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { initialOutcomes } from "../../model/initial.ts";
@@ -9,7 +11,7 @@ import { rebuild, type TraitorMessage } from "./rebuild.ts";
 import { callRecursion, placeOf, type Roles } from "./recursion.ts";
 import type { Starts } from "./starts.ts";
 
-/** A model instance with the outcomes that composition has computed for it. */
+/** A model instance, with the decisions that compositional checking has found reachable in it. */
 export interface Setup {
   readonly instance: Instance;
   readonly roles: Roles;
@@ -18,8 +20,8 @@ export interface Setup {
 }
 
 /**
- * Returns a strategy with the minimal number of lies that leads the loyal lieutenants to the target
- * outcome. The traitors are the last lieutenants and, depending on `part`, the commander.
+ * Returns the traitors' messages that lead the loyal lieutenants to the target decisions with the
+ * fewest lies. The traitors are the last lieutenants and, depending on `part`, the commander.
  */
 export const strategyOf = (setup: Setup, part: Part, target: readonly number[]): Strategy => {
   const { commander, lieutenants } = setup.roles;

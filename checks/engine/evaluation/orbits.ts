@@ -1,7 +1,7 @@
 /**
  * Evaluates predicates on the whole orbit of a state, which symmetry reduction stores only once.
- * Observed values have no schema by which to permute node ids, so each cell (a node's state and
- * inbox) is projected to the list of observations of all its images.
+ * The values that predicates read have no schema by which to permute node ids, so each node's state
+ * and inbox is mapped to the list of those values under all permutations.
  */
 import type { Observation } from "../../../models/language/protocol.ts";
 import type { Symmetry } from "../states/symmetry.ts";
@@ -25,7 +25,7 @@ export const observedIn = (
   if (tables.symmetry === null) return plain;
   const { permutations } = tables.symmetry;
   const columns = plain.projections.map(({ column }) => column);
-  /** For each permutation and projection, the projection of the column's image. */
+  /** For each node permutation, the position to which each observed part of the state moves. */
   const moves = permutations.map((to) => columns.map((from) => columns.indexOf(to[from] ?? from)));
   const orbits = columns.map((column, at) =>
     orbitsOf(
@@ -57,10 +57,15 @@ export const observedIn = (
   return { projections: orbits.map(({ projection }) => projection), holding };
 };
 
-/** @param targets for each permutation, the projection of the column that `column` maps to. */
+/**
+ * @param targets for each node permutation, the observation function of the state component that
+ * `column` maps to.
+ */
 const orbitsOf = (symmetry: Symmetry, column: number, targets: readonly Projection[]) => {
   const numbers = new ListInterner();
-  /** For each projected id and permutation, the id of the value observed in the permuted state. */
+  /**
+   * For each orbit of observed values, the id of the value observed under each node permutation.
+   */
   const lists: (readonly number[])[] = [];
   const projection = new Projection(column, (_, id) => {
     const seen = Array.from(symmetry.orbit(column, id), (image, at) => targets[at]!.idOf(image));

@@ -19,11 +19,11 @@ import { attempt } from "../transitions/offers.ts";
 export const ABSENT: Observed = Object.freeze({ absent: true });
 
 export class Projection {
-  /** The column of the state vector that this projection reads. */
+  /** The index of the state-vector component that is observed: a node or the history variable. */
   readonly column: number;
-  /** Memo from the id in a state's column to the id of its observed value; -1 if not computed. */
+  /** Memo: id of a state component -> id of the value that properties see; -1 if not computed. */
   ids = new Int32Array(64).fill(-1);
-  /** Observed values by intern id. */
+  /** The values that properties see of this state component, by intern id. */
   readonly values: Observed[] = [];
   readonly #numbers = new Map<string, number>();
   #absent: number | null = null;
@@ -34,7 +34,7 @@ export class Projection {
     this.#find = (number) => find(this, number);
   }
 
-  /** Returns the intern id of the value that is observed for an id in the column. */
+  /** Maps the id of a state component to the intern id of the value that properties see of it. */
   idOf(number: number): number {
     if (number >= this.ids.length) this.ids = grown(this.ids, number + 1, -1);
     const known = this.ids[number]!;
@@ -67,13 +67,13 @@ export class Projection {
   }
 }
 
-/** Predicates over an observation of global states. */
+/** Predicates, with the functions that extract from a global state the values that they read. */
 export interface ProjectedObservation {
-  /** One projection for each observed node, then one for the history variable if it is observed. */
+  /** Extract the values that predicates read: one per observed node, then any history variable. */
   readonly projections: readonly Projection[];
   /**
    * Returns a bit mask of the predicates that hold.
-   * @param states the intern id for each projection, in one state or in both states of a
+   * @param states the ids of the values that they read, in one state or both states of a
    * transition.
    */
   readonly holding: (...states: readonly (readonly number[])[]) => number;
@@ -137,7 +137,7 @@ const seenBy = (
   return seen;
 };
 
-/** The memoised observation of one node: a function of its state, `up` and `inboxEmpty`. */
+/** What properties see of one node: a memoised function of its state, `up` and `inboxEmpty`. */
 export const nodeProjection = (
   tables: Tables,
   index: number,
@@ -149,7 +149,8 @@ export const nodeProjection = (
   return new Projection(index, (projection, cell) => {
     const traitors = tables.coalitions[cells.coalition(cell)]!;
     if (traitors.has(index)) return projection.absent();
-    // `inboxEmpty` ignores turn tokens, and traitors' truthful messages (kept only to count lies).
+    // `inboxEmpty` ignores the token that schedules nodes in synchronous rounds, and traitors'
+    // truthful messages (kept only to count lies).
     const { isTurn, sender } = tables.envelopes;
     const inboxEmpty = cells
       .envelopesIn(cells.inbox(cell))

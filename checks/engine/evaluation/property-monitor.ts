@@ -101,7 +101,7 @@ export class PropertyMonitor implements Observer {
         const row = items[base + words + 1]!;
         if (row < 0) continue;
         if (!group.view.changes(rows, row * words, items, base, layout)) continue;
-        // The successors of one state are adjacent in the batch, so its observation is reused.
+        // A state's successors are adjacent in the batch, so what properties see of it is reused.
         if (row !== seenRow) before = group.view.seen(rows, row * words, layout);
         seenRow = row;
         const after = group.view.seen(items, base, layout);
@@ -130,7 +130,10 @@ export class PropertyMonitor implements Observer {
     }
   }
 
-  /** Discards results from expanding `row` or later states, when a limit cuts the search there. */
+  /**
+   * Discards violations and witnesses found by expanding states from index `row` on, when a limit
+   * cuts the search there.
+   */
   retracted(row: number): void {
     for (const [property, settled] of this.settled)
       if (BY_EXPANSION[propertyScope(property)] && settled.row >= row)

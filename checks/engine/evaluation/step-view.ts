@@ -12,10 +12,10 @@ import type { Predicate, ProjectedObservation } from "./projections.ts";
 export class StepView {
   readonly #projections: ProjectedObservation["projections"];
   readonly #evaluate: ProjectedObservation["holding"];
-  /** A trie that interns tuples, one level per projection: (prefix id, value id) -> prefix id. */
+  /** A trie that interns tuples, one level per element: (prefix id, value id) -> prefix id. */
   readonly #folds: readonly PairMap[];
   #combinations = 1;
-  /** The value ids of each interned observation tuple. */
+  /** The interned tuples of values that the predicates read, each as a list of value ids. */
   readonly #seen: (readonly number[])[] = [];
   readonly #results = new PairMap();
 
@@ -27,8 +27,8 @@ export class StepView {
   }
 
   /**
-   * Whether a transition between two packed states changes the observation. Most do not, so this
-   * fast path compares only the changed columns and interns no tuple.
+   * Whether a transition between two packed states changes any value that the predicates read. Most
+   * do not, so this fast path compares only the changed state components and interns no tuple.
    */
   changes(rows: Int32Array, from: number, items: Int32Array, to: number, layout: Layout): boolean {
     const { word, shift, mask } = layout;
@@ -42,7 +42,7 @@ export class StepView {
     return false;
   }
 
-  /** Interns the observation of the packed state at offset `base`. */
+  /** Interns the tuple of values that the predicates read in the packed state at offset `base`. */
   seen(rows: Int32Array, base: number, { word, shift, mask }: Layout): number {
     const projections = this.#projections;
     const idAt = (at: number): number => {
@@ -60,7 +60,9 @@ export class StepView {
     return combination;
   }
 
-  /** Evaluates the predicates on two interned observations; returns a mask of those that hold. */
+  /**
+   * Evaluates action predicates on the values before and after a step; returns a mask of true ones.
+   */
   holding(before: number, after: number): number {
     const known = this.#results.get(before, after);
     if (known >= 0) return known;

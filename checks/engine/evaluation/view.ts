@@ -10,7 +10,9 @@ import type { Tables } from "../states/tables.ts";
 import { observedIn } from "./orbits.ts";
 import type { Predicate, ProjectedObservation } from "./projections.ts";
 
-/** The maximum number of predicates per view: their results share 16 bits with the flag `KNOWN`. */
+/**
+ * The most predicates evaluated together: their result bits share 16 bits with the flag `KNOWN`.
+ */
 export const MAX_PREDICATES = 15;
 const KNOWN = 1 << MAX_PREDICATES;
 /** The maximum key width, in bits, for which results are memoised in a direct-indexed table. */
@@ -21,9 +23,11 @@ const NONE = new Int32Array(0);
 export class View {
   readonly #projections: ProjectedObservation["projections"];
   readonly #evaluate: ProjectedObservation["holding"];
-  /** The bit offset of each projection's id in a memo key; null if keys exceed `DIRECT_BITS`. */
+  /**
+   * The bit offset of each observed value's id in a memo key; null if keys exceed `DIRECT_BITS`.
+   */
   #shifts: Int32Array | null = null;
-  /** The store's last seen bit layout, and the positions of the observed columns in it. */
+  /** The last seen bit layout of packed states, and where the predicates' inputs lie in it. */
   #layout: Layout | null = null;
   #columns: Layout = { words: 0, word: NONE, shift: NONE, mask: NONE };
   #widths: number[];
@@ -72,7 +76,7 @@ export class View {
     return bits;
   }
 
-  /** Locates the observed columns in a new bit layout of the states. */
+  /** Locates the state components that the predicates read in a new bit layout of packed states. */
   #adaptTo(layout: Layout): void {
     const of = (numbers: Int32Array) =>
       Int32Array.from(this.#projections, ({ column }) => numbers[column]!);

@@ -47,7 +47,7 @@ export class EdgeReader {
     shouldPause: false,
   };
 
-  /** @param widen repacks the stored states when a column's ids outgrow its bit width. */
+  /** @param widen repacks the stored states when a state component's ids outgrow its bit width. */
   constructor(tables: Tables, store: Store, widen: () => void) {
     this.#store = store;
     this.#symmetry = tables.symmetry;

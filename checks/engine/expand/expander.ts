@@ -1,6 +1,6 @@
 /**
  * Expands stored states in BFS order, and inserts their successors in batches. Repacks all states
- * when a column outgrows its bit width, and stops at limits.
+ * when a state component outgrows its bit width, and stops at limits.
  */
 import type { Batch } from "../store/batch.ts";
 import { Columns } from "../states/columns.ts";
@@ -37,7 +37,7 @@ export class Expander {
   readonly store: Store;
   /** The maximum number of states to store. */
   limit = Infinity;
-  /** Whether to keep expanding and checking states once the limit rejects their successors. */
+  /** Whether to keep expanding and checking stored states once the state limit admits no more. */
   continuesAtLimit = false;
   /** Whether the state limit has rejected a new state. */
   refused = false;
@@ -129,8 +129,9 @@ export class Expander {
   }
 
   /**
-   * Handles a column overflow during a state's expansion: drops its successors from the batch and
-   * the duplicate filter, flushes those of earlier states, and repacks. The state is then retried.
+   * Handles an id that outgrows its bit field while a state is expanded: drops the state's
+   * successors from the batch and the duplicate filter, flushes those of earlier states, and
+   * repacks all states. The expansion is then retried.
    */
   #retryAfterOverflow(): void {
     this.#batch.rollBackRow();
@@ -178,7 +179,7 @@ export class Expander {
     return this.#stop !== null;
   }
 
-  /** Flushes the pending batch, then repacks all states with more bits for overflowing columns. */
+  /** Stores pending successors, then repacks all states with more bits for fields that overflow. */
   widen(): void {
     this.#symmetry?.closeAll();
     if (!this.#walker.needsWiderRows) return;

@@ -1,7 +1,7 @@
 /**
- * Coverage counters of one inner loop: the number of states that used each transition list or
- * passed each gate (a guard on the environment). They are added to the coverage when lists are
- * evicted, and when the search pauses or ends.
+ * Coverage counters of one successor generator: the number of states that used each memoised list
+ * of transitions, or satisfied each guard on budgets, links or crashes. They are added to the
+ * coverage statistics when lists are evicted, and when the search pauses or ends.
  */
 import { grown } from "../../base/memory/byte-table.ts";
 import { isEnabled } from "../states/enabled.ts";
@@ -10,9 +10,12 @@ import type { Tables } from "../states/tables.ts";
 
 export class RowCounts {
   readonly #tables: Tables;
-  /** The number of states per list or gate counter. The inner loop increments those of lists. */
+  /**
+   * Coverage counters: the number of states that used each transition list (incremented by the
+   * search's inner loop) or satisfied each guard.
+   */
   rows = new Int32Array(64);
-  /** The counters of the gates (guards) passed in the current state, and their number. */
+  /** The coverage counters of the guards that hold in the current state, and their number. */
   #passes = new Int32Array(64);
   passed = 0;
 
@@ -26,19 +29,25 @@ export class RowCounts {
     if (counters > this.rows.length) this.rows = grown(this.rows, counters);
   }
 
-  /** Records that an action passed its gate (guard); counted once the state is fully expanded. */
+  /**
+   * Records that an action's guard holds; counted for coverage once the state is fully expanded.
+   */
   pass(counter: number): void {
     if (this.passed === this.#passes.length) this.#passes = grown(this.#passes, this.passed + 1);
     this.#passes[this.passed++] = counter;
   }
 
-  /** Commits the counts of passed gates (guards). Call it when a state is fully expanded. */
+  /**
+   * Counts the guards that held in a state for coverage. Call it when the state is fully expanded.
+   */
   countPasses(): void {
     for (let at = 0; at < this.passed; at++) this.rows[this.#passes[at]!]!++;
     this.passed = 0;
   }
 
-  /** Rolls back the use counts of the first `places` transition lists of a half-expanded state. */
+  /**
+   * Rolls back a half-expanded state's coverage counts, for its first `places` transition lists.
+   */
   abandon(columns: readonly number[], places: number): void {
     const { lists } = this.#tables;
     for (let place = 0; place < places; place++)

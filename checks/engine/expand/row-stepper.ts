@@ -1,6 +1,7 @@
 /**
- * The slow path of the inner loop: derives missing transition lists, and applies an action's
- * effects outside the acting node: on the environment, the history variable and other inboxes.
+ * The slow path of successor generation: derives missing transition lists, and applies an action's
+ * effects outside the acting node: on shared state such as fault budgets, the history variable and
+ * other inboxes.
  */
 import { FORBIDDEN } from "../memos/environment.ts";
 import type { Batch } from "../store/batch.ts";
@@ -22,10 +23,12 @@ import {
 import { subjectOf } from "../../semantics/actions.ts";
 import { NONE } from "../../semantics/network/events.ts";
 
-/** Sentinel returned instead of an id when a column has outgrown its bit width. */
+/** Sentinel returned instead of an id that does not fit its bit field in the packed state. */
 export const OVERFLOW = -1;
 
-/** The result of applying an action: done, disabled by its guard, or a column overflowed. */
+/**
+ * The result of applying an action: done, disabled by its guard, or an id outgrew its bit field.
+ */
 export const Change = { done: 0, forbidden: 1, overflow: 2 } as const;
 export type Change = (typeof Change)[keyof typeof Change];
 
@@ -40,10 +43,12 @@ export class RowStepper {
   readonly #columns: Columns;
   readonly #store: Store;
   readonly #batch: Batch;
-  /** Whether a column has outgrown its bit width since states were last repacked. */
+  /**
+   * Whether an id has outgrown its bit field in the packed states since they were last repacked.
+   */
   hasOverflowed = false;
   readonly #counts: RowCounts;
-  /** Cache of the nodes' local states in the state `#unpacked`, for joint steps. */
+  /** Cache of the nodes' local states in the state `#unpacked`, for multi-node atomic steps. */
   readonly #locals: Int32Array;
   #unpacked = -1;
   /** Whether the expansion of the latest state was aborted half-way. */
@@ -91,8 +96,8 @@ export class RowStepper {
   }
 
   /**
-   * Completes the successor at offset `to` of the batch, in which only the acting node has changed
-   * so far: applies the gate (guard on the environment), the history variable and the sends.
+   * Completes the successor state at offset `to` of the batch, in which only the acting node has
+   * changed so far: applies the guarded update of shared state, the history update and the sends.
    */
   follow(pool: Int32Array, entry: number, to: number, row: number): Change {
     // phase: successors
@@ -119,14 +124,14 @@ export class RowStepper {
     return Change.done;
   }
 
-  /** Returns the receiver's cell (state and inbox) after a send, or `OVERFLOW`. */
+  /** Returns the id of the receiver's state and inbox after a send, or `OVERFLOW`. */
   #send(receiver: number, envelope: number, cell: number): number {
     // phase: other
     const after = this.#tables.sending.send(envelope, cell);
     return this.#overflows(receiver) ? OVERFLOW : after;
   }
 
-  /** Evaluates an action's gate (guard), applies a joint step, and updates the history variable. */
+  /** Evaluates an action's guard, applies any multi-node step, and updates the history variable. */
   #pass(pool: Int32Array, entry: number, to: number, row: number): Change {
     const { environment, history, steps } = this.#tables;
     const flags = pool[entry]!;
@@ -137,7 +142,7 @@ export class RowStepper {
       const gate = pool[entry + GATE]!;
       let effect: JointEffect | null = null;
       if ((flags & JOINT) !== 0) {
-        // A joint step consumes its budget only if all its nodes can take the step.
+        // A multi-node atomic step consumes its budget only if all its nodes can take the step.
         effect = this.#tables.joint.take(subjectOf(pool[entry + 3]!), this.#localsOf(row));
         if (effect === null) return Change.forbidden;
       }
@@ -211,7 +216,9 @@ export class RowStepper {
     if (pool.top > pool.softLimit) pool.growOrEvict(row);
   }
 
-  /** Rolls back the use counts of a state's first `places` transition lists. Returns `row`. */
+  /**
+   * Rolls back the coverage counts of a state's first `places` transition lists. Returns the state.
+   */
   abandon(row: number, places: number): number {
     this.hasAbandonedRow = true;
     this.#counts.abandon(this.#store.columns(row), places);
@@ -243,7 +250,7 @@ export class RowStepper {
     return (this.#batch.items[to + word[column]!]! >>> shift[column]!) & mask[column]!;
   }
 
-  /** Adds a delta to one column of a packed successor; returns false if the column overflows. */
+  /** Adds a delta to one bit field of a packed successor state; returns false on overflow. */
   #move(to: number, column: number, change: number): boolean {
     const { word, shift } = this.#store.layout;
     this.#batch.items[to + word[column]!]! += change << shift[column]!;
@@ -253,7 +260,7 @@ export class RowStepper {
   #overflows(column: number): boolean {
     const { symmetry } = this.#tables;
     const { layout } = this.#store;
-    // Under symmetry, interning a new id also interns its images, which can overflow any column.
+    // Symmetry reduction also interns a new id's permuted images, so any bit field can overflow.
     const overflows =
       symmetry !== null && symmetry.close(column)
         ? this.#columns.overflow(layout)

@@ -1,6 +1,6 @@
 /**
- * A successor generator: the inner loop with its buffers and counters. The search and the edge
- * reader each have one; the memo tables and the state store are shared.
+ * A successor generator with its buffers and counters. The search has one, and so does the code
+ * that recomputes edges of the state graph; they share the memo tables and the stored states.
  */
 import { Batch } from "../store/batch.ts";
 import { Columns } from "../states/columns.ts";
@@ -49,12 +49,14 @@ export class RowWalker implements Walk {
     return walk.rows(from, to);
   }
 
-  /** Whether a column of the packed states has too few bits for the ids interned so far. */
+  /** Whether a component of the packed states has too few bits for the ids interned so far. */
   get needsWiderRows(): boolean {
     return this.#columns.overflow(this.#store.layout);
   }
 
-  /** Switches to the store's current bit layout. Call it only when the batch is empty. */
+  /**
+   * Switches to the current bit layout of packed states. Call it only with no successors buffered.
+   */
   adopt(): void {
     if (this.#layout === this.#store.layout) return;
     this.#layout = this.#store.layout;

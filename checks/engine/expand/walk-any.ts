@@ -1,6 +1,6 @@
 /**
- * The inner loop for states of any width, which builds each successor directly in the batch. It
- * behaves exactly like `walk-two.ts`, and also handles the lists of traitors' forged messages.
+ * Generates successors for packed states of any width, directly in the output buffer. It behaves
+ * exactly like the two-word version, `walk-two.ts`, and also handles traitors' forged messages.
  */
 import { BATCH, FILTER_BITS } from "../store/batch.ts";
 import { hashRow } from "../../base/memory/hash.ts";
@@ -29,8 +29,8 @@ export class WalkAny implements Walk {
   }
 
   /**
-   * Expands one state. Returns the number of transition lists begun if it had to stop, or the
-   * number of lists plus one if it finished.
+   * Generates a state's successors from its memoised transition lists. Returns the number of lists
+   * begun if it had to stop, or the number of lists plus one if it finished.
    */
   #row(row: number): number {
     const { lists: memo, store, batch, counts, stepper, pace } = this.#sources;
@@ -94,7 +94,7 @@ export class WalkAny implements Walk {
     const { items, filter } = batch;
     const hash = hashRow(items, to, words);
     const at = (hash >>> (32 - FILTER_BITS)) * words;
-    // Duplicates need their hash too: they stay in the batch when filtering is off.
+    // Duplicate states need their hash too: they stay buffered when duplicate filtering is off.
     items[to + words] = hash;
     let w = 0;
     while (w < words && filter[at + w] === items[to + w]) w++;

@@ -58,7 +58,7 @@ export const checkAlwaysPossible = async (
       marks[row] = TRUNCATED;
       if (firstBlocked < 0) firstBlocked = row;
     }
-  // Needed even if no state is marked truncated: a search limit leaves edges to unstored states.
+  // Propagate even if no state is marked truncated: a search limit leaves edges to unstored states.
   await propagateBackwards(TRUNCATED);
   const row = marks.indexOf(0);
   if (row < 0)

@@ -11,7 +11,7 @@ import type { UnreachableGoalReport } from "../../results/trace.ts";
 import type { Search } from "../search/search.ts";
 import { componentsOf } from "../../base/scc.ts";
 
-/** The maximum number of states explored for each part of the explanation. */
+/** The maximum number of states explored by each search that explains why a goal is unreachable. */
 const MAX_STATES = 5_000;
 
 /** @param path from an initial state to the first state from which the goal is unreachable. */

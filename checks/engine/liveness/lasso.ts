@@ -140,7 +140,9 @@ const fairCycleFrom = (
   return loop.map(({ action, number }) => ({ action, number }));
 };
 
-/** BFS for the shortest path whose last step has a positive gain; ties go to the largest gain. */
+/**
+ * BFS for the shortest path whose last step scores above 0 in `gainOf`; ties go to the top score.
+ */
 const shortestPath = (
   from: number,
   stepsAt: (row: number) => readonly ClassifiedStep[],

@@ -1,6 +1,6 @@
 /**
- * Finds the timers and joint steps that are disabled only by an exhausted action limit. A run that
- * stutters or cycles only for that reason is no counterexample to a liveness property.
+ * Finds the timers and multi-node steps that are disabled only by an exhausted action limit. A run
+ * that stutters or cycles only for that reason is no counterexample to a liveness property.
  */
 import { InvalidModel } from "../../base/errors.ts";
 import { actionOf, kindOf, subjectOf, type Action } from "../../semantics/actions.ts";
@@ -13,9 +13,9 @@ import { NONE } from "../../semantics/network/events.ts";
 
 export class LimitBlockedActions {
   readonly #tables: Tables;
-  /** The budget indices of the limits on fair timers and fair joint steps. */
+  /** The budget indices of the limits on fair timers and fair multi-node steps. */
   readonly #pools: ReadonlySet<number>;
-  /** Memo by environment id: whether the limit of any fair action is exhausted. */
+  /** Whether any fair action has used up its budget, memoised by the id of the shared state. */
   readonly #isExhausted: boolean[] = [];
   readonly #mayLose: boolean;
 
@@ -59,13 +59,14 @@ export class LimitBlockedActions {
       for (const entry of entriesOf(lists.pool.words, lists.listAt(node, columns))) {
         if (kindOf(entry.action) !== "timer" || entry.gate === null) continue;
         if (!environment.isShutBy(columns[cells.length]!, entry.gate, this.#pools)) continue;
-        // A transition entry without a step stands for a rule that throws; assume it changes state.
+        // A transition without a memoised result stands for a rule that throws; assume it changes
+        // state.
         if (entry.step === NONE || this.#changes(columns, node, entry))
           yield { kind: "timer", node, subject: subjectOf(entry.action) };
       }
   }
 
-  /** Transition lists omit joint steps whose limit is exhausted, so they are enumerated here. */
+  /** Enumerates multi-node steps directly: memoised transitions omit those with no budget left. */
   *#jointSteps(columns: readonly number[]): Generator<Action> {
     const { cells, environment, instance } = this.#tables;
     const env = cells.length;

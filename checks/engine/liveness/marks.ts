@@ -76,17 +76,17 @@ export class LivenessMarks {
       this.#marks[row] = (this.#marks[row]! & ~Mark.reachesCycle) | Mark.truncated;
   }
 
-  /** Whether a state has all the given marks; false for an unstored state (index -1). */
+  /** Whether a state has all the given liveness flags; false for an unstored state (index -1). */
   has(row: number, marks: number): boolean {
     return row >= 0 && (this.#marks[row]! & marks) === marks;
   }
 
-  /** Whether any state has at least one of the given marks. */
+  /** Whether any state has at least one of the given liveness flags. */
   hasAny(marks: number): boolean {
     return this.#marks.some((known) => (known & marks) !== 0);
   }
 
-  /** Returns the first state that has all the given marks and satisfies the predicate, or -1. */
+  /** Returns the first state that has all the given flags and satisfies the predicate, or -1. */
   find(marks: number, predicate: (row: number) => boolean = () => true): number {
     for (const row of this.rowsWith(marks)) if (predicate(row)) return row;
     return -1;

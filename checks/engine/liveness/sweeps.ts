@@ -10,9 +10,11 @@ export type IsOver = () => Promise<boolean>;
 export const ROWS_APART = 64;
 
 export interface Visitor {
-  /** Whether to visit a state in the current pass. */
+  /** Whether to visit a state in the current pass of the fixpoint iteration. */
   readonly shouldVisit: (row: number) => boolean;
-  /** Visits a state; returns whether it changed a mark on which other visits depend. */
+  /**
+   * Visits a state in a fixpoint pass; returns whether it changed a flag that other visits read.
+   */
   readonly visit: (row: number, edges: Edges) => boolean;
 }
 
@@ -49,7 +51,7 @@ const visitBlock = (
   for (let row = from; row < to; row++) if (shouldVisit(row)) rows.push(row);
   const [lowest, highest] = [rows[0], rows.at(-1)];
   if (lowest === undefined || highest === undefined) return false;
-  // Reading a whole range of states pays off only if most of them are visited.
+  // Computing the edges of a whole range of states pays off only if most of them are visited.
   const isDense = 2 * rows.length > highest - lowest;
   if (isDown) rows.reverse();
   let hasChanged = false;

@@ -22,7 +22,7 @@ export class CellTable {
   readonly #envelopes: EnvelopeTable;
   readonly #inboxes = new ByteTable();
   /**
-   * In rounds: the number of leading entries of each inbox that are signatures known to traitors.
+   * In synchronous rounds: how many leading items of each inbox are signatures known to traitors.
    */
   readonly #known: number[] = [];
   readonly #entered = new PairMap();
@@ -32,7 +32,9 @@ export class CellTable {
   readonly #loyalties: readonly Loyalty[];
   readonly #resetsLinks: boolean;
   readonly #isObsolete: ObsoleteFilter | null;
-  /** Each cell's local state id, traitor set and up flag, packed into one integer. */
+  /**
+   * By id of a node's state and inbox: its local state id, traitor set and up flag, in one integer.
+   */
   #packedStates = new Int32Array(64);
   #inbox = new Int32Array(64);
   #size = 0;
@@ -73,7 +75,7 @@ export class CellTable {
   /** Returns the intern id of a node's inbox; 0 is the empty inbox. */
   inbox = (cell: number): number => this.#inbox[cell]!;
 
-  /** Interns a cell (a node's state and inbox), and returns its id. @throws OutOfMemory */
+  /** Interns a node's state together with its inbox, and returns the id. @throws OutOfMemory */
   intern(local: number, inbox: number, up: boolean, coalition = 0): number {
     const packedState = 2 * (local * this.#coalitions + coalition) + (up ? 1 : 0);
     if (packedState > 0x7fff_ffff)
@@ -110,7 +112,7 @@ export class CellTable {
     return this.#allIn(inbox).subarray(this.#known[inbox]);
   }
 
-  /** In rounds: the signed values that traitors can use in messages, as a temporary array view. */
+  /** In synchronous rounds: the signed values that traitors can use, as a temporary array view. */
   knownIn(inbox: number): Int32Array {
     return this.#allIn(inbox).subarray(0, this.#known[inbox]);
   }
@@ -121,8 +123,8 @@ export class CellTable {
   }
 
   /**
-   * Returns the receiver's cell (state and inbox) after a send. A crashed node receives the message
-   * after its restart, unless links are reset. Messages to a stateless traitor are dropped.
+   * Returns the id of the receiver's state and inbox after a send. A crashed node receives the
+   * message after its restart, unless links are reset. Messages to a stateless traitor are dropped.
    */
   send(cell: number, envelope: number): number {
     if (this.isStateless(this.coalition(cell))) return cell;

@@ -1,6 +1,7 @@
 /**
  * Action coverage: how often each kind of action was taken at each node, and how often each rule
- * fired. It is computed from the inner loop's use counts of transition lists and gates (guards).
+ * fired. It is computed from how many states used each memoised transition list or passed each
+ * guard.
  */
 import { isPreceding } from "../../model/before-message.ts";
 import type { Instance } from "../../model/instance.ts";

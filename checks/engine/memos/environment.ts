@@ -1,20 +1,22 @@
 /**
- * The environment: the part of a global state that belongs to no node. It holds the remaining
- * budgets, the partitioned links, the crashed nodes (if another node's rule can depend on them),
- * and the signatures that traitors know. Actions test and update it only through gates (guarded
- * updates), so a node's transition list does not depend on it.
+ * The environment, or shared state: the part of a global state that belongs to no node. It holds
+ * the remaining budgets, the partitioned links, the crashed nodes (if another node's rule can
+ * depend on them), and the signatures that traitors know. Actions test and update it only through
+ * gates (guarded updates), so a node's transition list does not depend on it.
  */
 import type { InvalidModel } from "../../base/errors.ts";
 import { grown } from "../../base/memory/byte-table.ts";
 
-/** Sentinel returned instead of an environment id when an action's gate (guard) is false. */
+/** Sentinel returned instead of the next shared state's id when an action's guard is false. */
 export const FORBIDDEN = -1;
 /** Sentinel in the memo table: not computed yet. */
 const UNKNOWN = -2;
-/** Sentinel in the memo table: the guard holds, but the next environment is not interned yet. */
+/** Sentinel in the memo table: the guard holds, but the resulting shared state has no id yet. */
 const OPEN = -3;
 
-/** An action's precondition on the environment (budgets, links, crashes), and its effect on it. */
+/**
+ * An action's guard on the shared state (budgets, links, crashes), and its update of that state.
+ */
 export interface Gate {
   /** The indices of the budgets that the action decrements; each must be positive. */
   readonly spends?: readonly number[];
@@ -51,11 +53,12 @@ export class Environment {
   readonly #known: EnvironmentState[] = [];
   readonly #numbers = new Map<string, number>();
   readonly #gates: Gate[] = [];
-  /** For each gate (guard), a rule's deferred error, thrown if the guard ever holds. */
+  /** For each guard, the deferred error of the rule behind it, thrown if the guard ever holds. */
   readonly #errors: (InvalidModel | undefined)[] = [];
   readonly #gateNumbers = new Map<string, number>();
   /**
-   * Memo for each gate: environment id -> next environment id, `FORBIDDEN`, `OPEN` or `UNKNOWN`.
+   * Memo for each guarded update: id of the shared state (budgets, links, crashes) -> its next id,
+   * or the sentinel `FORBIDDEN`, `OPEN` or `UNKNOWN`.
    */
   readonly #next: Int32Array[] = [];
   readonly #spent = new Set<number>();
@@ -66,7 +69,7 @@ export class Environment {
     this.intern(start);
   }
 
-  /** The number of interned environments; id 0 is the initial one. */
+  /** The number of distinct shared states (budgets, links, crashes); id 0 is the initial one. */
   get size(): number {
     return this.#known.length;
   }
@@ -81,7 +84,7 @@ export class Environment {
   }
 
   /**
-   * Interns a gate (a guarded update of the environment), and returns its id.
+   * Interns a guarded update of the shared state (budgets, links, crashes), and returns its id.
    * @param error the guarded rule's error, thrown only if the guard holds. A rule that fails only
    * after its budget is exhausted never runs, so it does not make the model invalid.
    */
@@ -95,7 +98,7 @@ export class Environment {
     return this.#gates.push(gate) - 1;
   }
 
-  /** Applies a gate (guarded update): the next environment, or `FORBIDDEN`. @throws InvalidModel */
+  /** Applies a guarded update to the shared state; `FORBIDDEN` if disabled. @throws InvalidModel */
   pass(environment: number, gate: number): number {
     const known = this.#lookUp(environment, gate);
     if (known !== OPEN) return known;
@@ -107,17 +110,17 @@ export class Environment {
     return next;
   }
 
-  /** Returns the environment after traitors have learnt some signed values. */
+  /** Adds signed values to the traitors' knowledge, and returns the id of the new shared state. */
   learn(environment: number, learns: readonly number[]): number {
     return learns.length === 0 ? environment : this.pass(environment, this.gate({ learns }));
   }
 
-  /** Whether a gate's guard holds. Consumes no budget. @throws InvalidModel */
+  /** Whether an action's guard holds. Consumes no budget. @throws InvalidModel */
   isOpen(environment: number, gate: number): boolean {
     return this.#lookUp(environment, gate) !== FORBIDDEN;
   }
 
-  /** Whether a gate's guard is false only because one of the given budgets is exhausted. */
+  /** Whether an action's guard is false only because one of the given budgets is exhausted. */
   isShutBy(environment: number, gate: number, pools: ReadonlySet<number>): boolean {
     if (this.isOpen(environment, gate)) return false;
     const now = this.#known[environment]!;
@@ -150,7 +153,7 @@ export class Environment {
   }
 }
 
-/** Applies a gate (guarded update) to the environment; returns null if its guard is false. */
+/** Applies a guarded update to budgets, links and crashes; returns null if its guard is false. */
 const throughGate = (now: EnvironmentState, gate: Gate): EnvironmentState | null => {
   const { spends = [], open = [], isUp, goesDown, comesUp, cuts, heals } = gate;
   if (!hasReason(now, gate)) return null;

@@ -1,6 +1,6 @@
 /**
- * The history variable: ghost state that recorders update at each step, and that only properties
- * read. Recorders are pure functions, so they are memoised.
+ * The history variable: ghost state that is updated at each step, and that only properties read.
+ * The model's update functions are pure, so they are memoised.
  */
 import type { Recorder } from "../../../models/language/protocol.ts";
 import { InvalidModel, type DefectLocation } from "../../base/errors.ts";
@@ -32,10 +32,12 @@ export class History {
   readonly #steps: StepMemo;
   readonly #codec: Codec | null;
   readonly #known = new ByteTable();
-  /** Cache of decoded history values, since recorders often run on the same value. */
+  /**
+   * Cache of the history variable's decoded values, since updates often start from the same one.
+   */
   readonly #values = new Map<number, object>();
   readonly #next = new PairMap();
-  /** Memo: (history id, effect of a joint step) -> next history id. */
+  /** Memo: (history variable's id, effect of a multi-node step) -> its next id. */
   readonly #nextJoint = new PairMap();
   readonly #isJoint: ReadonlySet<JointStep>;
   readonly #sample = new Sample<{
@@ -103,7 +105,7 @@ export class History {
     return next;
   }
 
-  /** Returns the id of the history variable's value after a joint step. @throws InvalidModel */
+  /** Returns the history variable's value id after a multi-node step. @throws InvalidModel */
   afterJoint(history: number, effect: JointEffect): number {
     if (!this.#isJoint.has(effect.step)) return history;
     const known = this.#nextJoint.get(history, effect.id);

@@ -11,13 +11,13 @@ const OPEN = 1;
 const SHUT = 2;
 
 export class JointGuards {
-  /** Called after each new memo entry. */
+  /** Called whenever a multi-node step's guard is evaluated on a new local state. */
   onInput: ((number: number, local: number) => void) | null = null;
   readonly #instance: Instance;
   readonly #steps: StepMemo;
   /**
-   * For each joint step, by its initiator's local state: 0 (unknown), `OPEN` or `SHUT`. Steps that
-   * differ only in their partners share an entry.
+   * Memo of whether a node can initiate each multi-node step, by its local state: 0 (unknown),
+   * `OPEN` or `SHUT`. Steps that differ only in their partners share an entry.
    */
   readonly #known: { results: Int32Array }[] = [];
 
@@ -31,7 +31,10 @@ export class JointGuards {
     }
   }
 
-  /** @param number index of the step in `instance.joint`. @throws InvalidModel */
+  /**
+   * @param number index of the multi-node step in `instance.joint`.
+   * @throws InvalidModel
+   */
   isShut(number: number, local: number): boolean {
     const { results } = this.#known[number]!;
     const known = local < results.length ? results[local]! : 0;

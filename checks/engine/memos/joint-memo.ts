@@ -15,7 +15,7 @@ import { SAMPLE_SIZE, Sample } from "./sample.ts";
 import type { StepMemo } from "./steps.ts";
 import { charge, RULE_COST } from "./work-meter.ts";
 
-/** The effect of a joint step: its participants' local states before and after, and their sends. */
+/** The effect of a multi-node atomic step: the nodes' states before and after, and their sends. */
 export interface JointEffect {
   /** A unique id, used as a memo key. */
   readonly id: number;
@@ -46,7 +46,7 @@ interface SampledRun {
 export class JointMemo {
   readonly #sources: Sources;
   readonly guards: JointGuards;
-  /** The messages sent by joint steps that change no local state. */
+  /** The messages sent by multi-node steps that change no local state. */
   readonly bareSends = new Set<number>();
   /** Called after each new memo entry, with the local states of the step's participants. */
   onInput:
@@ -68,14 +68,16 @@ export class JointMemo {
     this.guards = new JointGuards(instance, steps);
   }
 
-  /** Returns a node's local state id for `take`; -1 if the node is down or a traitor. */
+  /**
+   * Returns a node's local state id, as input to multi-node steps; -1 if it is down or a traitor.
+   */
   localOf(node: number, cell: number): number {
     const table = this.#sources.cells[node]!;
     return table.isUp(cell) && table.isLoyal(cell) ? table.local(cell) : -1;
   }
 
   /**
-   * Returns the effect of a joint step in a global state; null if it is not enabled.
+   * Returns the effect of a multi-node atomic step in a global state; null if it is not enabled.
    * @param number index of the step in `instance.joint`.
    * @param locals the result of `localOf` for each node.
    */

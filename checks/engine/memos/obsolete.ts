@@ -46,7 +46,7 @@ export class ObsoleteMessages {
   hasDropped = false;
   readonly #sources: Sources;
   readonly #declarations: readonly Declaration[];
-  /** For each node, its state changes by joint steps, which the step memo does not record. */
+  /** Each node's state changes by multi-node steps, which the memo of single-node steps lacks. */
   readonly #joint: readonly Map<string, Change>[];
 
   constructor(sources: Sources) {
@@ -74,7 +74,10 @@ export class ObsoleteMessages {
     return (local, envelope) => results.get(tag(envelope))?.result(local, envelope) === "obsolete";
   }
 
-  /** Records a state change by a joint step, since `verify` needs all steps of a node. */
+  /**
+   * Records a state change by a multi-node step: checking that obsolete messages stay obsolete
+   * needs all steps of a node.
+   */
   noteJoint(node: number, change: Change): void {
     if (this.#declarations.length > 0)
       this.#joint[node]!.set(`${change.before},${change.after}`, change);
@@ -108,7 +111,7 @@ export class ObsoleteMessages {
       let version: number;
       do {
         version = results.version;
-        // Messages that agree in all fields read so far are equivalent: check one representative.
+        // Messages that agree in all fields that the model has read are equivalent: check only one.
         const messages = distinct(own, results.rightClass);
         this.#expectDeclined(declaration, locals, messages);
         this.#expectLasting(declaration, messages);

@@ -47,8 +47,10 @@ export class Repeats {
   #numerous = 0;
 
   /**
-   * @param isNumerous whether such calls can dominate the search time, as joint steps, recorders
-   * and rules in rounds do. Those are sampled; all others are rerun, which costs a few percent.
+   * Whether to rerun the next call of protocol code, to detect nondeterminism.
+   * @param isNumerous whether such calls can dominate the search time, as multi-node steps, history
+   * updates and rules in synchronous rounds do. Those are sampled; all others are rerun, which
+   * costs a few percent.
    */
   takesNext(isNumerous: boolean): boolean {
     const takes =

@@ -4,7 +4,7 @@ import { grown } from "../../base/memory/byte-table.ts";
 import type { CellTable } from "./cells.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 
-/** The direct-indexed send tables cover only cell (state and inbox) ids below this bound. */
+/** The direct-indexed memos of sends cover only receiver (state, inbox) ids below this bound. */
 const DIRECT_CELLS = 2 ** 17;
 /** The maximum total size of the direct-indexed tables, in words. Other sends use a cache. */
 const DIRECT_WORDS = 2 ** 25;
@@ -20,10 +20,13 @@ interface Sources {
 }
 
 export class SendMemo {
-  /** Direct-indexed memo by message and receiver's cell id: the next cell id, or -1 if unknown. */
+  /** Memo of sends, by message and receiver's (state, inbox) id: the next id, or -1 if unknown. */
   readonly direct: Int32Array[] = [];
   #directWords = 0;
-  /** Direct-mapped cache for sends outside the tables. Entries: envelope + 1, cell, next cell. */
+  /**
+   * Direct-mapped cache for sends that the direct-indexed memos do not cover. Each entry holds
+   * message id + 1, then the receiver's (state, inbox) id before and after.
+   */
   #cache: Int32Array | null = null;
   readonly #sources: Sources;
 
@@ -31,7 +34,7 @@ export class SendMemo {
     this.#sources = sources;
   }
 
-  /** Returns the receiver's cell (state and inbox) after a message is sent to it. */
+  /** Returns the id of the receiver's state and inbox after a message is sent to it. */
   send(envelope: number, cell: number): number {
     const { instance, envelopes } = this.#sources;
     const cells = this.#sources.cells[envelopes.receiver(envelope)]!;
@@ -44,7 +47,9 @@ export class SendMemo {
     return table[cell]!;
   }
 
-  /** Whether a message's direct-indexed table covers a cell id, growing it if the limits allow. */
+  /**
+   * Whether a message's memo table covers a receiver's state id, growing it if the limits allow.
+   */
   #hasTable(envelope: number, cell: number): boolean {
     const table = this.direct[envelope]!;
     if (cell < table.length) return true;

@@ -27,7 +27,7 @@ import { charge, RULE_COST } from "./work-meter.ts";
 const KEPT_STATES = 1 << 12;
 
 export class StepMemo {
-  /** Called after each new memo entry. */
+  /** Called whenever a rule's result is memoised for a new local state and event. */
   onInput: ((node: number, local: number, event: number) => void) | null = null;
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;

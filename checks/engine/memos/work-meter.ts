@@ -4,7 +4,7 @@
  */
 import { Interrupted } from "../../base/errors.ts";
 
-/** The work of one rule call, in units of one partial result of a round's turn. */
+/** The cost of a rule call, where a partial result of a node's synchronous round costs 1. */
 export const RULE_COST = 1 << 6;
 /** The work between two limit checks. */
 const WORK_APART = 1 << 13;
@@ -18,7 +18,7 @@ export interface WorkMeter {
 
 let running: WorkMeter | null = null;
 
-/** Runs synchronous code, and charges the memo misses in it to a meter. */
+/** Runs synchronous code, and charges its work to a meter that checks the search limits. */
 export const metered = <T>(meter: WorkMeter | null, run: () => T): T => {
   const outer = running;
   running = meter;
@@ -29,7 +29,7 @@ export const metered = <T>(meter: WorkMeter | null, run: () => T): T => {
   }
 };
 
-/** @throws Interrupted if the running meter has reached a limit. */
+/** Counts work towards the next check of the search limits. @throws Interrupted at a limit. */
 export const charge = (work: number): void => {
   if (running === null || (running.work += work) < WORK_APART) return;
   running.work = 0;

@@ -38,7 +38,7 @@ export const verifyCountedVotes = async (
   const simulations = counting.map(
     (node) => new VoteSimulation(tables, node, properties, exclusive),
   );
-  /** The worklist of state pairs, bucketed by the number of votes received. */
+  /** The worklist of (reduced, concrete) state pairs, bucketed by the number of votes received. */
   const buckets: { readonly at: number; readonly pair: Pair }[][] = [];
   const seen = new Set<string>();
   const add = (at: number, pair: Pair): void => {

@@ -7,10 +7,7 @@ import { groupedBy } from "../../base/grouped.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { JointStep } from "../../model/joint-steps.ts";
 
-/**
- * Returns the names of joint steps that are never enabled, unless the scenario lists them as
- * `unused`.
- */
+/** Names the multi-node steps that are never enabled, except those declared as `unused`. */
 export const stoppedSteps = (instance: Instance): readonly string[] => {
   const { nodes, apart, partitions } = instance;
   const isStopped = (traitors: ReadonlySet<number>) => (step: JointStep) =>
@@ -23,7 +20,7 @@ export const stoppedSteps = (instance: Instance): readonly string[] => {
   );
 };
 
-/** Returns the names of joint steps that need all their partners, one of which may be faulty. */
+/** Names the multi-node steps that need all their partners, one of which may be faulty. */
 export const stoppableSteps = (instance: Instance): readonly string[] => {
   const { nodes, apart, partitions, traitors } = instance;
   const mayBeDown = ({ startsDown, faults: { crash, crashMidStep, powerLoss } }: Node): boolean =>

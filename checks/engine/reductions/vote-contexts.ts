@@ -20,7 +20,9 @@ export interface SentVotes {
 
 /** The events that the search tried in one local state of a node. */
 export interface Events {
-  /** Events other than counted votes, whose effect may depend on the votes that the node holds. */
+  /**
+   * Events other than vote deliveries; their effect may depend on the votes that the node holds.
+   */
   readonly others: readonly number[];
   /** One representative vote for each value that can be voted for. */
   readonly voteValues: readonly number[];
@@ -29,7 +31,7 @@ export interface Events {
 export class VoteContexts {
   readonly node: Node;
   readonly #tables: Tables;
-  /** The inboxes' votes, keyed by traitor set and local state, then deduplicated by content. */
+  /** The distinct sets of votes seen in the node's inbox, by traitor set and local state. */
   readonly #sent = new Map<string, Map<string, SentVotes>>();
   readonly #tried = new Map<number, number[]>();
   readonly #events = new Map<number, Events>();

@@ -128,7 +128,7 @@ export class VoteSimulation {
   #afterOther(pair: Pair, inboxes: readonly SentVotes[], event: number): readonly Pair[] {
     const { steps } = this.#tables;
     const first = attempt(() => steps.step(this.#node.index, pair.counted, event));
-    // The search finished without this error, so the event is unreachable in this state.
+    // The search never hit this rule error, so the event is unreachable in this state.
     if (first instanceof InvalidModel) return [];
     const step = this.#step(pair, event);
     if (first === NONE && step === NONE) return [];
@@ -217,7 +217,8 @@ export class VoteSimulation {
   }
 
   /**
-   * Yields `first` and its extensions by vote-counting steps, in BFS order, up to `sends` sends.
+   * Yields the step sequence `first` and its extensions by vote-counting steps, in BFS order, as
+   * long as they send at most `sends` messages.
    */
   *#continuations(pair: Pair, sent: SentVotes, first: Steps, sends: number): Generator<Steps> {
     const { steps } = this.#tables;
@@ -272,7 +273,8 @@ export class VoteSimulation {
     const after = (before: number, step: number): number =>
       history.records(step) ? history.after(before, step) : before;
     for (let before = 0; before < this.#histories; before++) {
-      // A history value that never occurs with this step may overflow its schema; tolerate that.
+      // Updating the history variable from a value that never precedes this step may overflow its
+      // schema; tolerate that.
       const [one, other] = [[single], all].map((taken) =>
         attempt(() => taken.reduce(after, before)),
       );

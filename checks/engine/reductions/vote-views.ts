@@ -28,7 +28,10 @@ interface Observer {
 }
 
 export class VoteViews {
-  /** Whether several reduced steps may simulate one: not if intermediate history is observed. */
+  /**
+   * Whether several reduced steps may simulate one concrete step: not if a property could see the
+   * history variable between them.
+   */
   readonly allowsSeveral: boolean;
   readonly #tables: Tables;
   readonly #node: Node;

@@ -1,13 +1,15 @@
-/** Partial results of a node's turn in a synchronous round, deduplicated by effect. */
+/** Partial results of one node's step in a synchronous round, deduplicated by effect. */
 import { isCheaper, openKey, type LieCount } from "../../semantics/adversary/lie-counter.ts";
 
-/** A partial result of a node's turn: its state and sends after the messages read so far. */
+/**
+ * A node's state and sends part-way through a synchronous round, after the messages read so far.
+ */
 export interface Draft {
   readonly local: number;
   readonly sends: readonly number[];
   readonly fires: readonly number[];
   readonly said: readonly number[];
-  /** Whether a rule of a loyal node has fired in this round, in this turn or an earlier one. */
+  /** Whether a rule has fired in this synchronous round, at this or an earlier loyal node. */
   readonly anyRuleFired: boolean;
   readonly lieCount: LieCount;
 }
@@ -22,8 +24,8 @@ export const draftOf = (local: number, anyRuleFired: boolean): Draft => ({
 });
 
 /**
- * A set of partial turn results. Among equivalent ones it keeps the cheapest: by number of lies,
- * then number of events, then insertion order.
+ * A set of partial results of one node's step in a synchronous round. Among equivalent ones it
+ * keeps the cheapest: by number of lies, then number of events, then insertion order.
  */
 export class Drafts {
   readonly #found = new Map<string, Draft>();

@@ -1,6 +1,6 @@
 /**
- * Memoises the effects of a menu (the messages that a traitor can send): (node, local state, menu)
- * -> the step that each message causes.
+ * Memoises the effects of the messages that a traitor can send: (receiver, its local state, list of
+ * messages) -> the step that each message causes.
  */
 import type { Menu } from "../../semantics/adversary/menus.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
@@ -10,7 +10,9 @@ import type { Steps } from "./tables.ts";
 
 export class MenuEffects {
   readonly #steps: Steps;
-  /** Memo for each node: (local state, key of a traitor's message menu) -> index into `#lists`. */
+  /**
+   * Memo per node: (local state, list of forgeable messages) -> index of their effects in `#lists`.
+   */
   readonly #known: readonly PairMap[];
   readonly #lists: Int32Array[] = [];
 

@@ -1,7 +1,7 @@
 /**
- * Enumerates the results of a node's turn in a synchronous round. Messages of loyal senders are
- * fixed; each traitor may send any subset of its menu (the messages that it can forge). Messages
- * without effect are skipped, and choices with equal results are merged.
+ * Enumerates the results of one node's step in a synchronous round. Messages of loyal senders are
+ * fixed; each traitor may send any subset of the messages that it can forge. Messages without
+ * effect are skipped, and choices with equal results are merged.
  */
 import { LieCounter, type LieCount } from "../../semantics/adversary/lie-counter.ts";
 import type { Adversary, Menu, Speaker } from "../../semantics/adversary/menus.ts";
@@ -27,7 +27,7 @@ export interface ReadingSources {
   readonly counting: boolean;
 }
 
-/** The input of one node's turn in a synchronous round. */
+/** The input of one node's step in a synchronous round. */
 export interface TurnInput {
   readonly node: Node;
   readonly traitors: ReadonlySet<number>;
@@ -46,7 +46,7 @@ export class Reader {
     this.#sources = sources;
   }
 
-  /** Returns every distinct result of a node's turn, in a fixed order. */
+  /** Returns every distinct result of one node's step in a synchronous round, in a fixed order. */
   read({ node, traitors, round, messages, known, start }: TurnInput): readonly Draft[] {
     const { instance, envelopes, counting } = this.#sources;
     const isLoyal = !traitors.has(node.index);
@@ -99,8 +99,8 @@ export class Reader {
   }
 
   /**
-   * Branches on each message that a traitor can forge: sent or not. Skips messages that affect no
-   * partial result, unless a loyal node would have sent them.
+   * Branches on each message that a traitor can forge: sent or not. Skips messages that affect the
+   * receiver on no branch, unless a loyal node would have sent them.
    */
   #readMenu(
     node: Node,

@@ -16,7 +16,7 @@ export interface Learning {
   from(traitors: ReadonlySet<number>, sends: readonly number[]): readonly number[];
 }
 
-/** The intern table of one node's cells (local state and inbox). */
+/** The intern table of one node's (local state, inbox) pairs. */
 export interface Cells {
   local(cell: number): number;
   coalition(cell: number): number;

@@ -11,14 +11,16 @@ import { Reader, type ReadingSources } from "./reading.ts";
 import { minRounds } from "../../semantics/rounds/run.ts";
 import type { Cells } from "./tables.ts";
 
-/** One possible result of a node's turn in a synchronous round. */
+/** One possible result of a node's step in a synchronous round. */
 export interface TurnOutcome {
   readonly node: number;
-  /** The node's cell (state and inbox) after its turn. */
+  /** The id of the node's state and inbox after its step in the synchronous round. */
   readonly next: number;
-  /** The messages sent, plus the turn token for the next node unless the run ends. */
+  /**
+   * The messages sent, plus the token that lets the next node take its step, unless the run ends.
+   */
   readonly sends: readonly number[];
-  /** The ids of the rule steps that fired during the turn, in order. */
+  /** The ids of the rule firings in this node's step of the synchronous round, in order. */
   readonly fires: readonly number[];
   /** The messages that the node received from traitors. */
   readonly said: readonly number[];
@@ -36,9 +38,9 @@ export class Turns {
   readonly counting: boolean;
   readonly reader: Reader;
   readonly #sources: TurnSources;
-  /** For each set of traitors, the nodes that take turns in a round, in order. */
+  /** For each set of traitors, the nodes that take a step in each synchronous round, in order. */
   readonly #players: readonly (readonly number[])[];
-  /** Memo of turn results, by node and cell (state and inbox). */
+  /** Memo of the results of each node's step in a synchronous round, by its state and inbox. */
   readonly #known: readonly Map<number, readonly TurnOutcome[]>[];
 
   constructor(sources: TurnSources) {
@@ -53,14 +55,15 @@ export class Turns {
     );
   }
 
-  /** Returns the turn token for the first node in round 0. */
+  /** Returns the token message that lets the first node take its step in synchronous round 0. */
   first(coalition: number): number {
     const { envelopes } = this.#sources;
     return envelopes.internTurn(this.#players[coalition]![0]!, 0, false);
   }
 
   /**
-   * Returns every result of a node's turn, in a fixed order; none unless it holds the turn token.
+   * Returns every result of a node's step in a synchronous round, in a fixed order; none unless the
+   * node is the next to act.
    */
   of(node: Node, cell: number): readonly TurnOutcome[] {
     const known = this.#known[node.index]!;
@@ -70,7 +73,7 @@ export class Turns {
   }
 
   /**
-   * Computes the results of a turn without memoising: the search caches its own transition lists.
+   * Computes a node's possible steps in a synchronous round, unmemoised: the search caches them.
    */
   ofUncached(node: Node, cell: number): readonly TurnOutcome[] {
     const { envelopes, cells, coalitions } = this.#sources;
@@ -108,9 +111,9 @@ export class Turns {
   }
 
   /**
-   * Returns the turn token for the next node, or null if the run ends, which is after a round in
-   * which no rule fired. A run with traitors lasts at least as long as a fault-free one, since they
-   * may have withheld messages.
+   * Returns the token that lets the next node act in a synchronous round, or null if the run ends,
+   * which is after a round in which no rule fired. A run with traitors lasts at least as long as a
+   * fault-free one, since they may have withheld messages.
    */
   #nextTurn(index: number, coalition: number, round: number, anyRuleFired: boolean): number | null {
     const { envelopes, instance, coalitions } = this.#sources;

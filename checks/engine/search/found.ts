@@ -1,5 +1,5 @@
 /**
- * The state graph of a search. States are rows, numbered in BFS order. Edges are not stored, but
+ * The state graph of a search, with states numbered in BFS order. Edges are not stored, but
  * recomputed on demand. The first edges read are cached, so that the many passes of liveness
  * checking compute a small graph only once.
  */
@@ -19,7 +19,7 @@ const MAX_KEPT = 2 ** 20;
 const NO_EDGES: Edges = { to: new Int32Array(0), flags: new Uint8Array(0), begin: 0, end: 0 };
 
 export class FoundStates {
-  /** The initial states, which occupy the first rows of the store in this order. */
+  /** The initial states, which are the first stored states, in this order. */
   starts: readonly Start[] = [];
   /** The index of the first state of each BFS level; the initial states are level 1. */
   readonly levels: number[] = [];
@@ -64,7 +64,7 @@ export class FoundStates {
     return this.outside[lowerBound(this.outside, row)] === row;
   }
 
-  /** Unpacks a state vector: one id per node, then the environment and the history variable. */
+  /** Unpacks a state vector: one id per node, then the shared state and the history variable. */
   columns(row: number): readonly number[] {
     return this.#expander.store.columns(row);
   }
@@ -115,7 +115,7 @@ export class FoundStates {
     return (this.#kept[row] = { ...kept, begin: 0, end: end - begin });
   }
 
-  /** Evaluates a view's predicates on a state; returns a bit mask of those that hold. */
+  /** Evaluates a group of predicates on a state; returns a bit mask of those that hold. */
   holding(view: View, row: number): number {
     return view.holding(this.#expander.store, row);
   }

@@ -92,7 +92,7 @@ export class Search {
   /** Expands one more BFS level after a violation has ended the search; false if none is left. */
   async deepen(watching: Watching): Promise<boolean> {
     if (!this.#canContinue) return false;
-    // Code that read the state graph may have interned ids that need wider columns.
+    // Code that read the state graph may have interned ids that need more bits in packed states.
     this.#withinLimits(() => this.#expander.widen());
     await this.#work(watching, (yieldNow) => this.#expandLevel(yieldNow));
     return true;
@@ -113,7 +113,8 @@ export class Search {
     };
     const { steps, joint, history, obsolete } = this.tables;
     await body(yieldNow);
-    // Verify after a state or depth limit too, since a violation found before it is reported.
+    // Check the model's determinism and `obsolete` declarations after a state or depth limit too,
+    // since a violation found before the limit is reported.
     if (this.stopped === null || this.stopped === "states" || this.stopped === "depth") {
       for (const memo of [steps, joint, history]) memo.rerunSample();
       obsolete.verify(this.tables.symmetry?.generators ?? []);

@@ -20,7 +20,7 @@ export interface ActionMultiset {
 interface Member {
   readonly number: number;
   readonly action: Action;
-  /** The acting node, plus its partners in a joint step; empty for link faults. */
+  /** The acting node, plus its partners in a multi-node step; empty for link faults. */
   readonly nodes: readonly number[];
   readonly values: readonly string[];
 }

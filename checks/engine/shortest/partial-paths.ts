@@ -24,7 +24,7 @@ export interface PartialPath {
 
 /** The number of paths extended between two limit checks. */
 const PATHS_BETWEEN_PAUSES = 64;
-/** The beam width: action multisets kept per level. Each state still keeps at least one. */
+/** The beam width: multisets of actions kept per BFS level, but at least one for each state. */
 const MAX_KEPT = 50_000;
 
 /**
@@ -127,7 +127,8 @@ const ranked = (some: readonly PartialPath[]): readonly PartialPath[] => {
 };
 
 /**
- * Prunes a level to `MAX_KEPT` action multisets: each state keeps an equal share, cheapest first.
+ * Prunes the paths of a BFS level to `MAX_KEPT` multisets of actions: each end state keeps an equal
+ * share, cheapest first.
  */
 const pruned = (some: readonly PartialPath[]): readonly PartialPath[] => {
   const rows = groupedBy(some, ({ row }) => String(row));

@@ -1,11 +1,14 @@
-/** The columns of a state vector: one intern id per node, the environment, the history variable. */
+/**
+ * The components (columns) of a state vector: one intern id for each node, one for the shared state
+ * (budgets, links, crashes), and one for the history variable.
+ */
 import { layoutFor, type Layout } from "../store/layout.ts";
 import type { Tables } from "./tables.ts";
 
 export class Columns {
   readonly #tables: Tables;
   readonly count: number;
-  /** The column indices of the environment and of the history variable. */
+  /** The state-vector indices of the shared state (budgets, links) and the history variable. */
   readonly environment: number;
   readonly history: number;
 
@@ -16,12 +19,12 @@ export class Columns {
     this.count = this.history + 1;
   }
 
-  /** Whether a column of the packed state has more ids than its bit width can hold. */
+  /** Whether a component of the packed state has more ids than its bit width can hold. */
   overflows(column: number, { mask }: Layout): boolean {
     return this.#sizeOf(column) > mask[column]!;
   }
 
-  /** Whether any column of the packed state has more ids than its bit width can hold. */
+  /** Whether any component of the packed state has more ids than its bit width can hold. */
   overflow(layout: Layout): boolean {
     for (let column = 0; column < this.count; column++)
       if (this.overflows(column, layout)) return true;
@@ -32,7 +35,7 @@ export class Columns {
     return layoutFor(this.#sizes(), []);
   }
 
-  /** Returns a bit layout with more bits for the columns that overflow. */
+  /** Returns a layout of packed states with more bits for the components that overflow. */
   widerLayout(layout: Layout): Layout {
     const full = this.#sizes().map((_, column) => this.overflows(column, layout));
     return layoutFor(this.#sizes(), full, layout.words);
@@ -42,7 +45,7 @@ export class Columns {
     return Array.from({ length: this.count }, (_, column) => this.#sizeOf(column));
   }
 
-  /** The number of ids interned so far for a column of the state vector. */
+  /** The number of ids interned so far for a component of the state vector. */
   #sizeOf(column: number): number {
     const { cells, environment, history } = this.#tables;
     if (column === this.environment) return environment.size;

@@ -7,7 +7,7 @@ import { entriesOf } from "../store/entries.ts";
 import { traitorsAct } from "./quiescence.ts";
 import type { Tables } from "./tables.ts";
 
-/** @param columns the state vector: one id per node, the environment and the history variable. */
+/** @param columns the state vector: ids of each node's state, shared state and history variable. */
 export const isDeadlock = (tables: Tables, columns: readonly number[]): boolean => {
   const { lists, envelopes } = tables;
   const isOfTraitor = traitorsAct(tables, columns);
@@ -21,7 +21,7 @@ export const isDeadlock = (tables: Tables, columns: readonly number[]): boolean 
     const { words } = lists.pool;
     for (const entry of entriesOf(words, start))
       if (isLasting(entry.action) && isEnabled(tables, columns, entry)) return false;
-    // No-op actions are stored after the list's entries, and count as enabled too.
+    // Actions that change nothing are stored after the other transitions, and count as enabled too.
     for (let at = words[start + 1]!; at < words[start + 3]!; at += 2)
       if (words[at]! >= 0 && isLasting(words[at]!)) return false;
   }

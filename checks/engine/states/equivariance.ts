@@ -32,7 +32,10 @@ interface UnverifiedCall {
   readonly commutes: (generator: GroupGenerator) => boolean;
 }
 
-/** Symmetry is verified exactly for this many inputs; later for every 16th, without its orbit. */
+/**
+ * Symmetry is verified exactly for this many rule inputs; beyond that only for every 16th, and not
+ * for the rest of its orbit.
+ */
 const MAX_EXACT = 2 ** 21;
 const SAMPLED_EACH = 2 ** 4;
 
@@ -113,9 +116,11 @@ const commutesWith = ({ commutes }: UnverifiedCall, generator: GroupGenerator): 
 class GroupGenerator {
   readonly images: Images;
   readonly #sources: Sources;
-  /** For each node and each of its timers, requests and restarts: the candidates for its image. */
+  /**
+   * For each timer, request and restart of each node: the events that a permutation may map it to.
+   */
   readonly #inputs: readonly (readonly (readonly number[])[])[];
-  /** The index of each joint step's image under the permutation; -1 if it has none. */
+  /** The index of each multi-node step's image under the permutation; -1 if it has none. */
   readonly #joint: ReadonlyMap<JointStep, number>;
 
   constructor(sources: Sources, images: Images) {

@@ -42,7 +42,7 @@ export class Images {
     this.#coalitions = imagesOfSets(sources.coalitions, permutation);
   }
 
-  /** Permutes the value of one state column, and interns it in the column that it maps to. */
+  /** Applies the node permutation to one component of a state vector; returns the image's id. */
   of(column: number, id: number): number {
     const { cells, environment, history } = this.#sources;
     if (column === cells.length) {

@@ -16,7 +16,7 @@ export interface Move extends NumberedAction {
 export const movesIn = (tables: Tables, columns: readonly number[]): readonly Move[] =>
   tables.instance.inRounds ? turnsIn(tables, columns) : actionsIn(tables, columns);
 
-/** In synchronous rounds: returns each possible turn of the node that holds the turn token. */
+/** In synchronous rounds: returns each possible step of the node that is next to act. */
 const turnsIn = (tables: Tables, columns: readonly number[]): readonly Move[] =>
   tables.instance.nodes.flatMap((node) =>
     tables.turns.of(node, columns[node.index]!).map((turn, number) => ({

@@ -18,8 +18,8 @@ export const replayerOf = (
   properties: readonly CheckedProperty[],
 ): Replayer<Path> => {
   const { instance, envelopes, turns } = tables;
-  // With traitors or rounds, the action indices of `replay --path` refer to the lie-counting
-  // tables.
+  // With traitors or synchronous rounds, `replay --path` numbers actions as the search that
+  // minimises lies does.
   const hasNumbers =
     withoutIn(instance).without === undefined &&
     (turns.counting || (!instance.inRounds && instance.traitors === 0));

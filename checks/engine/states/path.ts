@@ -44,7 +44,7 @@ export const continued = (path: Path, taken: readonly NumberedAction[]): Path =>
   numbers: path.numbers && [...path.numbers, ...taken.map(({ number }) => number)],
 });
 
-/** Returns the state after a node's turn in a round, with its sends added to the inboxes. */
+/** Returns the state after a node's step in a synchronous round, with its sends in the inboxes. */
 export const afterTurn = (
   { envelopes, sending }: Tables,
   columns: readonly number[],
@@ -91,7 +91,7 @@ export function* successors(
   }
 }
 
-/** Attributes a joint step, which the environment's transition list holds, to its initiator. */
+/** Attributes a multi-node step, which is memoised under no node, to the node that initiates it. */
 const ownedBy = ({ instance }: Tables, action: Action): Action =>
   action.kind === "joint" ? { ...action, node: instance.joint[action.subject]!.node } : action;
 
@@ -126,7 +126,7 @@ export const sendsOf = (
     ? (jointEffectIn(tables, from, subjectOf(action))?.sends ?? [])
     : sends.map(({ envelope }) => envelope);
 
-/** Returns a joint step's effect, ignoring budgets and links; null if its nodes cannot take it. */
+/** Returns a multi-node step's effect, ignoring budgets and links; null if its nodes refuse it. */
 export const jointEffectIn = (
   { cells, joint }: Tables,
   columns: readonly number[],
@@ -137,7 +137,7 @@ export const jointEffectIn = (
     Int32Array.from(cells, (_, node) => joint.localOf(node, columns[node]!)),
   );
 
-/** Applies a joint step to a state vector in place; returns false if it is not enabled. */
+/** Applies a multi-node step to a state vector in place; returns false if it is not enabled. */
 const join = (tables: Tables, columns: number[], number: number): boolean => {
   const { cells, envelopes, environment, sending, history, learning } = tables;
   const effect = jointEffectIn(tables, columns, number);

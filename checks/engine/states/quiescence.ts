@@ -32,7 +32,7 @@ export const isRetransmitting = (tables: Tables, from: readonly number[]): boole
     })),
   );
 
-/** Whether a run may end in a state: it is quiescent or, in rounds, no node has a turn left. */
+/** Whether a run may end in a state: it is quiescent, or the last synchronous round is over. */
 export const mayEndIn = (
   tables: Sources & Pick<Tables, "instance">,
   columns: readonly number[],

@@ -21,15 +21,16 @@ import { movesIn, type Move } from "./moves.ts";
 const MAX_BEFORE_MESSAGE = 500;
 const MAX_BEFORE_OTHERS = 50;
 
-/** A path prefix interleaved with steps of traitors' loyal shadows, and the state after it. */
+/** A path prefix interleaved with steps of the traitors' loyal copies, and the state after it. */
 interface Prefix {
   readonly path: Path;
   readonly columns: readonly number[];
 }
 
 /**
- * Reruns a path with the lie-counting tables, and returns the variant with the fewest lies found,
- * or null. A lie may be replaced by a truthful message with the same effect.
+ * Reruns a path with a loyal copy of each traitor, whose messages count as truthful. Returns the
+ * variant with the fewest lies found, or null. A lie may be replaced by a truthful message with the
+ * same effect.
  */
 export const withShadows = (tables: Tables, path: Path): Path | null =>
   new Shadows(countingTables(tables), path.traitors).along(path);
@@ -67,15 +68,15 @@ class Shadows {
   }
 
   /**
-   * Beam search for a schedule of shadows that fits the loyal nodes' actions; null if none found.
+   * Beam search for steps of the traitors' loyal copies that fit a path; null if none are found.
    */
   along(path: Path): Path | null {
     let beam = this.#startsLike(path);
     for (const action of withoutShadows(this.#tables, path).actions) {
       const most = action.said === undefined ? MAX_BEFORE_OTHERS : MAX_BEFORE_MESSAGE;
       const closure = this.#closureOf(beam, most);
-      // If the closure was truncated, keep only the prefixes that lead to a truthful message: the
-      // shadows' other steps can still be taken later.
+      // If exploring the traitors' loyal copies hit its limit, keep only the paths that lead to a
+      // truthful message: the copies' other steps can still be taken later.
       const isKept = (prefix: Prefix, { said }: Action): boolean =>
         closure.length < most || said === "truth" || beam.includes(prefix);
       const next = closure.flatMap((prefix) =>
@@ -98,7 +99,9 @@ class Shadows {
     );
   }
 
-  /** BFS closure of the prefixes under steps of traitors' shadows, up to about `most` prefixes. */
+  /**
+   * Extends paths by steps of the traitors' loyal copies, in BFS order, up to about `most` paths.
+   */
   #closureOf(beam: readonly Prefix[], most: number): readonly Prefix[] {
     const closure = [...beam];
     const keyOf = ({ path, columns }: Prefix): string => `${liesIn(path)} ${columns.join()}`;
@@ -133,7 +136,8 @@ class Shadows {
     const key = columns.join();
     const known = this.#moves.get(key);
     if (known !== undefined) return known;
-    // A traitor's shadow can reach states that no loyal node does; a rule may validly throw there.
+    // A traitor's loyal copy can reach states that no real node does; a rule may validly throw
+    // there.
     const found = attempt(() => movesIn(this.#tables, columns));
     const moves = found instanceof InvalidModel ? [] : found.map((it) => this.#marked(it, columns));
     this.#moves.set(key, moves);
@@ -141,8 +145,8 @@ class Shadows {
   }
 
   /**
-   * Marks a delivery as truthful if the traitor's shadow sent the message. The tables label all
-   * counted votes of traitors as lies.
+   * Marks a delivery as truthful if the traitor's loyal copy sent the message. Needed because the
+   * `countsVotes` reduction labels all votes of traitors as lies.
    */
   #marked(move: Move, before: readonly number[]): Move {
     const { kind, node, subject, said } = move.action;
@@ -159,7 +163,7 @@ const after = ({ path }: Prefix, move: Move): Prefix => ({
   columns: move.columns,
 });
 
-/** Keeps the cheapest prefix for each state, sorted by number of lies and then by length. */
+/** Keeps the cheapest path to each state, sorted by number of lies and then by length. */
 const cheapestOf = (prefixes: readonly Prefix[]): readonly Prefix[] => {
   const sorted = prefixes.toSorted(
     ({ path: a }, { path: b }) => liesIn(a) - liesIn(b) || a.actions.length - b.actions.length,

@@ -17,7 +17,7 @@ import type { Arrivals } from "../store/store.ts";
 /** Sentinel for a permuted id that has not been computed yet. */
 const UNKNOWN = -1;
 
-/** A permutation of the nodes, with the source column of each column of the permuted state. */
+/** A permutation of the nodes, with the source of each component of the permuted state vector. */
 interface GroupElement {
   readonly permutation: Permutation;
   readonly source: Int32Array;
@@ -30,11 +30,11 @@ export class Symmetry {
   /** The group's multiplication table: `[a][b]` is the index of permutation `a` followed by `b`. */
   readonly #products: readonly Int32Array[];
   /**
-   * For each state column, the images of each id under all permutations, stored contiguously. An
-   * image is an id in the column that the permutation maps this column to.
+   * For each component of the state vector, the images of each id under all node permutations,
+   * stored contiguously. An image is an id of the component that the permutation maps this one to.
    */
   readonly #ids: Int32Array[];
-  /** For each state column, the number of ids whose permuted images have been computed. */
+  /** For each state-vector component, the number of ids whose permuted images are computed. */
   readonly #closed: Int32Array;
   /** Scratch buffers for the state being canonicalised, and for its smallest image so far. */
   readonly #given: Int32Array;
@@ -73,7 +73,8 @@ export class Symmetry {
   }
 
   /**
-   * Returns the images of a column's id under all permutations; each is an id in its target column.
+   * Returns the images of a state component's value under all node permutations, each as an id of
+   * the component that it moves to.
    */
   orbit(column: number, id: number): Int32Array {
     if (!this.#hasImages(column, id)) this.closeAll();
@@ -82,8 +83,8 @@ export class Symmetry {
   }
 
   /**
-   * If a column has new ids, closes all intern tables under the symmetry group, which may add ids
-   * to other columns. Returns whether it had new ids.
+   * If a state-vector component has new ids, closes all intern tables under the symmetry group,
+   * which may add ids to other components. Returns whether it had new ids.
    */
   close(column: number): boolean {
     if (this.#closed[column] === this.#sizeOf(column)) return false;

@@ -54,7 +54,7 @@ export interface Tables {
   readonly equivariance?: Equivariance;
 }
 
-/** Returns the set of traitors in a state, which is stored in every node's cell. */
+/** Returns the set of traitors in a global state; it is stored with every node's local state. */
 export const traitorsOf = (
   { cells, coalitions }: Pick<Tables, "cells" | "coalitions">,
   columns: readonly number[],

@@ -16,7 +16,7 @@ export class Batch {
   filter = new Int32Array(0);
   /** The action flags of each buffered successor. Valid only when duplicate filtering is off. */
   readonly flags = new Uint8Array(BATCH);
-  /** Checkpoints of `generated` for rollback, at the index of each state's first successor. */
+  /** The transition count before each state's first buffered successor, kept for rollback. */
   readonly #counts = new Float64Array(BATCH);
   pending = 0;
   /** Whether recently seen successors are dropped early. Off if every transition is needed. */
@@ -28,8 +28,8 @@ export class Batch {
   #rowBegins = 0;
 
   /**
-   * Resets the batch for a new bit layout. The duplicate filter starts with all-ones states, which
-   * cannot occur, since no column ever holds its maximum value.
+   * Resets the successor buffer for a new bit layout of states. The duplicate filter starts with
+   * all-ones states, which cannot occur, since no bit field ever holds its maximum value.
    */
   adopt({ words }: Layout): void {
     this.#stride = words + 2;

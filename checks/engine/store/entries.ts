@@ -27,7 +27,7 @@ export const JOINT = 8;
 /** Flags a non-fault action without fairness: a lossy delivery, or one listed in `unfair`. */
 export const UNFAIR = 16;
 export const SENDS_SHIFT = 8;
-/** The offsets of the gate (guard) id and of its coverage counter in a `GATED` entry. */
+/** The offsets of the guard's id and of its coverage counter in an encoded guarded transition. */
 export const GATE = 4;
 export const GATE_COUNTER = 5;
 
@@ -35,11 +35,11 @@ export const GATE_COUNTER = 5;
 export const entryLength = (flags: number): number =>
   4 + 2 * (flags & GATED) + 2 * (flags >>> SENDS_SHIFT);
 
-/** A decoded entry of a transition list, for code outside the inner loop. */
+/** A memoised transition, decoded for code outside the search's inner loop. */
 export interface ReadEntry {
-  /** The offset of the entry in the arena of transition lists. */
+  /** The offset of this encoded transition in the array that holds all transition lists. */
   readonly at: number;
-  /** The change to the acting node's cell (state and inbox) id: next id minus current id. */
+  /** The change to the id of the acting node's state and inbox: next id minus current id. */
   readonly delta: number;
   /** The id of the memoised rule step; `NONE` if no rule runs. */
   readonly step: number;
@@ -47,7 +47,7 @@ export interface ReadEntry {
   readonly gate: number | null;
   /** Whether the action updates the history variable. */
   readonly isRecorded: boolean;
-  /** Whether the action is a joint step, which depends on the states of several nodes. */
+  /** Whether the action is an atomic step of several nodes, and so depends on all their states. */
   readonly isJoint: boolean;
   readonly sends: readonly { readonly receiver: number; readonly envelope: number }[];
 }

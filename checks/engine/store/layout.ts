@@ -1,9 +1,9 @@
-/** The bit layout that packs the columns of a state vector into 32-bit words. */
+/** The bit layout that packs the components of a state vector into 32-bit words. */
 
 export interface Layout {
   /** The number of 32-bit words in a packed state. */
   readonly words: number;
-  /** For each column: the index of its word, its shift in that word, and the mask of its width. */
+  /** For each component of a packed state: its word's index, its shift there, and its bit mask. */
   readonly word: Int32Array;
   readonly shift: Int32Array;
   readonly mask: Int32Array;
@@ -12,15 +12,16 @@ export interface Layout {
 /** Two words per state suffice for nearly all models, and have the fastest inner loop. */
 const MIN_WORDS = 2;
 
-/** The bit width for ids below `count`, plus one spare value: a column is never all ones. */
+/** The bit width for ids below `count`, plus one spare value, so that no id is all ones. */
 const bitsFor = (count: number): number => Math.min(31, 32 - Math.clz32(count));
 /** The bit width for ids below `count`, with 50% headroom. */
 const bitsWithHeadroom = (count: number): number => bitsFor(count + (count >> 1) + 1);
 
 /**
- * Packs columns into words without straddling, and distributes each word's spare bits. All columns
- * get headroom if that takes no more words; otherwise only those marked as `full`. Headroom
- * matters: each layout change rewrites all states, and the nodes of one role overflow together.
+ * Packs the components of a state vector into words without straddling, and distributes each word's
+ * spare bits. All components get headroom if that takes no more words; otherwise only those marked
+ * as `full`. Headroom matters: each layout change rewrites all states, and the nodes of one role
+ * overflow together.
  */
 export const layoutFor = (
   counts: readonly number[],
@@ -38,8 +39,8 @@ export const layoutFor = (
 };
 
 /**
- * Greedy bin packing: assigns each column, widest first, to the emptiest word. Returns null if the
- * columns do not fit.
+ * Greedy bin packing: assigns each bit field, widest first, to the emptiest word. Returns null if
+ * the fields do not fit.
  */
 const place = (widths: readonly number[], words: number): readonly number[] | null => {
   const used = Array.from({ length: words }, () => 0);
@@ -55,7 +56,9 @@ const place = (widths: readonly number[], words: number): readonly number[] | nu
   return placed;
 };
 
-/** Returns the column widths after each word's spare bits are shared among its columns. */
+/**
+ * Returns the widths of the bit fields after each word's spare bits are shared among its fields.
+ */
 const withSpareBits = (widths: readonly number[], placed: readonly number[]): readonly number[] => {
   const wider = [...widths];
   for (const word of new Set(placed)) {

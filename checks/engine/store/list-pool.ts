@@ -1,7 +1,7 @@
 /**
- * The arena of memoised transition lists, indexed by cell (a node's state and inbox). Its size is
- * bounded, since a node that talks to all others may have as many cells as there are global states.
- * Complete lists are read-only, so several readers may share them.
+ * The arena of memoised transition lists, one for each (state, inbox) pair of a node. Its size is
+ * bounded, since a node that talks to all others may have as many such pairs as there are global
+ * states. Complete lists are read-only, so several readers may share them.
  */
 import { grown } from "../../base/memory/byte-table.ts";
 
@@ -12,30 +12,31 @@ import { grown } from "../../base/memory/byte-table.ts";
  */
 const MIN_WORDS = 2 ** 22;
 const MAX_WORDS = 2 ** 25;
-/** The reuse threshold: expanded states per derived list at which the arena grows, not evicts. */
+/** The transition cache grows instead of evicting if this many states were expanded per miss. */
 const USED_AGAIN = 2;
 const FIRST_CELLS = 2 ** 6;
 
 export class ListPool {
   words = new Int32Array(2 ** 10);
   /**
-   * The offset in `words` of each cell's transition list, or -1; indexed by `firsts[node] + cell`.
+   * The offset in `words` of the transition list for each node and (state, inbox) id, or -1.
+   * Indexed by `firsts[node] + cell`.
    */
   starts: Int32Array;
   readonly firsts: Int32Array;
-  /** The number of arena words in use: in total, and by complete lists. */
+  /** The number of words in use in the transition cache: in total, and by fully written lists. */
   top = 0;
   complete = 0;
-  /** The number of coverage counters allocated to transition lists and gates (guards). */
+  /** The number of coverage counters allocated to transition lists and guards. */
   counters = 0;
   #completeCounters = 0;
-  /** The arena size in words above which `growOrEvict` must be called. */
+  /** The size in words above which the transition cache must grow or evict (`growOrEvict`). */
   softLimit = MIN_WORDS;
   /** Called before all transition lists are evicted, while their coverage counters are valid. */
   onEvict: () => void = () => {};
-  /** The capacity of the list index for each node, in cell (state and inbox) ids. */
+  /** For each node, how many (state, inbox) ids the index of transition lists has room for. */
   readonly #cells: number[];
-  /** The number of lists derived since the last `growOrEvict`, and the state index at that time. */
+  /** Transition lists derived since the cache last grew or evicted, and the state index then. */
   #derived = 0;
   #since = 0;
 
@@ -45,7 +46,9 @@ export class ListPool {
     this.starts = new Int32Array(nodes * FIRST_CELLS).fill(-1);
   }
 
-  /** Grows the list index to hold at least `cells` entries for a node. */
+  /**
+   * Grows the index of transition lists to hold at least `cells` local configurations of a node.
+   */
   reserve(node: number, cells: number): void {
     const before = this.#cells[node]!;
     if (cells <= before) return;
@@ -79,7 +82,7 @@ export class ListPool {
     this.starts[this.firsts[node]! + cell] = start;
   }
 
-  /** Allocates words for the current list, and returns their offset. */
+  /** Allocates words for the transition list being written, and returns their offset. */
   take(words: number): number {
     const at = this.top;
     this.top += words;

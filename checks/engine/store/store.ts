@@ -197,14 +197,14 @@ export class Store {
     return found[0]!;
   }
 
-  /** Unpacks one column of a stored state. */
+  /** Unpacks one component of a stored state vector. */
   read(row: number, column: number): number {
     // phase: other
     const { words, word, shift, mask } = this.layout;
     return (this.rows[row * words + word[column]!]! >>> shift[column]!) & mask[column]!;
   }
 
-  /** Unpacks all columns of a stored state. */
+  /** Unpacks all components of a stored state vector. */
   columns(row: number): number[] {
     return Array.from(this.layout.word, (_, column) => this.read(row, column));
   }

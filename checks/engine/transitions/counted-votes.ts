@@ -43,7 +43,7 @@ export interface VoteSteps {
 
 const NOTHING: readonly VoteSteps[] = [];
 
-/** Returns the set of traitors that is stored in a node's cell. */
+/** Returns the set of traitors, which is stored with each node's state and inbox. */
 export const traitorsOfCell = (
   { cells, coalitions }: Pick<Sources, "cells" | "coalitions">,
   { index }: Node,

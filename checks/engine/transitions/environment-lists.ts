@@ -1,4 +1,4 @@
-/** Writes the transition list of actions that belong to no node: joint steps, partitions, heals. */
+/** Writes the transitions that belong to no single node: multi-node steps, partitions, heals. */
 import { FORBIDDEN } from "../memos/environment.ts";
 import { actionOf } from "../../semantics/actions.ts";
 import type { ListWriter } from "./list-writer.ts";

@@ -1,7 +1,7 @@
 /**
  * Memoises the messages that traitors can forge for each node. These depend on the signatures that
- * traitors have learnt, but most signatures make no difference to a given node. So each cell (a
- * node's state and inbox) has only a few forgery lists, besides its regular transition list.
+ * traitors have learnt, but most signatures make no difference to a given node. So each (state,
+ * inbox) pair of a node has only a few lists of forged messages, besides its regular transitions.
  */
 import type { Menu } from "../../semantics/adversary/menus.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
@@ -22,16 +22,21 @@ type Sources = Pick<
   "adversary" | "cells" | "coalitions" | "environment" | "lies" | "obsolete"
 > & { readonly votes: CountedVotes };
 
-/** The forgery memos of one node. A forgery set is stored as an index into `#forgeries`. */
+/** Memos of the messages forgeable for one node. Each set of them is an index into `#forgeries`. */
 interface NodeMemos {
-  /** Memo: (traitor set, environment) -> index into `menus`, the lists of forgeable messages. */
+  /**
+   * Memo: (traitor set, shared state with learnt signatures) -> index of the forgeable messages.
+   */
   readonly coalitions: PairMap;
   readonly menus: (readonly Menu[])[];
   /** Memo: (local state, list of forgeable messages) -> the set of those that affect the node. */
   readonly parts: PairMap;
-  /** Memo: (local state, environment) -> the set of all forged messages that affect the node. */
+  /** Memo: (local state, shared state with learnt signatures) -> forged messages with an effect. */
   readonly all: PairMap;
-  /** Interns (cell, forgery set) pairs; the two arrays below map an id back to its pair. */
+  /**
+   * Interns pairs of a node's (state, inbox) id and a set of forged messages; the two arrays below
+   * map an id back to its pair.
+   */
   readonly numbers: PairMap;
   readonly cells: number[];
   readonly forgeries: number[];
@@ -60,9 +65,7 @@ export class ForgeryTable {
     }));
   }
 
-  /**
-   * Interns a node's cell with the messages that traitors can forge for it; 0 if there are none.
-   */
+  /** Interns a node's state and inbox with the messages forgeable for it; 0 if there are none. */
   numberOf(node: Node, cell: number, environment: number): number {
     const { all, numbers, cells, forgeries } = this.#memos[node.index]!;
     const table = this.#sources.cells[node.index]!;
@@ -88,7 +91,7 @@ export class ForgeryTable {
 
   /** Returns the messages that traitors can forge without any signature of a loyal node. */
   withoutSignatures(node: Node, cell: number): Forgeries {
-    // In environment 0, the initial one, traitors have learnt no signatures yet.
+    // Id 0 is the initial shared state, in which traitors have learnt no signatures yet.
     return this.#forgeries[this.#derive(node, cell, 0)]!;
   }
 
@@ -114,7 +117,7 @@ export class ForgeryTable {
     );
   }
 
-  /** Filters a menu (the messages that a traitor can forge) to those that affect the node. */
+  /** Filters the messages that a traitor can forge to those that affect the receiving node. */
   #partOf(node: Node, cell: number, menu: Menu): number {
     const { cells, lies, votes } = this.#sources;
     const { parts } = this.#memos[node.index]!;
@@ -128,7 +131,7 @@ export class ForgeryTable {
       .map(({ envelope }) => envelope)
       .filter((one) => isObsolete?.(local, one) !== true);
     const part = this.#intern({
-      // Traitors do not lie to each other, so a traitor's shadow receives no forged messages.
+      // Traitors do not lie to each other, so a traitor's loyal copy receives no forged messages.
       lies: table.isLoyal(cell) ? lies.among(said, node, local) : [],
       voteSteps: votes.among(said, node, cell),
     });

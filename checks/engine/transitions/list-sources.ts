@@ -37,7 +37,7 @@ export interface Offer {
   readonly local?: number;
   /** The intern id of the acting node's inbox after the action. */
   readonly inbox: number;
-  /** The action's guard on the environment (budgets, links, crashes); null if it has none. */
+  /** The action's guard on budgets, links and crashes; null if it has none. */
   readonly gate: Gate | null;
   /** The deferred error of a guarded rule, thrown only if the guard ever holds. */
   readonly error?: InvalidModel;

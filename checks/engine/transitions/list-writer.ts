@@ -18,13 +18,13 @@ import type { ListPool } from "../store/list-pool.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { StepMemo } from "../memos/steps.ts";
 
-/** A candidate action and its effect on the acting node's cell (state and inbox). */
+/** A candidate action and its effect on the acting node's state and inbox. */
 export interface Entry {
   readonly action: number;
   readonly next: number;
   /** The id of the memoised rule step; `NONE` if no rule runs. */
   readonly step: number;
-  /** The id of the action's gate (guard on the environment); -1 if there is none. */
+  /** The id of the action's guard on budgets, links and crashes; -1 if there is none. */
   readonly gate: number;
   readonly sends: readonly number[];
 }
@@ -32,7 +32,10 @@ export interface Entry {
 /** The index key and the context of the transition list that is being written. */
 export interface ListHead {
   readonly place: number;
-  /** The list's key within its place in the index: a cell, environment or forgery id. */
+  /**
+   * The transition list's memo key: the id of a node's state and inbox, of the shared state, or of
+   * a node's forgeable messages.
+   */
   readonly number: number;
   readonly node: number;
   readonly cell: number;
@@ -82,7 +85,9 @@ export class ListWriter {
     return this.#start;
   }
 
-  /** Records coverage for a rule that fires inside a compound action, such as a turn in a round. */
+  /**
+   * Records coverage for a rule fired within a larger action, such as a node's synchronous round.
+   */
   note(step: number): void {
     const { steps, coverage } = this.#sources;
     coverage.fires(steps.rule(step), this.#list.row);
@@ -113,7 +118,7 @@ export class ListWriter {
     this.#put(flags, next - cell, step, action, gate, sends);
   }
 
-  /** Writes the entry of a joint step, whose effect depends on the states of several nodes. */
+  /** Encodes a multi-node atomic step, whose effect depends on the states of all its nodes. */
   writeJoint(action: number, gate: number): void {
     const flags = GATED | JOINT | (this.#isUnfair(action) ? UNFAIR : 0);
     this.#put(flags, 0, NONE, action, gate, NOTHING);

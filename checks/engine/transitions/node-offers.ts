@@ -51,8 +51,8 @@ export class NodeOffers {
   }
 
   /**
-   * Lists deliveries of forged messages. Skips those that the traitor's loyal shadow has really
-   * sent, and votes for values that already have a vote in the inbox.
+   * Lists deliveries of forged messages. Skips those that the traitor's loyal copy has really sent,
+   * and votes for values that already have a vote in the inbox.
    */
   forgeries(node: Node, cell: number, { lies, voteSteps }: Forgeries): readonly Offer[] {
     if (lies.length === 0 && voteSteps.length === 0) return [];

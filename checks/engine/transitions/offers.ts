@@ -7,9 +7,9 @@ import type { Entry, ListWriter } from "./list-writer.ts";
 import { NONE } from "../../semantics/network/events.ts";
 
 /**
- * Runs a node's rule for an event. If the action has a gate (guard), a rule's error is returned
- * instead of thrown, since the guard may never hold. Errors of a traitor's shadow are ignored: it
- * has no action limits, and can reach states that no real node does.
+ * Runs a node's rule for an event. If the action has a guard, a rule's error is returned instead of
+ * thrown, since the guard may never hold. Errors of the loyal copy that runs in a traitor's place
+ * are ignored: it has no action limits, and can reach states that no real node does.
  * @throws InvalidModel if an unguarded rule of a loyal node fails.
  */
 export const stepFor = (
@@ -38,8 +38,9 @@ export const attempt = <T>(run: () => T): T | InvalidModel => {
 };
 
 /**
- * Returns an action's sends, including copies that traitors may forward, and its gate id (-1 if
- * none). The gate also adds the signatures sent to traitors to their knowledge.
+ * Returns an action's sends, including copies that traitors may forward, and the id of its guarded
+ * update of shared state (-1 if none). That update also lets traitors learn signatures sent to
+ * them.
  */
 export const sending = (
   { environment, cells, coalitions, learning, forwarding }: ListSources,

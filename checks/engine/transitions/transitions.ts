@@ -44,11 +44,14 @@ export class TransitionMemo {
     this.#writer = new ListWriter(this.pool, sources);
   }
 
-  /** Returns the state column that the actions of the transition list at `place` change. */
+  /** Returns the index of the state component that a state's `place`-th transition list changes. */
   columnOf = (place: number): number =>
     place < this.firstForgeryPlace ? place : place - this.firstForgeryPlace;
 
-  /** Returns the key of a state's transition list at `place`: a cell, environment or forgery id. */
+  /**
+   * Returns the memo key of a state's `place`-th transition list: the id of a node's state and
+   * inbox, of the shared state, or of a node's forgeable messages.
+   */
   numberAt(place: number, columns: readonly number[]): number {
     if (place < this.firstForgeryPlace) return columns[place]!;
     const { nodes } = this.#sources.instance;
@@ -68,7 +71,8 @@ export class TransitionMemo {
 
   /**
    * Returns the arena offset of a transition list, deriving the list if it is missing.
-   * @param number the list's key: a cell id, an environment id, or a `forgeryListNumber`.
+   * @param number the list's memo key: the id of a node's state and inbox, of the shared state, or
+   * a `forgeryListNumber`.
    * @param row the state being expanded, for coverage; omitted outside the search.
    */
   list(place: number, number: number, row = Infinity): number {
