@@ -87,7 +87,7 @@ function forbidden(from: string, to: string, clause: string): string | null {
   if (folder === "checks") {
     if (target === "models") return CLI.test(from) ? null : "only checks/cli imports models";
     if (target !== "impl") return `checks imports nothing from ${target}`;
-    return CLI.test(from) || /^checks\/analyses\/conform\//.test(from)
+    return CLI.test(from) || from.startsWith("checks/analyses/conform/")
       ? null
       : "only checks/cli and conformance import implementations";
   }
