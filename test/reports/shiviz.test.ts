@@ -41,11 +41,11 @@ describe("a ShiViz log", () => {
     expect(text.split("\n")).toEqual([
       String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`,
       "",
-      "initially: coordinator is {phase: idle, yes: [], acknowledged: []}",
+      "initial state: coordinator is {phase: idle, yes: [], acknowledged: []}",
       'coordinator {"coordinator":1}',
-      "initially: participant1 is {phase: working, vote: none}",
+      "initial state: participant1 is {phase: working, vote: none}",
       'participant1 {"participant1":1}',
-      "initially: participant2 is {phase: working, vote: none}",
+      "initial state: participant2 is {phase: working, vote: none}",
       'participant2 {"participant2":1}',
       "step 1: coordinator on request Begin, sends Prepare to participant1, participant2; " +
         "phase: idle -> collecting",
@@ -68,7 +68,7 @@ describe("a ShiViz log", () => {
     const { counterexample } = await check(oralMessages);
     const text = shivizText(instanceOf(oralMessages, {}), counterexample!, "violates ic2");
     expect(text.split("\n").slice(6, -1)).toEqual([
-      "initially: lieutenant2 is a traitor",
+      "initial state: lieutenant2 is a traitor",
       'lieutenant2 {"lieutenant2":1}',
       "step 1: commander sends Report {path: [], order: attack} to lieutenant1, lieutenant2",
       'commander {"commander":2}',
@@ -88,28 +88,28 @@ describe("a ShiViz log", () => {
 
   it("of an empty trace has only the start events", () => {
     expect(logOf(trace(["a", "b"], []))).toEqual([
-      { event: "initially: a is {}", host: "a", clock: { a: 1 } },
-      { event: "initially: b is {}; violates p", host: "b", clock: { b: 1 } },
+      { event: "initial state: a is {}", host: "a", clock: { a: 1 } },
+      { event: "initial state: b is {}; violates p", host: "b", clock: { b: 1 } },
     ]);
   });
 
   it("names the nodes that are initially down", () => {
     const [, second] = logOf(trace(["a", "b"], [step("restart", "b")], { down: ["b"] }));
-    expect(second?.event).toBe("initially: b is down: {}");
+    expect(second?.event).toBe("initial state: b is down: {}");
   });
 
   it("names the nodes that are initially partitioned, and from which nodes", () => {
     const events = logOf(trace(["a", "b", "c"], [], { apart: ["b"] })).map(({ event }) => event);
     expect(events.slice(0, 2)).toEqual([
-      "initially: a is {}",
-      "initially: b is {}; partitioned from a, c",
+      "initial state: a is {}",
+      "initial state: b is {}; partitioned from a, c",
     ]);
   });
 
   it("orders the start of a sender before the delivery of messages in flight at the start", () => {
     const sent = [{ from: "a", ...toB[0]! }];
     const shown = trace(["a", "b"], [received("b", "a")], { sent });
-    expect(logOf(shown)[0]?.event).toBe("initially: a is {}; Word to b is in flight");
+    expect(logOf(shown)[0]?.event).toBe("initial state: a is {}; Word to b is in flight");
     expect(clocksOf(shown)[2]).toBe('b {"a":1,"b":2}');
   });
 

@@ -34,7 +34,7 @@ export const startText = (trace: Counterexample, node: string): string => {
   const start = trace.traitors.includes(node)
     ? `${node} is a traitor`
     : `${node} is ${isDown ? "down: " : ""}${printShort(trace.initial[node] ?? null, MAX_STATE)}`;
-  return lineOf("initially", [start, ...partitionText(trace, node), ...sent].join("; "));
+  return lineOf("initial state", [start, ...partitionText(trace, node), ...sent].join("; "));
 };
 
 const partitionText = (
@@ -105,7 +105,7 @@ const saidText = (reads: readonly Read[]): string => {
 };
 
 /**
- * Renders one line. The prefix with the colon keeps ShiViz from parsing the line as a host with its
- * clock, whatever the nodes are called.
+ * Renders one line. ShiViz takes a word followed by braces for a host with its clock, so `about`
+ * must have two words: then no node name can make the line look like that.
  */
 const lineOf = (about: string, what: string): string => sanitize(`${about}: ${what}`);
