@@ -29,7 +29,7 @@ describe("the report of a check", () => {
     );
     expect(out).toMatch(/ 2 .*○.* manager receives Prepared from rm\d\n.* prepared: \+ rm\d /);
     expect(out).toMatch(
-      /violates consistent \(test\/reference\/two-phase.ts:\d+\), broken by rm\d and rm\d:\n/,
+      /violates consistent \(test\/reference\/two-phase.ts:\d+\), involving rm\d and rm\d:\n/,
     );
     expect(out).toContain(`  npx strategos check ${twoPhase} ${bug.join(" ")}\n`);
     // Commands are exempt from line wrapping, so that they can be pasted.
@@ -86,7 +86,7 @@ describe("the report of a check with traitors", () => {
     const args = ["check", generals, "--nodes", "3", "--traitors", "2"];
     const { status, out } = await strategosHere(args);
     expect(status).toBe(1);
-    expect(out).toContain("fewer than two loyal nodes remain, and there is nobody to agree with");
+    expect(out).toContain("fewer than two loyal nodes remain, so agreement is trivial");
   });
 
   it("is an error for --method composition if the model declares no recursion", async () => {
@@ -204,7 +204,7 @@ describe("a user's model", () => {
       const { status, out, err } = await strategosHere(["check", "./stray.ts"], { cwd: folder });
       // Standard error holds only the escape codes that cleared the progress line.
       expect({ status, err: stripVTControlCharacters(err).trim() }).toEqual({ status: 2, err: "" });
-      expect(out).toMatch(/^problem +[^\n]*\n(?:[^\n]*\n)*place +\S*stray\.ts:10$/m);
+      expect(out).toMatch(/^problem +[^\n]*\n(?:[^\n]*\n)*source +\S*stray\.ts:10$/m);
     } finally {
       for (const [at, stream] of streams.entries()) stream.isTTY = before[at]!;
     }
@@ -215,7 +215,8 @@ describe("a user's model", () => {
     const { status, out } = await strategosHere(["check", "./idle.ts"], { cwd: folder });
     expect(status).toBe(1);
     expect(out).toContain("vacuous");
-    expect(out).toContain("0 of 1 fired; never: one.Add");
+    expect(out).toContain("1 state, 1 generated transition, depth 1");
+    expect(out).toContain("0 of 1 fired; never fired: one.Add");
   });
 });
 
@@ -243,6 +244,6 @@ it("check --all skips bugs of properties that cannot be checked yet", async () =
   const { status, out } = await strategos(["check", "--all", "late.mjs"], { cwd: folder });
   expect(status).toBe(0);
   expect(out).toContain(
-    "left  late --bug stops  it is to violate arrives, which cannot be judged yet\n",
+    "skip  late --bug stops  expected to violate arrives, which cannot be checked yet\n",
   );
 });

@@ -56,12 +56,12 @@ describe("replay --path", () => {
   });
 
   it.each([
+    [[...generals, "x"], '--path: expected numbers separated by dots, as in 0.2.1, actual "x"'],
     [
-      [...generals, "x"],
-      '--path: expected numbers with points between them, as in 0.2.1, actual "x"',
+      [...generals, "6"],
+      "--path: it begins in initial state 6, but there are only 6, numbered from 0",
     ],
-    [[...generals, "6"], "--path: it begins in initial state 6, and there are 6, from 0 on"],
-    [[...generals, "4.0.2"], "--path: step 2 is action 2, and there are 1, from 0 on"],
+    [[...generals, "4.0.2"], "--path: step 2 is action 2, but there is only 1, numbered from 0"],
     [
       [...generals, "0", "--model", "x"],
       "--model is for trace files; with --path, pass the model as argument",

@@ -58,9 +58,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const [initial = 0, ...actions] = numbers;
   const { length } = walker.starts;
   if (initial >= length)
-    throw new UsageError(
-      `path: it begins in initial state ${initial}, but there are only ${length}, numbered from 0`,
-    );
+    throw new UsageError(`path: it begins in initial state ${initial}, but ${onlyText(length)}`);
   let [last, settled]: [RunState | null, readonly CheckedProperty[]] = [null, []];
   const picks = actions.map((number, at): PickMove => (possible) => {
     const move = possible[number];
@@ -149,10 +147,13 @@ const numbersIn = (path: string): readonly number[] => {
   throw new UsageError(`path: expected numbers separated by dots, as in 0.2.1, actual "${path}"`);
 };
 
+const onlyText = (count: number): string =>
+  `there ${count === 1 ? "is" : "are"} only ${count}, numbered from 0`;
+
 const impossible = (step: number, number: number, count: number): string => {
   const found =
     count === 0
       ? `path: no action is enabled at step ${step}`
-      : `path: step ${step} is action ${number}, but there are only ${count}, numbered from 0`;
+      : `path: step ${step} is action ${number}, but ${onlyText(count)}`;
   return `${found}; is it from another version of the model?`;
 };

@@ -26,7 +26,7 @@ export const coverageText = (report: CheckReport, showsAll: boolean): readonly s
   const rate = rateText(states, seconds);
   const counts = [
     statesText(states, method),
-    `${grouped(generated)} generated transitions`,
+    counted(generated, "generated transition"),
     ...(cut > 0 ? [`${grouped(cut)} pruned`] : []),
     `depth ${depth}`,
     secondsText(seconds) + (rate === "" ? "" : ` (${rate})`),

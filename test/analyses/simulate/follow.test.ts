@@ -69,7 +69,7 @@ describe("a printed path", () => {
   it("must take only enabled actions", () => {
     expect(message("0.1.0.0")).toBe("");
     expect(message("0.1.1")).toBe(
-      `UsageError: path: step 2 is action 1, but there are only 1, numbered from 0${elsewhere}`,
+      `UsageError: path: step 2 is action 1, but there is only 1, numbered from 0${elsewhere}`,
     );
     expect(message("0.2")).toBe(
       `UsageError: path: step 1 is action 2, but there are only 2, numbered from 0${elsewhere}`,
