@@ -21,10 +21,10 @@ describe("compare", () => {
   it("shows side by side what the CP and BASE registers lose in a partition", async () => {
     const { status, out } = await strategos(["compare", "cap-register"]);
     expect(status).toBe(0);
-    expect(out).toMatch(/^ +CP, no cut +BASE, no cut +CP in a cut +BASE in a cut$/m);
+    expect(out).toMatch(/^ +CP, connected +BASE, connected +CP, partitioned +BASE, partitioned$/m);
     expect(out).toMatch(/^consistent +holds +holds +holds +violated$/m);
     expect(out).toMatch(/^available +holds +holds +violated +holds$/m);
-    expect(out).toMatch(/^CP in a cut: 2 actions[^]*^BASE in a cut: 5 actions/m);
+    expect(out).toMatch(/^CP, partitioned: 2 actions[^]*^BASE, partitioned: 5 actions/m);
   });
 
   it("distinguishes protocols by the number of crashes that they tolerate", async () => {

@@ -227,19 +227,21 @@ describe("the text output of list", () => {
     expect(one.out).toContain("roles\n  coordinator\n  participant\n");
     expect(one.out).toMatch(/nobody-crashes .*holds/);
     expect(one.out).toMatch(/nobody-blocked +atQuiescence/);
-    expect(one.out).toMatch(/decides-on-first-vote +breaks atomicity of nobody-crashes/);
+    expect(one.out).toMatch(/decides-on-first-vote +violates atomicity of nobody-crashes/);
   });
 
   it("shows why the nodes of a role are ordered rather than symmetric", async () => {
     const { out } = await strategos(["list", "models/commit/three-phase-commit.ts"]);
-    expect(out).toContain("roles\n  coordinator\n  participant  ordered: they take over in turn\n");
+    expect(out).toContain(
+      "roles\n  coordinator\n  participant  ordered: participants become backup coordinator in a fixed order\n",
+    );
   });
 
   it("marks synchronous models, and gives their trace lengths in messages", async () => {
     const { out } = await strategos(["list", "models/traitors/oral-messages.ts"]);
     expect(out).toMatch(/one-traitor +nodes = 3; .*; synchronous rounds: violates/);
     expect(out).toMatch(/ violates ic2 in 2\s+messages\n/);
-    expect(out).toMatch(/one-round-too-few +breaks ic1 of \S+ in 3 messages/);
+    expect(out).toMatch(/one-round-too-few +violates ic1 of \S+ in 3 messages/);
     expect(out).toContain("traitors  0..nodes");
   });
 });

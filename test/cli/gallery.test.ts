@@ -70,7 +70,9 @@ describe("strategos gallery", () => {
     const { status, out } = await strategos(["gallery", "figure-8"]);
     expect(status).toBe(0);
     expect(out).toContain("https://github.com/logcabin/logcabin/issues/44");
-    expect(out).toMatch(/^claim   keeps-what-is-committed: A leader has every entry/m);
+    expect(out).toMatch(
+      /^property  keeps-what-is-committed: Leader Completeness: a leader has every entry/m,
+    );
     expect(out).toContain("counterexample: 7 actions\n");
     expect(out).toMatch(/^Copy with the bug +│ Copy without it$/m);
     expect(out).toMatch(/^models\S+:\d+ +│ models\S+:\d+$/m);
@@ -79,7 +81,7 @@ describe("strategos gallery", () => {
 
   it("contrasts a flaw in a protocol's design with a protocol that avoids it", async () => {
     const { out } = await strategos(["gallery", "two-phase-blocking"]);
-    expect(out).toMatch(/In three-phase commit nobody waits/);
+    expect(out).toMatch(/Three-phase commit does not block on a crashed coordinator/);
     expect(out).toMatch(
       /^two-phase-commit fails in this scenario +│ three-phase-commit holds in this one$/m,
     );

@@ -109,7 +109,7 @@ describe("a subfolder of a project", () => {
       [
         "wrote models/lock.ts",
         "wrote test/lock.test.ts",
-        "these are in parts/my lock, a folder of the project",
+        "the files are in parts/my lock, a folder of the project",
         "added to ../../package.json: the script check, which runs strategos check " +
           "'parts/my lock/models/lock.ts'",
         "",
@@ -162,8 +162,8 @@ describe("package.json", () => {
     const { now, out } = await init(manifest);
     expect(now).toBe(manifest);
     expect(out).toContain(
-      "package.json has a script check, and keeps it; the command is " +
-        "strategos check models/lock.js\n",
+      "package.json already has a check script, which was kept; the command is " +
+        "strategos check\nmodels/lock.js\n",
     );
   });
 
@@ -171,7 +171,9 @@ describe("package.json", () => {
     const folder = temporaryFolder();
     write(folder, "package.json", "{}");
     const { out } = await strategosHere(["init"], { cwd: folder });
-    expect(out).toContain('package.json does not say "type": "module", so the names end in m');
+    expect(out).toContain(
+      'package.json lacks "type": "module", so the file names end in mjs or mts',
+    );
     expect(out).toContain("\nnext:\n  npm install --save-dev strategos vitest\n  npx strategos");
     mkdirSync(join(folder, "node_modules"));
     symlinkSync(root, join(folder, "node_modules/strategos"));

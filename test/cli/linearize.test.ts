@@ -13,7 +13,8 @@ import { strategos, write } from "./strategos.ts";
 
 const { folder, run } = folderOfHistories();
 
-const demand = "cannot be ordered so that each takes effect between its beginning and its end:";
+const demand =
+  "cannot be ordered so that each takes effect between its invocation and its response:";
 
 describe("linearize", () => {
   it("exits with 0 for a linearizable history", async () => {
@@ -68,10 +69,10 @@ describe("linearize", () => {
       JSON.stringify({ client: "ann", outcome: "failed" }),
     ];
     write(folder, "failed.jsonl", ...writes("ann", 1), ...failed);
-    const skipped = "linearizable (register, 1 call of 1 client, 1 vague answer skipped)";
+    const skipped = "linearizable (register, 1 call of 1 client, 1 ambiguous response skipped)";
     expect((await run("failed.jsonl")).out).toBe(
-      `failed.jsonl: ${skipped}\n  vague answers can hide a lost write: ` +
-        "--reads-of-nil observed and --failed-cas observed judge them\n",
+      `failed.jsonl: ${skipped}\n  ambiguous responses can hide a lost write: ` +
+        "--reads-of-nil observed and --failed-cas observed check\n  them\n",
     );
     expect(await run("failed.jsonl", "--failed-cas", "observed")).toMatchObject({
       status: 1,
@@ -96,7 +97,7 @@ describe("linearize", () => {
     );
     expect((await run("nil.edn")).out).toContain("--reads-of-nil observed");
     write(folder, "txn.edn", "{:process 0 :type :invoke :f :txn :value []}");
-    expect((await run("txn.edn")).err).toContain("strategos transactions judges");
+    expect((await run("txn.edn")).err).toContain("strategos transactions checks");
   });
 
   it("lists unreadable files in its JSON output", async () => {

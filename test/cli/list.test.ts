@@ -9,13 +9,18 @@ describe("list describes parameters with the comments in the model's source:", (
   it.each(["oral-messages", path])("%s", async (name) => {
     const { status, out } = await strategosHere(["list", name]);
     expect(status).toBe(0);
-    expect(out).toContain("\n  nodes     3..10. The commander and its lieutenants.\n");
+    expect(out).toContain(
+      "\n  nodes     3..10. The number of generals: the commander and its lieutenants.\n",
+    );
     expect(out).toContain("\n  traitors  0..nodes\n");
   });
 
   it("in JSON, for one model and for all", async () => {
     const nodes = { name: "nodes", range: "3..10", default: false };
-    const expected = { ...nodes, meaning: "The commander and its lieutenants." };
+    const expected = {
+      ...nodes,
+      meaning: "The number of generals: the commander and its lieutenants.",
+    };
     for (const args of [["list", "oral-messages"], ["list"]]) {
       const { models } = (await document(args)) as { models: readonly { parameters: unknown }[] };
       expect(models.flatMap(({ parameters }) => parameters)).toContainEqual(expected);
@@ -29,6 +34,6 @@ describe("list describes parameters with the comments in the model's source:", (
       .replace("./shared/", `${dirname(join(root, path))}/shared/`);
     write(folder, "generals.ts", `\uFEFF${text}`);
     const { out } = await strategosHere(["list", "./generals.ts"], { cwd: folder });
-    expect(out).toContain("The commander and its lieutenants.");
+    expect(out).toContain("The number of generals: the commander and its lieutenants.");
   });
 });

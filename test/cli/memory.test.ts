@@ -27,7 +27,7 @@ describe("the exit status of a check", () => {
     const { status, out } = await strategos(args, { freeMemory: 64 });
     expect(status).toBe(3);
     expect(out).toMatch(
-      /Stopped by memory \(three quarters of what was free when it began, \d+ MiB in all\)/,
+      /Stopped by the memory limit \(three quarters of the memory free at the start, \d+ MiB in all\)/,
     );
   });
 

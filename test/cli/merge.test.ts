@@ -60,7 +60,7 @@ describe("shards of one run", () => {
     const { status, out } = await strategos(["check", "--all", "--shard", shard]);
     expect(status).toBe(0);
     const lines = timeless(out).split("\n");
-    expect(lines.filter((line) => !line.startsWith("left "))).toEqual([
+    expect(lines.filter((line) => !line.startsWith("skip "))).toEqual([
       "ok    le-lann queues  holds-within-bounds, 50 states, 0.00 s, 9 MiB",
       expect.stringMatching(`^ok    ${last.name} --bug ${bug}  violated: `),
       "",

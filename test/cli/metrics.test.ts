@@ -54,15 +54,15 @@ describe("the metrics of a model", () => {
         "  2     0.04000   0.02778",
         "  3     0.008000  0.004630",
         "",
-        "figures by dice",
+        "metrics by dice",
         "          dice",
-        "  figure  1  2  3",
+        "  metric  1  2  3",
         "  throws  1  2  3",
         "  ones    1  2  3",
         "",
-        "figures by sides",
+        "metrics by sides",
         "          sides",
-        "  figure  5       6",
+        "  metric  5       6",
         "  faces   12,346  12,346",
         "",
       ].join("\n"),
@@ -96,9 +96,9 @@ describe("the metrics of a model", () => {
     const { out } = await strategosHere([...args, "--param", "most=3..4"], { cwd: folder });
     expect(out).toContain(
       [
-        "figures by sides",
+        "metrics by sides",
         "                  sides",
-        "  figure          2       4       5       8",
+        "  metric          2       4       5       8",
         "  all show a six  0.5000  0.2500  0.2000  0.1250",
       ].join("\n"),
     );

@@ -56,8 +56,16 @@ describe("a model error that prevents checking is reported", () => {
     [FIELDS, "mixedCertificate({}, 2)", "toy.js:4: expected a schema: write mixedCertificate("],
     [FIELDS, "list({ value: int(0, 1) }, 2)", "toy.js:4: expected a schema: write list(S.Struct("],
     [FIELDS, "position({ value: int(0, 1) })", "toy.js:4: expected a schema: write position("],
-    [FIELDS, "signed({ note: S.String })", "toy.js:19: node.Vote: note: a traitor cannot choose"],
-    ["Start: {}", "Start: { note: S.String }", "node.Start: every value is tried, and note has no"],
+    [
+      FIELDS,
+      "signed({ note: S.String })",
+      "toy.js:19: node.Vote: note: cannot enumerate a traitor's messages",
+    ],
+    [
+      "Start: {}",
+      "Start: { note: S.String }",
+      "node.Start: every value is tried, and note has infinitely many values",
+    ],
     ["{ vote: Vote }", "Vote", "receives.Vote: expected fields, actual a schema; write {"],
     [GOAL, `always(${GOAL})`, "cannot be nested; write infinitelyOften("],
     [GOAL, "always(seen, sometimes(seen, began))", "toy.js:11: property begins: always(some"],
@@ -88,7 +96,7 @@ describe("a model error that does not affect the verdict", () => {
     [SCENARIO, `${SCENARIO}, network: "fifo"`, "21: obsolete.node.Go has no effect"],
     ["=> n === 2 }", "=> { n === 2; } }", "21: obsolete.node.Go returns undefined"],
     ["{ node: 3 }", "{ node: 3, nodes: 4 }", '14: population: unknown role "nodes"'],
-    ["{ vote: Vote }", "{ from: int(0, 1) }", "19: node.Vote reads the sender in place of its"],
+    ["{ vote: Vote }", "{ from: int(0, 1) }", "19: node.Vote reads the sender instead of its"],
     ["Vote: () => null", "Vote: (_, __, all) => all.quorumm ?? null", "19: context has no quorumm"],
   ])("causes a warning if %s is replaced by %s", async (right, wrong, message) => {
     expect(await warningsOf(right, wrong)).toEqual([expect.stringContaining(`toy.js:${message}`)]);

@@ -27,14 +27,14 @@ write(
 );
 
 const LEFT = [
-  "left  night three  nightly: npx strategos check night.ts --scenario three",
-  "left  night --bug leaps  nightly: npx strategos check night.ts --bug leaps",
+  "skip  night three  nightly: npx strategos check night.ts --scenario three",
+  "skip  night --bug leaps  nightly: npx strategos check night.ts --bug leaps",
 ];
 const DEFAULT_RUN = [
   "ok    night few  holds-within-bounds, 3 states, 0.00 s, 9 MiB",
   ...LEFT,
   "",
-  "1 check, all as expected; 2 nightly checks left out",
+  "1 check, all as expected; 2 nightly checks skipped",
   "",
 ];
 
@@ -83,9 +83,9 @@ describe("check --all", () => {
 
   it("lists skipped nightly checks at the end of a Markdown summary", async () => {
     const lines = linesOf((await run("night", "--reporter", "markdown")).out);
-    expect(lines[0]).toBe("## 1 check, all as expected; 2 nightly checks left out");
-    expect(lines.slice(lines.indexOf("Left out:"))).toEqual([
-      "Left out:",
+    expect(lines[0]).toBe("## 1 check, all as expected; 2 nightly checks skipped");
+    expect(lines.slice(lines.indexOf("Skipped nightly checks:"))).toEqual([
+      "Skipped nightly checks:",
       "",
       "```sh",
       "npx strategos check night.ts --scenario three",
@@ -174,7 +174,7 @@ describe("a nightly scenario or bug", () => {
   it("is marked by list", async () => {
     const { out } = await here("list", "night.ts");
     expect(out).toContain("most = 3; network bag; no faults: holds (4 states); nightly\n");
-    expect(out).toContain("breaks low of few in 2 actions; nightly\n");
+    expect(out).toContain("violates low of few in 2 actions; nightly\n");
     const { out: json } = await here("list", "night.ts", "--json");
     const [model] = S.decodeUnknownSync(ListDocument)(JSON.parse(json)).models;
     expect(model?.scenarios.map((scenario) => scenario.nightly)).toEqual([undefined, true]);
@@ -212,7 +212,7 @@ describe("conform", () => {
     const { status, out } = await here("conform", "night.ts", ...adapter);
     expect(status).toBe(0);
     expect(out).toContain(
-      "\n  three  left out, since it is nightly: " +
+      "\n  three  skipped, since it is nightly: " +
         "npx strategos conform night.ts --impl one.ts --scenario three\n",
     );
     expect(out.replaceAll(/\n +/g, " ")).toContain("was compared in 1 scenario,");

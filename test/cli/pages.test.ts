@@ -233,7 +233,7 @@ describe("a grid cell that holds", () => {
     const args = ["bounds", file, "--nodes", "4", "--traitors", "1", "--out", out];
     const { status, err } = await strategosHere(args);
     expect(status).toBe(2);
-    expect(err).toContain("scenes.vote.counts: it sees 1: expected a record, or a map");
+    expect(err).toContain("scenes.vote.counts: it returns 1: expected a record, or a map");
     expect(existsSync(out)).toBe(false);
   });
 });

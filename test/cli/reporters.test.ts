@@ -220,7 +220,7 @@ describe("the reporter markdown", () => {
       "| 3 | not checked | `three` violated: no lies<br>`three\\|again` violated: no lies |",
       "| 4 | violated: no lies | violated: no lies |",
       "",
-      "- as theory predicts: 2 of 4 verdicts; not so:",
+      "- as theory predicts: 2 of 4 verdicts; mismatches:",
       "  - `three`: expected holds-within-bounds, actual violated",
       "  - `three|again`: expected holds-within-bounds, actual violated",
       "",

@@ -45,10 +45,10 @@ describe("simulate with a liveness property", () => {
     ["--scenario stuck", 1, "violated: done"],
     ["--bug stuck", 0, "as expected of the bug stuck"],
     ["--bug loops", 1, "property: expected done, actual none"],
-    ["--scenario ends", 0, "Checked only where schedules came to rest, and not on cycles: done."],
-    ["--scenario loops", 0, "No schedule that was drawn violates what was checked;"],
+    ["--scenario ends", 0, "Checked only in quiescent states, not on cycles: done."],
+    ["--scenario loops", 0, "No sampled schedule violates a checked property;"],
     ["--scenario loops", 0, "except at a limit or bound of the scenario: done."],
-    ["--scenario loops --property done", 1, "Not checked, since no schedule came to rest"],
+    ["--scenario loops --property done", 1, "Not checked, since no schedule became quiescent"],
   ])("%s exits with %i: %s", async (options, status, text) => {
     expect(await strategos(`simulate job.ts --runs 3 ${options}`)).toEqual({
       status,

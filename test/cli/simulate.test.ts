@@ -14,16 +14,16 @@ describe("simulate", () => {
   it("reports schedules and coverage if nothing is found, and exits with 0", async () => {
     const { status, out, err } = await strategos(["simulate", "two-phase-commit", "--runs", "300"]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(out).toContain("asked   300 schedules of at most 200 steps, seed 1\n");
+    expect(out).toContain("budget  300 schedules of at most 200 steps, seed 1\n");
     expect(out).toContain(
       "\nnothing found\n" +
-        "  No schedule that was drawn violates what was checked; of others nothing is known.\n" +
+        "  No sampled schedule violates a checked property; other schedules were not checked.\n" +
         "  A simulation can show that there are violations, and never that there are none.\n" +
-        "  Checked only where schedules came to rest, and not on cycles: learns-the-decision.\n",
+        "  Checked only in quiescent states, not on cycles: learns-the-decision.\n",
     );
-    expect(out).toMatch(/^played {2}300 schedules, [\d,]+ steps, [\d,]+ states, /m);
+    expect(out).toMatch(/^ran {5}300 schedules, [\d,]+ steps, [\d,]+ states, /m);
     expect(out).toContain(
-      "\nlength  shortest 8, median 11, longest 16 steps\nended   300 at rest\n",
+      "\nlength  shortest 8, median 11, longest 16 steps\nended   300 quiescent\n",
     );
     expect(out).toMatch(/^rules {3}11 of 11 fired$/m);
     expect(out).toMatch(/^met {5}commits in \d+ schedules?, aborts in \d+ schedules$/m);

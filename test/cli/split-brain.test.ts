@@ -5,7 +5,7 @@ describe("split-brain", () => {
   it("shows the result for each partition of one election protocol", async () => {
     const { status, out } = await strategos(["split-brain", "chang-roberts"]);
     expect(status).toBe(0);
-    expect(out).toContain("2 | 1, leaders at once: none\nnobody leads in any of 72 states\n");
+    expect(out).toContain("2 | 1, simultaneous leaders: none\nno leader in any of 72 states\n");
   });
 
   it("reports the leaders on both sides of a partition", async () => {

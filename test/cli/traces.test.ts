@@ -9,8 +9,8 @@ describe("the traces of check", () => {
     const args = ["check", "three-phase-commit", "--scenario", "both-sides-suspect"];
     const { status, out } = await strategos([...args, "--counterexamples", "3"]);
     expect(status).toBe(0);
-    expect(out.match(/^counterexample: 13 actions, of them 3 faults$/gm)).toHaveLength(1);
-    expect(out.match(/^another counterexample: 13 actions, of them 3 faults$/gm)).toHaveLength(2);
+    expect(out.match(/^counterexample: 13 actions, including 3 faults$/gm)).toHaveLength(1);
+    expect(out.match(/^another counterexample: 13 actions, including 3 faults$/gm)).toHaveLength(2);
     expect(out.match(/^ {2}npx strategos replay /gm)).toHaveLength(3);
   });
 
@@ -18,7 +18,7 @@ describe("the traces of check", () => {
     const args = ["check", "presumed-abort", "--bug", "commits-when-uncertain", "--property"];
     const { out } = await strategos([...args, "validity-commit", "--counterexamples", "999"]);
     expect(out).toMatch(
-      /^\d+ of 999 counterexamples: no violating state has a shortest way of yet/m,
+      /^\d+ of 999 counterexamples: all other shortest paths to a violation have the same/m,
     );
   });
 
@@ -42,7 +42,7 @@ describe("the traces of check", () => {
       "--samples",
     ]);
     expect(status).toBe(0);
-    expect(out).toContain("no samples: they are taken where a search finds that all holds\n");
+    expect(out).toContain("no sample traces: they are taken only if all properties hold\n");
   });
 
   it("are written to files, each in the format of its extension", async () => {

@@ -78,7 +78,7 @@ describe("--update", () => {
       `${file}:${figures}: generated 9 -> 18,260`,
       `${file}:${lineOf(wrong[1][0]) + 1}: length 8 -> 7`,
     ]);
-    expect(out).toContain("8 checks, all as expected; 3 figures written\n");
+    expect(out).toContain("8 checks, all as expected; 3 pinned counts updated\n");
     expect(readdirSync(folder).filter((name) => name.endsWith(".draft"))).toEqual([]);
   });
 
@@ -109,7 +109,7 @@ describe("--update", () => {
     const { status, out } = await run(file, "--update");
     expect(status).toBe(1);
     expect(out).toContain("property: expected atomicity, actual nobody-blocked");
-    expect(out).toContain("a verdict or a property that has changed is never written");
+    expect(out).toContain("--update never rewrites a changed verdict or violated property");
     const text = readFileSync(file, "utf8");
     expect(text).toContain('property: "atomicity", length: 9');
     expect(text).not.toContain("length: 8,\n      quorum");

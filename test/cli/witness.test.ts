@@ -15,12 +15,12 @@ describe("witness", () => {
   it("shows a shortest path, and exits with 0", async () => {
     const { status, out, err } = await strategos(["witness", "two-phase-commit", "commits"]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(out).toContain("met: commits\n  After 13 actions; no shorter way is there.");
+    expect(out).toContain("met: commits\n  After 13 actions; no shorter trace exists.");
     expect(out).toContain("witness: 13 actions\n");
     expect(out).toMatch(
       /meets commits \(models\/commit\/two-phase-commit.ts:\d+\), met by coordinator, /,
     );
-    expect(out).toContain("step by step:\n  commits  met from step 13 on\n");
+    expect(out).toContain("properties, step by step:\n  commits  met from step 13 on\n");
   });
 
   it("is also found in a synchronous model, with the fewest lies", async () => {
@@ -67,7 +67,7 @@ describe("witness", () => {
     const { status, err } = await strategos(["witness", "two-phase-commit", "atomicity"]);
     expect(status).toBe(2);
     expect(err).toBe(
-      "strategos: atomicity of two-phase-commit is always, and no witness " +
+      "strategos: atomicity of two-phase-commit is always, not a witness " +
         "(known: commits, aborts)\n",
     );
   });
@@ -102,7 +102,7 @@ describe("check --from", () => {
     expect(steps.slice(0, before.length)).toEqual(before);
     const { status, out: text } = await strategos(from);
     expect(status).toBe(0);
-    expect(flat(text)).toContain("it may not be minimal");
+    expect(flat(text)).toContain("the counterexample may not be minimal");
   });
 
   it("takes scenario, bug and parameters from the trace, and rejects another model", async () => {

@@ -41,8 +41,7 @@ const symmetric = (model: Model): Model => {
 /** Checks a model with symmetry reduction; null if the model has no symmetry. */
 const checkSymmetric = async (model: Model, options: object): Promise<CheckReport | null> => {
   try {
-    const report = await check(symmetric(model), options);
-    return report.problem?.message.includes("the scenario is symmetric") ? null : report;
+    return await check(symmetric(model), options);
   } catch (error) {
     if (/symmetric: /.test(String(error))) return null;
     throw error;

@@ -72,7 +72,7 @@ describe("a limit", () => {
     } as const;
     const scenario = { limits: { A: 2 } };
     const [reason] = (await checked(table("eventually", tables, { scenario }))).vacuity;
-    expect(reason).toMatch(/the limit of A, a run can repeat hub.Ping, node.Pong for ever.*unfair/);
+    expect(reason).toMatch(/the limit of A, a run can repeat hub.Ping, node.Pong forever.*unfair/);
     expect((await checked(table("alwaysPossible", tables, { scenario }))).vacuity).toEqual([
       "alwaysPossible-0 is undecided: some runs end at the limit of A before reaching the goal",
     ]);

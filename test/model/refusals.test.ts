@@ -157,7 +157,7 @@ describe("a model is rejected", () => {
     const properties = { few: always(forgetful, () => true) };
     expect(await invalid({ ...sound, properties })).toMatchObject({
       rule: "observation of node",
-      message: "it is not deterministic: looking twice, it sees something else",
+      message: "it is not deterministic: two calls return different results",
     });
     const bound = within(counts, () => looks++ % 2 === 0);
     expect(await invalid(withScenario({ within: bound }))).toMatchObject({ rule: "within" });

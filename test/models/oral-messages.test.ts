@@ -102,7 +102,7 @@ describe("the checking method", () => {
     const bug = "believes-any-relayer";
     const options = { bug, parameters: { nodes: 7, traitors: 2 } };
     await expect(check(model, { ...options, method: "composition" })).rejects.toThrow(
-      "the bug believes-any-relayer replaces rules, and does not say what becomes of the recursion",
+      "the bug believes-any-relayer replaces rules, but declares no matching recursion",
     );
     const report = await check(model, { ...options, maxStrategies: 2_000_000 });
     expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: "strategies", states: 0 });

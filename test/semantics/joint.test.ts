@@ -227,7 +227,7 @@ describe("a constraint on initial states", () => {
   it("must allow at least one combination", async () => {
     expect(await check(inRing(() => false))).toMatchObject({
       verdict: "invalid-model",
-      problem: { rule: "initially", message: "there is no way in which all nodes may start" },
+      problem: { rule: "initially", message: "no combination of initial states satisfies it" },
     });
   });
 

@@ -136,7 +136,7 @@ describe("a synchronous model", () => {
     [
       "requests",
       { requests: { Tick: {} } },
-      "no requests: what role node may be asked for belongs to its initial states",
+      "no requests: put the inputs of role node in its initial states",
     ],
   ])("cannot declare %s", async (_, role, message) => {
     await expect(check(odd(role))).rejects.toThrow(message);

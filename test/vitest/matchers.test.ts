@@ -53,9 +53,9 @@ describe("toHold", () => {
         "explored  300 states, 678 generated, depth 6",
       ].join("\n"),
       expect.stringMatching(/^counterexample: 5 actions\n[^]* on request Begin/),
-      expect.stringMatching(/^violates atomicity .* broken by coordinator and participant2:\n/),
-      expect.stringMatching(/^step by step:\n {2}atomicity +holds until step 4, /),
-      expect.stringMatching(/^the nodes in the end:\n/),
+      expect.stringMatching(/^violates atomicity .* involving coordinator and participant2:\n/),
+      expect.stringMatching(/^properties, step by step:\n {2}atomicity +holds until step 4, /),
+      expect.stringMatching(/^final states of the nodes:\n/),
       `to see it again:\n  ${await again(hasty, "two-phase-commit --bug decides-on-first-vote")}`,
     ]);
   });
@@ -147,7 +147,7 @@ describe("toReach", () => {
 
   it("accepts only sometimes properties of the model", async () => {
     await expect(expect(twoPhaseCommit).not.toReach("atomicity")).rejects.toThrow(
-      "atomicity of two-phase-commit is always, and no witness (known: commits, ",
+      "atomicity of two-phase-commit is always, not a witness (known: commits, ",
     );
   });
 });

@@ -128,7 +128,7 @@ describe("bounds rejects", () => {
   it.each([
     [{ nodes: "4..3" }, 'expected a range within 3..10 such as 3..7, actual "4..3"'],
     [{ nodes: 2 }, "expected a range within 3..10"],
-    [{ parameters: { nodes: 4 } }, "here it is a range"],
+    [{ parameters: { nodes: 4 } }, "bounds takes a range instead"],
     [{ bug: "nothing" }, 'unknown bug "nothing"'],
   ])("%j", async (options, message) => {
     await expect(bounds(oralMessages, options)).rejects.toThrow(UsageError);

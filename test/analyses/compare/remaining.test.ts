@@ -25,5 +25,5 @@ it("allows other nodes' signatures only in initial states taken from a run", asy
   };
   const { verdict, problem } = await check({ ...model, initial: written });
   expect(verdict).toBe("invalid-model");
-  expect(problem?.message).toMatch(/^voter\d signs for others/);
+  expect(problem?.message).toMatch(/^voter\d forges a signature/);
 });

@@ -52,13 +52,13 @@ describe("strategos conform", () => {
   it("reports what was compared in each scenario, and exits with 0 if it conforms", async () => {
     const { status, out, err } = await strategosHere(["conform", "two-phase-commit"]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(out).toContain("two-phase-commit, held against its implementation\n");
+    expect(out).toContain("two-phase-commit, compared with its implementation\n");
     expect(out).toMatch(
       / nobody-crashes +conforms within these bounds: 543 pairs at 4 nodes, 6,623 states, \d/,
     );
     expect(out).toMatch(/\nconforms within these bounds: every reachable pair [^]* in 4\n? +scen/);
     expect(out.replace(/\n +/g, " ")).toContain(
-      " 4 scenarios, each after one shortest history; --runs N tries others. These bounds say ",
+      " 4 scenarios, each after one shortest path to it; --runs N tries others. These bounds say ",
     );
     expect(out).not.toMatch(/\bproved|\bproven|\[\d+m/);
     expect(Math.max(...out.split("\n").map((line) => line.length))).toBeLessThanOrEqual(100);
@@ -73,7 +73,7 @@ describe("strategos conform", () => {
       "bounds  most = 2; network bag; no faults\ndifference: after 2 actions\n",
     );
     expect(out).toMatch(/ 1 {2}● {4}counter on expiry of Tick\n +│ +count: 0 -> 1 {2}\S+:8\n/);
-    expect(out).toMatch(/\nthen counter is told of the expiry of Tick {2}\S+:8\n/);
+    expect(out).toMatch(/\nthen counter handles the expiry of Tick {2}\S+:8\n/);
     expect(out).toContain("  before           {count: 2}\n");
     expect(out).toContain("  model            ignores it: {count: 2}, sends nothing\n");
     expect(out).toContain("  implementation   its state is outside the schema: count: ");
@@ -81,7 +81,7 @@ describe("strategos conform", () => {
     const again = `npx strategos conform ${model} --impl ${counter} --scenario few`;
     expect(out).toContain(`to see it again:\n  ${again}\n`);
     expect(out).toMatch(/ many +conforms within these bounds: 6 pairs at 1 node, 6 states, /);
-    expect(out).toMatch(/\nnot as its model: differs in 1 of 2 scenarios\n$/);
+    expect(out).toMatch(/\ndoes not conform: differs in 1 of 2 scenarios\n$/);
     expect((await strategosHere(again.split(" ").slice(2))).status).toBe(1);
   });
 
@@ -121,7 +121,7 @@ describe("strategos conform", () => {
   it('reports a difference with an empty path as "at the first event"', async () => {
     const idle = counting("idle.ts", 'if (tag === "never") count++;');
     const { out } = await strategosHere(["conform", model, "--impl", idle]);
-    expect(out).toContain("\ndifference: at the first event\n\nthen counter is told of");
+    expect(out).toContain("\ndifference: at the first event\n\nthen counter handles the expiry");
   });
 
   it("exits with 3 at a limit, and reports that the remaining states are untested", async () => {
@@ -134,7 +134,7 @@ describe("strategos conform", () => {
     expect(status).toBe(3);
     expect(out).toMatch(/budget exceeded: stopped by --max-states 9; no difference in \d+ pairs/);
     expect(out).toContain("the rest is unknown");
-    expect(out).toContain("no answer within these limits");
+    expect(out).toContain("no verdict within these limits");
   });
 
   it("exits with 3 after Ctrl-C", async () => {
@@ -179,15 +179,15 @@ describe("strategos conform rejects bad input with exit status 2 and a one-line 
     [["conform", "two-phase-comit"], 'did you mean "two-phase-commit"?'],
     [
       ["conform", model],
-      `counter has no implementation here (there is one of ${known}); ` +
+      `counter has no bundled implementation (available: ${known}); ` +
         "name a module that exports an adapter: --impl PATH",
     ],
     [["conform", model, "--impl", "nowhere.ts"], "nowhere.ts: no such file"],
     [["conform", model, "--impl", "test"], "test: not a file"],
-    [["conform", model, "--impl", model], "exports no adapter: its default export has to be"],
+    [["conform", model, "--impl", model], "exports no adapter: its default export must be"],
     [
       ["conform", model, "--impl", file("page.md", "# A page")],
-      "page.md is no module: its path has to end as .ts or .js does",
+      "page.md is not a module: its path must end in .ts or .js",
     ],
     [
       [
@@ -273,7 +273,7 @@ describe("strategos conform rejects bad input with exit status 2 and a one-line 
     [["conform", "two-phase-commit", "--runs", "1", "--runs", "2"], "--runs is given twice"],
     [
       ["conform", "two-phase-commit", "--runs", "1", "--max-states", "2"],
-      "--max-states is for all states, and --runs visits some; drop one",
+      "--max-states is for exhaustive search, not --runs; drop one",
     ],
     [["conform", "two-phase-commit", "--bug", "x"], 'unknown option "--bug" of conform'],
     [

@@ -17,7 +17,7 @@ describe("strategos conform", () => {
     expect(parameters).toEqual({ nodes: 4, traitors: 1, m: 1 });
     expect(verdict).toBe("conforms-within-bounds");
     const { out } = await strategosHere(["conform", "oral-messages", ...size, "--runs", "2"]);
-    expect(out).toContain("oral-messages with nodes = 4, traitors = 1, held against");
+    expect(out).toContain("oral-messages with nodes = 4, traitors = 1, compared with");
   });
 
   it("prints --nodes and --traitors as --param in the reproduction command", async () => {
@@ -47,12 +47,12 @@ describe("strategos conform", () => {
     const adapter = write(folder, "late.js", text);
     const { status, out } = await strategosHere(["conform", "oral-messages", "--impl", adapter]);
     expect(status).toBe(1);
-    expect(out).toContain("\ndifference: as it starts\n");
+    expect(out).toContain("\ndifference: in the initial state\n");
     expect(out).toContain("\nthen commander starts\n");
   });
 
   it.each([
-    [["--max-memory", "2", "--runs", "1"], "--max-memory is for all states, and --runs visits"],
+    [["--max-memory", "2", "--runs", "1"], "--max-memory is for exhaustive search, not --runs"],
     [["--nodes", "4", "--param", "nodes=5"], 'parameter "nodes" is given twice'],
     [["--nodes", "x"], "--nodes: expected a whole number of at least 0"],
   ])("rejects the arguments %j", async (args, message) => {

@@ -16,7 +16,7 @@ describe("strategos scenes", () => {
   it("exits with 1 if fewer than two nodes are loyal", async () => {
     const { status, out } = await run("--nodes", "3", "--traitors", "2");
     expect(status).toBe(1);
-    expect(out).toContain("nobody to agree with");
+    expect(out).toContain("so agreement is trivial");
   });
 
   it("exits with 3 at a limit, or if there is too much to explore", async () => {

@@ -38,7 +38,7 @@ describe("the text report of an indistinguishability chain", () => {
         .trimEnd(),
     );
     expect(text).toContain(`\n\n${lines.join("\n")}\n\n`);
-    expect(text).toMatch(/^looked at {2}12 scenes and 8 views, in \d+ states, /m);
+    expect(text).toMatch(/^explored {3}12 scenes and 8 views, in \d+ states, /m);
   });
 
   it("derives the contradiction step by step", async () => {
@@ -47,11 +47,11 @@ describe("the text report of an indistinguishability chain", () => {
       [
         "1 In scene 1 commander is loyal and orders attack,",
         "so lieutenant2 must decide attack (IC2).",
-        "2 lieutenant2 reads the same in scene 2, and cannot tell it from scene 1:",
+        "2 lieutenant2 reads the same in scene 2, and cannot distinguish it from scene 1:",
         "it decides attack there too.",
         "3 In scene 2 lieutenant2 and lieutenant1 are both loyal,",
         "so lieutenant1 decides attack too (IC1).",
-        "4 lieutenant1 reads the same in scene 3, and cannot tell it from scene 2:",
+        "4 lieutenant1 reads the same in scene 3, and cannot distinguish it from scene 2:",
         "it decides attack there too.",
         "5 In scene 3 commander is loyal and orders retreat,",
         "so lieutenant1 must decide retreat (IC2). That is a contradiction.",
@@ -72,7 +72,7 @@ describe("the text report of an indistinguishability chain", () => {
 
   it("notes when the number of lies is not proved minimal", async () => {
     const report = await scenes(model);
-    const doubt = "what the traitors say; whether fewer would do was not found out\n";
+    const doubt = "lies of the traitors; the number of lies may not be minimal\n";
     expect(scenesText(report, {})).not.toContain(doubt);
     expect(scenesText({ ...report, minimal: false }, {})).toContain(doubt);
   });
@@ -118,8 +118,8 @@ describe("the text report of the case analysis", () => {
     expect(await generals(4, 1)).toContain(
       `
 oral-messages holds: its 32 runs make 5 cases
-  Runs that differ only in which node is which, or which order is which, are one case. A row shows
-  the votes that one loyal node counts, by sender, and what it decides.
+  Runs that are equal up to a permutation of nodes or of orders are one case. A row shows the votes
+  that one loyal node counts, by sender, and what it decides.
 
 loyal commander, order attack; traitor lieutenant3
   Whatever lieutenant3 says, each loyal node counts at least 2 of 3 votes for attack: a majority.
@@ -135,7 +135,7 @@ loyal commander, order attack; traitor lieutenant3
     lieutenant2  attack     attack       -            retreat      attack
 
 traitor commander
-  Whatever commander says, loyal nodes count equally many votes for each order, and decide alike.
+  Whatever commander says, loyal nodes count equally many votes for each order, and therefore agree.
   votes from     commander  lieutenant1  lieutenant2  lieutenant3  decides
   case 4: 2 runs
     lieutenant1  attack     -            attack       attack       attack
@@ -176,7 +176,7 @@ traitor commander
   it("reports when there are too many cases to list", async () => {
     const report = await scenes(model, { parameters: { nodes: 4, traitors: 1 } });
     const text = scenesText({ ...report, cases: null, tooManyCases: true }, {});
-    expect(flat(text)).toContain("There are too many cases to show why; ask about fewer nodes.");
+    expect(flat(text)).toContain("There are too many cases to list; try fewer nodes.");
   });
 
   it("escapes control characters", async () => {
@@ -197,14 +197,14 @@ describe("the text report without an indistinguishability chain", () => {
     expect(await withoutVotes(4, 1)).toContain(
       "no chain: some decision rule works Among 32 scenes and 24 views, no chain of equal views " +
         "leads from one order of a loyal commander to another. " +
-        "So what the nodes read suffices for some decision rule, and oral-messages itself holds.",
+        "So the nodes' views suffice for some decision rule, and oral-messages itself holds.",
     );
   });
 
   it("blames the model's decision rule if another rule would work", async () => {
     expect(flat(await generals(4, 1, 2))).toContain(
-      "though oral-messages itself fails here (ic1, ic2): that is the rule's fault, not the " +
-        "problem's.",
+      "though oral-messages itself fails here (ic1, ic2): its rule is wrong, but the problem is " +
+        "solvable.",
     );
   });
 
@@ -215,7 +215,7 @@ describe("the text report without an indistinguishability chain", () => {
   it("reports that there are too few loyal nodes", async () => {
     const text = await generals(3, 2);
     expect(text).toContain("\nvacuous\n  Fewer than two loyal nodes remain");
-    expect(text).not.toContain("looked at");
+    expect(text).not.toContain("explored");
   });
 
   it("reports which limit stopped the search", async () => {
@@ -224,7 +224,7 @@ describe("the text report without an indistinguishability chain", () => {
       flat(scenesText({ ...report, stopped }, limits));
     expect(stoppedBy("states", { maxStates: 70 })).toContain("Stopped by --max-states 70. Whether");
     expect(stoppedBy("memory")).toContain(
-      "Stopped by memory (three quarters of what was free when it began). Whether there is a chain",
+      "Stopped by the memory limit (three quarters of the memory free at the start). Whether there is a chain",
     );
     expect(stoppedBy("memory", { maxMemory: 9 })).toContain("Stopped by --max-memory 9. Whether");
     expect(flat(await generals(6, 2))).toContain(

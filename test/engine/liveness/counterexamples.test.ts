@@ -49,17 +49,17 @@ describe("a lasso counterexample", () => {
   it("is rendered with its loop in every output format", async () => {
     const report = await check(cycling);
     const trace = report.counterexample!;
-    expect(replay(cycling, stored(report)).story).toContain("steps 2 and 3 repeat for ever");
-    expect(mermaidText(trace, "walk", "violates kept")).toMatch(/\n {2}loop for ever\n.*2\. on/);
+    expect(replay(cycling, stored(report)).story).toContain("steps 2 and 3 repeat forever");
+    expect(mermaidText(trace, "walk", "violates kept")).toMatch(/\n {2}loop forever\n.*2\. on/);
     expect(JSON.parse(itfText(instanceOf(cycling, {}), trace, ""))).toMatchObject({ loop: 1 });
     const pinned = { model: "walk", module: "./walk.ts", length: 3, inRounds: false, command: "" };
     expect(testFileText({ ...pinned, trace: stored(report) })).toContain("\n    loop: 1,\n");
     const view = await viewOf(cycling, { scenario: "only" });
-    expect(view.why).toContain("Steps 2 and 3 repeat for ever.");
+    expect(view.why).toContain("Steps 2 and 3 repeat forever.");
     const { rows, loop } = diagramOf(view);
     expect(loop?.bottom).toBe(rows.at(-1)!.top + rows.at(-1)!.height);
     const headings = rows.map(({ heading }) => heading);
-    expect(headings).toEqual([null, null, "for ever, again and again:", null]);
+    expect(headings).toEqual([null, null, "loop, repeats forever:", null]);
   });
 
   it("has a prefix that extends to the state that triggers the property", async () => {
@@ -75,8 +75,8 @@ describe("an alwaysPossible counterexample", () => {
     const trace = stored(await check(unreachable));
     const { outcome, story } = replay(unreachable, trace);
     expect(outcome).toBe("violates");
-    expect(story).toContain("no step of the protocol leads there now");
-    expect(story).toContain("kept  holds at first, and step 1 breaks it");
+    expect(story).toContain("the goal is now unreachable by protocol steps");
+    expect(story).toContain("kept  holds initially, and step 1 violates it");
     const edges = { Walk: { 0: 1 }, Run: { 0: 2, 2: 4, 4: 1 } };
     expect(replay(walkOn({ edges, properties: unreachable.properties }), trace).outcome).toBe(
       "holds",

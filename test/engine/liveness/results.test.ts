@@ -124,7 +124,7 @@ describe("liveness on truncated runs", () => {
     });
     expect({ status, vacuity }).toEqual({ status: "out-of-reach", vacuity: [] });
     expect((await resultOf(reaches(2), walk, outOfReach)).vacuity).toEqual([
-      "promise holds, although the scenario says that it is out of reach",
+      "promise holds, although the scenario lists it in outOfReach",
     ]);
   });
 
@@ -150,7 +150,7 @@ describe("leadsTo and infinitelyOften", () => {
   it("are vacuous if they are never triggered", async () => {
     expect(await resultOf(leadsTo(seen, isIn(5), isIn(2)), { Walk: { 0: 1 } })).toMatchObject({
       status: "holds",
-      vacuity: ["promise is never due"],
+      vacuity: ["promise is never triggered"],
     });
   });
 });

@@ -70,7 +70,7 @@ describe("a scenario with counted votes", () => {
     await expect(refusal(undefined)).rejects.toThrow("reliable-broadcast declares no votes");
     await expect(refusal({ relay: { Vote: "echoes" } })).rejects.toThrow("Vote");
     await expect(refusal({ relay: { Echo: "echoed" } })).rejects.toThrow(
-      "votes.relay.Echo: echoed is no set of the state",
+      "votes.relay.Echo: echoed is not a set in the state",
     );
   });
 

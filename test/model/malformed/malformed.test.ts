@@ -84,11 +84,11 @@ describe("an implementation adapter", () => {
     [null, "the implementation: expected { roles }, actual null"],
     [
       { roles: { asker: () => null, answerer: "model" } },
-      "the implementation of role asker starts no node with take() and state(), but gives null",
+      "the implementation of role asker must return a node with take() and state(), but returns null",
     ],
     [
       { roles: { asker: async () => Promise.reject(new Error("no")), answerer: "model" } },
-      "role asker starts no node with take() and state(), but gives a promise",
+      "role asker must return a node with take() and state(), but returns a promise",
     ],
   ])("is rejected with a one-sentence explanation, %#", async (odd, message) => {
     await expect(conform(questions(1), odd as unknown as Adapter)).rejects.toThrow(message);

@@ -124,8 +124,8 @@ describe("a declared recursion that contradicts the rules", () => {
   });
 
   it.each([
-    ["lies", { lies: 2 }, "2 lies and 2 messages, by the rules 1 and 2"],
-    ["length", { length: 3 }, "1 lies and 3 messages, by the rules 1 and 2"],
+    ["lies", { lies: 2 }, "2 lies and 2 messages, the rules give 1 and 2"],
+    ["length", { length: 3 }, "1 lies and 3 messages, the rules give 1 and 2"],
   ])("raises an error if the replayed violation differs in %s", async (_, wrong, message) => {
     const instance = generals({ nodes: 3, traitors: 1 });
     const composition = await composed(instance);

@@ -173,7 +173,7 @@ describe("a loyal node", () => {
     );
     expect(forged.verdict).toBe("invalid-model");
     expect(forged.problem?.message).toMatch(
-      /^voter\d signs for others: it has no signature of voter\d under {value: \d, by: voter\d}/,
+      /^voter\d forges a signature: it has no signature of voter\d on {value: \d, by: voter\d}/,
     );
   });
 });
@@ -197,7 +197,9 @@ describe("signed values", () => {
 
   it("are rejected in a certificate whose schema is not declared with signed()", () => {
     const plain = certificate(S.Struct({ value: int(0, 1), by: NodeId }) as never);
-    expect(() => shapeOf(plain, {})).toThrow("a certificate of what signed(...) has not made");
+    expect(() => shapeOf(plain, {})).toThrow(
+      "a certificate of a schema not built with signed(...)",
+    );
   });
 
   it("need a distinct signer for each content of a mixed certificate", () => {

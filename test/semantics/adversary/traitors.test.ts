@@ -165,7 +165,7 @@ describe("a traitor's menu of possible messages", () => {
     expect(report.verdict).toBe("invalid-model");
     expect(report.problem).toMatchObject({ rule: "node.Word", field: "of.text" });
     expect(report.problem!.message).toBe(
-      "cannot enumerate a traitor's messages: of.text has no finite number of values: it is any " +
+      "cannot enumerate a traitor's messages: of.text has infinitely many values: it is any " +
         "string; bound it with literals, int(min, max) or list(item, max)",
     );
     expect((await check(words, { parameters: { traitors: 0 } })).verdict).toBe(

@@ -48,7 +48,7 @@ describe("a duplicated message", () => {
 
   it.each(["set", "latest"] as const)("is rejected in a %s network", async (network) => {
     await expect(check(mail([[1]], { network, faults: { duplicate: 1 } }))).rejects.toThrow(
-      "faults.duplicate: in a set every message may arrive again, and latest holds one of each",
+      "faults.duplicate: a set network already redelivers messages, and latest keeps one copy of each",
     );
   });
 });

@@ -34,7 +34,7 @@ describe("a node that is initially down", () => {
     });
     const initially = within(seen, ({ member }) => member.every(({ up }) => up));
     expect(await check(club({ down }, { initially }))).toMatchObject({
-      problem: { rule: "initially", message: "there is no way in which all nodes may start" },
+      problem: { rule: "initially", message: "no combination of initial states satisfies it" },
     });
     const perfect: Bounds = { limits: { Gone: 1 }, perfect: ["Gone"] };
     // Only member1 is up, and it can suspect only member2.
@@ -58,7 +58,7 @@ describe("a node that is initially down", () => {
     const trace = JSON.parse(JSON.stringify(report)) as Trace;
     const { outcome, story } = replay(joins, trace);
     expect(outcome).toBe("violates");
-    expect(story).toContain("down at first: member2\n");
+    expect(story).toContain("initially down: member2\n");
     expect(replay(club({ faults }, { properties }), trace)).toMatchObject({
       outcome: "cannot-happen",
       reason: "step 1 cannot happen: member2 is up",

@@ -51,7 +51,7 @@ describe("initially partitioned nodes", () => {
     const trace = JSON.parse(JSON.stringify(report)) as Trace;
     const { outcome, story } = replay(heals, trace);
     expect(outcome).toBe("violates");
-    expect(story).toContain("apart from all others at first: member2\n");
+    expect(story).toContain("initially partitioned from all others: member2\n");
     expect(replay(club({ apart }, { properties }), trace)).toMatchObject({
       outcome: "cannot-happen",
       reason: "step 1 cannot happen: links cannot heal without a partition budget",
@@ -65,7 +65,7 @@ describe("initially partitioned nodes", () => {
     const club3 = club({ ...three, apart }, { properties });
     const report = await check(club3);
     expect(stepsOf(report)).toEqual(["member1 deliver Hello from member3"]);
-    expect(replay(club3, report as Trace).story).toContain("(links are cut)");
+    expect(replay(club3, report as Trace).story).toContain("(the network is partitioned)");
   });
 });
 
@@ -88,7 +88,7 @@ describe("a scenario's initial partition (`apart`)", () => {
     [2, ["member1", "member2"]],
   ])("is rejected if it contains %i of 2 nodes", async (count, side) => {
     await expect(check(club({ apart: side }))).rejects.toThrow(
-      `scenario only: apart: a side of ${count} of 2 nodes parts nobody`,
+      `scenario only: apart: a side of ${count} of 2 nodes is not a partition`,
     );
   });
 

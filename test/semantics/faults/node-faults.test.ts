@@ -149,7 +149,7 @@ describe("a restart", () => {
   it("is possible only for roles that declare durable fields", async () => {
     await expect(check(disk(1, { faults: { restart: { listener: 1 } } }))).rejects.toThrow(
       "scenario only: faults.restart.listener: " +
-        "only a role that says which of its fields are durable starts again",
+        "only a role that declares its durable fields can restart",
     );
   });
 });
