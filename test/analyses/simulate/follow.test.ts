@@ -52,7 +52,7 @@ describe("a printed path", () => {
     "is rejected if it is %j",
     (path) => {
       expect(message(path)).toBe(
-        "UsageError: path: expected numbers separated by dots, as in 0.2.1, " + `actual "${path}"`,
+        `UsageError: path: expected numbers separated by dots, as in 0.2.1, actual "${path}"`,
       );
     },
   );
