@@ -214,7 +214,7 @@ export const EXPLORATION: readonly Mutant[] = [
     name: "columns-are-not-widened-for-shared-tables",
     class: "re-packing loses bits",
     file: "checks/engine/search/search.ts",
-    find: "this.#withinMemory(() => this.#expander.widen());",
+    find: "this.#withinLimits(() => this.#expander.widen());",
     replace: "",
     tests: ["test/engine/search/found.test.ts"],
   },
