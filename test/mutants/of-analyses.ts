@@ -51,7 +51,7 @@ export const ANALYSES: readonly Mutant[] = [
     file: "checks/engine/evaluation/view.ts",
     find: "let next = fold.get(combination, id);",
     replace: "let next = fold.get(combination, at === ids.length - 1 ? 0 : id);",
-    tests: ["test/engine/store/wide.test.ts"],
+    tests: ["test/engine/store/wide.full.test.ts"],
   },
   {
     name: "first-path-to-an-outcome-beats-a-cheaper-one",
@@ -59,7 +59,7 @@ export const ANALYSES: readonly Mutant[] = [
     file: "checks/engine/composition/outcomes.ts",
     find: "if (known !== undefined && known.lies <= lies) return;",
     replace: "if (known !== undefined) return;",
-    tests: ["test/engine/composition/outcomes.test.ts"],
+    tests: ["test/engine/composition/outcomes.full.test.ts"],
   },
   {
     name: "last-outcome-of-a-sender-is-dropped",
@@ -67,7 +67,7 @@ export const ANALYSES: readonly Mutant[] = [
     file: "checks/engine/composition/outcomes.ts",
     find: "return [...this.#best.values()];",
     replace: "return [...this.#best.values()].slice(0, Math.max(1, this.#best.size - 1));",
-    tests: ["test/engine/composition/outcomes.test.ts"],
+    tests: ["test/engine/composition/outcomes.full.test.ts"],
   },
   {
     name: "symmetric-receivers-get-the-same-order",
@@ -75,7 +75,7 @@ export const ANALYSES: readonly Mutant[] = [
     file: "checks/engine/composition/outcomes.ts",
     find: "order < this.#orders; order++) {",
     replace: "order < (isLikeLast ? said[at - 1]! + 1 : this.#orders); order++) {",
-    tests: ["test/engine/composition/outcomes.test.ts"],
+    tests: ["test/engine/composition/outcomes.full.test.ts"],
   },
   {
     name: "commanders-never-equivocate",
@@ -83,7 +83,7 @@ export const ANALYSES: readonly Mutant[] = [
     file: "checks/engine/composition/vote-automaton.ts",
     find: "return numbers(orders - lowest)",
     replace: "return numbers(1)",
-    tests: ["test/engine/composition/outcomes.test.ts"],
+    tests: ["test/engine/composition/outcomes.full.test.ts"],
   },
   {
     name: "traitorous-commander-is-not-composed",
@@ -99,7 +99,7 @@ export const ANALYSES: readonly Mutant[] = [
     file: "checks/engine/composition/outcomes.ts",
     find: "const lies = sent.filter((one) => one !== order).length;",
     replace: "const lies = 0;",
-    tests: ["test/engine/composition/outcomes.test.ts"],
+    tests: ["test/engine/composition/outcomes.full.test.ts"],
   },
   {
     name: "composition-has-no-limit-of-states",
@@ -163,6 +163,6 @@ export const ANALYSES: readonly Mutant[] = [
     file: "checks/analyses/scenes/cases.ts",
     find: ".filter(([image]) => runs.has(image));",
     replace: ";",
-    tests: ["test/analyses/scenes/cases.test.ts"],
+    tests: ["test/analyses/scenes/cases.full.test.ts"],
   },
 ];

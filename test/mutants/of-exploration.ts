@@ -104,7 +104,7 @@ export const EXPLORATION: readonly Mutant[] = [
     file: "checks/engine/store/layout.ts",
     find: "(word >>> from.shift[column]!) & from.mask[column]!",
     replace: "(word >>> from.shift[column]!) & (from.mask[column]! >> 1)",
-    tests: ["test/engine/store/wide.test.ts"],
+    tests: ["test/engine/store/wide.full.test.ts"],
   },
   {
     name: "row-that-overflows-is-counted-twice",
@@ -112,7 +112,7 @@ export const EXPLORATION: readonly Mutant[] = [
     file: "checks/engine/store/batch.ts",
     find: "this.generated = this.#counts[this.pending]!;",
     replace: "",
-    tests: ["test/engine/store/wide.test.ts"],
+    tests: ["test/engine/store/wide.full.test.ts"],
   },
   {
     name: "cache-compares-first-word-only",
@@ -120,7 +120,7 @@ export const EXPLORATION: readonly Mutant[] = [
     file: "checks/engine/expand/walk-two.ts",
     find: "filter[recent] === n0 && filter[recent + 1] === n1",
     replace: "filter[recent] === n0",
-    tests: ["test/engine/store/wide.test.ts"],
+    tests: ["test/engine/store/wide.full.test.ts"],
   },
   {
     name: "last-word-of-a-wide-row-is-not-compared",
@@ -128,7 +128,7 @@ export const EXPLORATION: readonly Mutant[] = [
     file: "checks/engine/expand/walk-any.ts",
     find: "if (w === words) return batch.isFiltering;",
     replace: "if (w >= words - 1) return batch.isFiltering;",
-    tests: ["test/engine/store/wide.test.ts"],
+    tests: ["test/engine/store/wide.full.test.ts"],
   },
   {
     name: "cached-wide-row-keeps-a-stale-hash",
@@ -136,7 +136,7 @@ export const EXPLORATION: readonly Mutant[] = [
     file: "checks/engine/expand/walk-any.ts",
     find: "    items[to + words] = hash;",
     replace: "    if (filter[at] !== items[to]) items[to + words] = hash;",
-    tests: ["test/engine/store/wide.test.ts", "test/fuzz/fuzz.test.ts"],
+    tests: ["test/engine/store/wide.full.test.ts", "test/fuzz/fuzz.full.test.ts"],
   },
   {
     name: "faults-keep-a-state-from-being-quiescent",
@@ -152,7 +152,7 @@ export const EXPLORATION: readonly Mutant[] = [
     file: "checks/engine/expand/walk-any.ts",
     find: "if (quiet && (flags & FAULT) === 0)",
     replace: "if (quiet)",
-    tests: ["test/engine/store/wide.test.ts"],
+    tests: ["test/engine/store/wide.full.test.ts"],
   },
   {
     name: "idle-action-keeps-a-state-from-being-quiescent",
@@ -192,7 +192,7 @@ export const EXPLORATION: readonly Mutant[] = [
     file: "checks/engine/expand/walk-any.ts",
     find: "batch.items[to + words + 1] = row;",
     replace: "batch.items[to + words + 1] = row + 1;",
-    tests: ["test/engine/store/wide.test.ts"],
+    tests: ["test/engine/store/wide.full.test.ts"],
   },
   {
     name: "forbidden-action-is-taken",

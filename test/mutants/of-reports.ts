@@ -5,7 +5,7 @@ const FLIGHTS: readonly string[] = ["test/semantics/explanation/flights.test.ts"
 const DIAGRAM: readonly string[] = ["test/pages/diagram.test.ts"];
 const EXCERPTS: readonly string[] = ["test/pages/excerpts.test.ts"];
 const LOGS: readonly string[] = ["test/reports/shiviz.test.ts"];
-const MERGED: readonly string[] = ["test/cli/merge.test.ts"];
+const MERGED: readonly string[] = ["test/cli/merge.full.test.ts"];
 
 export const REPORTS: readonly Mutant[] = [
   {

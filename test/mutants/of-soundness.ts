@@ -1,8 +1,8 @@
 /** Mistakes that give a wrong verdict at the edge of a reduction. A law has to notice each. */
 import type { Mutant } from "./mutant.ts";
 
-const reductions = ["test/laws/reductions.test.ts"];
-const runs = ["test/laws/runs.test.ts"];
+const reductions = ["test/laws/reductions.full.test.ts"];
+const runs = ["test/laws/runs.full.test.ts"];
 const language = ["test/laws/language.test.ts"];
 const commands = ["test/laws/commands.test.ts"];
 

@@ -76,7 +76,7 @@ export const TRAITORS: readonly Mutant[] = [
     file: "checks/engine/memos/learning.ts",
     find: "return [...new Set(toTraitors.flatMap((sent) => this.#known(traitors, sent)))];",
     replace: "return [];",
-    tests: ["test/semantics/adversary/signatures.test.ts"],
+    tests: ["test/semantics/adversary/signatures.full.test.ts"],
   },
   {
     name: "traitors-can-forge-any-signature",
@@ -84,7 +84,7 @@ export const TRAITORS: readonly Mutant[] = [
     file: "checks/semantics/adversary/signable.ts",
     find: "const signers = this.#contents.map(() => traitors);",
     replace: "const signers = this.#contents.map(() => ids);",
-    tests: ["test/semantics/adversary/signatures.test.ts"],
+    tests: ["test/semantics/adversary/signatures.full.test.ts"],
   },
   {
     name: "traitors-prove-with-one-signature-less",
@@ -92,7 +92,7 @@ export const TRAITORS: readonly Mutant[] = [
     file: "checks/semantics/adversary/signable.ts",
     find: "signers[at]!.length >= needed ||",
     replace: "signers[at]!.length >= needed - 1 ||",
-    tests: ["test/semantics/adversary/signatures.test.ts"],
+    tests: ["test/semantics/adversary/signatures.full.test.ts"],
   },
   {
     name: "rejection-cache-uses-the-wrong-key",
@@ -101,7 +101,7 @@ export const TRAITORS: readonly Mutant[] = [
     find: "const id = this.#side === 0 ? left : right;",
     replace: "const id = right;",
     tests: [
-      "test/semantics/adversary/signatures.test.ts",
+      "test/semantics/adversary/signatures.full.test.ts",
       "test/semantics/adversary/traitors-without-rounds.test.ts",
     ],
   },
@@ -111,7 +111,7 @@ export const TRAITORS: readonly Mutant[] = [
     file: "checks/model/signatures.ts",
     find: "size >= proves.needed &&",
     replace: "size >= proves.needed - 1 &&",
-    tests: ["test/semantics/adversary/signatures.test.ts"],
+    tests: ["test/semantics/adversary/signatures.full.test.ts"],
   },
   {
     name: "one-signature-counts-for-two-contents",
@@ -119,7 +119,7 @@ export const TRAITORS: readonly Mutant[] = [
     file: "checks/model/signatures.ts",
     find: "hasDistinctRepresentatives(signers);",
     replace: "signers.length > 0;",
-    tests: ["test/semantics/adversary/signatures.test.ts"],
+    tests: ["test/semantics/adversary/signatures.full.test.ts"],
   },
   {
     name: "reset-links-forget-signatures",
@@ -127,7 +127,7 @@ export const TRAITORS: readonly Mutant[] = [
     file: "checks/engine/memos/cells.ts",
     find: "return this.#resetsLinks ? this.#changed(inbox, []) : inbox;",
     replace: "return this.#resetsLinks ? 0 : inbox;",
-    tests: ["test/semantics/adversary/signatures.test.ts"],
+    tests: ["test/semantics/adversary/signatures.full.test.ts"],
   },
   {
     name: "loyal-nodes-forge-signatures",
@@ -135,6 +135,6 @@ export const TRAITORS: readonly Mutant[] = [
     file: "checks/model/forgery.ts",
     find: "if (forged === null) return;",
     replace: "if (forged !== self) return;",
-    tests: ["test/semantics/adversary/signatures.test.ts"],
+    tests: ["test/semantics/adversary/signatures.full.test.ts"],
   },
 ];
