@@ -37,7 +37,7 @@ export const searchStatistics = (report: ScenesReport): readonly string[] => {
   const effort = `${counted(states, "state")}${beyond}, ${secondsText(seconds)}`;
   if (cases !== null)
     return [`${counted(runsIn(cases), "run")} that end differently, in ${effort}`];
-  const counts = `${counted(scenes, "scene")} and ${counted(views, "view")}`;
+  const counts = `${counted(scenes, "run outcome")} (scenes) and ${counted(views, "local view")}`;
   return [
     `${counts}, in ${effort}`,
     "a scene is the outcome of a run; a view is all messages that one loyal node has read in it",

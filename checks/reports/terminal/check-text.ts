@@ -198,7 +198,7 @@ const propertiesOf = (
   { properties, property, method, verdict }: CheckReport,
   { inRounds, continuesTrace }: CheckTextOptions,
 ): readonly string[] => {
-  const unit = inRounds ? "turn" : continuesTrace ? "more action" : "action";
+  const unit = inRounds ? "step" : continuesTrace ? "more action" : "action";
   const rows = properties.map(({ name, kind, status, depth, lasso }) => {
     // A compositional check has no search depth to report.
     const length = depth === null || method === "composition" ? null : (lasso?.length ?? depth - 1);

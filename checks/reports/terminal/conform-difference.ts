@@ -47,7 +47,7 @@ const headlineOf = (difference: Difference, inRounds: boolean): string => {
 
 const whenOf = ({ event, path, told }: Difference, inRounds: boolean): string => {
   if (event === null) return "in the initial state";
-  if (path.length > 0) return `after ${counted(path.length, inRounds ? "turn" : "action")}`;
+  if (path.length > 0) return `after ${counted(path.length, inRounds ? "step" : "action")}`;
   if (inRounds) return "in the first turn";
   return told.length === 0 ? "at the first event" : "before the first action";
 };

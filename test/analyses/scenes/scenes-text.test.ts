@@ -38,7 +38,9 @@ describe("the text report of an indistinguishability chain", () => {
         .trimEnd(),
     );
     expect(text).toContain(`\n\n${lines.join("\n")}\n\n`);
-    expect(text).toMatch(/^explored {3}12 scenes and 8 views, in \d+ states, /m);
+    expect(text).toMatch(
+      /^explored {3}12 run outcomes \(scenes\) and 8 local views, in \d+ states, /m,
+    );
   });
 
   it("derives the contradiction step by step", async () => {
