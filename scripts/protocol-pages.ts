@@ -39,7 +39,7 @@ const byPurpose = (protocols: readonly Protocol[]) =>
 /**
  * Runs all checks that a model's page reports.
  * @param runCheck `check`, or a memoised version of it.
- * @param hasGrids false skips the `bounds` grids, which take as long as everything else together.
+ * @param hasGrids false skips the parameter sweeps, which take as long as everything else together.
  */
 export const checkProtocol = async (
   model: Model,

@@ -9,8 +9,9 @@ const LINE = /(?<=\.ts):\d+$/;
 export const fileOf = (location: string): string => location.replace(LINE, "");
 
 /**
- * Copies a JSON value, with every `source` location as `file:role.Tag` for a rule, else as `file`.
- * Apply it before rendering, since the width of a line number decides where text wraps.
+ * Copies a JSON value, with every `source` location reduced to its file, plus the name for a rule
+ * (`raft.ts:server.Vote`). Apply it before rendering, since the width of a line number decides
+ * where text wraps.
  */
 export const withoutLines = <Report>(report: Report): Report =>
   JSON.parse(JSON.stringify(report), function (this: { rule?: unknown }, key, value: unknown) {

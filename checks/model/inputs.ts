@@ -11,7 +11,7 @@ import type { AnyRule } from "./apply.ts";
 
 export interface Input {
   readonly kind: "timer" | "request" | "restart";
-  /** The rule's name, as `role.Tag`. */
+  /** The rule's name: its role and event, such as `server.Vote`. */
   readonly name: string;
   readonly tag: string;
   readonly rule: AnyRule;

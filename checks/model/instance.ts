@@ -102,7 +102,7 @@ const NODE_FAULTS = ["crash", "crashMidStep", "powerLoss", "restart"] as const;
 type NodeFault = (typeof NODE_FAULTS)[number];
 
 export interface Message {
-  /** The handler's name, as `role.Tag`. */
+  /** The handler's name: its role and event, such as `server.Vote`. */
   readonly name: string;
   readonly tag: string;
   readonly rule: AnyRule;

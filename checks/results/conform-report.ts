@@ -46,7 +46,7 @@ export interface Difference {
   readonly node: string;
   /** The event that exposes the difference; null if the initial states already differ. */
   readonly event: DeliveredEvent | null;
-  /** The model's rule for the event, as `role.Tag`. */
+  /** The name of the model's rule for the event, such as `server.Vote`. */
   readonly rule: string | null;
   /** Whether the model's rule is enabled. If not, the implementation must ignore the event. */
   readonly enabled: boolean;

@@ -218,7 +218,7 @@ export interface Fallback {
 
 /** Coverage of one rule of the model. */
 export interface RuleReport {
-  /** The rule's name, as `role.Tag` or `joint.Name`. */
+  /** The rule's name: role and event (`server.Vote`), or `joint.Name` for a multi-node step. */
   readonly rule: string;
   /** Whether the rule fired at least once. */
   readonly fired: boolean;
@@ -256,7 +256,7 @@ export interface Coverage {
   readonly pile: UnboundedChannel | null;
   /** If a limit ended the search: the event with the largest branching factor in one state. */
   readonly widest?: {
-    /** The event's rule, as `role.Tag` or `joint.Name`. */
+    /** The event's rule, such as `server.Vote`, or `joint.Name` for a multi-node step. */
     readonly rule: string;
     readonly values: number;
     /**
@@ -272,7 +272,7 @@ export interface UnboundedChannel {
   readonly tag: string;
   /** The maximum number of these messages in flight in any one state. */
   readonly most: number;
-  /** The rule that sends the accumulating messages, as `role.Tag`. */
+  /** The name of the rule that sends the accumulating messages, such as `server.Vote`. */
   readonly rule: string | null;
   /** The timer or request that sends the messages without bound, because it has no limit. */
   readonly limits: string | null;

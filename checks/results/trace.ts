@@ -61,7 +61,7 @@ export interface Counterexample {
 
 /** Explains an `alwaysPossible` violation: a state from which the goal is unreachable. */
 export interface UnreachableGoalReport {
-  /** Rules that can still fire infinitely often, as `role.Tag`; empty if all runs terminate. */
+  /** Rules that can still fire infinitely often, such as `server.Vote`; empty if all runs end. */
   readonly goesOn: readonly string[];
   /**
    * A shortest path to the goal from the last state of the trace that had one; null if none did.
@@ -156,7 +156,10 @@ export interface Read {
   readonly from: string;
   /** The message received; null for an omission, where a correct node would have sent one. */
   readonly message: { readonly tag: string; readonly payload: Json } | null;
-  /** The rule that fired, as `role.Tag`; null if it was not enabled, or the message was omitted. */
+  /**
+   * The name of the rule that fired, such as `server.Vote`; null if it was not enabled, or the
+   * message was omitted.
+   */
   readonly rule: string | null;
   /** The section of the paper that the rule cites. */
   readonly section: string | null;
@@ -180,7 +183,7 @@ export interface Step {
    * node's step in a synchronous round.
    */
   readonly message: { readonly tag: string; readonly payload: Json } | null;
-  /** The rule that fired, as `role.Tag`. */
+  /** The name of the rule that fired: its role and event, such as `server.Vote`. */
   readonly rule: string | null;
   /** The section of the paper that the rule cites. */
   readonly section: string | null;

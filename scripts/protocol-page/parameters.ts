@@ -26,7 +26,8 @@ export const parametersText = (protocol: Protocol): readonly string[] => {
 };
 
 /**
- * Suggests a `bounds` command if the model predicts verdicts and the page shows no grid already.
+ * Suggests a parameter sweep (`bounds`) if the model predicts verdicts and its page has no table of
+ * them already.
  */
 const boundsText = ({ model, grid, commands }: Protocol): readonly string[] => {
   const axes = model.predicts === undefined || grid !== null ? null : suggestedAxes(model);

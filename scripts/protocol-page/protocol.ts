@@ -11,7 +11,7 @@ export interface Protocol {
   readonly file: string;
   /** Source text of the model file. */
   readonly source: string;
-  /** Check reports of all scenarios, except `nightly` ones. `bugs` has the same for the bugs. */
+  /** Check reports of all scenarios, except `nightly` ones. `bugs` has those of the seeded bugs. */
   readonly scenarios: readonly ScenarioReports[];
   readonly bugs: readonly CheckReport[];
   /**
@@ -21,11 +21,11 @@ export interface Protocol {
   /** The runs that the index compares in its table of leader changes; none for most protocols. */
   readonly witnesses: readonly WitnessRun[];
   /**
-   * The verdict grid of `bounds`; null unless the model predicts verdicts, and has traitors or
-   * declares a `grid`.
+   * The verdicts over a range of parameters (`bounds`); null unless the model predicts verdicts,
+   * and has traitors or declares such a range (`grid`).
    */
   readonly grid: Grid | null;
-  /** The impossibility analysis (`scenes`) for the smallest failing size; null if there is none. */
+  /** The impossibility proof by indistinguishable runs, for the smallest failing size, or null. */
   readonly scenes: ScenesReport | null;
   readonly commands: Commands;
 }

@@ -87,8 +87,8 @@ const expectedOf = ({ expect }: Scenario, inRounds: boolean): readonly string[] 
 };
 
 /**
- * Returns the table cells for states, transitions and depth. A compositional check has only a count
- * of outcome vectors.
+ * Returns the table cells for states, transitions and depth. A compositional check counts only the
+ * possible vectors of the loyal nodes' decisions.
  */
 const countsOf = ({ method, states, generated, depth }: CheckReport): readonly string[] =>
   method === "search"

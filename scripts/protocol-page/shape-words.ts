@@ -7,7 +7,7 @@ import { listed } from "../../checks/reports/text/listed.ts";
 import { escaped, named } from "../../checks/reports/text/markdown.ts";
 import { sanitize } from "../../checks/reports/text/terminal.ts";
 
-/** Maps the placeholder numbers that `symbolic` assigns back to parameter names. */
+/** Maps the placeholder numbers that stand for parameters in a schema back to their names. */
 export type Names = ReadonlyMap<number, string>;
 
 /** Describes a schema in English: `a set of nodes`, `idle, voting or decided`. */

@@ -1,6 +1,6 @@
 /**
- * Renders the verdict grid of a protocol: usually how many traitors a number of nodes tolerates,
- * and why no other decision rule tolerates more.
+ * Renders a protocol's table of verdicts by parameter: usually how many traitors a number of nodes
+ * tolerates, and why no other decision rule tolerates more.
  */
 import { gridBody } from "../../checks/reports/grid/grid-markdown.ts";
 import { capitalised, listed } from "../../checks/reports/text/listed.ts";
@@ -10,7 +10,9 @@ import { sanitize } from "../../checks/reports/text/terminal.ts";
 import type { Protocol } from "./protocol.ts";
 import { print } from "../../checks/model/schema/print.ts";
 
-/** Returns the verdict grid and the impossibility proof as Markdown paragraphs. */
+/**
+ * Returns the table of verdicts by parameter and the impossibility proof, as Markdown paragraphs.
+ */
 export const traitorsText = (protocol: Protocol): readonly string[] => [
   ...gridText(protocol),
   ...scenesText(protocol),

@@ -25,7 +25,7 @@ const expected = states.map((state) => messages.map((message) => isOlder(state, 
 
 describe("a function memoized by the fields that it reads", () => {
   it("is called once per combination of the values that it reads", () => {
-    // One call for each pair of 3 state terms and 2 message terms.
+    // The memoised function runs once per pair of `term` values: 3 in states times 2 in messages.
     expect(memoOf(isOlder)).toEqual({ results: expected, calls: 6 });
   });
 

@@ -1,4 +1,4 @@
-/** The HTML reports of `bounds` and `scenes` fit on screens and on paper. */
+/** The HTML pages of parameter sweeps and impossibility proofs fit on screens and on paper. */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
@@ -10,7 +10,7 @@ import { written } from "./written.ts";
 
 const open = usePages();
 
-/** Builds the page of a five-row grid that contains every kind of verdict. */
+/** Builds the page of a parameter sweep whose five-row table contains every kind of verdict. */
 const gridWith = async (columns: number): Promise<string> => {
   const parts = [
     { ...violated, expected: "violated" },

@@ -1,6 +1,6 @@
 /**
- * Navigation in the verdict grid: a violated cell opens its counterexample, a small cell that holds
- * opens all traitor behaviours, and closing either restores the focus.
+ * Navigation in the HTML table of verdicts: a violated cell opens its counterexample, a cell that
+ * holds for a small system opens all traitor behaviours, and closing either restores the focus.
  */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
@@ -29,7 +29,8 @@ interface Place {
 }
 
 /**
- * Returns the navigation state: URL hash, whether the grid is shown, the open cell and the focus.
+ * Returns the navigation state: URL hash, whether the table of verdicts is shown, the cell whose
+ * details are open, and the focus.
  */
 const placeIn = (page: Page): Promise<Place> =>
   page.evaluate(() => {
@@ -121,7 +122,7 @@ describe("a grid", () => {
     await page.keyboard.press("Escape");
     await expectPlace(page, grid("#grid", HASH));
     expect(await taken()).toEqual([]);
-    // Reopening a cell starts at the last step again.
+    // Reopening a counterexample from the table of verdicts starts at its last step again.
     await page.keyboard.press("Enter");
     await expectPlace(page, OPEN);
     expect(await stepOf(page)).toBe(6);

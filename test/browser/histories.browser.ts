@@ -35,7 +35,9 @@ const stale = await written(
   ]),
 );
 
-/** One history per hostile name: a client of that name writes the name, then reads null. */
+/**
+ * One history per HTML injection payload: a client of that name writes the name, then reads null.
+ */
 const hostile = await written(
   "linearize",
   ...LONG.map((name, at) =>

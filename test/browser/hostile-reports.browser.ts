@@ -1,5 +1,5 @@
 /**
- * HTML injection: the reports of `bounds` and `scenes` show any name from a model as plain text.
+ * HTML injection: pages of parameter sweeps and impossibility proofs show a model's names as text.
  */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
@@ -22,7 +22,9 @@ const NAMES: readonly (readonly [what: string, names: Five])[] = [
   ["as words", [SHORT[5]!, SHORT[6]!, SHORT[7]!, SHORT[8]!, LONG.at(-1)!]],
 ];
 
-/** Replaces the model's five names by hostile ones everywhere, in keys and sentences too. */
+/**
+ * Replaces the model's five names by HTML injection payloads, in a report's keys and sentences too.
+ */
 const renamed = <T>(value: T, names: Five): T =>
   JSON.parse(
     OWN.reduce(

@@ -85,7 +85,7 @@ describe("on paper", () => {
       return [...pdf.matchAll(/\/Type \/Page\b/g)].length;
     };
     expect(await sheets(html)).toBeLessThanOrEqual(3);
-    // 200 rows, with at most 28 per sheet.
+    // The printed trace has 200 rows, with at most 28 per sheet of paper.
     expect(await sheets(long)).toBeGreaterThanOrEqual(8);
   });
 

@@ -1,4 +1,4 @@
-/** Stepping through the impossibility proof updates the highlights in the chain of scenes. */
+/** Stepping through an impossibility proof updates the highlights in its chain of runs. */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { usePages } from "./browser.ts";
@@ -21,9 +21,9 @@ const SENTENCES = [
 const LAST = SENTENCES.length;
 
 interface Marked {
-  /** The highlighted boxes, as scene number and node: `1 lieutenant2`. */
+  /** The highlighted boxes of the proof's diagram, as run number and node: `1 lieutenant2`. */
   readonly meant: readonly string[];
-  /** Texts of the highlighted connectors between scenes, as shown in the stacked layout. */
+  /** Texts of the highlighted links between indistinguishable runs, in the stacked layout. */
   readonly ties: readonly string[];
   /** The decisions that the proof has derived so far, as `1 lieutenant2: decides attack`. */
   readonly decided: readonly string[];
@@ -150,7 +150,7 @@ describe("a chain of scenes", () => {
     ]);
     const ties = await page.locator(".tie").allTextContents();
     expect(ties).toEqual(["lieutenant2 reads the same", "lieutenant1 reads the same"]);
-    // Each connector lies between the two boxes that it joins, and has their height.
+    // Each link in the proof's diagram lies between the two boxes it joins, and has their height.
     for (const [at, [left, right]] of [
       [0, [1, 3]],
       [1, [2, 4]],

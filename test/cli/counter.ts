@@ -1,4 +1,6 @@
-/** Source text of toy models for CLI tests; some of the counter's expected results are wrong. */
+/**
+ * Source text of toy models for CLI tests; the counter model declares some wrong expected results.
+ */
 
 interface Changes {
   /** The model's name, escaped as inside a JavaScript string literal. */

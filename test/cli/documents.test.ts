@@ -92,7 +92,8 @@ describe("the output of --json matches its schema:", () => {
     expect(faultsOf("check-all", all)).toBeNull();
   });
 
-  // By default one shard, which covers search and composition in rounds; nightly, every model.
+  // By default, a third of one model's checks, which includes both a search and a compositional
+  // check of synchronous rounds; nightly, every model.
   const some = sized(["oral-messages", "--shard", "1/3"], []);
 
   it("check --all, if every result is as expected", async () => {

@@ -25,7 +25,7 @@ export const folderOfHistories = () => {
     ...writes("ann", 1),
     ...writes("bob", 2),
     ...reads("carl", 1),
-    // This write starts after carl's read has ended, so it cannot explain that read.
+    // This write starts after the read by client `carl` has ended, so it cannot explain that read.
     ...writes("ann", 1),
   );
   return { folder, run };

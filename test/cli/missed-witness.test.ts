@@ -8,7 +8,10 @@ const bugOf = (rule: string): string =>
   `odd: { breaks: "moves", in: "few", length: 0, rules: { one: { Add: ${rule} } } }`;
 write(folder, "stands.ts", ...counter({ bugs: bugOf("() => null") }));
 write(folder, "leaps.ts", ...counter({ bugs: bugOf("leap") }));
-/** Adds a limit that is never used, so the check is vacuous although the witness is met. */
+/**
+ * Adds a limit on an action that never occurs, so the check is vacuous although its reachability
+ * property is met.
+ */
 const limited = (line: string): string =>
   line.replace("{ most: 2 }", "{ most: 2 }, limits: { Clear: 1 }");
 write(folder, "limited.ts", ...counter({ bugs: bugOf("leap") }).map(limited));

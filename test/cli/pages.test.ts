@@ -1,4 +1,7 @@
-/** Tests the JSON file and HTML page that `bounds`, `scenes` and `gallery` write with `--out`. */
+/**
+ * Tests the JSON file and HTML page that `--out` writes for parameter sweeps, impossibility proofs
+ * and the gallery of bugs.
+ */
 import {
   existsSync,
   mkdirSync,

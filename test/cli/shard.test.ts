@@ -1,4 +1,4 @@
-/** Tests interrupting a single shard, which needs a real child process. */
+/** Tests interrupting one shard of `check --all`, which needs a real child process. */
 import { describe, expect, it } from "vitest";
 import { strategos } from "./strategos.ts";
 

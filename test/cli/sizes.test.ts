@@ -56,7 +56,8 @@ describe("a range", () => {
 
 describe("a model whose parameter nodes counts only one role", () => {
   /**
-   * Runs a command on a model whose clients accept an offer from two senders; only traitors send.
+   * Runs a command on a toy model whose clients accept a value from two senders; only traitors
+   * send.
    */
   const run = (command: string, more = "") => {
     const cwd = temporaryFolder();

@@ -1,4 +1,4 @@
-/** Tests the doctest runner that plays the documentation's pages. */
+/** Tests the doctest runner that executes the documentation's pages. */
 import { describe, expect, it } from "vitest";
 import { executePage } from "./page.ts";
 import { Project } from "./project.ts";

@@ -1,4 +1,4 @@
-/** Plays the guides other than the tutorial: runs their commands, and compares the output. */
+/** Doctests of the guides other than the tutorial: runs their commands, and compares the output. */
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { root } from "../cli/strategos.ts";

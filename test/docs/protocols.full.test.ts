@@ -9,11 +9,13 @@ import { sized } from "../support/tiers.ts";
 
 const hasGrids = sized(false, true);
 
-/** Matches a page's verdict grid section, and the text that replaces it if there is no grid. */
+/**
+ * Matches a page's section with the table of verdicts, or the text that stands in for the table.
+ */
 const GRID = /## [^\n]+\n\n(?:Each verdict comes from|Verdicts over all sets)[^]*?\n(?=## |---\n)/;
 const NO_GRID = /The model predicts for which[^]*?\n```\n\n/;
 
-/** Strips the verdict grids from a page, except in the nightly run. */
+/** Strips the tables of verdicts by parameter from a page, except in the nightly run. */
 const compared = (page: string): string =>
   hasGrids ? page : page.replace(GRID, "").replace(NO_GRID, "");
 
@@ -36,7 +38,7 @@ describe("docs/protocols", () => {
     expect(shown("witness")).toBe(witnesses.length);
   });
 
-  // Runs last, so that it finds every report in the cache.
+  // This test runs last, so that it finds every check report in the cache.
   it("has an index that matches the checker's results", async () => {
     const protocols = [];
     for (const model of catalogue) protocols.push(await checkProtocol(model, cachedCheck, false));

@@ -1,4 +1,6 @@
-/** Runs the examples of GENERALS and LIBRARY, which are not played as pages. */
+/**
+ * Runs the examples of `docs/GENERALS.md` and `docs/LIBRARY.md`, which the doctest runner skips.
+ */
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { root, strategos } from "../cli/strategos.ts";

@@ -1,4 +1,4 @@
-/** Plays the tutorial: runs its commands, and compares the output. */
+/** Doctest of the tutorial: runs its commands, and compares the output. */
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { root } from "../cli/strategos.ts";

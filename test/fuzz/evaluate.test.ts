@@ -1,4 +1,4 @@
-/** Tests the reference's step properties, deadlocks and vacuity against hand-computed results. */
+/** Tests the reference checker's step properties, deadlocks and vacuity against manual results. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
@@ -70,7 +70,7 @@ describe("the reference checks a step property", () => {
   });
 
   it("on steps to visited states and to states outside the bounds", () => {
-    // 1 and 2 are both initial, so the step between them leads to no new state.
+    // States 1 and 2 are both initial, so the step between them leads to no new state.
     expect(referenceResult(counting(2, { small }, { starts: [1, 2] }))).toMatchObject({
       length: 1,
       states: 2,

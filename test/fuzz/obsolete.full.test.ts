@@ -47,8 +47,9 @@ describe("pruning obsolete messages", () => {
         if (lean === null) continue;
         const options = recipe.continues ? { goOn: true } : {};
         const [whole, other] = [await check(model, options), await check(lean, options)];
-        // The engine also verifies `obsolete` on steps that a budget, limit or partition disables,
-        // which the derived predicate does not cover. Traitors and initial partitions cause many.
+        // The engine also verifies that obsolete messages have no effect on steps that a budget,
+        // limit or partition disables, which this test's `obsolete` predicate does not cover.
+        // Traitors and initial partitions cause many such steps.
         const isRefuted = other.problem?.rule?.startsWith("obsolete.") === true;
         if ((recipe.traitors > 0 || recipe.apart.length > 0) && isRefuted) continue;
         expect({ run, ...summaryOf(other) }).toEqual({ run, ...summaryOf(whole) });

@@ -112,7 +112,7 @@ export interface Recipe {
   readonly top: number;
   readonly fields: Readonly<Record<string, FieldKind>>;
   readonly roles: readonly RoleRecipe[];
-  /** The rules that update the history variable, as `role.Tag`. */
+  /** The rules that update the history variable, named by role and event, as in `server.Vote`. */
   readonly recorded: readonly string[];
   /** A fixed quorum size; null for majority quorums. */
   readonly quorum: number | null;

@@ -29,7 +29,8 @@ describe("the bundled implementations", () => {
   it.for(Object.entries(implementations))("conform to the model %s", async ([name, adapter]) => {
     const model = catalogue.find((known) => known.name === name);
     expect(Object.keys(adapter.roles)).toEqual(Object.keys(model!.vocabulary.roles));
-    // Skip vote-counting scenarios: `conform` delivers votes singly, which takes far more states.
+    // Skip scenarios with the vote-counting reduction: conformance tests deliver votes singly,
+    // which takes far more states.
     const scenario = Object.keys(model!.scenarios).find(
       (one) =>
         !isNightly(model!, { scenario: one }) &&

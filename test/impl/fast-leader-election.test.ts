@@ -147,8 +147,8 @@ describe("an ensemble of any size", () => {
   const settle = (ensemble: Ensemble, quorums: Quorums): void => {
     const { servers, links, deliver, look, elapse } = ensemble;
     for (let turn = 0; turn < 100; turn++) {
-      // An observer with a leader and a looking voter keep replying to each other until the voter
-      // stops looking, so the links may never drain.
+      // A ZooKeeper observer that has a leader and a voter in state LOOKING keep replying to each
+      // other until the voter leaves that state, so the links may never drain.
       for (let left = 10 * servers.length ** 2; left > 0 && links.size > 0; left--)
         deliver([...links.keys()][0]!);
       const isLooking = servers.map(({ state }) => state === "looking");

@@ -253,8 +253,8 @@ describe("a PBFT server", () => {
     const polls = [...agreements.values()].flatMap(({ prepares, commits }) => [prepares, commits]);
     const votes = [...polls, ...checkpoints.polls.values()].map((poll) => poll.votes.size);
     expect(votes).toEqual(Array.from({ length: 3 * near }, () => 1));
-    // For each of two future views: one view-change, and a prepare and a commit per slot. Also the
-    // pre-prepares of the view in which the faulty replica is primary.
+    // Buffered for each of two future PBFT views: one view-change, and a prepare and a commit per
+    // sequence number. Also the pre-prepares of the view in which the faulty replica is primary.
     expect(server.early.size).toBe(2 * (1 + 2 * near) + near);
   });
 });

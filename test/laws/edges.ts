@@ -1,6 +1,6 @@
 /**
- * Edge cases that uniform generation hits once in thousands of models. A law steers a share of its
- * models to them, so that the few hundred of `npm test` reach each one.
+ * Edge cases that uniform generation hits once in thousands of models. Each metamorphic test steers
+ * a share of its models to them, so that the few hundred of `npm test` reach each one.
  */
 import type { Prng } from "../fuzz/prng.ts";
 import type { Spec } from "./table-models.ts";
@@ -8,7 +8,7 @@ import { HAZARDS, type VoteSpec } from "./vote-models.ts";
 
 const STEERED_SHARE = 0.3;
 
-/** Sometimes overrides fields of a random spec with those of an edge case. */
+/** Sometimes overrides parts of a random model's description with those of an edge case. */
 export const steered = <S>(prng: Prng, spec: S, edges: readonly Partial<S>[]): S =>
   prng.chance(STEERED_SHARE) ? { ...spec, ...prng.pick(edges) } : spec;
 
@@ -21,13 +21,13 @@ const about = (
 const COUNTER = { "node.A": { "00": [1], "10": [3], "30": [2] } } as const;
 
 export const OF_LOSS: Edges = [
-  // Only a loss empties the inbox.
+  // Edge case: the inbox becomes empty only if a message is lost.
   {
     tables: { "node.A": { "10": [0, "self", "Pong"] } },
     starts: [1],
     properties: about("always", true),
   },
-  // Only a loss keeps the run below the cap.
+  // Edge case: only a message loss keeps the run within the bound on messages in flight.
   {
     tables: { "node.A": { "00": [1, "self", "Pong"], "10": [3, "self", "Ping"], "30": [2] } },
     properties: about("always"),
@@ -37,7 +37,7 @@ export const OF_LOSS: Edges = [
 ];
 
 export const OF_OBSOLETE: Edges = [
-  // The inbox is empty only because its message is obsolete.
+  // Edge case: the inbox is empty only because its message is pruned as obsolete.
   {
     tables: { "node.A": { "10": [0, "self", "Pong"] } },
     starts: [1],
@@ -47,7 +47,7 @@ export const OF_OBSOLETE: Edges = [
 ];
 
 export const OF_FAIRNESS: Edges = [
-  // Messages keep a node busy, and neither of two timers stays enabled.
+  // Edge case for fairness: messages keep a node busy, and neither of two timers stays enabled.
   {
     tables: {
       "hub.Ping": { "00": [0, "from", "Pong"] },
@@ -61,19 +61,19 @@ export const OF_FAIRNESS: Edges = [
 ];
 
 /**
- * A liveness property that holds trivially unless the traitor is the hub, so that other coalitions
- * cannot mask a lost run.
+ * A liveness property that holds trivially unless the traitor is the central node, so that other
+ * choices of traitor cannot mask a run that the search misses.
  */
 const OF_LOYAL_NODES = [{ ...about("eventually")[0]!, needsLoyal: 2 }];
 
 export const OF_TRAITORS: Edges = [
-  // A request that only sends is a step, so a fair run may repeat it forever.
+  // A client request that only sends a message is a step, so a fair run may repeat it forever.
   {
     tables: { "hub.Ping": { "00": [0] }, "node.Pick": { "00": [0, "hub", "Ping"], "01": [2] } },
     properties: OF_LOYAL_NODES,
     scenario: { network: "latest" },
   },
-  // The hub never answers, and a perfect failure detector never suspects it.
+  // The central node never answers, and a perfect failure detector never suspects it.
   {
     tables: { "node.Pong": { "00": [2] }, "node.Down": { "00": [2] } },
     properties: OF_LOYAL_NODES,

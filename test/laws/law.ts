@@ -1,27 +1,31 @@
-/** A metamorphic law: a relation between checks of related models, which needs no reference. */
+/** A metamorphic law: a relation between the results of related models, which needs no oracle. */
 import { type Prng, prngOf } from "../fuzz/prng.ts";
 
 export interface Law<Spec = unknown> {
-  /** The law's name on the command line, in kebab-case. */
+  /** The metamorphic law's name on the command line, in kebab-case. */
   readonly name: string;
   readonly statement: string;
   draw(prng: Prng): Spec;
-  /** Returns the kinds of cases that it compared, or null to skip the model. Throws if broken. */
+  /**
+   * Tests the metamorphic law on one generated model, and throws if it is violated. Returns
+   * coverage labels, or null to skip the model.
+   */
   test(spec: Spec): Promise<readonly string[] | null>;
-  /** Kinds of cases that must occur, or the law would pass vacuously. */
+  /** Coverage labels that some generated model must yield, or the test would pass vacuously. */
   readonly covers: readonly string[];
-  /** The number of models in a test run: enough for every kind in `covers` to occur. */
+  /** The number of random models in a test run: enough to yield every required coverage label. */
   readonly quickModels: number;
 }
 
 export const law = <Spec>(one: Law<Spec>): Law => one;
 
-/** A generator that needs more draws for one model is broken. */
+/** If more random models than this are drawn for each usable one, the generator is broken. */
 const MAX_DRAWS_EACH = 20;
 
 /**
- * Tests a law on so many models, those that are skipped apart, and counts the kinds of cases.
- * @throws Error with the spec of the first model that breaks it.
+ * Tests a metamorphic law on `models` random models, not counting skipped ones, and counts their
+ * coverage labels.
+ * @throws Error with the description of the first model that violates the law.
  */
 export const runLaw = async (one: Law, seed: number, models: number, first = 1) => {
   const cases = new Map<string, number>();

@@ -1,4 +1,7 @@
-/** Laws of `simulate` and `bounds`: they agree with `check`, or report what they did not check. */
+/**
+ * Metamorphic laws: simulations and parameter sweeps agree with `check`, or report what they did
+ * not check.
+ */
 import { strict as assert } from "node:assert";
 import { Schema as S } from "@effect/schema";
 import { bounds, simulate } from "../../checks/index.ts";

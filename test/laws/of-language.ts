@@ -1,4 +1,4 @@
-/** Laws of the modelling language: equivalent formulations get the same verdict. */
+/** Metamorphic laws of the modelling language: equivalent formulations get the same verdict. */
 import { strict as assert } from "node:assert";
 import { Schema as S } from "@effect/schema";
 import * as language from "../../models/language/protocol.ts";
@@ -15,7 +15,7 @@ import { law } from "./law.ts";
 import { checked, expectSame, reference, varied } from "./outcome.ts";
 import type { Any } from "./table-models.ts";
 
-/** Builds a model with one scenario. `partsOf` receives the model's vocabulary. */
+/** Builds a model with one scenario. `partsOf` receives the builders for its declared roles. */
 const modelWith = (declared: object, partsOf: (words: Any) => object): Model => {
   const words: Any = language.vocabulary({ parameters: S.Struct({}), ...declared } as Any);
   const scenarios = { one: { parameters: {} } };

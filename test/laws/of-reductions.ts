@@ -1,4 +1,4 @@
-/** Laws of reductions: each gives the verdict of the plain search, or names its assumption. */
+/** Metamorphic laws: each state-space reduction preserves the verdict, or names its assumption. */
 import { strict as assert } from "node:assert";
 import type { Prng } from "../fuzz/prng.ts";
 import * as edges from "./edges.ts";
@@ -18,8 +18,8 @@ const FAVOURED = [
 ];
 
 /**
- * Generates a model in which a rule, recorder, initial state, `obsolete` predicate or property
- * often breaks symmetry.
+ * Generates a model in which a rule, history variable update, initial state, `obsolete` predicate
+ * or property often breaks symmetry.
  */
 const nearlySymmetric = (prng: Prng): Spec => {
   const spec = randomSpec(prng);
@@ -55,8 +55,8 @@ const symmetry = law({
 });
 
 /**
- * Generates three counters with at most one asymmetry. Random models rarely show one in their
- * verdict; here the status of a census witness does.
+ * Generates a model of three counters with at most one asymmetry. Random models rarely show one in
+ * their verdict; here a reachability property for each multiset of counter values does.
  */
 const oneAsymmetry = (prng: Prng): Spec => {
   const part = prng.pick(["node.A", "joint.Meet", "history", "initial", "property", "none"]);
@@ -134,7 +134,8 @@ const obsolete = law({
   }),
   test: async ({ obsoleteAt, more, ...spec }) => {
     const plain = await reference(varied(modelOf(spec), more));
-    // Obsolete messages do not count against caps, so caps bound a different set of states.
+    // Obsolete messages do not count against the bounds on messages in flight, so those bounds cut
+    // off a different set of states.
     if (plain === null || plain.cut > 0) return null;
     const reduced = await checked(varied(modelOf({ ...spec, obsoleteAt }), more));
     if (reduced.problem?.rule.startsWith("obsolete.")) return ["refused"];

@@ -1,4 +1,7 @@
-/** Laws of fairness and of bounds: more runs, other names and search budgets hide no violation. */
+/**
+ * Metamorphic laws of fairness and bounds: adding runs, renaming, or limiting the search hides no
+ * violation.
+ */
 import { strict as assert } from "node:assert";
 import type { Prng } from "../fuzz/prng.ts";
 import * as edges from "./edges.ts";
@@ -51,7 +54,7 @@ const traitors = law({
   statement: "a traitor, who may do all that a loyal node does, never turns a violation into holds",
   draw: (prng) => {
     const spec = randomSpec(prng, MONOTONE);
-    // Traitors take part in no joint step, and their messages are in no inbox.
+    // Traitors take part in no atomic multi-node step, and their messages are in no inbox.
     const { "joint.Meet": _, ...tables } = spec.tables;
     const properties = spec.properties.map((property) => ({ ...property, readsInbox: false }));
     const detector = prng.pick([{}, { perfect: ["Down"] }, { silence: ["Down"] }]);

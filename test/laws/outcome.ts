@@ -8,7 +8,7 @@ import type { Model, Scenario } from "../../models/language/protocol.ts";
 /** Larger models are skipped: many generated state spaces are infinite. */
 export const MAX_STATES = 600;
 
-/** The model with more fields in its only scenario; faults are added to those that it has. */
+/** Returns the model with fields of its only scenario overridden; fault budgets are merged. */
 export const varied = (model: Model, more: object): Model => {
   const [one, other] = [model.scenarios["one"]!, more as Partial<Scenario>];
   const faults = { ...one.faults, ...other.faults };
@@ -25,7 +25,7 @@ export const checked = async (model: Model, options: CheckOptions = {}): Promise
   return report;
 };
 
-/** The report of a model that is valid and small enough to be the reference; otherwise null. */
+/** Returns a model's check report as a baseline; null if the model is invalid or too large. */
 export const reference = async (model: Model, options: CheckOptions = {}) => {
   const report = await checked(model, options);
   return report.stopped === null && report.problem === null ? report : null;
@@ -37,8 +37,8 @@ export const statusesOf = ({ properties, problem }: CheckReport): readonly strin
     : [`invalid: ${problem.rule}: ${problem.message}`];
 
 /**
- * Asserts that a reduced check agrees with the plain one. Returns whether it fell back, and the
- * verdict.
+ * Asserts that checks with and without a state-space reduction agree. Returns whether the reduction
+ * was abandoned, and the verdict.
  */
 export const expectSame = (reduced: CheckReport, plain: CheckReport): readonly string[] => {
   assert.deepEqual(statusesOf(reduced), statusesOf(plain));
@@ -48,7 +48,7 @@ export const expectSame = (reduced: CheckReport, plain: CheckReport): readonly s
 
 /**
  * Asserts monotonicity: a property violated with fewer runs does not hold with more. Returns the
- * kinds compared.
+ * kinds of the properties compared, such as `always`.
  */
 export const expectStillViolated = (fewer: CheckReport, more: CheckReport): readonly string[] =>
   fewer.properties.flatMap(({ name, kind, status }, at) => {

@@ -1,6 +1,6 @@
 /**
- * Small models whose rules are tables. Each begins as a pattern that is hard on fairness or on a
- * reduction, and some of its entries are then drawn anew.
+ * Small random models whose rules are lookup tables. Each begins as a pattern that stresses
+ * fairness or a state-space reduction, and some of its transitions are then randomised.
  */
 import { Schema as S } from "@effect/schema";
 import * as language from "../../models/language/protocol.ts";
@@ -8,9 +8,12 @@ import { become, int, type Model, NodeId, type Property } from "../../models/lan
 import type { Prng } from "../fuzz/prng.ts";
 
 type Target = "from" | "hub" | "nodes" | "self";
-/** The next value of `x`, and perhaps a message. */
+/** A transition: the next value of the node's only variable `x`, and perhaps a message to send. */
 type Entry = readonly [x: number, to?: Target, tag?: "Ping" | "Pong", value?: number];
-/** By `role.Tag`, then by `x` and the event's `value`, as in `"01"`. No entry: not enabled. */
+/**
+ * Transitions by rule, such as `node.Pong`, then by the node's state and the event's value, as in
+ * `"01"`. A missing transition is not enabled.
+ */
 type Tables = Record<string, Record<string, Entry>>;
 
 export const KINDS = [
@@ -20,11 +23,11 @@ export const KINDS = [
 
 interface PropertySpec {
   readonly kind: (typeof KINDS)[number];
-  /** Quantifier of the property: every node, some node, or the node with this rank. */
+  /** Quantifier of the property: every node, some node, or the node with this index. */
   readonly of: "every" | "some" | number;
   readonly x: number;
   readonly readsInbox: boolean;
-  /** With a rank: no other node has this `x`. */
+  /** Whether a property about one node also requires that no other node has the same state. */
   readonly isAlone?: boolean;
   /** With fewer loyal nodes than this, the goal counts as reached. */
   readonly needsLoyal?: number;
@@ -33,21 +36,24 @@ interface PropertySpec {
 export interface Spec {
   readonly nodes: number;
   readonly tables: Tables;
-  /** The values of `x` with which a node may start. */
+  /** The possible initial values of a node's only variable, `x`. */
   readonly starts: readonly number[];
   readonly pings: boolean;
   readonly properties: readonly PropertySpec[];
   readonly scenario: object;
-  /** `Pick` is a request, or a joint step with the hub that leaves the hub as it is. */
+  /**
+   * Whether the action `Pick` is an atomic step with the central node, which it leaves unchanged,
+   * instead of a client request.
+   */
   readonly picksJointly?: boolean;
-  /** Messages to a node are obsolete where `x` has this value. */
+  /** Messages to a node are declared obsolete while its variable `x` has this value. */
   readonly obsoleteAt?: number;
-  /** A function that treats the node of one rank differently, at one value of `x`. */
+  /** Breaks symmetry: this part of the model treats one node differently, in one local state. */
   readonly favours?: { readonly part: string; readonly rank: number; readonly x: number };
-  /** Ranks and roles are in the reverse order, and roles have other names. */
+  /** Whether nodes and roles are in reverse order, and roles have other names. */
   readonly isRenamed?: boolean;
   readonly traitors?: number;
-  /** Adds a witness for each multiset of `x`, so that statuses show which orbits are reachable. */
+  /** Adds a reachability property per multiset of node states, to show which orbits are reached. */
   readonly hasCensus?: boolean;
 }
 
@@ -63,12 +69,13 @@ const PATTERNS: readonly Tables[] = [
   // One value of a request makes progress, and the other does not.
   { "node.Pick": { "00": [1], "10": [0], "01": [2], "11": [2] } },
   { "hub.Ping": { "00": [0] }, "node.Pick": { "00": [0, "hub", "Ping"], "01": [2] } },
-  // A message is sent once, or again and again.
+  // Two model patterns: a message is sent once, or repeatedly.
   { ...ECHO, "node.Pong": { "00": [2] } },
   { ...ECHO, "node.Pong": { "00": [2] }, "node.A": { "00": [0, "hub", "Ping"] } },
-  // A node waits for the hub, or for its failure detector.
+  // A node waits for a message from the central node, or for its failure detector.
   { "node.Pong": { "00": [2] }, "node.Down": { "00": [2] } },
-  // Others move a node from one timer to the other, while messages keep it busy.
+  // Steps of other nodes alternate which of a node's two timers is enabled, while messages keep it
+  // busy.
   {
     ...ECHO,
     "node.Pong": { "00": [0, "from", "Ping"], "10": [1, "from", "Ping"] },
@@ -122,7 +129,7 @@ export const randomSpec = (prng: Prng, kinds: readonly PropertySpec["kind"][] = 
   };
 };
 
-// The vocabulary differs from spec to spec, so that the compiler cannot know it.
+// Roles and messages differ between generated models, so the compiler cannot know their types.
 // oxlint-disable-next-line typescript/no-explicit-any
 export type Any = any;
 
@@ -138,7 +145,9 @@ const NODE = {
 };
 const HUB = { state: State, durable: [], receives, timers: { A: {} } };
 
-/** Returns a lookup from a table name, such as `node.Pong`, to its rule. */
+/**
+ * Returns a lookup from a name, such as `node.Pong`, to the rule that its transition table defines.
+ */
 const rulesIn = ({ tables, favours, isRenamed }: Spec, to: Any, node: string, hub: string) => {
   const rankOf = ({ self, nodes }: Any): number =>
     (isRenamed ? nodes[node].toReversed() : nodes[node]).indexOf(self);
@@ -174,7 +183,7 @@ export const modelOf = (spec: Spec): Model => {
     const outcome = rule("node.Pick")(own, event, context);
     return outcome && { node: outcome, partners: [become(other)] };
   };
-  // The hub moves a node: the step is not that node's own.
+  // The central node changes another node's state, so the step is not that node's own.
   const Meet = (own: Any, [other]: Any, { value, partners }: Any, context: Any) => {
     const outcome = rule("joint.Meet")(other, { value }, { ...context, self: partners[0] });
     return outcome && { node: become(own), partners: [outcome] };

@@ -1,4 +1,6 @@
-/** Tests laws on some hundred models each, with a fixed seed; `npm run laws` tries 10,000. */
+/**
+ * Tests metamorphic laws on some hundred seeded random models each; `npm run laws` tries 10,000.
+ */
 import { expect, it } from "vitest";
 import { type Law, runLaw } from "./law.ts";
 

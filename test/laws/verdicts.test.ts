@@ -1,4 +1,6 @@
-/** Pins the verdict and its wording for one small model at each edge case that the laws explore. */
+/**
+ * Pins the verdict and its wording for one small model at each edge case of the metamorphic tests.
+ */
 import { describe, expect, it } from "vitest";
 import { check, simulate } from "../../checks/index.ts";
 import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
@@ -127,7 +129,7 @@ describe("a lossy network", () => {
 });
 
 describe("a search that continues a trace", () => {
-  /** The trace leads from 0 through 1 to 3. */
+  /** Continues a check from the end of a trace in which a counter goes from 0 through 1 to 3. */
   const continued = async (
     kind: PropertySpec["kind"],
     x: number,

@@ -159,7 +159,7 @@ describe("an election", () => {
     });
     // Nine steps are BFS level 10, because the initial state is level 1.
     expect(statusOf(report)).toEqual({ elects: "holds", "two-believe-they-lead": "met at 10" });
-    // Fewer states than pinned: the history of votes is only tracked for other properties.
+    // Fewer states than the scenario expects: only other properties need the history of votes.
     expect(report.states).toBe(3_732);
   });
 

@@ -7,7 +7,7 @@ import { CheckingSearch } from "../../checks/engine/search/checking-search.ts";
 import { limitsOf } from "../../checks/engine/search/limits.ts";
 import pbft from "../../models/traitors/pbft.ts";
 
-/** The number of states in one view, keyed by the traitor's index; -1 means no traitor. */
+/** The number of states in one PBFT view, keyed by the traitor's index; -1 means no traitor. */
 const statesBy = async (traitors: number): Promise<Readonly<Record<number, number>>> => {
   const instance = instanceOf(pbft, { scenario: "one-view", parameters: { traitors } });
   const search = new CheckingSearch(instance, [], limitsOf({}, host), host);

@@ -1,7 +1,4 @@
-/**
- * Mutants in the analyses of a search: property evaluation, composition, indistinguishability
- * chains.
- */
+/** Mutants in property evaluation, compositional checking and indistinguishability chains. */
 import type { Mutant } from "./mutant.ts";
 
 export const ANALYSES: readonly Mutant[] = [

@@ -1,5 +1,6 @@
 /**
- * Mutants in synchronous rounds: message delivery, lie counting, and merging of equivalent turns.
+ * Mutants in synchronous rounds: message delivery, lie counting, and merging of a node's equivalent
+ * steps.
  */
 import type { Mutant } from "./mutant.ts";
 

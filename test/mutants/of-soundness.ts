@@ -1,4 +1,7 @@
-/** Mistakes that give a wrong verdict at the edge of a reduction. A law has to notice each. */
+/**
+ * Mutants that give a wrong verdict in an edge case of a state-space reduction. A metamorphic test
+ * must kill each.
+ */
 import type { Mutant } from "./mutant.ts";
 
 const reductions = ["test/laws/reductions.full.test.ts"];

@@ -1,4 +1,4 @@
-/** Handwritten verdict grids for tests, which need no model checking. */
+/** Handwritten results of parameter sweeps, for tests that need no model checking. */
 import { check } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import type { Cell } from "../../checks/results/bounds-report.ts";

@@ -10,7 +10,7 @@ import signals from "../analyses/scenes/signals.ts";
 import { documentIn } from "./page-in.ts";
 
 const COMMAND = "npx strategos scenes oral-messages";
-/** Runs `scenes` and zeroes the run time, which is not deterministic. */
+/** Searches for an impossibility proof, and zeroes the run time, which is not deterministic. */
 const reportOf = async (parameters: Readonly<Record<string, number>>): Promise<ScenesReport> => ({
   ...(await scenes(oralMessages, { parameters })),
   seconds: 0,

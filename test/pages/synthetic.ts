@@ -1,4 +1,4 @@
-/** Builds pages from synthetic traces: very long ones, and ones with hostile names. */
+/** Builds pages from synthetic traces: very long ones, and ones with HTML injection in names. */
 import { check } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import type { CheckReport } from "../../checks/results/report.ts";

@@ -3,7 +3,7 @@
  *
  * Source    Lim Ngian Xin & Gandhi, SimplifiedFastPaxos/FastPaxos.tla, in tlaplus/Examples.
  * Network   a set from which any node can read any message at any time. One node holds the set, and
- *           each acceptor step is a joint step with that node.
+ *           each acceptor step accesses it atomically.
  * Left out  Ballot 0, in which the specification enables no action.
  */
 import { Schema as S } from "@effect/schema";

@@ -4,7 +4,7 @@
  * Source    Lamport, Paxos.tla, which accompanies his lecture "The Paxos algorithm, or how to win a
  *           Turing award" (2019), in tlaplus/Examples.
  * Network   a set from which any node can read any message at any time. One node holds the set, and
- *           each acceptor step is a joint step with that node.
+ *           each acceptor step accesses it atomically.
  * Left out  Proposers: a phase 1a or 2a message can appear whenever the sent messages allow it.
  */
 import { Schema as S } from "@effect/schema";

@@ -32,8 +32,8 @@ const { model, observe, rules, to } = vocabulary({
 });
 
 /**
- * Toy model: a reader, with a Hello initially in flight, must not skip more values than it
- * tolerates.
+ * Toy model: a receiver, with one message initially in flight, must not miss more of a sender's
+ * values than it tolerates.
  */
 const gaps = (scenario: Partial<Scenario>, more: Partial<Model> = {}): Model => ({
   ...model({

@@ -142,7 +142,7 @@ describe("the text of a grid", () => {
 });
 
 describe("the resilience bound of a grid", () => {
-  /** Builds cells for 3 to 7 nodes and 0 to 2 traitors that hold where `holds` is true. */
+  /** Builds verdicts for 3 to 7 nodes and 0 to 2 traitors: violated wherever `holds` is false. */
   const cellsWhere = (holds: (nodes: number, traitors: number) => boolean): readonly Cell[] =>
     [3, 4, 5, 6, 7].flatMap((nodes) =>
       [0, 1, 2].map((traitors) =>

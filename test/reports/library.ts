@@ -1,4 +1,6 @@
-/** Toy models for tests of trace formats: one with values of every kind, one with a joint step. */
+/**
+ * Toy models for tests of trace formats: one with values of every type, one with a two-node step.
+ */
 import { Schema as S } from "@effect/schema";
 import {
   add,

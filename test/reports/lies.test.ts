@@ -35,14 +35,14 @@ const { model, observe, rules, to } = vocabulary({
 const phases = observe({ asker: ({ phase }) => phase });
 
 interface Echo {
-  /** The Pong values that block the client forever. A loyal echo node replies with 1 or 2. */
+  /** The replies that block the toy model's client forever. A loyal server replies with 1 or 2. */
   readonly fatal: readonly number[];
-  /** Whether the echo node has a timer that sends an unbounded number of messages. */
+  /** Whether the toy model's server has a timer that sends an unbounded number of messages. */
   readonly beats?: boolean;
   readonly scenario?: Partial<Scenario>;
 }
 
-/** Toy model: a client pings an echo node, and blocks forever on certain replies. */
+/** Toy model: a client pings a server (`echo`), and blocks forever on certain replies. */
 const echoing = ({ fatal, beats = false, scenario }: Echo): Model => ({
   ...model({
     name: "echo",

@@ -104,7 +104,7 @@ export const threeGenerals: CheckReport = {
   problem: null,
 };
 
-/** Returns the report with other turns in place of the last one. */
+/** Returns the three generals' report, with the counterexample's last step replaced by these. */
 export const withTurns = (...turns: readonly Step[]): CheckReport => ({
   ...threeGenerals,
   counterexample: {

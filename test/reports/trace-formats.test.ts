@@ -25,7 +25,10 @@ const statesOf = ({ initial, steps }: Counterexample): readonly Counterexample["
   ];
 };
 
-/** Returns the event of each step at the node that takes it; an idle turn has none. */
+/**
+ * Returns each step's event in the ShiViz log; there is none if a node does nothing in a
+ * synchronous round.
+ */
 const eventsOfSteps = (
   { steps }: Counterexample,
   log: readonly LogEvent[],

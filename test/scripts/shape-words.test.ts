@@ -5,7 +5,7 @@ import { shapeOf } from "../../checks/model/schema/read.ts";
 import { int, list, NodeId } from "../../models/language/protocol.ts";
 
 describe("the description of a schema", () => {
-  /** Placeholder for the parameter `nodes`, far from any real bound, as `symbolic` chooses it. */
+  /** A number that stands for the parameter `nodes` in a schema, far from any real bound. */
   const nodes = Number.MAX_SAFE_INTEGER - 10 ** 6;
   const names = new Map([[nodes, "nodes"]]);
   const wordsOfSchema = (schema: S.Schema.AnyNoContext): string =>

@@ -62,7 +62,10 @@ const generated = (recipeOf: typeof randomRecipe, count: number): ReadonlySet<st
 const walks = (instance: Instance, count: number): readonly string[] =>
   Array.from({ length: count }, (_, run) => walk(instance, prngOf(2, run))).flat();
 
-/** Compares the lists along one walk. Returns the kinds of actions and omissions that occurred. */
+/**
+ * Compares the lists of enabled actions along one random walk. Returns the kinds of actions seen,
+ * and the engine's reasons for omitting any.
+ */
 const walk = (instance: Instance, prng: Prng): readonly string[] => {
   const keepsHistory = instance.model.history !== undefined;
   const tables = tablesOf(instance, keepsHistory);
@@ -102,13 +105,17 @@ const unabridged = (interpreter: Interpreter, world: World, action: Action): rea
   return Array.from({ length }, (_, leaving) => ({ ...action, leaving }));
 };
 
-/** The kinds of actions for which the interpreter does not read `leaving`. */
+/**
+ * The kinds of actions for which the interpreter ignores which messages a mid-step crash lets out.
+ */
 const IGNORE_LEAVING: ReadonlySet<string> = new Set(["drop", "duplicate", "restart"]);
 
-/** Tries every action that can be named, except the discard of a forged message. */
+/**
+ * Returns the actions that the interpreter accepts, by trying all but discards of forged messages.
+ */
 const accepted = (interpreter: Interpreter, world: World): readonly Action[] => {
   const { instance, envelopes } = interpreter;
-  // With signatures, the table holds enough forgeries: those that the engine has offered so far.
+  // With signatures, it suffices to try the forged messages that the engine has generated so far.
   for (const from of instance.signatures.isEmpty ? world.traitors : [])
     for (const node of instance.nodes)
       for (const { tag, payload } of forgeriesFor(instance, node))
@@ -213,7 +220,10 @@ const textOf = ({ kind, node, subject, leaving, said, isInduced }: Action): stri
 
 const texts = (actions: readonly Action[]): readonly string[] => actions.map(textOf).toSorted();
 
-/** Like `texts`, without the marks of traitors' choices, which the interpreter ignores. */
+/**
+ * Returns actions as sorted keys, without the marks of traitors' choices: the interpreter ignores
+ * them.
+ */
 const keys = (actions: readonly Action[]): readonly string[] =>
   actions
     .map(({ kind, node, subject, leaving }) => [kind, node, subject, leaving].join())

@@ -27,7 +27,9 @@ const news = observe({ gossip: ({ news }) => news });
 
 type Bounds = Pick<Scenario, "faults" | "limits">;
 
-/** Toy gossip model: each node holds a number, and copies a larger number from its partners. */
+/**
+ * Toy gossip model: each node holds a number, and atomically copies a larger one from its peers.
+ */
 const gossip = (
   known: readonly number[],
   {
@@ -67,17 +69,17 @@ describe("a joint step", () => {
     // Two of three nodes start at 0. Each can copy from the third, or from the other once that has
     // copied.
     expect(await searchCounts(gossip([0, 0, 1]))).toEqual([4, 7, 3]);
-    // With two partners out of three nodes, each node has exactly one set of partners.
+    // If a step joins a node with two others, out of three nodes, each node has only one such step.
     expect(await searchCounts(gossip([0, 0, 1], { partners: 2 }))).toEqual([4, 5, 3]);
   });
 
   it('is one action per node if its partners are "all"', async () => {
     expect(await searchCounts(gossip([0, 0, 1], { partners: "all" }))).toEqual([4, 5, 3]);
-    // Enumerating subsets of the 13 partners would give 2^13 actions.
+    // Enumerating the subsets of 13 peers for a multi-node step would give 2^13 actions.
     const crowd = gossip([0, ...Array.from({ length: 13 }, () => 1)], { partners: "all" });
     expect(await searchCounts(crowd)).toEqual([2, 2, 2]);
     expect(await searchCounts(gossip([0], { partners: "all" }))).toEqual([1, 1, 1]);
-    // All partners must be up.
+    // All nodes of an atomic multi-node step must be up.
     const down = gossip([0, 1], { partners: "all", faults: { crash: 1 } });
     expect(await searchCounts(down)).toEqual([6, 6, 3]);
   });
@@ -164,7 +166,7 @@ describe("a joint step", () => {
     const all = sometimes(news, ({ gossip }) => gossip.every((it) => it === 1));
     const learns = sometimes(news, ({ gossip: [one] }) => one === 1);
     expect(await searchCounts(gossip([0, 1], { hints: true }))).toEqual([3, 3, 3]);
-    // Either node may crash first, which disables the joint step.
+    // Either node may crash first, which disables their atomic two-node step.
     const crashing = gossip([0, 1], { faults: { crash: 1 } }, { all, learns });
     expect(await searchCounts(crashing)).toEqual([6, 6, 3]);
     const faults = { oneWay: { times: 1, sides: [["gossip2"]] } };

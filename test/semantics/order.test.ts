@@ -173,7 +173,7 @@ describe("the state counts of a violated check", () => {
 
   it("expand the whole BFS level before the violation, and nothing later", async () => {
     const report = await check(graph(wide, { properties: { dry: avoids("d") } }));
-    // From a, b and c: two edges each; d, e and f are not expanded.
+    // Vertices a, b and c generate two successors each; d, e and f are not expanded.
     expect(countsOf(report)).toEqual({ states: 6, generated: 1 + 6, depth: 3 });
   });
 

@@ -1,6 +1,6 @@
 /**
- * Toy synchronous model: speakers send their notes in round 0, and listeners log each note with its
- * sender.
+ * Toy synchronous model: `speaker` nodes send numbers ("notes") in round 0, and `listener` nodes
+ * log each with its sender.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -32,23 +32,26 @@ const language = (isMarked: boolean) =>
   });
 
 export const { observe } = language(false);
-/** The log of each listener, with entries such as `speaker1:0`. */
+/** Each toy receiver's log of senders and values, with entries such as `speaker1:0`. */
 export const heard = observe({
   listener: ({ heard }) => heard.map(({ from, note }) => `${from}:${note}`),
 });
 export const hears = observe({ listener: ({ heard }) => heard.map(({ round }) => round) });
 
 interface Calls extends Omit<Scenario, "parameters" | "perfect" | "silence" | "unused"> {
-  /** The notes that each speaker sends. */
+  /** The numbers that each sender of the toy model sends. */
   readonly notes: readonly (readonly number[])[];
   readonly listeners?: number;
   readonly traitors?: number;
-  /** The largest value of a note. */
+  /** The largest number that a message of the toy model can carry. */
   readonly most?: number;
-  /** Whether the note is a `position` field, so that each value is a separate message slot. */
+  /**
+   * Whether messages with different numbers are independent (`position`), rather than alternative
+   * contents of one message, when lies are counted.
+   */
   readonly isMarked?: boolean;
   readonly takes?: (before: readonly Heard[], note: number, round: number) => boolean;
-  /** The last round that listeners wait for. */
+  /** The last round that the toy model's receivers wait for. */
   readonly until?: number;
   readonly properties?: Readonly<Record<string, Property>>;
 }

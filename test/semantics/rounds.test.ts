@@ -54,8 +54,8 @@ describe("a round", () => {
   });
 
   it("gives every node one turn, and is the last if no rule fires", async () => {
-    // The initial state plus three rounds of two turns: round 0 sends, round 1 receives, round 2 is
-    // idle.
+    // The initial state, plus one step of each of two nodes in three rounds: round 0 sends, round 1
+    // receives, round 2 is idle.
     expect(await searchCounts(calls({ notes: [[1]] }))).toEqual([7, 7, 7]);
     expect(await searchCounts(calls({ notes: [[1], [1]], until: 4 }))).toEqual([19, 19, 19]);
   });

@@ -1,4 +1,4 @@
-/** Tests which scenarios and bugs each tier of tests includes. */
+/** Tests which scenarios and bugs the quick, full and nightly test runs include. */
 import { describe, expect, it } from "vitest";
 import { avoids, graph } from "./toys.ts";
 import { cachedCheck } from "./cached-check.ts";

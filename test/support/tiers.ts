@@ -9,10 +9,10 @@ const TIER = process.env["STRATEGOS_TIER"] ?? "quick";
 
 export const IS_QUICK = TIER === "quick";
 
-/** Scenarios that pin more states than this are left out of the quick tier, with their bugs. */
+/** Scenarios that expect more states than this are left out of `npm test`, with their bugs. */
 const MAX_QUICK_STATES = 50_000;
 
-/** Returns the second size in the nightly tier, and the first in the others. */
+/** Returns the second size in the nightly test run, and the first otherwise. */
 export const sized = <Size>(byDefault: Size, inNightly: Size): Size =>
   TIER === "nightly" ? inNightly : byDefault;
 
@@ -30,6 +30,6 @@ export const isLarge = ({ scenarios, bugs }: Model, { scenario = "", bug }: Sele
   return nightly || (expect?.states ?? 0) > MAX_QUICK_STATES;
 };
 
-/** Whether tests that iterate over the catalogue include a scenario or bug in the current tier. */
+/** Whether this test run (quick, full or nightly) includes a bundled model's scenario or bug. */
 export const isInThisRun = (model: Model, selection: Selection): boolean =>
   sized(!isNightly(model, selection) && !(IS_QUICK && isLarge(model, selection)), true);

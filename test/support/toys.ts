@@ -31,13 +31,17 @@ const graphs = vocabulary({
 });
 
 export const seen = graphs.observe({ walker: ({ at }) => at });
-/** Observes each walker's vertex, or `down` if it has crashed. */
+/**
+ * Observes the vertex at which each node of the toy graph model is, or `down` if it has crashed.
+ */
 export const placeOrDown = graphs.observe({ walker: ({ at }, { up }) => (up ? at : "down") });
-/** The invariant that no walker is at the given vertex. */
+/** The invariant that no node of the toy graph model is at the given vertex. */
 export const avoids = (place: Place): Property =>
   always(seen, ({ walker }) => !walker.includes(place));
 
-/** A model of walkers on a directed graph. `from` lists the possible start vertices. */
+/**
+ * Toy model in which nodes move along a directed graph. `from` lists the possible start vertices.
+ */
 export const graph = (
   edges: Edges,
   {
@@ -75,7 +79,10 @@ const mails = vocabulary({
 
 export const logged = mails.observe({ reader: ({ log }) => log });
 
-/** Takes one list of notes per sender. The reader logs up to four notes that `takes` accepts. */
+/**
+ * Toy model: each sender sends its list of numbers; a receiver logs up to four that `takes`
+ * accepts.
+ */
 export const mail = (
   notes: readonly (readonly number[])[],
   {

@@ -30,7 +30,7 @@ const body = {
 };
 const initial = { asked: 0 };
 
-// One recorder for all of a role's steps: its event type is the union of the role's events.
+// One history update for all of a role's steps: its event type is the union of the role's events.
 model({
   ...body,
   history: {
@@ -45,7 +45,7 @@ model({
   },
 });
 
-// One recorder per event tag: its event type has the fields of that tag.
+// One history update per event tag: its event type has the fields of that tag.
 model({
   ...body,
   history: {

@@ -32,7 +32,7 @@ export const checkLiveness = async (
       checkLivenessProperty(search, property, isOver),
     );
     if (result?.status !== "inconclusive") return { property, search, result, fallbacks };
-    // The reduced search already hit a limit, so a larger, unreduced search would hit it too.
+    // The search hit a limit even with state-space reductions, so it would hit it without them too.
     if (!search.isComplete) return { property, search, result: null, fallbacks };
     return checkOne(property, [...fallbacks, result.fallback]);
   };

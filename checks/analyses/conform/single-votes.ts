@@ -1,6 +1,7 @@
 /**
- * Undoes the reduction that counts a quorum of votes in one step. An implementation receives and
- * stores votes one at a time, so it has intermediate states that the reduced search lacks.
+ * Undoes the vote-counting reduction, which delivers a quorum of votes in one step. An
+ * implementation receives and stores votes one at a time, so it has intermediate states that the
+ * reduction skips.
  */
 import { traitorsOfCell, votesSentTo } from "../../engine/transitions/counted-votes.ts";
 import type { Tables } from "../../engine/states/tables.ts";
@@ -41,8 +42,8 @@ export class SingleVotes {
   }
 
   /**
-   * Yields a node's intermediate state after each vote, for every set of votes that the reduced
-   * search delivers in one step.
+   * Yields a node's intermediate state after each vote, for every set of votes that the
+   * vote-counting reduction delivers in one step.
    */
   *counting(node: Node, cell: number, start: ReplayedNode, at: number): Generator<ReplayedNode> {
     for (const votes of votesSentTo(this.#tables, node, cell)) {
@@ -56,8 +57,8 @@ export class SingleVotes {
   }
 
   /**
-   * Expands an action into single events: if the reduced search delivers several votes in one step,
-   * the others come first.
+   * Expands an action into single events: if the vote-counting reduction delivers a vote together
+   * with others in one step, the other votes come first.
    */
   #eventsIn(node: Node, cell: number, event: number): readonly number[] {
     const { voteGroups, cells, envelopes } = this.#tables;

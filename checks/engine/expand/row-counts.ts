@@ -11,8 +11,8 @@ import type { Tables } from "../states/tables.ts";
 export class RowCounts {
   readonly #tables: Tables;
   /**
-   * Coverage counters: the number of states that used each transition list (incremented by the
-   * search's inner loop) or satisfied each guard.
+   * Coverage counters: the number of states that used each memoised list of a node's transitions
+   * (incremented by the search's inner loop) or satisfied each guard.
    */
   rows = new Int32Array(64);
   /** The coverage counters of the guards that hold in the current state, and their number. */
@@ -23,7 +23,7 @@ export class RowCounts {
     this.#tables = tables;
   }
 
-  /** Grows the counter array to cover all transition lists. */
+  /** Grows the array of coverage counters: each memoised list of transitions needs one. */
   reserve(): void {
     const { counters } = this.#tables.lists.pool;
     if (counters > this.rows.length) this.rows = grown(this.rows, counters);
@@ -46,7 +46,8 @@ export class RowCounts {
   }
 
   /**
-   * Rolls back a half-expanded state's coverage counts, for its first `places` transition lists.
+   * Rolls back the action coverage counts of a state whose expansion was abandoned.
+   * @param places how many of the state's memoised lists of transitions were already counted.
    */
   abandon(columns: readonly number[], places: number): void {
     const { lists } = this.#tables;

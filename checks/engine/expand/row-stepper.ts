@@ -1,7 +1,7 @@
 /**
- * The slow path of successor generation: derives missing transition lists, and applies an action's
- * effects outside the acting node: on shared state such as fault budgets, the history variable and
- * other inboxes.
+ * The slow path of successor generation: computes transitions that are not memoised yet, and
+ * applies an action's effects outside the acting node: on shared state such as fault budgets, the
+ * history variable and other inboxes.
  */
 import { FORBIDDEN } from "../memos/environment.ts";
 import type { Batch } from "../store/batch.ts";
@@ -63,7 +63,7 @@ export class RowStepper {
     this.#locals = new Int32Array(tables.cells.length);
   }
 
-  /** Returns the offset of a transition list, deriving it if it is missing, or `OVERFLOW`. */
+  /** Returns the offset of a memoised list of transitions, computed on a miss, or `OVERFLOW`. */
   list(place: number, number: number, row: number): number {
     const { lists } = this.#tables;
     const at = this.#derived(place, row, () => lists.list(place, number, row));
@@ -84,7 +84,10 @@ export class RowStepper {
     return number;
   }
 
-  /** Derives a transition list; rolls back the state's counts on an error such as `Interrupted`. */
+  /**
+   * Computes transitions on a memo miss. On an error such as `Interrupted`, rolls back the counts
+   * of the state being expanded.
+   */
   #derived(place: number, row: number, derive: () => number): number {
     try {
       return derive();
@@ -207,7 +210,7 @@ export class RowStepper {
     return this.#locals;
   }
 
-  /** Begins the expansion of a state. Transition lists may be evicted only at this point. */
+  /** Begins the expansion of a state. Memoised transitions may be evicted only at this point. */
   begin(row: number): void {
     // phase: successors
     this.#batch.begin();
@@ -217,7 +220,8 @@ export class RowStepper {
   }
 
   /**
-   * Rolls back the coverage counts of a state's first `places` transition lists. Returns the state.
+   * Rolls back the action coverage counts of a half-expanded state, and returns its index.
+   * @param places how many of the state's memoised lists of transitions were already counted.
    */
   abandon(row: number, places: number): number {
     this.hasAbandonedRow = true;
@@ -231,8 +235,8 @@ export class RowStepper {
   }
 
   /**
-   * Grows the index of transition lists to cover all interned node states, so that the inner loop
-   * needs no bounds check. Call it before expanding a range of states.
+   * Grows the index of memoised transitions to cover all interned node states, so that the inner
+   * loop needs no bounds check. Call it before expanding a range of states.
    */
   reserve(): void {
     const { cells, lists, environment } = this.#tables;

@@ -11,7 +11,7 @@ export type LivenessResult =
   /** The property holds vacuously: no reachable state triggers it. */
   | { readonly status: "never-due" }
   | { readonly status: "holds" }
-  /** The reduced state graph cannot decide the property; an unreduced search has to. */
+  /** A state-space reduction leaves the liveness property open; a search without it must decide. */
   | { readonly status: "inconclusive"; readonly fallback: Fallback }
   /** Some runs leave the bounds, or exhaust an action limit, with the obligation still pending. */
   | { readonly status: "undecided"; readonly reason: string }

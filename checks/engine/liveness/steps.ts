@@ -29,9 +29,8 @@ export const stepsFrom = ({ found, tables }: Search, row: number): readonly Clas
 };
 
 /**
- * Returns, for each node, one forged message that the node consumes without effect. Transition
- * lists omit these, but for fairness they count as steps of the node, like messages of a loyal
- * peer.
+ * Returns, for each node, one forged message that the node consumes without effect. The state graph
+ * omits these, but for fairness they count as steps of the node, like messages of a loyal peer.
  */
 const idleLies = (tables: Tables, columns: readonly number[]): readonly Action[] =>
   tables.instance.traitors === 0

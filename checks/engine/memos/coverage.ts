@@ -11,7 +11,7 @@ import type { Observer } from "./observer.ts";
 import type { ListPool } from "../store/list-pool.ts";
 
 export interface RuleCoverage {
-  /** The rule's name: `role.Tag`, or `joint.Name`. */
+  /** The rule's name: role and event (`server.Vote`), or `joint.Name` for a multi-node step. */
   readonly rule: string;
   /** The number of transitions in which the rule fired. */
   readonly times: number;

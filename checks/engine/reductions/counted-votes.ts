@@ -64,7 +64,10 @@ export const verifyCountedVotes = async (
   }
 };
 
-/** If a rule throws on a single vote, only an unreduced search can show that this is reachable. */
+/**
+ * If a rule throws on a single vote, only a search without the vote-counting reduction can show
+ * that the error is reachable.
+ */
 const successorsOf = (simulation: VoteSimulation, pair: Pair): readonly Pair[] => {
   try {
     return simulation.successors(pair);

@@ -18,7 +18,7 @@ import type { ExclusiveVotes } from "./exclusive-votes.ts";
 
 export interface Pair {
   readonly coalition: number;
-  /** The node's local state in the reduced search, where votes are counted. */
+  /** The node's local state under the reduction that delivers a quorum of votes in one step. */
   readonly counted: number;
   /** The node's concrete local state, after votes were delivered one by one. */
   readonly single: number;
@@ -26,7 +26,9 @@ export interface Pair {
   readonly received: readonly number[];
 }
 
-/** A sequence of steps of the reduced search, each with the resulting local state. */
+/**
+ * A sequence of a node's steps under the vote-counting reduction, each with its resulting state.
+ */
 type Steps = readonly Pick<Counted, "step" | "local">[];
 
 /** The maximum number of reduced steps that may simulate one vote delivery. */
@@ -132,8 +134,8 @@ export class VoteSimulation {
     if (first instanceof InvalidModel) return [];
     const step = this.#step(pair, event);
     if (first === NONE && step === NONE) return [];
-    // A step that changes only the vote sets stutters in the reduced search, yet counts for
-    // fairness.
+    // A step that changes only the vote sets stutters under the vote-counting reduction, yet counts
+    // for fairness.
     const isHidden = (): boolean =>
       this.#needsProgress &&
       steps.after(first) === pair.counted &&

@@ -20,10 +20,12 @@ const MAX_UNFOLDED = 100_000;
 
 /** A concrete state on a shortest path. */
 interface Member {
-  /** A fresh index, which stands in for the state's index in an unreduced search. */
+  /**
+   * A fresh index, which stands in for the state's index in a search without symmetry reduction.
+   */
   readonly row: number;
   readonly columns: readonly number[];
-  /** The index of the state's orbit representative in the reduced search. */
+  /** The index of the state's orbit representative in the symmetry-reduced search. */
   readonly ofClass: number;
 }
 

@@ -14,11 +14,11 @@
  * own array of counts, which holds at index `counter` the number of states that used the list or
  * passed the gate.
  */
-/** The length of a transition list's header, and the offset of its coverage counter. */
+/** The header length of a memoised list of transitions, and the offset of its coverage counter. */
 export const HEADER = 5;
 export const COUNTER = 2;
 
-/** Bit flags of an entry in a transition list. */
+/** Bit flags of a memoised transition in its binary encoding. */
 export const GATED = 1;
 export const RECORDED = 2;
 /** Flags a fault or a lossy delivery: an optional action, which does not prevent quiescence. */
@@ -37,7 +37,7 @@ export const entryLength = (flags: number): number =>
 
 /** A memoised transition, decoded for code outside the search's inner loop. */
 export interface ReadEntry {
-  /** The offset of this encoded transition in the array that holds all transition lists. */
+  /** The offset of this encoded transition in the array that holds all memoised transitions. */
   readonly at: number;
   /** The change to the id of the acting node's state and inbox: next id minus current id. */
   readonly delta: number;
@@ -52,7 +52,7 @@ export interface ReadEntry {
   readonly sends: readonly { readonly receiver: number; readonly envelope: number }[];
 }
 
-/** Decodes the entries of the transition list at offset `start`. */
+/** Decodes the memoised list of transitions at offset `start`. */
 export function* entriesOf(pool: Int32Array, start: number): Generator<ReadEntry> {
   const end = pool[start + 1]!;
   for (let at = start + HEADER; at < end;) {

@@ -27,16 +27,18 @@ export class ListPool {
   /** The number of words in use in the transition cache: in total, and by fully written lists. */
   top = 0;
   complete = 0;
-  /** The number of coverage counters allocated to transition lists and guards. */
+  /** The number of coverage counters allocated to memoised lists of transitions and to guards. */
   counters = 0;
   #completeCounters = 0;
   /** The size in words above which the transition cache must grow or evict (`growOrEvict`). */
   softLimit = MIN_WORDS;
-  /** Called before all transition lists are evicted, while their coverage counters are valid. */
+  /**
+   * Called before all memoised transitions are evicted, while their coverage counters are valid.
+   */
   onEvict: () => void = () => {};
-  /** For each node, how many (state, inbox) ids the index of transition lists has room for. */
+  /** For each node, how many (state, inbox) ids the index of memoised transitions has room for. */
   readonly #cells: number[];
-  /** Transition lists derived since the cache last grew or evicted, and the state index then. */
+  /** The transition cache's misses since it last grew or evicted, and the state index then. */
   #derived = 0;
   #since = 0;
 
@@ -47,7 +49,8 @@ export class ListPool {
   }
 
   /**
-   * Grows the index of transition lists to hold at least `cells` local configurations of a node.
+   * Grows the index of memoised transitions to hold at least `cells` (state, inbox) pairs of a
+   * node.
    */
   reserve(node: number, cells: number): void {
     const before = this.#cells[node]!;
@@ -65,8 +68,8 @@ export class ListPool {
   }
 
   /**
-   * Begins a transition list with a header of `words` words, and returns its offset. Overwrites a
-   * list that an error left incomplete.
+   * Begins to memoise a list of transitions, with a header of `words` words, and returns its
+   * offset. Overwrites a list that an error left incomplete.
    */
   begin(words: number): number {
     this.#derived++;
@@ -75,14 +78,14 @@ export class ListPool {
     return this.take(words);
   }
 
-  /** Marks the current transition list as complete, and adds it to the index. */
+  /** Marks the list of transitions being written as complete, and adds it to the memo's index. */
   end(node: number, cell: number, start: number): void {
     this.complete = this.top;
     this.#completeCounters = this.counters;
     this.starts[this.firsts[node]! + cell] = start;
   }
 
-  /** Allocates words for the transition list being written, and returns their offset. */
+  /** Allocates words for the list of transitions being memoised, and returns their offset. */
   take(words: number): number {
     const at = this.top;
     this.top += words;
@@ -96,8 +99,8 @@ export class ListPool {
   }
 
   /**
-   * Doubles the arena's size limit if transition lists are reused enough; otherwise evicts them
-   * all. Call it only between the expansions of two states.
+   * Doubles the transition cache's size limit if its contents are reused enough; otherwise evicts
+   * them all. Call it only between the expansions of two states.
    */
   growOrEvict(row: number): void {
     const areUsed = row - this.#since >= USED_AGAIN * this.#derived;

@@ -1,4 +1,4 @@
-/** Writes the faults that can occur at a running node into its transition list. */
+/** Adds the faults that can occur at a running node to its memoised list of transitions. */
 import type { Node } from "../../model/instance.ts";
 import { deliverable } from "../../semantics/network/inbox.ts";
 import { InvalidModel } from "../../base/errors.ts";

@@ -1,4 +1,4 @@
-/** Encodes transition lists into their arena, one list at a time. */
+/** Encodes lists of transitions into the integer array that memoises them, one list at a time. */
 import type { History } from "../memos/ghost-state.ts";
 import { FAULTS, isOptional, kindOf, subjectOf } from "../../semantics/actions.ts";
 import type { Coverage } from "../memos/coverage.ts";
@@ -29,17 +29,17 @@ export interface Entry {
   readonly sends: readonly number[];
 }
 
-/** The index key and the context of the transition list that is being written. */
+/** The memo key and the context of the list of transitions that is being memoised. */
 export interface ListHead {
   readonly place: number;
   /**
-   * The transition list's memo key: the id of a node's state and inbox, of the shared state, or of
-   * a node's forgeable messages.
+   * The key under which transitions are memoised: the id of a node's state and inbox, of the shared
+   * state, or of a node's forgeable messages.
    */
   readonly number: number;
   readonly node: number;
   readonly cell: number;
-  /** The index of the state whose expansion needs this transition list. */
+  /** The index of the state whose expansion caused this miss in the transition memo. */
   readonly row: number;
   /** Whether the node's steps update the history variable. */
   readonly isRecorded: boolean;
@@ -73,7 +73,7 @@ export class ListWriter {
     this.#idle.length = 0;
   }
 
-  /** Completes the current transition list, and returns its offset. */
+  /** Completes the list of transitions being memoised, and returns its offset in the memo. */
   end(): number {
     const end = this.#pool.top;
     const at = this.#pool.take(this.#idle.length);
@@ -94,7 +94,7 @@ export class ListWriter {
     this.#idle.push(-1, steps.rule(step));
   }
 
-  /** Counts an action as generated, and appends it to the transition list unless it is a no-op. */
+  /** Counts an action as generated, and memoises its transition unless it is a no-op. */
   write({ action, next, step, gate, sends }: Entry): void {
     const { steps, history, coverage } = this.#sources;
     const { cell, row } = this.#list;

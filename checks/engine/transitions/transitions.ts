@@ -26,9 +26,14 @@ export class TransitionMemo {
   readonly #sources: ListSources;
   readonly #offers: NodeOffers;
   readonly #forgeries: ForgeryTable;
-  /** Whether forged messages depend on learnt signatures, and so need separate transition lists. */
+  /**
+   * Whether forged messages depend on learnt signatures, so their deliveries are memoised apart.
+   */
   readonly hasForgeryLists: boolean;
-  /** The position of the first node's forged-message list among a state's transition lists. */
+  /**
+   * A state's transitions are memoised in several lists; those that deliver forged messages begin
+   * at this position.
+   */
   readonly firstForgeryPlace: number;
 
   constructor(sources: ListSources) {
@@ -44,13 +49,16 @@ export class TransitionMemo {
     this.#writer = new ListWriter(this.pool, sources);
   }
 
-  /** Returns the index of the state component that a state's `place`-th transition list changes. */
+  /**
+   * Returns the index of the state component that a memoised list of transitions changes.
+   * @param place the list's position among those of one global state.
+   */
   columnOf = (place: number): number =>
     place < this.firstForgeryPlace ? place : place - this.firstForgeryPlace;
 
   /**
-   * Returns the memo key of a state's `place`-th transition list: the id of a node's state and
-   * inbox, of the shared state, or of a node's forgeable messages.
+   * Returns the key under which a part of a state's transitions is memoised: the id of a node's
+   * state and inbox, of the shared state, or of a node's forgeable messages.
    */
   numberAt(place: number, columns: readonly number[]): number {
     if (place < this.firstForgeryPlace) return columns[place]!;
@@ -64,7 +72,7 @@ export class TransitionMemo {
     return this.#forgeries.numberOf(this.#sources.instance.nodes[node]!, cell, environment);
   }
 
-  /** Returns the arena offset of a state's transition list at position `place`. */
+  /** Returns the memo offset of one of the lists in which a state's transitions are memoised. */
   listAt(place: number, columns: readonly number[]): number {
     return this.list(place, this.numberAt(place, columns));
   }
@@ -121,7 +129,7 @@ export class TransitionMemo {
 
   #writeAll(node: Node, cell: number): void {
     const isLoyal = this.#sources.cells[node.index]!.isLoyal(cell);
-    // Forged messages that depend on learnt signatures go into a separate transition list.
+    // Deliveries of forged messages that depend on learnt signatures are memoised separately.
     const forgeries =
       isLoyal && this.hasForgeryLists
         ? NO_FORGERIES

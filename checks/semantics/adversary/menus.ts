@@ -45,8 +45,8 @@ export interface Adversary {
    */
   menuOf(reader: Node, tag: number, speaker: Speaker): Menu;
   /**
-   * Per message type (`role.Tag`), the maximum number of payloads that a Byzantine node could
-   * choose from so far.
+   * Per role and message type, such as `server.Vote`, the maximum number of payloads that a
+   * Byzantine node could choose from so far.
    */
   readonly widths: ReadonlyMap<string, number>;
 }

@@ -54,7 +54,7 @@ describe("bounds", () => {
       onReport: ({ counterexample }, cell) => reported.push([cell, counterexample?.length ?? null]),
       onProgress: (_, cell) => running.add(JSON.stringify(cell)),
     });
-    // The grid cell with two traitors among three nodes is not checked.
+    // The combination of two traitors and three nodes is not checked.
     expect(reported).toEqual([
       [{ nodes: 3, traitors: 0 }, null],
       [{ nodes: 3, traitors: 1 }, 2],

@@ -47,7 +47,7 @@ describe("coverage", () => {
 
   it("counts stuttering steps, and records the depth at which each rule first fired", async () => {
     const { rules, coverage } = await check(graph({ a: ["a", "b"], b: ["c"] }));
-    // Of the eight targets of `Go`, six are disabled at vertex a, seven at b, and all eight at c.
+    // Of the eight moves in the toy graph, six are disabled at vertex a, seven at b, and all at c.
     expect(rules).toEqual([{ rule: "walker.Go", fired: true, times: 3, depth: 1, declined: 21 }]);
     expect(coverage).toEqual({
       actions: [{ role: "walker", action: "request", times: 3 }],

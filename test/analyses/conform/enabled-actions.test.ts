@@ -65,7 +65,7 @@ const sorted = (actions: readonly Action[]): readonly string[] =>
     .map(({ kind, node, subject, leaving }) => [kind, node, subject, leaving].join(" "))
     .toSorted();
 
-/** Like a random run, looks up in the step memo whether a rule accepts an event. */
+/** Like a random run, uses memoised rule results to decide whether a rule accepts an event. */
 const drawnFrom = (instance: Instance) => {
   const { envelopes, steps } = sourcesOf(instance);
   const enabled = new EnabledActions(

@@ -24,8 +24,8 @@ describe("hidden state of an implementation", () => {
   });
 
   it("is detected even if another path reached the same model state first", async () => {
-    // The implementation drops the third response only if it comes from answerer1; all other states
-    // are correct.
+    // The injected bug ignores a third event only if it comes from the node `answerer1`; the
+    // implementation is correct on all other paths.
     const adapter = withBug(askers, "asker", (good, event, told) =>
       told === 3 && event.from === "answerer1" ? [] : good.take(event),
     );

@@ -1,6 +1,6 @@
 /**
- * Toy model for restart tests: a keeper node writes a counter to disk and sends it to watcher
- * nodes.
+ * Toy model for restart tests: one node (`keeper`) writes a counter to disk and sends it to the
+ * others (`watcher`).
  */
 import { Schema as S } from "@effect/schema";
 import type { Adapter, Loss, NodeEvent, RunningNode, StartNode } from "../../../impl/adapter.ts";
@@ -38,7 +38,7 @@ type Given = Pick<
   "faults" | "down" | "apart" | "network" | "perfect" | "silence" | "resetsLinks"
 >;
 
-/** Returns the model with one scenario: one keeper, and the given number of watchers. */
+/** Returns the toy model with one node that stores a counter, and this many that receive it. */
 export const keepers = (given: Given, most = 1, watchers = 1): Model => {
   const { model, rules, to } = keeping;
   const sound = model({
@@ -76,13 +76,13 @@ export const keepers = (given: Given, most = 1, watchers = 1): Model => {
   return { ...sound, scenarios: { only: { parameters: { most }, ...given } } };
 };
 
-/** The counter value that the keeper node has written, and the value that is synced to disk. */
+/** A toy node's file: the counter value that it has written, and the value synced to disk. */
 export interface File {
   readonly count: number;
   readonly disk: number;
 }
 
-/** Hooks that inject bugs into the keeper node's restart. */
+/** Hooks that inject bugs into the restart of the toy node that stores a counter on disk. */
 export interface RestartBehaviour {
   /** Returns the data recovered from disk. `starts` is the number of earlier restarts. */
   readonly finds: (file: File, loss: Loss, starts: number) => File;

@@ -91,7 +91,8 @@ describe("random runs", () => {
     );
     const difference = await differenceIn(questions(3), counting, { random: { runs: 300 } });
     expect(difference).toMatchObject({ event: { from: "answerer2" }, enabled: true });
-    // Three events precede the diverging event, and only one of them is a step of the path.
+    // Three events precede the one on which implementation and model diverge; only one of them is a
+    // step of the reported path.
     expect(difference?.path).toEqual(["asker request Begin", "answerer2 deliver Ask"]);
     expect(difference?.told).toHaveLength(2);
   });

@@ -122,7 +122,10 @@ interface Note {
   readonly round: number;
 }
 
-/** Speakers send one note each; a listener records the events for which `takes` is true. */
+/**
+ * Implements a toy model: senders send one number each, and a receiver records the events for which
+ * `takes` is true.
+ */
 export const meeting = (
   notes: readonly number[],
   takes: (event: NodeEvent, heard: readonly Note[]) => boolean,
@@ -182,8 +185,8 @@ export const withBug = (
 };
 
 /**
- * Runs `conform` and returns the difference, with each step of its path as `node action tag`; null
- * if there is none.
+ * Runs a conformance test and returns where implementation and model differ, with each step of the
+ * path as `node action tag`; null if they agree.
  */
 export const differenceIn = async (
   model: Model,

@@ -19,7 +19,7 @@ const casesOf = async (parameters: Readonly<Record<string, number>>, of: Model =
   return tooManyCases ? "too many" : cases;
 };
 
-/** A run or a case, as a sorted list of textual facts whose names can be permuted. */
+/** A run, or a class of symmetric runs, as sorted textual facts whose names can be permuted. */
 type Facts = string;
 const factsOf = (facts: readonly string[]): Facts => facts.toSorted().join("\n");
 

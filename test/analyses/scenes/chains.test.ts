@@ -3,12 +3,14 @@ import { describe, expect, it } from "vitest";
 import { cheapestChain } from "../../../checks/analyses/scenes/chains.ts";
 import type { SceneTable } from "../../../checks/analyses/scenes/scene-table.ts";
 
-/** Builds a stub scene table from the view ids of two nodes per scene; -1 marks a traitor. */
+/**
+ * Builds a stub table of runs, each given by ids of what two nodes received; -1 marks a traitor.
+ */
 const tableOf = (views: readonly (readonly number[])[]): SceneTable =>
   ({ of: (scene: number) => ({ views: views[scene]! }) }) as unknown as SceneTable;
 
 describe("the cheapest indistinguishability chain", () => {
-  // Two disjoint chains: scenes 0, 2, 4 share views, and so do scenes 1, 3, 5.
+  // Two disjoint chains of indistinguishable runs: 0, 2, 4 and 1, 3, 5.
   const table = tableOf([
     [0, -1],
     [1, -1],

@@ -20,7 +20,7 @@ interface Scene {
   readonly views: readonly string[];
 }
 
-/** Counts the distinct final states and views of OM(1). Node 0 is the commander. */
+/** Counts OM(1)'s distinct final states, and its nodes' local views. Node 0 is the commander. */
 export const referenceCounts = (nodes: number, traitors: number): Counts => {
   const scenes = subsets(nodes, traitors).flatMap((liars) =>
     (liars.has(0) ? [null] : ORDERS).flatMap((order) => scenesOf(nodes, liars, order)),

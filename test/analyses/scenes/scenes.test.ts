@@ -145,8 +145,8 @@ describe("the scenes analysis of other synchronous models", () => {
   it("supports other role names and more than two order values", async () => {
     const { chain, givers, readers, scenes: count } = await scenes(signals);
     expect([givers, readers]).toEqual([["lamp"], ["watcher1", "watcher2"]]);
-    // Either one of 2 watchers is the traitor (3 colours), or the lamp is and shows each watcher
-    // one of 3 colours or none.
+    // The traitor is one of 2 receivers (the sender has 3 values), or it is the sender, and sends
+    // each receiver one of 3 values or none.
     expect(count).toBe(2 * 3 + 4 ** 2);
     expect(chain?.map(({ order }) => order)).toEqual(["red", null, "amber"]);
     expect(chain?.[1]?.views).toEqual({ watcher1: { saw: "amber" }, watcher2: { saw: "red" } });
@@ -164,8 +164,8 @@ describe("the scenes analysis of other synchronous models", () => {
 });
 
 /**
- * Asserts that an indistinguishability chain is valid: its ends have different orders, and adjacent
- * scenes share a loyal node's view.
+ * Asserts that an indistinguishability chain is valid: the commander's orders at its ends differ,
+ * and adjacent runs look the same to some loyal node.
  */
 const expectChain = (chain: readonly Scene[]): void => {
   const orders = chain.map(({ order }) => order);

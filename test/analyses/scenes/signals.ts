@@ -1,6 +1,6 @@
 /**
- * Toy synchronous model without the Byzantine generals' vocabulary: a lamp broadcasts a colour once
- * to its watchers.
+ * Toy synchronous model without the Byzantine generals' vocabulary: one node (`lamp`) broadcasts a
+ * colour once to the others (`watcher`).
  */
 import { Schema as S } from "@effect/schema";
 import { always, become, int, vocabulary } from "../../../models/language/protocol.ts";

@@ -8,8 +8,8 @@ import { cachedCheck } from "../../support/cached-check.ts";
 import { sized } from "../../support/tiers.ts";
 
 /**
- * The catalogue's counterexamples. Scenarios that are slow to search but fast by composition run
- * only nightly.
+ * The counterexamples of the bundled models. Scenarios that are slow to search, and fast only when
+ * checked compositionally, run only nightly.
  */
 const cases = violations
   .filter(([, { recursion }, choice]) => sized(recursion === undefined || "bug" in choice, true))
@@ -20,14 +20,16 @@ describe("replaying the path of a counterexample", () => {
     const model = catalogue.find((one) => one.name === name)!;
     const { property, counterexample } = await cachedCheck(model, of);
     const { minimal, path, trap } = counterexample!;
-    // In asynchronous models, a trace with traitors has a path only if its lies could be counted.
+    // In asynchronous models, a trace with traitors has a replayable path only if the checker could
+    // tell which of their messages are lies.
     if (path === null) {
       expect([minimal, counterexample!.traitors.length]).toEqual([false, 1]);
       return;
     }
     const followed = follow(model, path, of);
     expect(followed).toMatchObject({ property, outcome: "violates", bug: null, ...of });
-    // A path alone cannot show minimality, or how the unreachable goal could have been reached.
+    // Replaying a path cannot show that it is minimal, or how a goal that became unreachable could
+    // have been reached.
     expect({ ...followed.trace, minimal, ...(trap && { trap }) }).toEqual(counterexample);
   });
 

@@ -27,12 +27,12 @@ const clocks = vocabulary({
 const times = clocks.observe({ clock: ({ time }) => time });
 
 interface ClockOptions {
-  /** The time at which a clock stops. */
+  /** The value at which a node of the toy clock model stops counting. */
   readonly until: number;
   readonly clocks?: number;
-  /** Whether a stopped clock keeps sending a message that no node accepts. */
+  /** Whether a toy node that has stopped counting keeps sending a message that no node accepts. */
   readonly calls?: boolean;
-  /** Whether the model has a joint step of two clocks that changes neither state. */
+  /** Whether the toy model has an atomic step of two nodes that changes neither state. */
   readonly compares?: boolean;
   readonly properties?: Record<string, Property>;
 }

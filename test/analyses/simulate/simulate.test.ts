@@ -13,7 +13,7 @@ const named = (name: string): Model => catalogue.find((one) => one.name === name
 
 /**
  * Bugs that 1,000 schedules of seed 1 do not find: they need many actions in a specific order, or
- * one of very many sets of partners.
+ * one of very many sets of nodes in a multi-node step.
  */
 const NOT_FOUND: ReadonlySet<string> = new Set([
   "three-phase-commit heeds-a-former-leader",
@@ -140,7 +140,7 @@ describe("a simulation", () => {
   });
 
   it("minimises its counterexample", async () => {
-    // Seven nodes move through the graph, and a violation needs two of them at e.
+    // Seven nodes move through a toy graph, and a violation needs two of them at vertex e.
     const holds = always(seen, ({ walker }) => walker.filter((at) => at === "e").length < 2);
     const edges = { a: ["b", "c"], b: ["a", "d"], c: ["a"], d: ["e"] } as const;
     const model = graph(edges, { walkers: 7, properties: { holds } });

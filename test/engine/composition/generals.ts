@@ -1,4 +1,4 @@
-/** Helpers that check instances of the oral-messages model by composition. */
+/** Helpers that check OM(m) compositionally: from the results of its recursive calls. */
 import { compose, type Composition } from "../../../checks/engine/composition/compose.ts";
 import { host } from "../../../checks/base/host/host.ts";
 import { instanceOf, type Instance } from "../../../checks/model/instance.ts";
@@ -27,7 +27,7 @@ export const composed = (
 ): Promise<Composition> =>
   compose(instance, propertiesOf(instance, properties, true), UNLIMITED, host);
 
-/** Returns the oral-messages model with some fields of its `recursion` replaced. */
+/** Returns the OM(m) model, with parts of its declared recursive structure replaced. */
 export const generalsWith = (part: Partial<Record<keyof Recursion, unknown>>): Model => ({
   ...model,
   recursion: { ...model.recursion!, ...(part as Partial<Recursion>) },

@@ -32,7 +32,7 @@ const MOST = sized({ nodes: 5, traitors: 3, relays: 3 }, { nodes: 6, traitors: 3
 const small = (vote: Vote, slots: number): readonly Tree[] =>
   treesOf(vote, MOST).filter((tree) => slotsOf(tree).length <= slots);
 
-/** Computes the minimal number of lies for every tuple of decisions, by composition. */
+/** Computes the minimal number of lies for every tuple of decisions, by recursion over OM(m). */
 const composed = (tree: Tree): Record<string, number> => {
   const reaches = finished(new Outcomes(votingOf(tree)), partOf(tree));
   const tuples = arrangements(loyalOf(tree).length, tree.orders);

@@ -1,5 +1,5 @@
 /**
- * Runs a traitor strategy on the model's rules, without the engine; returns the loyal decisions.
+ * Runs the model's rules on given traitor messages, without the engine; returns loyal decisions.
  */
 import type { Strategy } from "../../../checks/semantics/adversary/strategy.ts";
 import type { Instance } from "../../../checks/model/instance.ts";

@@ -9,9 +9,9 @@ describe("the number of traitor strategies", () => {
     [7, 2, 1, 13_824],
     // 3 choices of traitor, 2 orders and 4 forged messages; or a lying commander and 3 messages.
     [4, 1, 2, 3 * 2 * 2 ** 4 + 2 ** 3],
-    // Without traitors, only the commander's order is left to choose.
+    // Without traitors, the only choice in a run is the commander's order.
     [6, 0, 3, 2],
-    // Without loyal lieutenants, no forged message has a receiver, so there is one strategy.
+    // Without loyal lieutenants, no lie has a receiver, so the traitors have only one behaviour.
     [3, 3, 1, 1],
   ])("for %i generals with %i traitors and %i relays is %i", (nodes, traitors, relays, count) => {
     expect(strategiesOf({ nodes, traitors, relays, orders: 2 })).toBe(count);

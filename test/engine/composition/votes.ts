@@ -1,4 +1,7 @@
-/** Voting functions over order indices, and helpers that compute OM(m) outcomes with them. */
+/**
+ * Voting functions over the commander's numbered orders, and helpers that compute the possible
+ * decisions of OM(m) with them.
+ */
 import type { Voting } from "../../../checks/engine/composition/vote-automaton.ts";
 import type {
   Outcomes,
@@ -36,7 +39,7 @@ export const plurality: Vote = {
   },
 };
 
-/** A vote over three orders: a node keeps its own unless all other nodes agree on another. */
+/** A vote over three values: a node keeps its own unless all other nodes agree on another. */
 export const stubborn: Vote = {
   orders: 3,
   vote: (own, said) => (said.length > 0 && new Set(said).size === 1 ? said[0]! : own),

@@ -44,7 +44,7 @@ describe("eventually", () => {
     expect(await resultOf(reaches(2), { Walk: cycle, Run: { 0: 2, 1: 2 } })).toMatchObject({
       status: "holds",
     });
-    // Run is disabled at position 1, so weak fairness does not force it.
+    // The action `Run` is disabled in state 1, so weak fairness does not force it.
     expect(await resultOf(reaches(2), { Walk: cycle, Run: { 0: 2 } })).toMatchObject({
       status: "violated",
       loop: 0,
@@ -52,7 +52,7 @@ describe("eventually", () => {
   });
 
   it("computes SCCs only among states in which the goal is false", async () => {
-    // The whole graph is one fair SCC, but the cycle that avoids the goal starves Run.
+    // The whole graph is one fair SCC, but the cycle that avoids the goal starves the action `Run`.
     const edges = { Walk: { 0: 1, 1: 0, 2: 0 }, Run: { 0: 2, 1: 2, 2: 0 } };
     expect(await resultOf(reaches(2), edges)).toMatchObject({ status: "holds" });
   });

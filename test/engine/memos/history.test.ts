@@ -31,7 +31,8 @@ const beats = observe({ history: (history) => history.beats });
 const both = observe({ light: ({ on }) => on, history: ({ who }) => [...who] });
 
 /**
- * A light that can be flipped forever or pressed without effect; a history variable counts flips.
+ * Toy model: a light that can be toggled forever, or pressed without effect; a history variable
+ * counts the toggles.
  */
 const lamp = (over: Partial<Parameters<typeof model>[0]> = {}, nodes = 1) =>
   model({
@@ -94,7 +95,7 @@ describe("a history variable that a property reads", () => {
   it("multiplies the states: two light states times three counter values", async () => {
     const properties = { counts: sometimes(beats, ({ history }) => history === 2) };
     const report = await check(lamp({ properties }));
-    // The set of nodes that flipped the light is the same in all states but the initial one.
+    // The set of nodes that have toggled the toy model's light differs only in the initial state.
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states: 7, generated: 15 });
   });
 

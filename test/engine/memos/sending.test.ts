@@ -1,11 +1,14 @@
-/** Tests the send memo on a node with more (state, inbox) cells than its direct table holds. */
+/**
+ * Tests the memo of how a sent message changes its receiver, on a node with more (state, inbox)
+ * pairs than the memo's directly indexed table holds.
+ */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { become, int, vocabulary } from "../../../models/language/protocol.ts";
 import { tablesOf, type Tables } from "../../../checks/engine/states/tables.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 
-/** Cell ids below this bound use the direct-indexed tables; all others use the cache. */
+/** Ids of (state, inbox) pairs below this bound index a table directly; all others use a cache. */
 const tabled = 2 ** 17;
 const notes = 2 ** 17;
 /** The number of cache slots: with one more key than this, two keys must collide. */
@@ -25,7 +28,7 @@ const hub = model({
   scenarios: { only: { parameters: {} } },
 });
 
-/** Builds tables in which the hub node has `locals` local states, each with an empty inbox. */
+/** Builds the engine's intern tables, with `locals` local states of one node and empty inboxes. */
 const hubOf = (locals: number): Tables => {
   const tables = tablesOf(instanceOf(hub, {}), false);
   for (let local = 0; local < locals; local++) tables.cells[0]!.intern(local, 0, true);

@@ -24,7 +24,7 @@ describe("a lossy queue", () => {
   it.each(inOrder)(
     "may deliver any queued message, losing all earlier ones: %s",
     async (network) => {
-      // The four states: the reader's log is [], [1], [2] or [1, 2].
+      // The four states: the log of received messages is [], [1], [2] or [1, 2].
       expect(await searchCounts(mail([[1, 2]], { network, lossy }))).toEqual([4, 4, 3]);
       // With explicit drop actions, states also differ in the remaining queue contents.
       const faults = { drop: Infinity };
@@ -33,7 +33,7 @@ describe("a lossy queue", () => {
   );
 
   it("delivers the first of equal messages, which subsumes delivering a later copy", async () => {
-    // The seven reachable logs: empty, 1, 2, 12, 11, 21 and 121.
+    // The seven reachable logs of received messages: empty, 1, 2, 12, 11, 21 and 121.
     expect(await searchCounts(mail([[1, 2, 1]], { network: "queue", lossy }))).toEqual([7, 7, 4]);
   });
 

@@ -25,7 +25,7 @@ const { model, observe, rules, to } = vocabulary({
     },
   },
 });
-/** Each node may broadcast one call; receivers record the set of callers. */
+/** Toy model: each node may broadcast once; receivers record the set of senders. */
 const node = rules.node({
   Begin: (state, _, { self, peers }) =>
     state.called ? null : become({ ...state, called: true }, to(peers, "Call", { of: self })),
@@ -72,7 +72,7 @@ describe("a symmetric scenario", () => {
     } as Model;
     const plain = await check(calls, { ...counted, scenario: "plain" });
     const alike = await check(calls, { ...counted, ...inSymmetric });
-    // Unreduced, a state is the subset of nodes that have called; reduced, only its size.
+    // Without symmetry reduction, a state is the set of nodes that have sent; with it, its size.
     expect([plain.states, alike.states]).toEqual([2 ** 3, 3 + 1]);
   });
 
@@ -109,7 +109,7 @@ describe("a symmetric scenario", () => {
   });
 
   it("falls back even if a rule is asymmetric only outside the stored representatives", async () => {
-    // Of the three states in which exactly one node has called, the search stores only one.
+    // Of the three symmetric states in which exactly one node has sent, the search stores one.
     const Begin = (state: object) => become({ ...state, called: true } as never);
     const Call = () => null;
     const Stop = (state: { called: boolean }, _: unknown, { self }: { self: string }) =>

@@ -13,13 +13,17 @@ import { readsIn, RoundRun } from "../../../checks/semantics/rounds/run.ts";
 import { always, become, int, vocabulary, type Model } from "../../../models/language/protocol.ts";
 import { calls } from "../../semantics/round-toys.ts";
 
-/** The cost `lies, messages` of each outcome, keyed by traitor set and loyal final states. */
+/**
+ * The cost (lies, messages) of each way a run can end, keyed by traitors and loyal final states.
+ */
 type Costs = Readonly<Record<string, string>>;
 
 const endOf = (traitors: ReadonlySet<number>, states: readonly object[]): string =>
   JSON.stringify([[...traitors], states.filter((_, node) => !traitors.has(node))]);
 
-/** Returns the engine's cost for each outcome. Uniform-cost search visits the cheapest first. */
+/**
+ * Returns the engine's cost for each final state. Uniform-cost search visits the cheapest first.
+ */
 const found = async (model: Model): Promise<Costs> => {
   const tables = countingTables(tablesOf(instanceOf(model, {}), false));
   const costs: Record<string, string> = {};
@@ -75,7 +79,7 @@ function* strategiesOf(instance: Instance, rounds: readonly number[]): Generator
   }
 }
 
-// Model of a switch: it toggles in round 0, and accepts a note in round 1 if it is off.
+// Toy model of a switch: it toggles in round 0, and accepts a message in round 1 if it is off.
 
 const language = vocabulary({
   parameters: S.Struct({ traitors: int(0, 1) }),
@@ -118,7 +122,7 @@ const switches: Model = language.model({
   scenarios: { only: { parameters: { traitors: 1 } } },
 });
 
-// Model of a bell: it counts the rings in round 1, and resets the count in round 2.
+// Toy model: a node counts the messages of round 1, and resets the count in round 2.
 
 const bells = vocabulary({
   parameters: S.Struct({ traitors: int(0, 1) }),

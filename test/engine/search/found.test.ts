@@ -74,7 +74,10 @@ describe("the edges of the state graph", () => {
   });
 });
 
-/** A model with many nodes, so that state columns are narrow and overflow at every step. */
+/**
+ * A toy model with many nodes, so that each gets few bits of a packed state, and they overflow at
+ * every step.
+ */
 const dials = (): Model => {
   const { model, observe, rules } = vocabulary({
     parameters: S.Struct({}),
@@ -104,7 +107,7 @@ describe("a resumed search", () => {
         host,
       );
       await search.run({});
-      // Computing these successors interns more local states than the columns' bit widths hold.
+      // Computing these successors interns more local states than a packed state's bit fields hold.
       if (isDisturbed)
         for (let row = 0; row < search.found.size; row++)
           expect([...successors(search.tables, search.found.columns(row))]).toHaveLength(180);

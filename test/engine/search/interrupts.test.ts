@@ -1,4 +1,4 @@
-/** Interrupts searches on fake hosts, and checks that the partial results are accurate. */
+/** Interrupts searches under fake clocks and memory gauges, and checks their partial results. */
 import { describe, expect, it } from "vitest";
 import { always, type Model } from "../../../models/language/protocol.ts";
 import { findCounterexamples } from "../../../checks/analyses/check/counterexamples.ts";
@@ -16,7 +16,7 @@ import { binary, BRANCHING, counter, graph, seen } from "../../support/toys.ts";
 const PLACES = 2 * BRANCHING + 1;
 const NONE = { maxStates: Infinity, maxDepth: Infinity, maxMemory: Infinity, timeout: Infinity };
 
-/** A fake host whose clock advances by one second at every read. */
+/** A fake runtime whose clock advances by one second at every read. */
 const slow = (memory = 0): Host => {
   let time = 0;
   return {
@@ -78,7 +78,8 @@ describe("a search that times out while expanding a state", () => {
       if (states <= nodes)
         expect({ generated, stopped }).toEqual({ generated: states, stopped: "time" });
     }
-    // Not every count occurs: after a column is widened, expansion restarts from memoised lists.
+    // Not every state count occurs: after a bit field of the packed states is widened, expansion
+    // restarts from memoised transitions.
     expect(seen.size).toBeGreaterThan(nodes / 3);
   });
 });

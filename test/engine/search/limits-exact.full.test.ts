@@ -16,7 +16,7 @@ import twoPhase from "../../reference/two-phase.ts";
 
 const NONE = { maxStates: Infinity, maxDepth: Infinity, maxMemory: Infinity, timeout: Infinity };
 
-/** Runs a search on a fake host whose clock advances by `pace` seconds at every read. */
+/** Runs a search with a fake clock that advances by `pace` seconds at every read. */
 const searchedAt = async (pace: number, limits: Partial<typeof NONE>): Promise<object> => {
   const instance = instanceOf(twoPhase, { scenario: "rms-5" });
   let time = 0;

@@ -30,7 +30,8 @@ const tried = async (run: number): Promise<Tried | null> => {
   const { property, counterexample } = report;
   if (property === null || counterexample === null) return null;
   const { length, path } = counterexample;
-  // A counterexample without a path comes from the unreduced scenario, with explicit drop actions.
+  // A counterexample without a replayable path was found without the message-loss reduction, and so
+  // has explicit drop actions.
   if (path === null || length === 0 || length > MAX_STEPS) return null;
   const query = {
     property,

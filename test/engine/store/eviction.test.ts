@@ -1,4 +1,4 @@
-/** Transition lists are evicted when their arena is full, and recomputed on demand. */
+/** Memoised transitions are evicted when their cache is full, and recomputed on demand. */
 import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { become, int, vocabulary, within } from "../../../models/language/protocol.ts";
@@ -10,7 +10,7 @@ import { sized } from "../../support/tiers.ts";
 
 const notes = sized(8, 12);
 const values = sized(40, 1_100);
-/** The arena limit in words: tiny in the default test run, the real limit nightly. */
+/** The transition cache's size in words: tiny in the default test run, the real limit nightly. */
 const capacity = sized(2 ** 12, 2 ** 25);
 const minutes = 20;
 const { model, observe, rules, to } = vocabulary({
@@ -30,8 +30,9 @@ const { model, observe, rules, to } = vocabulary({
 });
 
 /**
- * A model with many large transition lists: a dial has two (state, inbox) cells for each set of
- * notes, each visited twice. The first two recur at every clock tick, long after their eviction.
+ * A toy model that fills the transition cache: one node has two (state, inbox) pairs with many
+ * transitions for each set of messages, each visited twice. The first two recur at every clock
+ * tick, long after their eviction.
  */
 const house = model({
   name: "house",
@@ -85,7 +86,8 @@ it("counts stay exact when transition lists are evicted from memory", async () =
   await search.run({});
   const cells = 2 * 2 ** notes;
   const states = 2 * (cells - 2) + 2 * (minutes + 1);
-  // States outside the bounds: notes posted when the clock reaches 2, or a first note after that.
+  // States outside the bounds: a message was sent by the time the toy clock reaches 2, or the first
+  // is sent after that.
   const cut = cells - 2 + 2 * notes * (minutes - 2);
   const posts = 2 * (2 * notes * 2 ** (notes - 1) - 2 * notes) + 2 * (minutes + 1) * notes;
   expect(values * 4 * cells).toBeGreaterThan(capacity);
@@ -93,7 +95,7 @@ it("counts stay exact when transition lists are evicted from memory", async () =
   expect(search.found.outside.length).toBe(cut);
   const generated = 1 + states * (values + 1) - 2 + posts;
   expect(search).toMatchObject({ states, generated });
-  // Coverage includes the counts of evicted transition lists.
+  // Action coverage includes the counts of transitions that were evicted from the cache.
   const taken = search.tables.steps.coverage.kinds.flatMap((kinds) => [...kinds.values()]);
   expect(taken.reduce((sum, times) => sum + times, 1)).toBe(generated);
 });

@@ -53,7 +53,7 @@ const rows = fc.array(fc.tuple(...sizes.map((size) => fc.oneof(fc.nat(1), fc.nat
   maxLength: 120,
 });
 const batches = fc.array(rows, { maxLength: 20 });
-/** Bit layouts of the same state columns in 1 to 5 words. */
+/** Bit layouts that pack the same state components into 1 to 5 words. */
 const layouts = [1, 2, 3, 5].map((words) =>
   layoutFor(
     sizes,

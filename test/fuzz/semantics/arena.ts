@@ -48,7 +48,7 @@ export interface Action {
   readonly from: NodeId | null;
   readonly tag: string | null;
   readonly payload: object | null;
-  /** The rule that fired, as `role.Tag`. */
+  /** The name of the rule that fired: its role and event, such as `server.Vote`. */
   readonly rule: string | null;
   readonly sends: readonly Sent[];
   /** The messages left unsent by a crash in the middle of the step; null without such a crash. */

@@ -93,7 +93,8 @@ describe("a restart", () => {
   const faults = { crash: 1, restart: 1 };
 
   it("keeps durable fields and resets all others", () => {
-    // States as (kept, lost): 00 and 11 each up, down and up after the restart; restarted at 10.
+    // States as (durable, volatile): 00 and 11 each up, down and up after the restart; restarted at
+    // 10.
     const result = referenceResult(phoenix([{ kept: 0, lost: 0 }]), { faults });
     expect(result).toMatchObject({ states: 7, generated: 7, depth: 4, vacuity: [] });
   });
@@ -242,7 +243,7 @@ describe("a connection reset", () => {
 
   it("loses a crashed node's inbox, and messages sent to it while it is down", () => {
     const faults = { crash: { reader: 1 } };
-    // Four states: the reader is up or down, before or after the message is sent.
+    // Four states: the receiver is up or down, before or after the message is sent.
     expect(referenceResult(post, { faults })).toMatchObject({ states: 4, generated: 5 });
     // The message is lost whether it is sent before or after the crash, so both orders merge.
     expect(referenceResult(post, { faults, resetsLinks: true })).toMatchObject({
@@ -250,7 +251,7 @@ describe("a connection reset", () => {
       generated: 5,
     });
     const restarted = { crash: { reader: 1 }, restart: 1 };
-    // The reader restarts before or after the send. With resets, only a later send arrives.
+    // The receiver restarts before or after the send. With link resets, only a later send arrives.
     expect(referenceResult(post, { faults: restarted })).toMatchObject({ states: 6, generated: 8 });
     expect(referenceResult(post, { faults: restarted, resetsLinks: true })).toMatchObject({
       states: 7,

@@ -71,7 +71,8 @@ describe("with a network kind per message type, the reference delivers", () => {
       ["Memo", 2],
     ];
     expect(read(sent, 3, { network })).toEqual(["", "1", "12"]);
-    // A declined message is discarded at the head of a FIFO queue, but stays in a bag.
+    // A message that no rule accepts is discarded at the head of a FIFO queue, but stays in an
+    // unordered network.
     expect(referenceResult(letters(sent, 1), { network })).toMatchObject({
       states: 3,
       generated: 3,

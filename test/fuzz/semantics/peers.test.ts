@@ -1,4 +1,4 @@
-/** Tests failure detectors, partitions and joint steps against hand-computed state counts. */
+/** Tests failure detectors, partitions and atomic multi-node steps against hand-computed counts. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
@@ -80,7 +80,8 @@ describe("a perfect failure detector", () => {
 
   it("spends no suspicion on a crashed peer, and combines with mid-step crashes", () => {
     const target = { target: 1 };
-    // Before the crash, the states are those of suspicion alone; after it, detection is also free.
+    // Before the crash, the states are those with false suspicion alone; after it, suspecting the
+    // peer costs no fault budget.
     const result = referenceResult(watch, { faults: { crash: target, suspect: 1 } });
     expect(result).toMatchObject({ states: 9, generated: 13 });
     const faults = { crash: target, crashMidStep: { watcher: 1 }, suspect: 1 };
@@ -100,7 +101,7 @@ const { model, rules, to } = vocabulary({
 });
 type Joints = NonNullable<Model["joint"]>;
 const gone = { state: { at: 1 }, sends: [] };
-/** A model whose nodes move from 0 to 1 together, in one joint step. */
+/** A model whose nodes move from 0 to 1 together, in one atomic step. */
 const walkers = (nodes: number, partners?: number | null): Model => {
   const meet: Joints[string] = {
     role: "walker",
@@ -180,7 +181,7 @@ describe("a network partition", () => {
 
 describe("a joint step", () => {
   it("is tried for every node and every set of partners", () => {
-    // Each of three nodes takes one or both others as partners: three pairs and one triple.
+    // Each of three nodes steps together with one or both others: three pairs and one triple.
     expect(referenceResult(walkers(3))).toMatchObject({
       states: 5,
       generated: 10,
@@ -215,7 +216,7 @@ describe("a joint step", () => {
       states: 6,
       generated: 9,
     });
-    // A one-way partition in either direction disables the joint step.
+    // A one-way partition in either direction disables an atomic step of the two nodes.
     expect(referenceResult(walkers(2), { faults: { oneWay: 1 } })).toMatchObject({
       states: 8,
       generated: 13,

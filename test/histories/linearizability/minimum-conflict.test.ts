@@ -14,7 +14,10 @@ import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
 
 type Operations = readonly Operation[];
 
-/** Brute force: the subsets that include their reads' source writes and have no valid superset. */
+/**
+ * Finds a history's conflicts by brute force: the subsets of operations that include the writes
+ * that their reads saw, and have no consistent superset.
+ */
 const conflictsOf = (all: Operations, spec: HistorySpec): readonly Operations[] => {
   const kept = subsetsOf(all).filter((some) => holdsByBruteForce(some, spec));
   const subsets = new Subsets(all, spec);

@@ -52,7 +52,9 @@ const RESULT_PARTS = 6;
 
 type Call = (...given: readonly unknown[]) => unknown;
 
-/** Wraps a function so that part number `at` of its return value is replaced. */
+/**
+ * Wraps a function so that one nested value in its result, chosen by the index `at`, is replaced.
+ */
 const corrupting =
   (call: Call, at: number, part: unknown): Call =>
   (...given) => {

@@ -1,4 +1,4 @@
-/** Derives a fast-check arbitrary from a shape. */
+/** Derives a fast-check arbitrary from a schema. */
 import * as fc from "fast-check";
 import type { Field, Shape } from "../../../checks/model/schema/shape.ts";
 import { toJson } from "../../../checks/model/schema/to-json.ts";

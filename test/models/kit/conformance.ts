@@ -36,7 +36,8 @@ export const describeModel = (subject: Subject): void => {
   const searched = names.filter((scenario) => isInThisRun(model, { scenario }));
   describe(model.name, () => {
     describeScenarios(model, searched, checked);
-    // In the quick tier a rule may fire only in a large scenario, which the full tier searches.
+    // A rule may fire only in a large scenario, which `npm test` skips and the full test run
+    // searches.
     if (!IS_QUICK || names.length === searched.length) describeRules(subject, searched, checked);
     describeBugs(model, checked);
     describeBehaviour(model, searched);
@@ -155,7 +156,7 @@ const describeBehaviour = (model: Model, names: readonly string[]): void => {
     why === undefined ? [] : [[role, why]],
   );
   it.each(ordered)("has rules that depend on the node order of role %s: %s", async (role) => {
-    // A scenario with one node of the role cannot depend on the order, so try all scenarios.
+    // With one node of a role, rules cannot depend on the order of its nodes, so try all scenarios.
     const isUsed =
       names.some((scenario) => asymmetricIn(scenario, role).length > 0) ||
       (model.joint !== undefined && (await usesOrderInSteps(model, role)));

@@ -131,7 +131,7 @@ function* callsIn(
 
 const SHAPES = new WeakMap<Node, readonly Shape[]>();
 
-/** The payload shapes of a node's timers and requests. Cached, because deriving them is slow. */
+/** The payload schemas of a node's timers and requests. Cached, because deriving them is slow. */
 const inputShapesOf = ({ model, parameters }: Instance, node: Node): readonly Shape[] => {
   const known = SHAPES.get(node);
   if (known !== undefined) return known;

@@ -28,7 +28,7 @@ interface Move<Call, Answer> {
   readonly lie: { readonly answer: Answer } | null;
 }
 
-/** Runs the moves; returns the verdicts of `linearizable` and of brute force after each event. */
+/** Runs client events; after each, records the verdicts of `linearizable` and of brute force. */
 const play = <State, Call, Answer>(
   object: SharedObject<State, Call, Answer>,
   { initial, called, answered }: Linearizable<State, Call, Answer>,

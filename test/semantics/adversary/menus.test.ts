@@ -1,6 +1,6 @@
 /**
- * Tests menus (a traitor's possible messages) that grow with its knowledge, and that traitors are
- * not treated as crashed nodes.
+ * Tests that a traitor's possible messages grow with its knowledge, and that traitors are not
+ * treated as crashed nodes.
  */
 import { describe, expect, it } from "vitest";
 import type { Adversary } from "../../../checks/semantics/adversary/menus.ts";

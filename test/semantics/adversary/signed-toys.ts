@@ -123,7 +123,9 @@ const treaties = vocabulary({
   roles: { state: { state: S.Struct({ treaty: S.NullOr(certificate(Vote)) }) } },
 });
 
-/** Toy model in which two of three nodes sign a certificate in a joint step, and both store it. */
+/**
+ * Toy model in which two of three nodes sign a certificate in one atomic step, and both store it.
+ */
 export const seals: Model = treaties.model({
   name: "treaties",
   source: "this file",

@@ -32,8 +32,8 @@ const walker = rules.walker({
   Late: (node) => (node.steps > 0 && !node.isLate ? become({ ...node, isLate: true }) : null),
   Alarm: (node, { about }, { nodes }) =>
     node.steps === 0 && about === nodes.walker.at(-1) ? become({ ...node, steps: 1 }) : null,
-  // Enabled only with at least four nodes, so that in smaller tests the traitors' honest copies
-  // become quiescent.
+  // Enabled only with at least four nodes, so that in smaller tests the loyal node that is
+  // simulated in a traitor's place, to identify lies, becomes quiescent.
   Chat: (node, _, { self, peers }) => (peers.length < 3 ? null : become(node, to(self, "Go"))),
   Step: (node, _, { peers }) => become({ ...node, steps: node.steps + 1 }, to(peers, "Go")),
 });
@@ -89,7 +89,7 @@ describe("with a traitor", () => {
 
   it("an invalid step of the traitor's honest copy does not make the model invalid", async () => {
     const still = always(steps, ({ walker }) => walker.every((count) => count === 0));
-    // Without the limit on Step, a second step would violate the schema.
+    // Without the limit on the action `Step`, a second step would violate the state's schema.
     const report = await check(walkers({ still }, { limits: { ...NO_TIMERS, Step: 1 } }));
     expect(report).toMatchObject({
       verdict: "violated",
@@ -113,7 +113,7 @@ describe("with a traitor", () => {
 
   it("a deadlock is reported even though the traitor could still send", async () => {
     const goesOn = noDeadlock(steps, ({ walker }) => !walker.includes(1));
-    // The message that the traitor's honest copy sends to the other node is never delivered.
+    // The message that a loyal node in the traitor's place would send is never delivered.
     expect(await check(walkers({ goesOn }, {}))).toMatchObject({
       verdict: "violated",
       counterexample: { length: 1, lies: 0, minimal: true },

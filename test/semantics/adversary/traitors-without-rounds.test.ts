@@ -17,7 +17,7 @@ import {
 } from "../../../models/language/protocol.ts";
 
 /**
- * Toy model: each speaker sends its own number once, and a listener keeps the first number from
+ * Toy model: each sender sends its own number once, and a receiver keeps the first number from
  * each.
  */
 const { model, observe, rules, to } = vocabulary({

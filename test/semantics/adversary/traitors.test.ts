@@ -138,7 +138,7 @@ describe("a traitor's menu of possible messages", () => {
 
   it("is reported with its size and the number of strategies", async () => {
     const report = await check(calls({ notes: [[1], [1]], listeners: 2, traitors: 1, most: 3 }));
-    // A traitorous speaker (2 choices) sends one of 4 values to each of 2 listeners; listeners send
+    // A traitorous sender (2 choices) sends one of 4 values to each of 2 receivers; receivers send
     // nothing.
     expect(report.adversary).toEqual({ traitors: 1, coalitions: 4, menu: 4, strategies: 34 });
   });
@@ -216,7 +216,7 @@ describe("a lie", () => {
   it("differs from what a loyal node would send, and counts once per message slot", async () => {
     const properties = { zero: never((logs) => logs.some((log) => log.includes("speaker1:0"))) };
     const notes = [[1], [1]];
-    // The violation appears at the first listener, once it has received from both speakers.
+    // The violation appears at the first receiver, once it has heard from both senders.
     expect(await liesOf({ notes, properties })).toEqual(["violated", 1, 2]);
     expect(await liesOf({ notes, properties, isMarked: true })).toEqual(["violated", 1, 3]);
   });

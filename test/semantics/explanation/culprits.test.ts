@@ -100,8 +100,8 @@ describe("the nodes blamed for a violation", () => {
       return counter.every(is(0));
     });
     culprits(counting, snapshot([1, 0, 3]));
-    // Every predicate call is made twice, as a purity check. Nodes are tested both removed and
-    // rolled back.
+    // Every predicate call is made twice, as a purity check. To assign blame for the violation,
+    // each node is tested both removed and rolled back.
     expect(calls).toBe(2 * 3 * 3);
   });
 });

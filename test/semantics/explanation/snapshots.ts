@@ -12,7 +12,10 @@ export const checkedProperty = (definition: Property, name = "claimed"): Checked
   decides: true,
 });
 
-/** A snapshot of counters. @param isFinal whether it is quiescent. */
+/**
+ * Builds a global state of the toy counter model.
+ * @param isFinal whether the state is quiescent.
+ */
 export const snapshot = (counts: readonly number[], isFinal = false): Snapshot => ({
   instance: instanceOf(counter({ nodes: counts.length }), {}),
   states: counts.map((count) => ({ count })),

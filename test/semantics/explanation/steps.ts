@@ -35,8 +35,8 @@ export const nodeEvent = (
 ): Step => step({ action, node });
 
 /**
- * Builds a synchronous turn. Received messages are written as `a Order`; a sender without a tag is
- * an omitted message.
+ * Builds one node's step in a synchronous round. Received messages are written as `a Order`; a
+ * sender without a tag is an omitted message.
  */
 export const turns = (
   node: string,

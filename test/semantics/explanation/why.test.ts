@@ -22,8 +22,8 @@ const whyOf = async (model: Model, options: CheckOptions = {}): Promise<Why> => 
 };
 
 /**
- * Toy model: callers send Ring to a bell. Each node has a local counter, and a history variable
- * counts all calls.
+ * Toy model: nodes send `Ring` to one receiver. Each node has a local counter, and a history
+ * variable counts all sends.
  */
 const { model, rules, to, observe } = vocabulary({
   parameters: S.Struct({}),
@@ -111,7 +111,7 @@ describe("the explanation of a counterexample", () => {
       bell: ({ rings }, { inboxEmpty }) => (rings === 1 && !inboxEmpty ? "busy" : "idle"),
     });
     const why = await whyOf(bells({ idle: always(waiting, ({ bell }) => bell[0] === "idle") }));
-    // The first caller's message is delivered, while the second caller's is still in flight.
+    // The first sender's message is delivered, while the second sender's is still in flight.
     expect(why).toMatchObject({ nodes: ["bell"], past: [1, 2, 3] });
     expect(why.heard["bell"]).toEqual({ caller1: 1, caller2: 0 });
   });

@@ -115,7 +115,7 @@ describe("messages to a node that is down", () => {
 
   it("stay in its inbox", async () => {
     // With 0, 1 or 2 messages sent and any of them delivered in either order, there are 1 + 2 + 5
-    // states with the reader up, and as many with it down.
+    // states with the receiver up, and as many with it down.
     const report = await check(posts, { scenario: "crash" });
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states: 16, depth: 6 });
   });
@@ -157,7 +157,7 @@ describe("a limit on a timer or request", () => {
 
   it("applies to one input and leaves the others unlimited", async () => {
     const report = await check(counter({ add: 9, tick: 9, limits: { Tick: 1 } }));
-    // Counter values 0 to 9 with the Tick limit unused, and 1 to 9 with it used.
+    // States: counter values 0 to 9 before the one permitted timer step, and 1 to 9 after it.
     expect(report).toMatchObject({ states: 19, generated: 1 + 9 + 9 + 8, depth: 10 });
   });
 

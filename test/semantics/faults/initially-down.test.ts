@@ -23,7 +23,7 @@ describe("a node that is initially down", () => {
     // States: down; up with one Hello in flight each way; and three from delivering these in either
     // order.
     expect(await searchCounts(club({ down, faults }))).toEqual([5, 6, 4]);
-    // The Hello to the crashed node is lost.
+    // The startup message to the crashed node is lost.
     expect(await searchCounts(club({ down, faults, resetsLinks: true }))).toEqual([3, 3, 3]);
   });
 
@@ -37,7 +37,7 @@ describe("a node that is initially down", () => {
       problem: { rule: "initially", message: "no combination of initial states satisfies it" },
     });
     const perfect: Bounds = { limits: { Gone: 1 }, perfect: ["Gone"] };
-    // Only member1 is up, and it can suspect only member2.
+    // Only the first node is up, and it can suspect only the second.
     expect(await searchCounts(club({ down, ...perfect }))).toEqual([2, 2, 2]);
     expect(await searchCounts(club(perfect))).toEqual([4, 5, 3]);
   });

@@ -26,8 +26,8 @@ describe("initially partitioned nodes", () => {
     expect(await searchCounts(mail(notes, { apart: ["sender2"], faults: none }))).toEqual([
       2, 2, 2,
     ]);
-    // The reader has 2 possible logs before the first heal, then 5 in each of three phases: healed,
-    // partitioned again, healed again.
+    // The receiver has 2 possible message logs before the first heal, then 5 in each of three
+    // phases: healed, partitioned again, healed again.
     const faults = parts("sender2");
     expect(await searchCounts(mail(notes, { apart: ["sender2"], faults }))).toEqual([17, 24, 6]);
   });

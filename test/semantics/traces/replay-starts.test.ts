@@ -19,8 +19,8 @@ describe("initial states that differ only in messages", () => {
     },
   });
   /**
-   * Toy model: only the bell's second initial state sends Ring, which is accepted after `beats`
-   * Beat messages.
+   * Toy model: only the second initial state of the node `bell` sends it `Ring`, which it accepts
+   * after `beats` messages from a clock.
    */
   const tower = (beats: number) =>
     model({
