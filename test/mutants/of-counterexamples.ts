@@ -38,7 +38,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     file: "checks/engine/shortest/partial-paths.ts",
     find: "const { row, actions, node } = partial;",
     replace: "const { row, actions } = partial, node = 0;",
-    tests: ["test/engine/shortest/random.test.ts", ...MINIMAL],
+    tests: MINIMAL,
   },
   {
     name: "node-ids-count-as-values",
@@ -46,7 +46,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     file: "checks/engine/shortest/action-multisets.ts",
     find: "scalars.filter((value) => !ids.has(value))",
     replace: "scalars",
-    tests: [...MINIMAL, "test/engine/shortest/random.test.ts"],
+    tests: MINIMAL,
   },
   {
     name: "all-counterexamples-have-one-shape",

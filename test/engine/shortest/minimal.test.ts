@@ -12,6 +12,7 @@ import {
   atQuiescence,
   become,
   int,
+  NodeId,
   vocabulary,
   type Joint,
   type Model,
@@ -73,6 +74,74 @@ describe("among equally short counterexamples, the checker prefers", () => {
       "walker2",
       "walker2",
     ]);
+  });
+
+  it("fewer context switches, even though the best prefix is not the first", async () => {
+    const role = {
+      state: S.Struct({ n: int(0, 2) }),
+      requests: { Start: {} },
+      receives: { Go: {} },
+    };
+    const { model, observe, rules, to } = vocabulary({
+      parameters: S.Struct({}),
+      roles: { peer: role },
+    });
+    const relay = model({
+      name: "relay",
+      source: "a drawing",
+      population: () => ({ peer: 2 }),
+      initial: { peer: () => [become({ n: 0 })] },
+      rules: {
+        peer: rules.peer({
+          Start: (
+            { n },
+            _,
+            {
+              self,
+              nodes: {
+                peer: [first],
+              },
+            },
+          ) => (n > 0 ? null : become({ n: 1 }, ...(self === first ? [] : [to(first!, "Go")]))),
+          Go: ({ n }) => (n === 1 ? become({ n: 2 }) : null),
+        }),
+      },
+      properties: {
+        early: always(observe({ peer: ({ n }) => n }), ({ peer }) => !peer.includes(2)),
+      },
+      scenarios: { only: { parameters: {} } },
+    });
+    const { counterexample } = await check(relay);
+    expect(counterexample?.steps.map(({ node }) => node)).toEqual(["peer2", "peer1", "peer1"]);
+  });
+
+  it("two node ids to one other payload value", async () => {
+    const { model, observe, rules } = vocabulary({
+      parameters: S.Struct({}),
+      roles: {
+        peer: {
+          state: S.Struct({ said: int(0, 2), named: int(0, 2) }),
+          requests: { Say: { value: int(0, 0) }, Name: { who: NodeId } },
+        },
+      },
+    });
+    const most = observe({ peer: ({ said, named }) => Math.max(said, named) });
+    const roll = model({
+      name: "roll",
+      source: "a drawing",
+      population: () => ({ peer: 2 }),
+      initial: { peer: () => [become({ said: 0, named: 0 })] },
+      rules: {
+        peer: rules.peer({
+          Say: (node) => (node.said < 2 ? become({ ...node, said: node.said + 1 }) : null),
+          Name: (node, { who }, { nodes }) =>
+            who === nodes.peer[node.named] ? become({ ...node, named: node.named + 1 }) : null,
+        }),
+      },
+      properties: { few: always(most, ({ peer }) => !peer.includes(2)) },
+      scenarios: { only: { parameters: {} } },
+    });
+    expect(await shown(roll)).toEqual(["peer1 request Name peer1", "peer1 request Name peer2"]);
   });
 
   it("the minimal cost for action properties and quiescence properties too", async () => {
