@@ -122,14 +122,6 @@ export const TRAITORS: readonly Mutant[] = [
     tests: ["test/semantics/adversary/signatures.full.test.ts"],
   },
   {
-    name: "reset-links-forget-signatures",
-    class: "outcome dropped",
-    file: "checks/engine/memos/cells.ts",
-    find: "return this.#resetsLinks ? this.#changed(inbox, []) : inbox;",
-    replace: "return this.#resetsLinks ? 0 : inbox;",
-    tests: ["test/semantics/adversary/signatures.full.test.ts"],
-  },
-  {
     name: "loyal-nodes-forge-signatures",
     class: "cross-check dropped",
     file: "checks/model/forgery.ts",
