@@ -9,7 +9,7 @@
  *     npm run bench -- --spin-all    adds other SPIN configurations
  *     npm run bench -- --only hub    only cases with this in their name: "TwoPhase 9", "phase"
  *     npm run bench -- --only edges  time to traverse all edges of a state graph again
- *     npm run bench -- --only promises  time to check liveness properties after a search
+ *     npm run bench -- --only liveness  time to check liveness properties after a search
  *     npm run bench -- --only histories  time and memory of linearizability checks
  *     npm run bench -- --only start  start-up times of whole programs
  *     npm run bench -- --only simulate  bugs of the catalogue that 1,000 random schedules find
@@ -105,7 +105,7 @@ const edgesOf = async ({ quick, smoke, only }: Options): Promise<Document["edges
 };
 
 const livenessOf = async ({ quick, smoke, only }: Options): Promise<readonly LivenessTiming[]> => {
-  if (quick || !"promises".includes(only.toLowerCase())) return [];
+  if (quick || !"liveness promises".includes(only.toLowerCase())) return [];
   return (await runJsonScript(
     `${COMPILED}/liveness.js`,
     smoke ? ["--smoke"] : [],
