@@ -75,14 +75,17 @@ import tenGenerals from "./traitors/ten-generals.ts";
 import tendermint from "./traitors/tendermint.ts";
 
 export interface Group {
-  /** The title of the group: the problem that its protocols solve. */
+  /** The standard name of the problem that the group's protocols solve. */
+  readonly title: string;
+  /** The problem in everyday words. Scripts select groups by it in `list --json`: keep it stable. */
   readonly purpose: string;
   readonly models: readonly Model[];
 }
 
 export const groups: readonly Group[] = [
   {
-    purpose: "Leader election",
+    title: "Leader election",
+    purpose: "Electing a leader",
     models: [
       leLann,
       changRoberts,
@@ -98,7 +101,8 @@ export const groups: readonly Group[] = [
     ],
   },
   {
-    purpose: "Byzantine fault tolerance",
+    title: "Byzantine fault tolerance",
+    purpose: "Agreeing although some lie",
     models: [
       oralMessages,
       signedMessages,
@@ -112,7 +116,8 @@ export const groups: readonly Group[] = [
     ],
   },
   {
-    purpose: "Atomic commit",
+    title: "Atomic commit",
+    purpose: "Committing everywhere or nowhere",
     models: [
       twoPhaseCommit,
       presumedAbort,
@@ -123,7 +128,8 @@ export const groups: readonly Group[] = [
     ],
   },
   {
-    purpose: "Consensus and atomic broadcast",
+    title: "Consensus and atomic broadcast",
+    purpose: "Agreeing on one value, or on one order",
     models: [
       majorityWrite,
       paxos,
@@ -146,7 +152,8 @@ export const groups: readonly Group[] = [
     ],
   },
   {
-    purpose: "Replication",
+    title: "Replication",
+    purpose: "Copying data",
     models: [
       quorumRegister,
       sloppyQuorum,
@@ -163,7 +170,8 @@ export const groups: readonly Group[] = [
     ],
   },
   {
-    purpose: "Known bugs of real systems, in small models",
+    title: "Known bugs of real systems, in small models",
+    purpose: "Famous bugs of products, in small models",
     models: [
       ccfRollback,
       cockroachdbLease,

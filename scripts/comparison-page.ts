@@ -103,7 +103,7 @@ const notCompared = (): typeof leftOut => {
     ...leftOut.flatMap(({ names }) => names),
   ]);
   const names = groups
-    .filter(({ purpose }) => !named.has(purpose))
+    .filter(({ title }) => !named.has(title))
     .flatMap(({ models }) => models.map(({ name }) => name))
     .filter((name) => !named.has(name));
   return names.length === 0 ? [] : [{ names, because: "not compared yet." }];
@@ -111,7 +111,7 @@ const notCompared = (): typeof leftOut => {
 
 const leftOutText = ({ names, because }: (typeof leftOut)[number]): string => {
   const linked = names.map((name) =>
-    groups.some(({ purpose }) => purpose === name) ? name : `[${name}](protocols/${name}.md)`,
+    groups.some(({ title }) => title === name) ? name : `[${name}](protocols/${name}.md)`,
   );
   return `- ${linked.join(", ")}: ${because}`;
 };

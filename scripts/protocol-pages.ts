@@ -31,8 +31,8 @@ export const indexPage = (protocols: readonly Protocol[]): string =>
   indexOf(byPurpose(protocols), leaderChangesText(protocols));
 
 const byPurpose = (protocols: readonly Protocol[]) =>
-  groups.map(({ purpose, models }) => ({
-    purpose,
+  groups.map(({ title, models }) => ({
+    title,
     protocols: protocols.filter(({ model }) => models.includes(model)),
   }));
 

@@ -9,8 +9,8 @@ import type { Protocol } from "./protocol.ts";
 import { firstSentenceOf, headerCommentOf } from "../../checks/reports/text/source-comments.ts";
 
 interface Group {
-  /** The purpose of this group of protocols, used as the section title. */
-  readonly purpose: string;
+  /** The title of this group of protocols, and of its section. */
+  readonly title: string;
   readonly protocols: readonly Protocol[];
 }
 
@@ -20,7 +20,7 @@ export const indexOf = (groups: readonly Group[], appendix: readonly string[] = 
   return `${["# Protocols", INTRODUCTION, ...body, "---", GENERATED].join("\n\n")}\n`;
 };
 
-const sectionOf = ({ purpose, protocols }: Group): readonly string[] => {
+const sectionOf = ({ title, protocols }: Group): readonly string[] => {
   const rows = protocols.map((protocol) => [
     linkOf(protocol),
     escaped(sanitize(protocol.model.source)),
@@ -33,7 +33,7 @@ const sectionOf = ({ purpose, protocols }: Group): readonly string[] => {
     return `- ${linkOf(protocol)}: ${prose(firstSentenceOf(summary))}`;
   });
   return [
-    `## ${purpose}`,
+    `## ${title}`,
     summaries.join("\n"),
     tableOf(["protocol", "source", "nodes", "scenarios", "bugs"], rows, 1).join("\n"),
   ];

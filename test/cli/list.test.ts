@@ -37,3 +37,14 @@ describe("list describes parameters with the comments in the model's source:", (
     expect(out).toContain("The number of generals: the commander and its lieutenants.");
   });
 });
+
+it("keeps the released purposes of groups in JSON, beside their titles", async () => {
+  const { models } = (await document(["list"])) as { models: readonly object[] };
+  expect(models).toContainEqual(
+    expect.objectContaining({
+      name: "bully",
+      group: "Leader election",
+      purpose: "Electing a leader",
+    }),
+  );
+});

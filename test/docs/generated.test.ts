@@ -41,9 +41,6 @@ describe("the generated pages", () => {
 it("compared and excluded models exist, and none is listed twice", () => {
   const named = [...agreements.map(({ model }) => model), ...leftOut.flatMap(({ names }) => names)];
   expect(new Set(named).size).toBe(named.length);
-  const known = groups.flatMap(({ purpose, models }) => [
-    purpose,
-    ...models.map(({ name }) => name),
-  ]);
+  const known = groups.flatMap(({ title, models }) => [title, ...models.map(({ name }) => name)]);
   expect(known).toEqual(expect.arrayContaining(named));
 });

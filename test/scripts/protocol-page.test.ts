@@ -214,7 +214,7 @@ describe("the page of a model with nightly scenarios and bugs", () => {
   });
 
   it("has an index row that counts the nightly scenarios", () => {
-    const index = indexOf([{ purpose: "Counting", protocols: [protocol] }]);
+    const index = indexOf([{ title: "Counting", protocols: [protocol] }]);
     expect(index).toContain("\n## Counting\n");
     expect(index).toContain("| 2 with `--nightly` | 1 |\n");
   });

@@ -25,9 +25,11 @@ interface Selection {
 export const isNightly = ({ scenarios, bugs }: Model, { scenario = "", bug }: Selection): boolean =>
   (bug === undefined ? scenarios[scenario] : bugs[bug])?.nightly === true;
 
-export const isLarge = ({ scenarios, bugs }: Model, { scenario = "", bug }: Selection): boolean => {
+const isLarge = ({ scenarios, bugs }: Model, { scenario = "", bug }: Selection): boolean => {
   const { nightly = false, expect } = scenarios[bugs[bug ?? ""]?.in ?? scenario] ?? {};
-  return nightly || (expect?.states ?? 0) > MAX_QUICK_STATES;
+  return (
+    nightly || (expect !== undefined && "states" in expect && expect.states > MAX_QUICK_STATES)
+  );
 };
 
 /** Whether this test run (quick, full or nightly) includes a bundled model's scenario or bug. */

@@ -42,7 +42,7 @@ export const minimiseLies = async (
   const path = search.found.pathTo(settled.row, settled.after);
   const best = instance.inRounds
     ? await minimiseInRounds(tables, properties, search.found.depthOf(settled), { stop, meter })
-    : await minimiseByActions(tables, properties, path, { stop, states: search.states });
+    : await minimiseByActions(tables, properties, path, { stop, meter, states: search.states });
   if (best === null) {
     const shown = { property, properties, minimal: false };
     const counterexample = counterexampleOf(replayerOf(search.tables, properties), path, shown);
@@ -66,15 +66,18 @@ export const minimiseLies = async (
   return { property: found.property, counterexample, notLeast: null, others };
 };
 
-/** Polled during a search; resolves to true if the search should stop. */
-type Stop = () => Promise<boolean>;
+/** Enforces the limits of the check: `stop` between states, and `meter` within one. */
+interface Budget {
+  readonly stop: () => Promise<boolean>;
+  readonly meter: WorkMeter;
+}
 
 /** @param depth the BFS level (1-based) at which the first search found a violation. */
 const minimiseInRounds = async (
   tables: Tables,
   properties: readonly CheckedProperty[],
   depth: number,
-  { stop, meter }: { readonly stop: Stop; readonly meter: WorkMeter },
+  { stop, meter }: Budget,
 ): Promise<MinimalRun | null> => {
   const { instance } = tables;
   const hasUnboundedRounds = minRounds(instance) >= MAX_ROUNDS;
@@ -106,11 +109,13 @@ const minimiseByActions = async (
   tables: Tables,
   properties: readonly CheckedProperty[],
   { actions }: Path,
-  { stop, states }: { readonly stop: Stop; readonly states: number },
+  { stop, meter, states }: Budget & { readonly states: number },
 ): Promise<MinimalRun | null> => {
   const maxStates = Math.max(MIN_VISITED, MAX_RATIO * states);
   const find = (within: MinimalRun["within"]) =>
-    unlessInterrupted(async () => ({ found: await cheapest(tables, properties, stop, within) }));
+    unlessInterrupted(async () => ({
+      found: await cheapest(tables, properties, stop, { ...within, meter }),
+    }));
   const short: MinimalRun["within"] = {
     allows: ({ events }, move) => events + move.events <= actions.length,
     maxNodes: Math.min(maxStates, MAX_SHORT),

@@ -23,7 +23,7 @@ const computedEntries = async (name: string | undefined): Promise<readonly Model
   const described = ({ model, module }: Loaded): ModelEntry =>
     entryOf(model, readText(module ?? fileNamed(`${model.name}.ts`, join(packageRoot, "models"))));
   if (name !== undefined) return [described(await loadModel(name))];
-  return (await loadGroups()).flatMap(({ purpose, models }) =>
-    models.map((model) => ({ ...described({ model, module: null }), purpose })),
+  return (await loadGroups()).flatMap(({ title, purpose, models }) =>
+    models.map((model) => ({ ...described({ model, module: null }), group: title, purpose })),
   );
 };

@@ -33,5 +33,5 @@ export const metered = <T>(meter: WorkMeter | null, run: () => T): T => {
 export const charge = (work: number): void => {
   if (running === null || (running.work += work) < WORK_APART) return;
   running.work = 0;
-  if (running.isOver()) throw new Interrupted("a limit was reached within one turn");
+  if (running.isOver()) throw new Interrupted("a limit was reached while one state was expanded");
 };

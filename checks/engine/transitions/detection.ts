@@ -23,7 +23,7 @@ export const reasonsOf = (
   sources: Sources,
   node: Node,
   cell: number,
-  { peer, detectsPartitions: detectsPartitions }: Detection,
+  { peer, detectsPartitions }: Detection,
 ): readonly Reason[] => {
   const { index, link, isHeard, isLoyal } = peerOf(sources, node, cell, peer);
   if (!isLoyal)
@@ -47,7 +47,7 @@ export const noReasonOf = (
   sources: Sources,
   node: Node,
   cell: number,
-  { peer, detectsPartitions: detectsPartitions }: Detection,
+  { peer, detectsPartitions }: Detection,
 ): Gate | null => {
   const { index, link, isHeard, isLoyal } = peerOf(sources, node, cell, peer);
   if (!isLoyal) return null;

@@ -19,6 +19,9 @@ export const ListDocument = S.Struct({
     S.Struct({
       name: S.String,
       source: S.String,
+      group: S.optionalWith(S.String, { exact: true }).annotations({
+        description: "The title of this family of protocols; absent if a single model is listed.",
+      }),
       purpose: S.optionalWith(S.String, { exact: true }).annotations({
         description: "The purpose of this family of protocols; absent if a single model is listed.",
       }),

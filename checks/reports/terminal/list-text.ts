@@ -8,7 +8,8 @@ import { aligned, sanitizeDeep, paint, wrapped } from "../text/terminal.ts";
 export interface ModelEntry {
   readonly name: string;
   readonly source: string;
-  /** The purpose of this family of protocols; absent if a single model is listed. */
+  /** The title and the purpose of this family of protocols; absent if a single model is listed. */
+  readonly group?: string;
   readonly purpose?: string;
   readonly parameters: readonly {
     readonly name: string;
@@ -64,9 +65,9 @@ export const listText = (entries: readonly ModelEntry[]): string => {
       paint("faint", entry.source),
     ]),
   );
-  const groups = groupedBy([...rows.keys()], (at) => listed[at]!.purpose ?? "");
-  const blocks = [...groups].map(([purpose, places]) =>
-    [paint("faint", `${purpose}:`), ...places.map((at) => rows[at])].join("\n"),
+  const groups = groupedBy([...rows.keys()], (at) => listed[at]!.group ?? "");
+  const blocks = [...groups].map(([title, places]) =>
+    [paint("faint", `${title}:`), ...places.map((at) => rows[at])].join("\n"),
   );
   return `${blocks.join("\n\n")}\n`;
 };

@@ -102,7 +102,7 @@ export interface Minimum {
 
 /** Returns the minimal cost of all violating or witness paths; null if there are too many. */
 export const bruteForce = (model: Model, query: Query): Minimum | null => {
-  const { property, length, checked, maxStates: maxStates = Infinity, ...choice } = query;
+  const { property, length, checked, maxStates = Infinity, ...choice } = query;
   const instance = instanceOf(model, choice);
   const claims = propertiesOf(instance, checked, false);
   const claim = claims.find(({ name }) => name === property)!;
