@@ -58,6 +58,12 @@ describe("fairness", () => {
     },
   );
 
+  it("counts a resend that changes nothing as stuttering, also beside a traitor", async () => {
+    const tables = { "node.A": { "00": [0, "self", "Ping"] } } as const;
+    const spec = { nodes: 2, pings: false, traitors: 1, scenario: { network: "set" } };
+    expect(await verdictOf(table("eventually", tables, spec))).toBe("violated");
+  });
+
   it("does not choose the fields of a joint step", async () => {
     const tables = { "node.Pick": { "00": [1], "10": [0], "01": [2], "11": [2] } } as const;
     expect(await verdictOf(table("eventually", tables, { picksJointly: true }))).toBe("violated");

@@ -26,7 +26,7 @@ export const LIVENESS: readonly Mutant[] = [
     file: "checks/engine/liveness/marks.ts",
     find: "const changes = next !== row || this.#isSymmetric;",
     replace: "const changes = true;",
-    tests,
+    tests: ["test/laws/verdicts.test.ts"],
   },
   {
     name: "cycles-may-pass-through-the-goal",

@@ -26,7 +26,8 @@ const EVERYTHING = [
   "test/model/",
   "test/semantics/",
   "test/engine/",
-  "test/analyses/",
+  "test/analyses/check/",
+  "test/analyses/scenes/scenes.test.ts",
   "test/models/",
   "test/fuzz/",
 ];

@@ -7,10 +7,18 @@ import { root } from "../../cli/strategos.ts";
 import twoPhase from "../../reference/two-phase.ts";
 import { describeModel } from "./conformance.ts";
 
+/** Rules that fire only in a nightly scenario, by model. */
+const NIGHTLY_RULES: Readonly<Record<string, readonly string[]>> = {
+  pbft: ["replica.Stable"],
+  raft: ["server.Heartbeat"],
+  "zab-membership": ["server.Write"],
+};
+
 for (const model of catalogue)
   describeModel({
     model,
     file: relative(root, fileNamed(`${model.name}.ts`, `${root}models`)),
+    nightlyRules: NIGHTLY_RULES[model.name] ?? [],
   });
 
 describeModel({
