@@ -72,8 +72,8 @@ const search = async (name: string, scenario: string): Promise<Found> => {
     const now = performance.now();
     gap = Math.max(gap, now - last);
     last = now;
-    // Liveness checks keep reporting an empty BFS frontier; collecting garbage on each such
-    // progress report would starve them.
+    // Collect garbage only at the first progress report with an empty BFS frontier. Liveness checks
+    // send many more, and would be starved.
     const isOver = frontier === 0 && held === null;
     if (!isOver && now < sampledAt + SAMPLE_INTERVAL_MS) return;
     reserved = Math.max(reserved, process.memoryUsage().arrayBuffers);

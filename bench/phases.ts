@@ -40,7 +40,10 @@ export interface Phases {
 }
 
 const COMPILED = fileURLToPath(new URL("..", import.meta.url));
-/** A compiled engine padded so that a line number in a CPU profile identifies its file. */
+/**
+ * A copy of the compiled engine whose files are padded to disjoint line ranges, so that a line
+ * number in a CPU profile identifies its file.
+ */
 const PADDED = `${COMPILED.replace(/[\\/]$/, "")}-apart`;
 const INTERVAL_MICROSECONDS = 1_000;
 

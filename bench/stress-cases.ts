@@ -23,8 +23,8 @@ const chain = (wheels: number): Case => ({
   name: `Chain, ${wheels} digits`,
   model: "chain",
   scenario: `wheels-${wheels}`,
-  // The odometer model has two states per number (before and after a wheel advances), and one more
-  // per carry.
+  // The model is a decimal counter with one node per digit. It has two states per number (before
+  // and after a digit is incremented), and one more per carry.
   ...path(2 * 10 ** wheels - 1 + (10 ** wheels - 10) / 9),
 });
 
@@ -33,7 +33,8 @@ const fan = (width: number, hours: number): Case => ({
   name: `Fan of ${grouped(width)}`,
   model: "fan",
   scenario: `width-${width}`,
-  // States per clock value: no choice made yet, or one of `width` messages in flight or received.
+  // For each value of the model's clock: one state before the send, and two (in flight, received)
+  // for each of the `width` possible messages.
   states: (1 + 2 * width) * (hours + 1),
   generated: 1 + 2 * width * (hours + 1) + (1 + 2 * width) * hours,
   depth: hours + 3,

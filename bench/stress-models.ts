@@ -125,8 +125,8 @@ const locals = (): Model => {
 };
 
 /**
- * A state with a large fan-out, repeated for each value of a clock. The choosing node has only two
- * local states, but its rule runs for every pair of local state and value.
+ * A stress model with a large fan-out: one node chooses among many numbers, at each value of a
+ * clock. It has only two local states, but its rule runs for every pair of local state and number.
  */
 const fan = (): Model => {
   const { model, observe, rules, to } = vocabulary({

@@ -39,7 +39,10 @@ const withoutLineNumbers = (page: GalleryPage): GalleryPage => {
   return { ...relabelled, excerpts: Object.fromEntries(excerpts) };
 };
 
-/** Labels the source locations in a bug's trace, telling a faulty rule from the correct one. */
+/**
+ * Labels the source locations in a bug's trace, so that a rule changed by the bug and its correct
+ * version get different labels.
+ */
 const labelsOf = ({ name: bug, changes, counterexample }: FamousBugView) => {
   const { steps, why } = counterexample.trace;
   const faulty = new Set(changes.map(([{ source }]) => source));

@@ -10,7 +10,10 @@ import { code, tableOf } from "../checks/reports/text/markdown.ts";
 import { messageText } from "../checks/reports/trace/message-text.ts";
 import type { Model } from "../models/language/protocol.ts";
 
-/** Locates the compared properties and state fields in a protocol's model. */
+/**
+ * Names the properties and state fields of a protocol's model that the table comparing leader
+ * changes reads.
+ */
 interface Subject {
   /** The name of the property that committed entries survive a leader change. */
   readonly keeps: string;
@@ -55,7 +58,10 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
 /** Names of the witnesses (`sometimes` properties) that the leader change table links to. */
 const [LOST, SAVED] = ["drops", "commits-for-another"] as const;
 
-/** Finds the witness traces for the leader change table; none for models that are not in it. */
+/**
+ * Finds example traces in which a log entry is lost, or survives, in a leader change; none for
+ * models that the comparison table omits.
+ */
 export const witnessesOf = async (
   model: Model,
   scenarios: readonly ScenarioReports[],

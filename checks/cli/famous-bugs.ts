@@ -9,7 +9,10 @@ import { choiceWords } from "../reports/text/command-lines.ts";
 const checkOf = ({ model, shown }: FamousBug): string =>
   commandLine("check", model, ...choiceWords("bug" in shown ? shown : { scenario: shown.fails }));
 
-/** The error message for a famous bug's name given as a model; null for any other name. */
+/**
+ * The error message for passing the name of a published bug (see `gallery`) as a model name; null
+ * for any other name.
+ */
 export const famousBugAsModelText = (name: string): string | null => {
   const famous = gallery.find((bug) => bug.name === name);
   if (famous === undefined) return null;
@@ -17,7 +20,10 @@ export const famousBugAsModelText = (name: string): string | null => {
   return `"${name}" is a bug of the gallery, not a model: ${commands}`;
 };
 
-/** One hint per famous bug of a catalogue model, with the command that reproduces it. */
+/**
+ * Returns one hint per published bug that `gallery` lists for this model, with the command that
+ * reproduces it.
+ */
 export const famousBugsOf = (model: string): readonly string[] =>
   gallery
     .filter((famous) => famous.model === model)

@@ -4,9 +4,9 @@ import type { NetworkKind, Scenario } from "../../models/language/protocol.ts";
 export const NETWORKS: readonly NetworkKind[] = ["bag", "set", "fifo", "queue", "latest"];
 
 /**
- * The delivery semantics of a message type. A lossy `fifo` (which discards messages that their
- * handler rejects) is treated as a `queue` (which keeps them): under loss they block nothing, so no
- * discard action is needed.
+ * The delivery semantics of a message type. A `fifo` discards a message that its handler rejects; a
+ * `queue` keeps it. A lossy `fifo` is treated as a `queue`, since losing the message has the same
+ * effect as discarding it.
  */
 export const kindOfNetwork = (
   { network = "bag", lossy }: Pick<Scenario, "network" | "lossy">,

@@ -185,7 +185,7 @@ const namedBounds = (ast: AST.AST): Bounds | null => {
   return typeof bounds?.min === "string" || typeof bounds?.max === "string" ? bounds : null;
 };
 
-/** A parameter's schema, leaving open any bound that refers to another parameter. */
+/** A parameter's schema, with any bound that refers to another parameter treated as unbounded. */
 const outlineOf = ({ ast }: Parameter): Shape => {
   const bounds = namedBounds(ast);
   if (bounds === null) return shapeOf(S.make(ast), {});

@@ -34,8 +34,8 @@ export const recorded = (
 ): object => recorder(history, event, guardedContext({ ...node.context, before, after, tag }));
 
 /**
- * The function that updates the history variable after every step of a role, if any. Multi-node
- * steps call only these, not the per-event ones.
+ * The role's function for updating the history variable, if one function covers all its events;
+ * otherwise null. Multi-node steps ignore the functions that are declared per event.
  */
 const wholeRecorderOf = ({ history }: Model, { role }: Node): Recorder | null => {
   const given = history?.record[role];

@@ -138,8 +138,8 @@ export class Signatures {
     const contents = value instanceof Set ? [...(value as ReadonlySet<object>)] : [value as object];
     return this.certificates.flatMap(({ votes, needed, isMixed, schema: other }) => {
       if (other === schema || votes !== proves.votes || needed > proves.needed) return [];
-      // If a certificate covers several values, a proper subset of them is only known to have one
-      // signature per value.
+      // If a certificate's signatures are spread over several values, a proper subset of those
+      // values is guaranteed only one signature each.
       const fits = ({ length }: readonly object[]): boolean =>
         length > 0 &&
         (isMixed || length === 1) &&

@@ -63,8 +63,8 @@ export interface Difference {
   /** The paths of the fields that differ, such as `state.phase` or `sends`. */
   readonly fields: readonly string[];
   /**
-   * Earlier events given to the implementation that are not steps of the model's trace (`path`):
-   * those of the same round, or those without effect.
+   * Events that the implementation received before it diverged from the model, but that `path`
+   * omits: those of the last synchronous round, or those without effect.
    */
   readonly told: readonly DeliveredEvent[];
   readonly traitors: readonly string[];

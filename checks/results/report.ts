@@ -282,7 +282,7 @@ export interface UnboundedChannel {
 export interface Adversary {
   /** The number of traitors (Byzantine nodes); every set of nodes of this size is explored. */
   readonly traitors: number;
-  /** The number of coalitions (possible sets of Byzantine nodes). */
+  /** The number of possible sets of Byzantine nodes. */
   readonly coalitions: number;
   /**
    * The maximum number of messages that a Byzantine node can choose from for one receiver. In
@@ -292,8 +292,8 @@ export interface Adversary {
   readonly menu: number | null;
   /**
    * The number of adversary strategies: the product of the possible contents of all messages
-   * expected from Byzantine nodes, summed over their coalitions and the initial states. Null if the
-   * correct nodes never terminate.
+   * expected from Byzantine nodes, summed over all possible sets of such nodes and all initial
+   * states. Null if the correct nodes never terminate.
    */
   readonly strategies: number | null;
 }

@@ -64,7 +64,8 @@ export interface UnreachableGoalReport {
   /** Rules that can still fire infinitely often, such as `server.Vote`; empty if all runs end. */
   readonly goesOn: readonly string[];
   /**
-   * A shortest path to the goal from the last state of the trace that had one; null if none did.
+   * A shortest path to the goal from the trace's last state in which the goal was still reachable;
+   * null if it never was.
    */
   readonly wayOut: {
     /** The number of trace steps before the last state from which the goal was reachable. */

@@ -6,8 +6,8 @@ import { isOptionalAction } from "./actions.ts";
 import type { Transition } from "./fairness.ts";
 
 /**
- * Whether a node retransmits a message whose delivery would change the state. A lossy network keeps
- * lost messages in flight, so a retransmission only appears to stutter.
+ * Whether a node retransmits a message whose delivery would change the state. Loss is modelled by
+ * leaving a message in flight undelivered, so resending it looks like a stuttering step.
  * @param transitions all transitions of a state that only deliveries and faults can change.
  */
 export const retransmits = (transitions: readonly Transition[]): boolean => {

@@ -41,7 +41,7 @@ const circumstancesOf = ({ model, options, report }: MatcherOutcome): readonly s
   const variant = bug === null ? "" : `, with the bug ${bug}`;
   const bounds = [...given, ...boundsOf(model, scenario, report.fallbacks)].join("; ");
   const countsText = `${statesText(states, method)}, ${grouped(generated)} generated, depth ${depth}`;
-  // `check` reports a witness that is reached as `violated`, which would confuse here.
+  // With `seek`, `check` reports reaching the goal as `violated`, which would confuse here.
   const verdictRow = options.seek === undefined ? [["verdict   ", verdict] as const] : [];
   const rows = [
     ...verdictRow,

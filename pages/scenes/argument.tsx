@@ -7,7 +7,7 @@ import type { ArgumentStep } from "../../checks/reports/page/document.ts";
 
 interface Props {
   readonly argument: readonly ArgumentStep[];
-  /** 1-based number of the current proof sentence; 0 before the first. */
+  /** 1-based index of the selected sentence of the impossibility proof; 0 before the first. */
   readonly step: number;
   readonly go: (step: number) => void;
   readonly point: (step: number | null) => void;

@@ -1,14 +1,13 @@
-/** Computes which nodes and runs to highlight for a sentence of the impossibility proof. */
+/** Computes which nodes and runs to highlight at each step of the impossibility proof. */
 import type { ArgumentStep } from "../../checks/reports/page/document.ts";
 
 export interface Highlight {
-  /** Whether no proof sentence is selected, so that nothing is highlighted. */
+  /** Whether no step of the impossibility proof is selected, so that nothing is highlighted. */
   readonly isEmpty: boolean;
-  /** Whether the current sentence of the impossibility proof mentions this node in this run. */
+  /** Whether the selected step of the impossibility proof mentions this node in this run. */
   readonly mentions: (scene: number, node: string) => boolean;
   /**
-   * Whether the current sentence of the impossibility proof derives this node's decision in this
-   * run.
+   * Whether the selected step of the impossibility proof derives this node's decision in this run.
    */
   readonly concludes: (scene: number, node: string) => boolean;
   /** The decisions that the proof derives for this node, in order. */
@@ -24,7 +23,7 @@ export interface Decision {
   readonly isKnown: boolean;
 }
 
-/** Returns the highlights after `step` sentences of the proof. */
+/** Returns the nodes and runs to highlight at the given step of the impossibility proof. */
 export const highlightAfter = (argument: readonly ArgumentStep[], step: number): Highlight => {
   const now = argument[step - 1];
   return {

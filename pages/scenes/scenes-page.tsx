@@ -1,6 +1,6 @@
 /**
- * Shows why no decision rule works (a chain of indistinguishable runs, with the proof), or why the
- * model's rule does (all traitor behaviours).
+ * Shows why no algorithm can reach Byzantine agreement (a proof by a chain of indistinguishable
+ * runs), or why the model's does (a list of all traitor behaviours).
  */
 import type { ScenesPage as Page } from "../../checks/reports/page/document.ts";
 import { Cases } from "./cases.tsx";

@@ -1,4 +1,7 @@
-/** Describes the current step, with its state changes and any lies that the node reads. */
+/**
+ * Describes the selected step of a trace: its state changes, and any forged Byzantine messages that
+ * the node receives.
+ */
 import type { TraceView } from "../../checks/reports/page/document.ts";
 import type { ComponentChildren } from "preact";
 import { messageText } from "../../checks/reports/trace/message-text.ts";

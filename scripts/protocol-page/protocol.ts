@@ -15,7 +15,8 @@ export interface Protocol {
   readonly scenarios: readonly ScenarioReports[];
   readonly bugs: readonly CheckReport[];
   /**
-   * A run in which the protocol succeeds; null if no witness is reached outside nightly scenarios.
+   * An example run in which the protocol succeeds; null if no `sometimes` property is met, ignoring
+   * scenarios that are checked only nightly.
    */
   readonly success: WitnessRun | null;
   /** The runs that the index compares in its table of leader changes; none for most protocols. */

@@ -73,7 +73,9 @@ const verdictText = (report: CheckReport, inRounds: boolean): string => {
   return (report.verdict === "holds-within-bounds" ? "holds" : code(report.verdict)) + assuming;
 };
 
-/** Returns the table cells (verdict and counts) that the model pins for a nightly scenario. */
+/**
+ * Returns the table cells for a nightly scenario: the verdict and counts declared in its `expect`.
+ */
 const expectedOf = ({ expect }: Scenario, inRounds: boolean): readonly string[] => {
   const nightlyNote = " (with `--nightly`)";
   if (expect?.verdict === "violated") {

@@ -1,10 +1,15 @@
-/** Renders the witness traces that the index's table of leader changes links to. */
+/**
+ * Renders example traces of leader changes, which the comparison table in the protocol index links
+ * to.
+ */
 import { block, folded, named } from "../../checks/reports/text/markdown.ts";
 import { amountText, traceBlock } from "./counterexample.ts";
 import { propertyLink } from "./links.ts";
 import type { Protocol } from "./protocol.ts";
 
-/** Returns the address of a witness trace, relative to `docs/protocols`. */
+/**
+ * Returns the URL of the example trace for a `sometimes` property, relative to `docs/protocols`.
+ */
 export const witnessAddress = (model: string, witness: string): string =>
   `${model}.md#witness-${witness}`;
 

@@ -14,7 +14,8 @@ describe("delta debugging", () => {
   );
 
   it("returns a 1-minimal result: no single item can be removed", () => {
-    // The failure needs an odd number of items; removing an item also drops its dependent.
+    // Drop each item whose predecessor is missing, except multiples of 4. The failure reproduces if
+    // an odd number of items remain.
     const reproduces = (items: readonly number[]) => {
       const kept = items.filter((item) => item % 4 === 0 || items.includes(item - 1));
       return kept.length % 2 === 1 ? kept : null;

@@ -20,7 +20,7 @@ beforeAll(async () => {
         resolveId: (id) => (id.endsWith("/host/host.ts") ? fileOf("browser-host.ts") : null),
       },
     ],
-    // An import of Node is only a warning.
+    // The bundler only warns about an import of a Node.js module, so fail on any warning.
     onLog: (_, { message }) => expect.unreachable(message),
     output: { format: "iife", name: "strategos" },
     write: false,

@@ -23,7 +23,8 @@ const NAMES: readonly (readonly [what: string, names: Five])[] = [
 ];
 
 /**
- * Replaces the model's five names by HTML injection payloads, in a report's keys and sentences too.
+ * Replaces the node and order names in `OWN` by HTML injection payloads throughout a report,
+ * including its keys and prose.
  */
 const renamed = <T>(value: T, names: Five): T =>
   JSON.parse(

@@ -103,7 +103,7 @@ describe("without a mouse", () => {
     const top = () => page.evaluate(() => document.activeElement!.scrollTop);
     await expect.poll(top).toBeGreaterThan(0);
     expect(await stepOf(page)).toBe(5);
-    // Keys that the panel does not need for scrolling still change the step.
+    // Keys that do not scroll the focused panel still move through the trace.
     await page.keyboard.press("ArrowLeft");
     expect(await stepOf(page)).toBe(4);
   });

@@ -21,11 +21,13 @@ const SENTENCES = [
 const LAST = SENTENCES.length;
 
 interface Marked {
-  /** The highlighted boxes of the proof's diagram, as run number and node: `1 lieutenant2`. */
+  /** The highlighted boxes in the diagram of runs, as run number and node: `1 lieutenant2`. */
   readonly meant: readonly string[];
-  /** Texts of the highlighted links between indistinguishable runs, in the stacked layout. */
+  /** Labels of the highlighted links between runs that a node cannot distinguish. */
   readonly ties: readonly string[];
-  /** The decisions that the proof has derived so far, as `1 lieutenant2: decides attack`. */
+  /**
+   * The decisions derived so far in the impossibility proof, as `1 lieutenant2: decides attack`.
+   */
   readonly decided: readonly string[];
 }
 
@@ -49,7 +51,7 @@ const markedIn = (page: Page): Promise<Marked> =>
     };
   });
 
-/** Expected highlights after 0, 1, 2, ... sentences of the proof. */
+/** Expected highlights as the reader steps through the impossibility proof, from step 0. */
 const MARKED: readonly Marked[] = [
   { meant: [], ties: [], decided: [] },
   { meant: ["1 commander", "1 lieutenant2"], ties: [], decided: ["1 lieutenant2: decides attack"] },
@@ -91,7 +93,10 @@ const MARKED: readonly Marked[] = [
   },
 ];
 
-/** Returns the number of the current proof sentence, and asserts that all widgets agree on it. */
+/**
+ * Returns the current step number of the impossibility proof, and asserts that all widgets show the
+ * same step.
+ */
 const sentenceOf = async (page: Page): Promise<number> => {
   const shown = await page.evaluate(() => ({
     count: document.querySelector(".count")!.textContent,
@@ -150,7 +155,8 @@ describe("a chain of scenes", () => {
     ]);
     const ties = await page.locator(".tie").allTextContents();
     expect(ties).toEqual(["lieutenant2 reads the same", "lieutenant1 reads the same"]);
-    // Each link in the proof's diagram lies between the two boxes it joins, and has their height.
+    // Each link between two indistinguishable runs lies between the boxes it joins, and has their
+    // height.
     for (const [at, [left, right]] of [
       [0, [1, 3]],
       [1, [2, 4]],

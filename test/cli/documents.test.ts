@@ -92,8 +92,8 @@ describe("the output of --json matches its schema:", () => {
     expect(faultsOf("check-all", all)).toBeNull();
   });
 
-  // By default, a third of one model's checks, which includes both a search and a compositional
-  // check of synchronous rounds; nightly, every model.
+  // By default, run a third of one model's checks, which covers both state space search and the
+  // dynamic programming for OM(m); nightly, run every model.
   const some = sized(["oral-messages", "--shard", "1/3"], []);
 
   it("check --all, if every result is as expected", async () => {

@@ -14,7 +14,8 @@ const holdsOf = ({ holds }: Property): object => holds;
 
 describe("docs/gallery.html", () => {
   it("shows the checker's counterexamples, and describes each property", async () => {
-    // Reports cached by another process refer to source files that this one has not located yet.
+    // The reports may come from another process's cache, so look up the properties' source
+    // locations in this process too.
     locateRules(catalogue.flatMap(({ properties }) => Object.values(properties).map(holdsOf)));
     const page = await galleryPage(cachedCheck);
     const silent = page.bugs.filter(({ counterexample }) => counterexample.propertyDoc === null);

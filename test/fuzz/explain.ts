@@ -35,7 +35,10 @@ export const explain = async <Recipe>(
   ].join("\n");
 };
 
-/** Names the report field in which two checkers differ. Shrinking must preserve such a field. */
+/**
+ * Names the report field in which two checkers differ. A shrunk model must still make them differ
+ * in one of the original fields.
+ */
 const nameOf = (difference: string): string => difference.split(":")[0]!;
 
 /** Shrinks greedily until no simpler candidate `fails`, or the deadline passes. */

@@ -28,8 +28,8 @@ export const faultsPart = (prng: Prng, plan: Plan): Part => {
       ...(prng.chance(0.06) && { inFlight: prng.below(4) }),
       ...(prng.chance(0.05) && { copies: 1 + prng.below(2) }),
     },
-    // Let unlimited fault budgets go unused without making a pass vacuous: the reference explorer
-    // notices a budget's use only when its counter decreases.
+    // Exempt unlimited fault budgets from the vacuity check for faults that never occur: the
+    // reference explorer sees a fault only when its budget decreases.
     unused: [
       ...kinds.filter((_, at) => isUnlimited(drawn[at]![1])),
       ...(prng.chance(0.5) ? prng.some([...kinds, ...Object.keys(limits)], 0.7) : []),

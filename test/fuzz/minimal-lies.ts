@@ -143,8 +143,8 @@ const truthfulDeliveries = (
     .map(({ next, sends }) => {
       const { state, inbox: rest } = next.cells[at]!;
       const changed = withCell(world, at, cellOf(state, cell.inbox, cell.up));
-      // A node's messages to itself belong to the real state, not to the simulation of Byzantine
-      // nodes as correct ones.
+      // Keep the node's new messages to itself out of `shadow`, the parallel state in which
+      // Byzantine nodes follow the protocol: they belong to the real state.
       const left = inbox.filter((it) => rest.includes(it));
       const told = withCell(shadow, at, cellOf({}, left, cell.up));
       return {

@@ -103,7 +103,8 @@ const connectedRecipe = (prng: Prng): Omit<Recipe, "apart"> => {
 /** Generates a random asynchronous model with Byzantine nodes. */
 export const randomByzantineRecipe = (prng: Prng): Recipe => {
   const recipe = connectedRecipe(prng);
-  // Drop the role that only pads the state: each of its many nodes could be chosen as Byzantine.
+  // Drop the role of idle nodes that only widens the state vector: each of its many nodes could be
+  // chosen as Byzantine.
   const roles = recipe.roles.filter((role) => role !== crowd);
   const [nodes, at] = [nodesOf(roles).length, prng.below(roles.length)];
   const role = roles[at]!;

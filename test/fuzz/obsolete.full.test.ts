@@ -18,7 +18,10 @@ const countsMessages = (recipe: Recipe): boolean =>
   Object.keys(recipe.caps).length + recipe.perfect.length > 0 ||
   JSON.stringify(recipe).includes('"inboxEmpty"');
 
-/** A pruned message cannot be dropped or duplicated, so these fault budgets may stay unused. */
+/**
+ * A message removed as obsolete cannot be dropped or duplicated, so these fault budgets may stay
+ * unused.
+ */
 const FAULTS = /drop|duplicate/;
 
 const summaryOf = (report: CheckReport) => {
@@ -47,9 +50,9 @@ describe("pruning obsolete messages", () => {
         if (lean === null) continue;
         const options = recipe.continues ? { goOn: true } : {};
         const [whole, other] = [await check(model, options), await check(lean, options)];
-        // The engine also verifies that obsolete messages have no effect on steps that a budget,
-        // limit or partition disables, which this test's `obsolete` predicate does not cover.
-        // Traitors and initial partitions cause many such steps.
+        // The engine rejects an `obsolete` predicate if a message that it marks could affect any
+        // step, even one disabled by a budget, limit or partition. This test's predicate ignores
+        // disabled steps, which are common with traitors or initial partitions.
         const isRefuted = other.problem?.rule?.startsWith("obsolete.") === true;
         if ((recipe.traitors > 0 || recipe.apart.length > 0) && isRefuted) continue;
         expect({ run, ...summaryOf(other) }).toEqual({ run, ...summaryOf(whole) });

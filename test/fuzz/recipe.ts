@@ -101,7 +101,9 @@ export interface JointRecipe {
   readonly role: string;
   readonly with: string;
   readonly partners: number | "all" | null;
-  /** The initiator's phase in which a multi-node step's guard is false; null if it has no guard. */
+  /**
+   * The multi-node step is disabled while its initiator is in this phase; null if it has no guard.
+   */
   readonly barred: number | null;
   readonly node: readonly (Reaction | null)[];
   readonly partner: readonly (Reaction | null)[];
@@ -122,8 +124,8 @@ export interface Recipe {
   readonly network: NetworkKind | Readonly<Record<string, NetworkKind>> | null;
   readonly limits: Readonly<Record<string, number>>;
   /**
-   * Step limit of an extra role whose counter overflows if the engine ignores the limit; null for
-   * no such role.
+   * Tests that action limits are enforced: adds a role whose timer has this limit, and whose
+   * counter overflows if the timer fires more often. Null adds no such role.
    */
   readonly meter: number | null;
   readonly faults: Faults;
@@ -136,7 +138,10 @@ export interface Recipe {
   readonly resetsLinks: boolean;
   readonly lossy: boolean;
   readonly perfect: readonly string[];
-  /** The failure detector timers that also fire on a partition; the others are perfect. */
+  /**
+   * The timers that fire when their peer is down or partitioned away. The other failure detector
+   * timers fire only when it is down.
+   */
   readonly silence: readonly string[];
   readonly caps: { readonly inFlight?: number; readonly copies?: number };
   readonly within: Condition | null;

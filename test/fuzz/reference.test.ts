@@ -52,8 +52,9 @@ describe("the reference counts", () => {
   });
 
   it("a crash of either of two nodes, before or after its step", () => {
-    // States: 4 without a crash, plus 2 x 4 with one of the two nodes crashed. Generated: 1 initial
-    // state, 2 crashes in each of the 4, 4 steps among them, and 1 step in half of the 8.
+    // States: 4 without a crash, and 8 with one of the two nodes crashed. Generated: 1 initial
+    // state, 2 crashes and on average 1 step from each crash-free state, and 1 step from half of
+    // the others.
     expect(referenceResult(counting(2, 1), { faults: { crash: 1 } })).toMatchObject({
       states: 12,
       generated: 17,

@@ -2,7 +2,7 @@
 
 export interface Span {
   readonly seed: number;
-  /** The run number of the first generated model. */
+  /** The index of the first random model to generate; later ones count up from it. */
   readonly from: number;
   /** The number of models to compare. Those too large for the reference explorer do not count. */
   readonly compared: number;

@@ -61,8 +61,8 @@ export const OF_FAIRNESS: Edges = [
 ];
 
 /**
- * A liveness property that holds trivially unless the traitor is the central node, so that other
- * choices of traitor cannot mask a run that the search misses.
+ * A liveness property that holds trivially unless the Byzantine node is `hub`. Otherwise a
+ * violation with another Byzantine node could mask one that the search misses.
  */
 const OF_LOYAL_NODES = [{ ...about("eventually")[0]!, needsLoyal: 2 }];
 
@@ -73,7 +73,7 @@ export const OF_TRAITORS: Edges = [
     properties: OF_LOYAL_NODES,
     scenario: { network: "latest" },
   },
-  // The central node never answers, and a perfect failure detector never suspects it.
+  // Edge case: the `hub` node never answers, and a perfect failure detector never suspects it.
   {
     tables: { "node.Pong": { "00": [2] }, "node.Down": { "00": [2] } },
     properties: OF_LOYAL_NODES,
@@ -86,7 +86,10 @@ export const OF_BUDGETS: Edges = [
   { tables: COUNTER, properties: about("always"), pings: false, scenario: { symmetric: true } },
 ];
 
-/** Two learners that disagree if a rule or property does more than count votes. */
+/**
+ * Base model with two learners, which can disagree only if a rule or property uses votes for more
+ * than counting a quorum.
+ */
 const SPLIT = {
   holds: "records",
   voters: 2,

@@ -57,7 +57,7 @@ const grid = law({
       name: "gullible",
       source: "generated",
       traitors: "traitors",
-      // The parameter `nodes` counts one role only.
+      // The parameter `nodes` counts the servers, but not the clients.
       population: ({ nodes: server }: Any) => ({ server, client: clients }),
       initial: both(() => [become({ fooled: false })]),
       rules: both({ Lie: () => become({ fooled: true }) }),

@@ -222,8 +222,8 @@ const clocks = law({
       scenarios: { one: { parameters: { traitors: 0 } } },
     }));
     assert.equal((await checked(model)).verdict, "violated");
-    // The limit on Tick keeps the lease from expiring, so the verdict must name that a crash stops
-    // the clock.
+    // The limit on the number of Ticks keeps the lease from expiring, so a passing verdict must
+    // list the assumption that a crash stops the clock.
     const scenario = afterCrash
       ? { faults: { crash: 1 }, limits: { Tick: lease - 1 }, unused: [] }
       : more;

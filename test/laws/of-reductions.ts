@@ -55,8 +55,9 @@ const symmetry = law({
 });
 
 /**
- * Generates a model of three counters with at most one asymmetry. Random models rarely show one in
- * their verdict; here a reachability property for each multiset of counter values does.
+ * Generates a model of three counters in which at most one part breaks node symmetry. That rarely
+ * affects a random model's verdict; here a reachability property for each multiset of counter
+ * values exposes it.
  */
 const oneAsymmetry = (prng: Prng): Spec => {
   const part = prng.pick(["node.A", "joint.Meet", "history", "initial", "property", "none"]);

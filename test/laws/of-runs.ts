@@ -19,8 +19,8 @@ import { modelOf, randomSpec, type Spec } from "./table-models.ts";
 const MONOTONE = ["always", "alwaysStep", "eventually", "infinitelyOften", "leadsTo"] as const;
 
 /**
- * Draws a scenario change that only adds runs. Restarts are excluded: they are fair, so a budget
- * for them removes runs.
+ * Picks a random scenario change that only adds runs. Restarts are excluded: they are weakly fair,
+ * so allowing them removes the runs in which a node stays down.
  */
 const moreRunsOf = (prng: Prng, network: string): object =>
   prng.pick([

@@ -47,8 +47,8 @@ export const expectSame = (reduced: CheckReport, plain: CheckReport): readonly s
 };
 
 /**
- * Asserts monotonicity: a property violated with fewer runs does not hold with more. Returns the
- * kinds of the properties compared, such as `always`.
+ * Asserts monotonicity: a violated property does not hold once the model allows more behaviours.
+ * Returns the kinds of the properties compared, such as `always`.
  */
 export const expectStillViolated = (fewer: CheckReport, more: CheckReport): readonly string[] =>
   fewer.properties.flatMap(({ name, kind, status }, at) => {

@@ -42,15 +42,15 @@ export interface Spec {
   readonly properties: readonly PropertySpec[];
   readonly scenario: object;
   /**
-   * Whether the action `Pick` is an atomic step with the central node, which it leaves unchanged,
-   * instead of a client request.
+   * Whether the action `Pick` is a client request (false), or an atomic two-node step with the hub
+   * node that leaves the hub unchanged (true).
    */
   readonly picksJointly?: boolean;
   /** Messages to a node are declared obsolete while its variable `x` has this value. */
   readonly obsoleteAt?: number;
   /** Breaks symmetry: this part of the model treats one node differently, in one local state. */
   readonly favours?: { readonly part: string; readonly rank: number; readonly x: number };
-  /** Whether nodes and roles are in reverse order, and roles have other names. */
+  /** Whether to reverse the order of nodes and roles, and rename the roles. */
   readonly isRenamed?: boolean;
   readonly traitors?: number;
   /** Adds a reachability property per multiset of node states, to show which orbits are reached. */
@@ -59,23 +59,24 @@ export interface Spec {
 
 const ECHO: Tables = { "hub.Ping": { "00": [0, "from", "Pong"] } };
 const PATTERNS: readonly Tables[] = [
-  // Messages keep a node busy, and neither of two timers is enabled all the time.
+  // A node exchanges messages forever, and neither of its two timers is continuously enabled.
   {
     ...ECHO,
     "node.Pong": { "00": [1, "from", "Ping"], "10": [0, "from", "Ping"] },
     "node.A": { "00": [2] },
     "node.B": { "10": [2] },
   },
-  // One value of a request makes progress, and the other does not.
+  // A client request leads towards the liveness goal with one of its two payloads, but not with the
+  // other.
   { "node.Pick": { "00": [1], "10": [0], "01": [2], "11": [2] } },
   { "hub.Ping": { "00": [0] }, "node.Pick": { "00": [0, "hub", "Ping"], "01": [2] } },
   // Two model patterns: a message is sent once, or repeatedly.
   { ...ECHO, "node.Pong": { "00": [2] } },
   { ...ECHO, "node.Pong": { "00": [2] }, "node.A": { "00": [0, "hub", "Ping"] } },
-  // A node waits for a message from the central node, or for its failure detector.
+  // A node advances when the hub node's message arrives, or when its failure detector fires.
   { "node.Pong": { "00": [2] }, "node.Down": { "00": [2] } },
-  // Steps of other nodes alternate which of a node's two timers is enabled, while messages keep it
-  // busy.
+  // A node exchanges messages forever, while steps initiated by another node enable its two timers
+  // alternately.
   {
     ...ECHO,
     "node.Pong": { "00": [0, "from", "Ping"], "10": [1, "from", "Ping"] },
@@ -83,7 +84,7 @@ const PATTERNS: readonly Tables[] = [
     "node.A": { "00": [2] },
     "node.B": { "10": [2] },
   },
-  // A node declines a message for a while.
+  // A message stays in flight until a timer enables the receiver's rule for it.
   {
     "node.A": { "00": [1, "self", "Pong"] },
     "node.B": { "10": [3] },
@@ -183,7 +184,7 @@ export const modelOf = (spec: Spec): Model => {
     const outcome = rule("node.Pick")(own, event, context);
     return outcome && { node: outcome, partners: [become(other)] };
   };
-  // The central node changes another node's state, so the step is not that node's own.
+  // An atomic two-node step that the hub initiates, but that changes only its partner's state.
   const Meet = (own: Any, [other]: Any, { value, partners }: Any, context: Any) => {
     const outcome = rule("joint.Meet")(other, { value }, { ...context, self: partners[0] });
     return outcome && { node: become(own), partners: [outcome] };

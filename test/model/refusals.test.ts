@@ -203,7 +203,7 @@ describe("a restart with several outcomes", () => {
   const seen = ways.observe({ a: ({ seen }) => seen });
 
   /**
-   * Three restart outcomes: 0 is disabled; 1 and 2 reach the same state but send different
+   * `Restart` is disabled if `way` is 0. For 1 and 2 it reaches the same state, but sends different
    * messages.
    */
   const restarting = ways.model({

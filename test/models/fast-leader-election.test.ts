@@ -159,7 +159,8 @@ describe("an election", () => {
     });
     // Nine steps are BFS level 10, because the initial state is level 1.
     expect(statusOf(report)).toEqual({ elects: "holds", "two-believe-they-lead": "met at 10" });
-    // Fewer states than the scenario expects: only other properties need the history of votes.
+    // Fewer states than the scenario expects: these two properties do not read the history variable
+    // of votes, so it is left out of the state.
     expect(report.states).toBe(3_732);
   });
 

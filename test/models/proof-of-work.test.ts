@@ -41,7 +41,10 @@ describe("a payment with k confirmations", () => {
   });
 });
 
-/** A race this many honest blocks long is effectively infinite, up to a hash power of one third. */
+/**
+ * The number of honest blocks after which the mining race is cut off. The error is negligible if
+ * the attacker has at most a third of the hash power.
+ */
 const END = 200;
 
 /**

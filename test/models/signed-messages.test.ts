@@ -14,7 +14,8 @@ describe("SM(m) holds exactly if m is at least the number of traitors", () => {
   it.each(sizes)("%i generals, %i traitors, m = %i", async (nodes, traitors, m) => {
     const { verdict, counterexample } = await check(model, { parameters: { nodes, traitors, m } });
     expect(verdict).toBe(m >= traitors ? "holds-within-bounds" : "violated");
-    // One lie in the last round suffices. A commander's two conflicting orders count as one lie.
+    // One Byzantine message in the last round suffices. Of a commander's two conflicting orders,
+    // only one counts as a deviation from the protocol.
     expect(counterexample?.lies ?? 1).toBe(1);
   });
 });

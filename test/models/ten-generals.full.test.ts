@@ -27,7 +27,7 @@ const marchingWithRelays = ([nodes, traitors]: Size): readonly number[] => {
   return [...ends.values()].map(({ outcome }) => outcome.filter((order) => order === 0).length);
 };
 
-/** Whether each property is violated, over all combinations of the loyal generals' opinions. */
+/** Whether each property is violated for any combination of the loyal generals' initial values. */
 const violatedIn = async ([nodes, traitors]: Size): Promise<readonly (readonly unknown[])[]> => {
   const undecided = Math.max(1, nodes - 2 * traitors);
   const parameters = { exchange: "oral", nodes, traitors, undecided };

@@ -13,7 +13,10 @@ import { expressionFaults, faultsOf, valueOf } from "./itf-grammar.ts";
 const integer = (value: number) => ({ "#bigint": `${value}` });
 const nothing = { "#tup": [] };
 
-/** Turns records with arbitrary keys into maps: ITF has maps for both. */
+/**
+ * Converts the fields that are records with arbitrary keys to `Map`s, since the ITF trace format
+ * encodes both as maps.
+ */
 const withMaps = (value: unknown): object =>
   Object.fromEntries(
     Object.entries(value as object).map(([name, item]) => [

@@ -5,7 +5,7 @@ import { shapeOf } from "../../checks/model/schema/read.ts";
 import { int, list, NodeId } from "../../models/language/protocol.ts";
 
 describe("the description of a schema", () => {
-  /** A number that stands for the parameter `nodes` in a schema, far from any real bound. */
+  /** A sentinel value for the parameter `nodes`, distinct from every literal bound in a schema. */
   const nodes = Number.MAX_SAFE_INTEGER - 10 ** 6;
   const names = new Map([[nodes, "nodes"]]);
   const wordsOfSchema = (schema: S.Schema.AnyNoContext): string =>

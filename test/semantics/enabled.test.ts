@@ -106,16 +106,18 @@ const unabridged = (interpreter: Interpreter, world: World, action: Action): rea
 };
 
 /**
- * The kinds of actions for which the interpreter ignores which messages a mid-step crash lets out.
+ * The action kinds for which the interpreter ignores `leaving` (the messages that a node still
+ * sends if it crashes mid-step).
  */
 const IGNORE_LEAVING: ReadonlySet<string> = new Set(["drop", "duplicate", "restart"]);
 
 /**
- * Returns the actions that the interpreter accepts, by trying all but discards of forged messages.
+ * Returns the actions that the interpreter accepts, by trying each one. Does not try `discard`
+ * actions on messages from Byzantine nodes.
  */
 const accepted = (interpreter: Interpreter, world: World): readonly Action[] => {
   const { instance, envelopes } = interpreter;
-  // With signatures, it suffices to try the forged messages that the engine has generated so far.
+  // If messages are signed, it suffices to try the forged ones that the engine has generated.
   for (const from of instance.signatures.isEmpty ? world.traitors : [])
     for (const node of instance.nodes)
       for (const { tag, payload } of forgeriesFor(instance, node))
@@ -221,8 +223,8 @@ const textOf = ({ kind, node, subject, leaving, said, isInduced }: Action): stri
 const texts = (actions: readonly Action[]): readonly string[] => actions.map(textOf).toSorted();
 
 /**
- * Returns actions as sorted keys, without the marks of traitors' choices: the interpreter ignores
- * them.
+ * Returns actions as sorted keys. Omits the fields `said` and `isInduced`, which describe a
+ * Byzantine node's behaviour and which the interpreter ignores.
  */
 const keys = (actions: readonly Action[]): readonly string[] =>
   actions

@@ -66,10 +66,10 @@ const gossip = (
 
 describe("a joint step", () => {
   it("changes its nodes atomically, and is one action per node and set of partners", async () => {
-    // Two of three nodes start at 0. Each can copy from the third, or from the other once that has
-    // copied.
+    // Two of three nodes start with the value 0. Each can copy the third node's 1, directly or from
+    // the other once that has it.
     expect(await searchCounts(gossip([0, 0, 1]))).toEqual([4, 7, 3]);
-    // If a step joins a node with two others, out of three nodes, each node has only one such step.
+    // With three nodes and two partners per atomic step, each node has only one choice of partners.
     expect(await searchCounts(gossip([0, 0, 1], { partners: 2 }))).toEqual([4, 5, 3]);
   });
 
@@ -100,7 +100,7 @@ describe("a joint step", () => {
       guardCalls.push(`${self} ${Reflect.get(node, "news")}`);
       return Reflect.get(node, "news") === 0;
     };
-    // The first node copies from the second or the third; after that no node is at 0.
+    // The first node copies the larger value of the second or the third; then no node holds 0.
     const report = await check({ ...open, joint: { Learn: { ...Learn!, when, rule } } });
     expect(report).toMatchObject({ states: 3, generated: 3, depth: 2 });
     const states = ["gossip1 0", "gossip1 1", "gossip1 2", "gossip2 1", "gossip3 2"];
@@ -140,7 +140,7 @@ describe("a joint step", () => {
       }
     };
     expect(await checkWith(careful)).toEqual([4, 7, 3]);
-    // Copying only from the third node: each of the other two does so once, in any order.
+    // Only the third node's value may be copied: each of the other two does so once, in any order.
     const choosy: Joint["rule"] = (node, others, together, context) =>
       together.partners[0] === "gossip3" ? Learn!.rule(node, others, together, context) : null;
     expect(await checkWith(choosy)).toEqual([4, 5, 3]);

@@ -157,7 +157,7 @@ describe("the state counts of a violated check", () => {
   });
 
   it("do not depend on where in its BFS level the violation was found", async () => {
-    // All pairs of positions that the two nodes can reach in two steps.
+    // All pairs of graph vertices that the two nodes can occupy after two steps in total.
     const level: readonly string[] = ["da", "ea", "fa", "bb", "bc", "cb", "cc", "ad", "ae", "af"];
     const reports = await Promise.all(
       level.map(async (pair) => {

@@ -46,8 +46,8 @@ interface Calls extends Omit<Scenario, "parameters" | "perfect" | "silence" | "u
   /** The largest number that a message of the toy model can carry. */
   readonly most?: number;
   /**
-   * Whether messages with different numbers are independent (`position`), rather than alternative
-   * contents of one message, when lies are counted.
+   * Whether the number in a message is part of its identity (`position`). If so, messages with
+   * different numbers count as separate lies, rather than as alternative contents of one message.
    */
   readonly isMarked?: boolean;
   readonly takes?: (before: readonly Heard[], note: number, round: number) => boolean;

@@ -66,8 +66,9 @@ const tryLock = (lock: string): boolean => {
 };
 
 /**
- * Works ahead: computes the next report that the catalogue tests will need, for a bug if the
- * awaited report is for a bug, else for a scenario. Returns false if there is none left.
+ * While another process computes the requested report, caches the next one that the catalogue tests
+ * will need: for a bug if the request is for a bug, else for a scenario. Returns false if none is
+ * left.
  */
 const workAhead = async (model: Model, { bug }: CheckOptions): Promise<boolean> => {
   for (const later of catalogue.slice(catalogue.indexOf(model))) {

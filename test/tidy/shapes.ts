@@ -77,7 +77,7 @@ function shapeAt(lines: readonly Line[], start: number): string {
 const IMPORT =
   /^(?:import|export)\b[^;"'`()]*?\bfrom\s*["'][^"'\n]*["'];?|^import\s*["'][^"'\n]*["'];?/gm;
 const WORD = /#?[\w$]+|"[^"\n]*"|'[^'\n]*'|`[^`\n]*`/g;
-// Keywords, which a copy cannot rename.
+// Clone detection keeps keywords, since copied code cannot rename them.
 const KEPT = new RegExp(
   `^(?:${[
     "break|case|class|const|continue|default|do|else|export|extends|for|function|if|in|interface",

@@ -45,7 +45,7 @@ model({
   },
 });
 
-// One history update per event tag: its event type has the fields of that tag.
+// The history variable has one update function per event type, which receives that type's fields.
 model({
   ...body,
   history: {

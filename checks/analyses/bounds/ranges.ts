@@ -33,9 +33,9 @@ export const DEFAULT_SPAN = 2;
 const DERIVED_SPAN = 5;
 
 /**
- * Resolves which parameters to sweep. Without `axes`, these are nodes and traitors (by default
- * their smallest allowed values) or, if the model has a default node count, its other parameters.
- * If one parameter bounds another, its largest value is the bound for the other's whole range.
+ * Resolves which parameters to sweep. Without `axes`, these are the numbers of nodes and traitors
+ * (by default their smallest allowed values) or, if the model has a default node count, its other
+ * parameters. If parameter A bounds parameter B, B is validated against A's largest swept value.
  * @throws UsageError
  */
 export const axesOf = (

@@ -52,7 +52,8 @@ export const findCounterexamples = async (
   const { count, watching } = request;
   const settled = search.monitor.settled.get(property)!;
   const replayer = replayerOf(search.tables, properties);
-  // If a quorum is delivered in one step (`countsVotes`), traitors' votes are not minimised.
+  // With traitors, the trace is not proved minimal: the reduction that delivers a quorum in one
+  // step (`countsVotes`) does not minimise the number of their votes.
   const minimal = !search.continuesTrace && instance.traitors === 0;
   const shown = { property, properties, minimal };
   const shape = (path: Path): string => traceShape(instance, replayer.traceOf(path));

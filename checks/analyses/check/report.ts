@@ -34,13 +34,16 @@ const violationOf = ({ property, counterexample, others, notLeast }: FoundViolat
   others,
 });
 
-/** Whether the check covers only part of the scenario: it seeks a witness or continues a trace. */
+/**
+ * Whether the check covers only part of the scenario: it searches for one reachability goal, or
+ * starts from the end of a trace.
+ */
 const isPartial = ({ seek, from }: CheckOptions): boolean =>
   seek !== undefined || from !== undefined;
 
 /**
- * Suppresses vacuity for a partial check, where unmet witnesses and unfired rules are expected. An
- * undecided liveness property still makes the verdict vacuous.
+ * A check of only part of a scenario is not reported as vacuous for unmet reachability goals or
+ * unfired rules. An undecided liveness property still makes the verdict vacuous.
  */
 const withoutVacuity = ({ fields, liveness }: Decision): Partial<CheckReport> => {
   const vacuity = vacuousLiveness(liveness.filter(({ result }) => result?.status === "undecided"));

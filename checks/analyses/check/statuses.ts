@@ -52,7 +52,10 @@ const lengthsOf = (
   return { lasso: { length: loop + lasso.loop.length, loop } };
 };
 
-/** Vacuity reasons for liveness properties: never triggered, undecided, or wrongly `outOfReach`. */
+/**
+ * Explains which liveness results are vacuous: the property is never triggered, is undecided, or
+ * holds although the scenario lists it in `outOfReach` (expected to be undecided).
+ */
 export const vacuousLiveness = (liveness: readonly LivenessOutcome[]): readonly string[] =>
   liveness.flatMap(({ property: { name, decides, outOfReach }, result, search }) => {
     if (!decides || result === null || !search.isComplete) return [];

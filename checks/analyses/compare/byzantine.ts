@@ -15,8 +15,8 @@ export interface ByzantineTolerance {
 }
 
 /**
- * @param model a variant of the protocol with a single scenario: the traitor-free one that the
- * model names for comparing agreement protocols.
+ * @param model the protocol, restricted to the traitor-free scenario that it declares for the
+ * `compare` command.
  */
 export const toleratedTraitors = async (
   model: Model,

@@ -22,7 +22,10 @@ export interface Remaining {
   readonly decide: readonly (boolean | null)[];
 }
 
-/** The cost of a network partition: which side can no longer decide, or agreement itself. */
+/**
+ * What a network partition breaks: nothing, the ability of a side to reach a decision, or
+ * agreement.
+ */
 export type Loss = "nothing" | "smaller-side" | "side-without-leader" | "any-side" | "agreement";
 
 /** A run in which the two sides decide differently, after a partition that follows step `after`. */
@@ -46,7 +49,10 @@ export interface ComparedProtocol extends ByzantineTolerance {
   /** The number of inter-server messages in the run; `chain` is their longest causal chain. */
   readonly messages: number | null;
   readonly chain: number | null;
-  /** The message count of a second decision, under the same leader if any; null if unknown. */
+  /**
+   * The number of messages needed to decide a second value after the first, under the same leader
+   * if any; null if unknown.
+   */
   readonly next: number | null;
   /** The outcome for each non-empty proper subset of surviving servers, smallest first. */
   readonly remaining: readonly Remaining[];
@@ -134,7 +140,10 @@ export const comparedProtocol = async (
   };
 };
 
-/** Counts the messages of a second decision, starting from the state after the first. */
+/**
+ * Counts the messages needed to decide a second value, starting from the state in which the first
+ * was decided.
+ */
 const nextDecisionMessages = async (
   runCheck: RunCheck,
   after: Model,
@@ -230,7 +239,10 @@ const partitionsIn = (
     }));
   });
 
-/** Classifies the effect of partitions. Agreement is checked only where both sides can decide. */
+/**
+ * Determines whether a network partition costs availability (and on which side) or agreement.
+ * Agreement is checked only for partitions in which both sides can reach a decision.
+ */
 const partitionLoss = async (
   partitions: readonly Partition[],
   leader: Server,

@@ -23,7 +23,7 @@ export const messageCostOf = (
     const hops = (sender: string): number => (serverOf(sender) === serverOf(node!) ? 0 : 1);
     for (const sender of action === "deliver" ? [from!, ...counted] : []) {
       const chain = sent.get(`${sender} ${message!.tag} ${node}`);
-      if (chain === undefined) continue; // The message predates this run.
+      if (chain === undefined) continue; // Sent before the measured steps.
       messages += hops(sender);
       chainAt.set(node!, Math.max(chainAt.get(node!) ?? 0, chain));
     }

@@ -33,7 +33,10 @@ export interface RunStart {
   readonly traitors: readonly number[];
 }
 
-/** Cache entry: a node's enabled actions and declined events, and the global state they are for. */
+/**
+ * Cache entry: a global state, a node's enabled actions in it, and the events whose rules are
+ * disabled.
+ */
 interface CachedActions {
   readonly world: World;
   readonly actions: readonly Action[];

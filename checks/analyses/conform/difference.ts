@@ -13,7 +13,10 @@ import { eventsOf, type Divergence } from "./test-case-runner.ts";
 import type { Difference, DeliveredEvent } from "../../results/conform-report.ts";
 import type { Sources } from "./sources.ts";
 
-/** Builds the report of a conformance difference. The trace must lead up to the diverging event. */
+/**
+ * Builds the report of a difference between implementation and model. The trace must lead up to the
+ * event on which they differ.
+ */
 export const differenceOf = (
   { steps }: Sources,
   comparer: Comparer,

@@ -148,7 +148,10 @@ const nameOf = (node: Node | null, { kind, subject, leaving }: Action): string =
   return kind === "timer" || kind === "request" ? node!.inputs[subject]!.name : kind;
 };
 
-/** Shrinks a failing run until it is 1-minimal: removing any one step loses the difference. */
+/**
+ * Shrinks a failing run until it is 1-minimal: without any one of its steps, the mismatch between
+ * implementation and model disappears.
+ */
 const shrunk = (run: ActionsRun, adapter: Adapter, start: RunStart): Difference | null => {
   const { sources, found } = run.cores;
   if (found === null) return null;

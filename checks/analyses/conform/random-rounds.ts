@@ -44,7 +44,8 @@ interface RandomStrategy {
 }
 
 /**
- * The range of the random message indices: normally larger than the number of candidate messages.
+ * The upper bound of the random numbers that pick a message for a traitor to drop, alter or add.
+ * Normally larger than the number of candidates.
  */
 const PICKS = 1 << 12;
 

@@ -38,8 +38,8 @@ export interface RoundLink {
 }
 
 /**
- * Returns a traitor's lies on one link in one round. A lie may be a function of the messages chosen
- * so far.
+ * Returns the messages that a Byzantine node drops or forges on one link in one round. Each such
+ * lie may be given as a function of the messages that it sends there so far.
  */
 export type LieSource = (
   link: RoundLink,
@@ -118,7 +118,8 @@ export class RoundsRun {
   }
 
   /**
-   * Delivers an event to an honest copy of a traitor, whose output defines the truthful messages.
+   * Runs the honest implementation on an event in a Byzantine node's place. Its output is what that
+   * node would send if it did not lie.
    */
   #playShadow(node: Node, event: number): void {
     const step = this.cores.step(node, event);

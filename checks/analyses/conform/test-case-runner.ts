@@ -12,7 +12,7 @@ import type { Sources } from "./sources.ts";
 
 /** The events delivered to a node, as a persistent linked list with the newest event first. */
 export interface EventHistory extends Stimulus {
-  /** Null only in the sentinel for the empty history. */
+  /** The earlier events; null only in `noEvents`, the empty list. */
   readonly prev: EventHistory | null;
   /** The index of the step in the model's path that the event belongs to. */
   readonly at: number;
@@ -46,7 +46,10 @@ export interface TestCase {
 
 export interface Divergence {
   readonly node: Node;
-  /** The events before the diverging event. `event` is null if the node diverges on startup. */
+  /**
+   * The events before the one on which the implementation differs from the model. `event` is null
+   * if they differ on startup.
+   */
   readonly past: EventHistory;
   readonly event: number | null;
   readonly at: number;

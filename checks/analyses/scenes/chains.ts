@@ -1,8 +1,8 @@
 /**
- * Shortest indistinguishability chains of runs, abstracted to "scenes". In adjacent runs some loyal
- * node receives the same messages, so it decides the same, and all loyal nodes must agree with it.
- * A chain between two runs in which validity requires different decisions proves that no decision
- * rule works.
+ * Finds shortest indistinguishability chains of runs (called "scenes" in the code). In adjacent
+ * runs some loyal node receives the same messages, so it decides the same, and all loyal nodes must
+ * agree with it. A chain between two runs in which validity requires different decisions proves
+ * that no decision rule works.
  */
 import type { SceneTable } from "./scene-table.ts";
 

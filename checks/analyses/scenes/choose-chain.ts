@@ -1,7 +1,7 @@
 /**
- * Chooses which shortest indistinguishability chain to report: minimal first in the lies of its
- * worst run, then in total lies, since readers follow it run by run. A uniform-cost search by
- * number of lies finds the runs, so runs with more lies are never explored.
+ * Chooses which shortest chain of indistinguishable runs to report. Since readers follow it run by
+ * run, it minimises first the largest number of Byzantine lies in one run, then the total. A
+ * uniform-cost search by number of lies finds the runs, so runs with more lies are never explored.
  */
 import { unlessInterrupted } from "../../base/errors.ts";
 import type { StrategyPrefix } from "../../semantics/adversary/strategy.ts";

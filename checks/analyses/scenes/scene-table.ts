@@ -12,7 +12,10 @@ import { textOf } from "../../model/observed.ts";
 import { ABSENT, nodeProjection, type Projection } from "../../engine/evaluation/projections.ts";
 import { print } from "../../model/schema/print.ts";
 
-/** An abstracted run, as interned ids: traitors, commander's order, and what each node received. */
+/**
+ * A summary of a run, as interned ids: its traitors, the commander's order, and what each node
+ * received.
+ */
 export interface SceneIds {
   readonly coalition: number;
   /** The id of the commander's order; -1 if validity requires no particular decision. */
@@ -37,16 +40,14 @@ export class SceneTable {
   readonly #viewNumbers: readonly Map<string, number>[];
   readonly #seen: SceneIds[] = [];
   /**
-   * Per abstracted run (traitors, order, messages received), the first final state that matches.
+   * For each distinct combination of traitors, commander's order and received messages, the first
+   * final state that has it.
    */
   readonly rows: number[] = [];
   readonly #folds: readonly PairMap[];
   #partial = 0;
 
-  /**
-   * @throws InvalidModel if the model's indistinguishability setup (`scenes`) names an unknown
-   * role.
-   */
+  /** @throws InvalidModel if the model's `scenes` declaration names an unknown role. */
   constructor(instance: Instance, scenes: Scenes) {
     this.scenes = scenes;
     this.givers = observed(instance, scenes.order, "order");
@@ -72,7 +73,7 @@ export class SceneTable {
     return this.#views[view]!.read;
   }
 
-  /** Returns the interned id of an abstracted run, or null if it was never added. */
+  /** Returns the id of a run summary (traitors, order, received messages); null if never added. */
   find(seen: SceneIds): number | null {
     let scene = 0;
     for (const [at, part] of partsOf(seen).entries()) {
@@ -152,8 +153,8 @@ export class SceneReader {
   readonly #orders: readonly Projection[];
   readonly #views: readonly Projection[];
   /**
-   * Per receiving node, maps the search's id of the data it received to the id used in
-   * indistinguishability chains; -1 for a traitor.
+   * Per receiving node, translates the id of the data it received from the search's numbering to
+   * that of `SceneTable`; -1 for a traitor.
    */
   readonly #numbers: readonly number[][];
 

@@ -73,8 +73,8 @@ export class BiasedPicker {
   }
 
   /**
-   * @param count the number of enabled transitions in the same class. They share one random weight,
-   * since a lie or a crash has many variants.
+   * @param count the number of enabled transitions of the same kind. They share one random weight,
+   * since a Byzantine message or a crash has many variants.
    */
   #weightOfMove({ action, faultsAndLies }: Move, kind: string, count: number): number {
     if (this.#instance.inRounds) return this.#lieWeight ** faultsAndLies / count;

@@ -123,7 +123,7 @@ const checkLiveness = (
   return { violation: null, tooLarge };
 };
 
-/** Whether a property's violation ends the replay, since later steps are meaningless. */
+/** Whether a property can be violated and affects the verdict, so its violation ends the replay. */
 const isDecided = (property: CheckedProperty): boolean => property.decides && isViolation(property);
 
 /**

@@ -36,7 +36,8 @@ export class LivenessChecker {
   /** The trigger predicate of a `leadsTo` property; null for other kinds. */
   readonly #trigger: StatePredicate | null;
   /**
-   * Memo, by state with a pending goal, of whether the interpreter confirms the liveness violation.
+   * Memo of whether replaying the run in the interpreter confirms a liveness violation, keyed by
+   * the state in which the goal is still unmet.
    */
   readonly #confirmed = new Map<string, boolean>();
 
@@ -86,8 +87,8 @@ export class LivenessChecker {
    */
   counterexampleOf(path: Path): Counterexample | null | undefined {
     const { property } = this;
-    // Round-trip through a trace, as `replay` would, to drop the steps that only compute what
-    // traitors would send if honest.
+    // Convert the path to a trace and replay it, as `replay` would. This drops the auxiliary steps
+    // that compute what traitors would send if honest.
     const run = endOf(
       this.#interpreter,
       this.#walker.traceOf(withFewestLies(this.#walker.tables, path)),

@@ -75,9 +75,9 @@ function* inRounds({ moves }: WalkedPath): Generator<readonly PickMove[]> {
 }
 
 /**
- * Picks the same transition when a synchronous path is replayed. After earlier changes its index
- * may denote another one, so if the number of lies differs, picks the transition with the fewest
- * lies instead.
+ * Picks a recorded transition again when a run of a synchronous model is replayed for shrinking.
+ * Changes to earlier steps may make its index denote another transition, so if the number of lies
+ * differs, picks the one with the fewest lies instead.
  */
 const sameTurn =
   ({ action, faultsAndLies }: Move): PickMove =>

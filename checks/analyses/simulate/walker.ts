@@ -69,8 +69,8 @@ export class PathWalker {
   }
 
   /**
-   * Returns the number of steps in a path's trace. Steps of traitors are excluded: they only
-   * compute what an honest node would send.
+   * Returns the number of steps in a path's trace. Excludes the steps of honest nodes simulated in
+   * place of traitors, which serve only to identify lies.
    */
   lengthOf({ traitors, actions }: Path): number {
     return actions.filter(({ node }) => !traitors.includes(node)).length;

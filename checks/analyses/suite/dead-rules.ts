@@ -62,8 +62,8 @@ export const withRuleSources = (
 };
 
 /**
- * If a model has dead rules, marks its passing scenarios as vacuous; if none passes, fails all of
- * its scenarios.
+ * If a model has rules that fire in no check, marks its passing scenarios as vacuous; if none
+ * passes, fails all of its scenarios.
  */
 export const markVacuous = (
   results: readonly CheckResult[],

@@ -94,7 +94,7 @@ export const runWithMemoryShare = async (
 
 /** Builds an "interrupted" result for a check whose process was killed before it reported. */
 export const interruptedOutcome = async ({ model, options }: SuiteCheck): Promise<CheckOutcome> => {
-  // A negative limit on adversary strategies makes `check` return before it searches.
+  // `maxStrategies: -1` is exceeded at once, so `check` returns a report without searching.
   const unsearched = { ...options, method: "search", maxStrategies: -1 } as const;
   const { report, memory } = await runSuiteCheck({ model, options: unsearched }, undefined);
   return { report: { ...report, stopped: "interrupt" }, memory };

@@ -38,8 +38,8 @@ export interface ScenesFlags extends ParameterFlags, LimitOptions, OutFlags {
 export const runScenes = async (name: string, flags: ScenesFlags): Promise<ExitStatus> => {
   assertForceHasOut(flags);
   const { model } = await loadModel(name);
-  // First check that the model supports the `scenes` command, or the user would get a misleading
-  // error about an unknown parameter.
+  // First check that the model supports indistinguishability proofs (the `scenes` command), or the
+  // user would get a misleading error about an unknown parameter.
   assertScenes(model);
   const parameters = chosenParameters(model, assignmentsOf(flags));
   const destination = destinationOf("scenes", flags);

@@ -50,12 +50,12 @@ const violationIn = (read: JsonFile) => {
 
 const PATH = "replay-path";
 
-/** A counterexample or witness trace that `check --from` can continue. */
+/** A saved trace, to a violation or to a reachability goal, that `check --from` can continue. */
 export interface TraceToContinue extends Pick<
   TraceFile,
   "model" | "scenario" | "bug" | "parameters" | "counterexample"
 > {
-  /** The property that the trace violates; null for a witness. */
+  /** The property that the trace violates; null if it shows that a goal is reachable. */
   readonly violated: string | null;
 }
 

@@ -67,7 +67,7 @@ const VIOLATION_FILES: readonly TraceFile<Written & { readonly pinned: Pinned }>
   PAGE,
 ];
 
-/** Prepares the output folder for a trace without a violation, such as a witness. */
+/** Prepares the output folder for a trace without a violation, such as one that reaches a goal. */
 export const witnessFolder = (folder: string, force: boolean): TraceFolder =>
   traceFolder(folder, namesOf(WITNESS_FILES), "trace.mmd", force);
 export const checkFolder = (folder: string, force: boolean): TraceFolder =>

@@ -21,7 +21,10 @@ import { strategyOf, type Setup } from "./strategy.ts";
 export interface Composition {
   /** One status for each checked property, in the same order. */
   readonly statuses: readonly Status[];
-  /** The work done: the number of examined tuples of receivers' voting states or decisions. */
+  /**
+   * The work done: the number of distinct combinations of the lieutenants' vote tallies or
+   * decisions that were examined.
+   */
   readonly states: number;
   /** The number of initial configurations: each order, with a loyal and a traitorous commander. */
   readonly initial: number;
@@ -40,7 +43,10 @@ export interface Composition {
 interface Status {
   readonly property: CheckedProperty;
   readonly settled: "violated" | "met" | null;
-  /** The minimal number of lies that violates the property or meets the witness; else null. */
+  /**
+   * The minimal number of Byzantine lies needed to violate the property or, for a reachability
+   * goal, to satisfy it; null if no run does.
+   */
   readonly lies: number | null;
 }
 
@@ -52,7 +58,7 @@ interface MinimalViolation {
   readonly strategy: Strategy;
 }
 
-/** A combination of final decisions that violates a property or meets a witness. */
+/** A combination of final decisions that violates a property or satisfies a reachability goal. */
 interface SettlingOutcome {
   readonly property: CheckedProperty;
   readonly part: Part;

@@ -42,8 +42,8 @@ export interface Tally {
   readonly lies: number;
   readonly before: Tally | null;
   /**
-   * The order that the last relay gave each receiver, in their sequence before it; -1 for its
-   * sender.
+   * The order (such as attack) that each receiver got from the last relay, indexed like
+   * `before.receiverStates`; -1 for the relaying node.
    */
   readonly said: readonly number[];
 }
@@ -250,7 +250,8 @@ class BestTallies {
   }
 
   /**
-   * Adds the orders that one relay yields to a vote tally, in every assignment to the receivers.
+   * Extends a vote tally by the result of one recursive call of OM(m), trying every assignment of
+   * its decisions to the receivers.
    */
   add(before: Tally, { outcome, lies }: ReachableOutcome): void {
     const { receiverStates } = before;

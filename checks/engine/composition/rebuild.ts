@@ -67,8 +67,9 @@ interface RelayTurn {
 }
 
 /**
- * Maps nodes to the anonymous receivers of an OM(m) solution, so that each ends with its target
- * decision. Returns the order that each receives from the commander, and the relays.
+ * The OM(m) solver treats receivers as interchangeable; this assigns concrete nodes to them, so
+ * that each ends with its decision in `target`. Returns the order that each receives from the
+ * commander, and the orders that lieutenants relay.
  */
 const assigned = (
   outcomes: Outcomes,
@@ -93,8 +94,8 @@ const assigned = (
 };
 
 /**
- * Tracks each receiver through the vote tallies, which are re-sorted after every relay. Receivers
- * are numbered by their position in the first tally.
+ * Replays the relay steps of OM(m) and tracks each receiver's position in the list of vote counts,
+ * which is re-sorted after every step. Receivers are numbered by their initial position.
  */
 const replay = (
   outcomes: Outcomes,

@@ -10,7 +10,10 @@ import type { Instance, Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
 import { callRecursion, placeOf, type Roles } from "./recursion.ts";
 
-/** The commander's initial states and the observable node states, for each order it can give. */
+/**
+ * For each order, such as "attack": the commander's initial state, and the node states that
+ * represent that order when properties are evaluated.
+ */
 export interface Starts {
   /** The commander's initial state and sends for each order; null if it never has that order. */
   readonly outcomes: readonly (Outcome<object> | null)[];

@@ -22,7 +22,9 @@ export const strategiesOf = ({ nodes, traitors, relays, orders }: Size): number 
   return orders * count("loyal", traitors) + count("traitor", traitors - 1);
 };
 
-/** Counts the messages from traitors to loyal nodes in an instance and its sub-instances. */
+/**
+ * Counts the messages from traitors to loyal nodes in OM(`relays`), including its recursive calls.
+ */
 export const slotsOf = (
   commander: "loyal" | "traitor",
   loyal: number,

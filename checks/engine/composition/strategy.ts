@@ -1,5 +1,6 @@
 /**
- * Converts decisions that compositional checking found reachable into replayable traitor messages.
+ * Builds a replayable counterexample for compositional checking: the traitor messages that lead the
+ * loyal nodes to given decisions.
  */
 import type { Said, Strategy } from "../../semantics/adversary/strategy.ts";
 import { InvalidModel } from "../../base/errors.ts";

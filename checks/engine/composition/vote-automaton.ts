@@ -17,7 +17,7 @@ export class VoteAutomaton {
   readonly first: readonly number[];
   /** Transition table: the next state by state and received order. Empty for final states. */
   readonly next: (readonly number[])[] = [];
-  /** The winning order in each final state of the automaton; -1 in all other states. */
+  /** The decision (such as attack) in each final state of the automaton; -1 in all other states. */
   readonly outcome: number[] = [];
 
   readonly #voting: Voting;
@@ -71,7 +71,7 @@ export class VoteAutomaton {
 export const numbers = (count: number): readonly number[] =>
   Array.from({ length: count }, (_, index) => index);
 
-/** Lists all multisets of `length` order indices, as sorted tuples. */
+/** Lists all multisets of `length` integers below `orders`, as sorted tuples. */
 export const multisets = (length: number, orders: number): readonly (readonly number[])[] =>
   length === 0
     ? [[]]

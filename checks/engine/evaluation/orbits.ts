@@ -58,13 +58,14 @@ export const observedIn = (
 };
 
 /**
- * @param targets for each node permutation, the observation function of the state component that
- * `column` maps to.
+ * @param targets for each node permutation, the function that gives the value which predicates read
+ * from the state component that `column` is moved to.
  */
 const orbitsOf = (symmetry: Symmetry, column: number, targets: readonly Projection[]) => {
   const numbers = new ListInterner();
   /**
-   * For each orbit of observed values, the id of the value observed under each node permutation.
+   * The interned lists. Each has, for every node permutation, the id of the value that predicates
+   * read in the permuted state.
    */
   const lists: (readonly number[])[] = [];
   const projection = new Projection(column, (_, id) => {

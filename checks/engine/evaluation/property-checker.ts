@@ -23,7 +23,7 @@ export class PropertyChecker {
   }
 
   /**
-   * Whether a state violates the property or, for a witness, meets it.
+   * Whether a state violates the property or, for a reachability property, satisfies it.
    * @param isOutside whether the state is outside the scenario's bounds.
    * @param isQuiescent whether only faults could still change the state.
    */

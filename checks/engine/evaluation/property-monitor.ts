@@ -15,20 +15,23 @@ import type { Predicate } from "./projections.ts";
 import { StepView } from "./step-view.ts";
 import { MAX_PREDICATES, View } from "./view.ts";
 
-/** The first state in which a property was violated or a witness was met. */
+/** The first state that violates a property or reaches a `sometimes` goal. */
 export interface Settlement {
   readonly row: number;
   /** For an action property, the target state of the violating transition; otherwise null. */
   readonly after: readonly number[] | null;
 }
 
-/** Properties that share an observation function, with bit masks of those still undecided. */
+/**
+ * Properties that read the same projection of the state, with bit masks of those that have no
+ * verdict yet.
+ */
 interface Group {
   readonly view: View;
   readonly properties: readonly CheckedProperty[];
   /** Bit mask of the invariants, which a state violates if the predicate is false. */
   violable: number;
-  /** Bit mask of the witnesses (`sometimes`), which a state meets if the predicate is true. */
+  /** Bit mask of the reachability goals (`sometimes`), reached when the predicate is true. */
   meetable: number;
   /** Bit mask of the properties of quiescent states, which only faults can still change. */
   quiescent: number;
@@ -36,7 +39,10 @@ interface Group {
   deadlock: number;
 }
 
-/** Action properties that share an observation function, with a bit mask of the undecided ones. */
+/**
+ * Action properties that read the same projection of the state, with a bit mask of those not yet
+ * violated.
+ */
 interface StepGroup {
   readonly view: StepView;
   readonly properties: readonly CheckedProperty[];
@@ -44,7 +50,9 @@ interface StepGroup {
 }
 
 export class PropertyMonitor implements Observer {
-  /** The violated properties and met witnesses, each with the first state that shows it. */
+  /**
+   * The violated properties and reached `sometimes` goals, each with the first state that shows it.
+   */
   readonly settled = new Map<CheckedProperty, Settlement>();
   /** Whether the search found a quiescent state, which only faults can still change. */
   sawQuiescence = false;
@@ -72,7 +80,10 @@ export class PropertyMonitor implements Observer {
     return [...this.settled.keys()].some((property) => property.decides && isViolation(property));
   }
 
-  /** Checks new states. States outside the bounds can violate invariants, but meet no witnesses. */
+  /**
+   * Checks new states. A state outside the scenario's bounds can violate an invariant, but does not
+   * count as reaching a `sometimes` goal.
+   */
   found(store: Store, first: number, outside: readonly number[]): void {
     // phase: judging
     let next = outside.length;
@@ -101,7 +112,7 @@ export class PropertyMonitor implements Observer {
         const row = items[base + words + 1]!;
         if (row < 0) continue;
         if (!group.view.changes(rows, row * words, items, base, layout)) continue;
-        // A state's successors are adjacent in the batch, so what properties see of it is reused.
+        // A state's successors are adjacent in the batch, so project the source state only once.
         if (row !== seenRow) before = group.view.seen(rows, row * words, layout);
         seenRow = row;
         const after = group.view.seen(items, base, layout);
@@ -131,8 +142,8 @@ export class PropertyMonitor implements Observer {
   }
 
   /**
-   * Discards violations and witnesses found by expanding states from index `row` on, when a limit
-   * cuts the search there.
+   * Discards the property results found by expanding states from index `row` on, when a limit cuts
+   * the search there.
    */
   retracted(row: number): void {
     for (const [property, settled] of this.settled)

@@ -42,7 +42,8 @@ export class StateChecker {
   }
 
   /**
-   * Returns the properties that a state or the step into it violates, and the witnesses it meets.
+   * Returns the properties that a state or the step into it violates, and the reachability goals
+   * that it satisfies.
    */
   settled({ before, columns, moves }: RunState): readonly CheckedProperty[] {
     const isOutside = this.isOutside(columns);
@@ -55,7 +56,10 @@ export class StateChecker {
       .map(({ property }) => property);
   }
 
-  /** Returns the first verdict-determining property that a state violates, or null. */
+  /**
+   * Returns the first property that a state violates, among those that count towards the verdict;
+   * null if there is none.
+   */
   violated(columns: readonly number[], status: StateStatus): CheckedProperty | null {
     const first = this.#checkers.find(
       (one) =>
@@ -66,7 +70,10 @@ export class StateChecker {
     return first?.property ?? null;
   }
 
-  /** Returns the first verdict-determining action property that a step violates, or null. */
+  /**
+   * Returns the first action property that a step violates, among those that count towards the
+   * verdict; null if there is none.
+   */
   violatedByStep(before: readonly number[], after: readonly number[]): CheckedProperty | null {
     const first = this.#checkers.find(
       (one) => one.property.decides && isViolation(one.property) && one.byStep(before, after),

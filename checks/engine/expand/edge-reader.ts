@@ -58,8 +58,8 @@ export class EdgeReader {
 
   /**
    * Returns the outgoing edges of a state, valid until the next call.
-   * @param endOf returns the exclusive end of the range that may be read ahead from a state; at
-   * most the state's own index if it has no edges.
+   * @param endOf given a state index, returns the index (exclusive) up to which edges may be
+   * computed in the same batch; at most the given index if that state has no edges.
    */
   of(row: number, endOf: (row: number) => number): Edges {
     if (row < this.#first || row >= this.#last) {

@@ -18,7 +18,7 @@ const ROWS_APART = 1 << 12;
 /** The scenario's state constraint. `outside` lists the states that violate it, ascending. */
 export interface RowBounds {
   readonly outside: readonly number[];
-  /** Updates `outside` for the new states, from `first` to the end of the store. */
+  /** Adds to `outside` the new states (from index `first` on) that violate the state constraint. */
   found(store: Store, first: number): void;
 }
 

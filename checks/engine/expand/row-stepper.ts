@@ -264,7 +264,8 @@ export class RowStepper {
   #overflows(column: number): boolean {
     const { symmetry } = this.#tables;
     const { layout } = this.#store;
-    // Symmetry reduction also interns a new id's permuted images, so any bit field can overflow.
+    // Symmetry reduction also assigns ids to all node permutations of a new value, so any bit field
+    // of the packed state can overflow.
     const overflows =
       symmetry !== null && symmetry.close(column)
         ? this.#columns.overflow(layout)

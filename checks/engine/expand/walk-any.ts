@@ -29,8 +29,9 @@ export class WalkAny implements Walk {
   }
 
   /**
-   * Generates a state's successors from its memoised transition lists. Returns the number of lists
-   * begun if it had to stop, or the number of lists plus one if it finished.
+   * Generates a state's successors from the memoised transitions of each state component. Returns
+   * the number of transition lists begun if it was interrupted, or their total plus one if it
+   * finished.
    */
   #row(row: number): number {
     const { lists: memo, store, batch, counts, stepper, pace } = this.#sources;
@@ -94,7 +95,7 @@ export class WalkAny implements Walk {
     const { items, filter } = batch;
     const hash = hashRow(items, to, words);
     const at = (hash >>> (32 - FILTER_BITS)) * words;
-    // Duplicate states need their hash too: they stay buffered when duplicate filtering is off.
+    // Store the hash even for a recently seen state: unless `isFiltering`, it stays in the batch.
     items[to + words] = hash;
     let w = 0;
     while (w < words && filter[at + w] === items[to + w]) w++;

@@ -12,7 +12,10 @@ import { sweep, type IsOver } from "./sweeps.ts";
 import type { FoundStates } from "../search/found.ts";
 
 const REACHES_GOAL = 1;
-/** Marks a state that may reach the goal beyond the scenario's bounds or a limit. */
+/**
+ * Marks a state that might reach the goal through states left unexplored because of the scenario's
+ * bounds or a limit.
+ */
 const TRUNCATED = 2;
 
 export const checkAlwaysPossible = async (
@@ -58,7 +61,8 @@ export const checkAlwaysPossible = async (
       marks[row] = TRUNCATED;
       if (firstBlocked < 0) firstBlocked = row;
     }
-  // Propagate even if no state is marked truncated: a search limit leaves edges to unstored states.
+  // Propagate even if no state is marked `TRUNCATED` yet: a search that stopped at a limit leaves
+  // edges to states that it never stored.
   await propagateBackwards(TRUNCATED);
   const row = marks.indexOf(0);
   if (row < 0)

@@ -49,8 +49,8 @@ const DEPENDS_ON = {
 } as const;
 
 /**
- * Whether the trace that the search continues has left the liveness obligation pending; undefined
- * if the search began in the initial states.
+ * When a search starts at the end of a trace: whether that trace triggered the liveness property
+ * and has not met its goal since. Undefined if the search began in the initial states.
  */
 const isPendingAfterTrace = (
   { continuesTrace, found, tables }: Search,
@@ -76,7 +76,8 @@ const checkFairRuns = async (
 ): Promise<LivenessResult> => {
   const { found, tables } = search;
   const marks = new LivenessMarks(found, tables, property, isPendingAfterTrace(search, property));
-  // An `eventually` is always triggered, unless the trace that the search continues met its goal.
+  // <>P is trivially satisfied here: it needs no trigger, so P already held in the trace at whose
+  // end the search started.
   if (!marks.isEverTriggered)
     return { status: property.definition.kind === "eventually" ? "holds" : "never-due" };
   await marks.trimAcyclic(isOver);
@@ -84,8 +85,8 @@ const checkFairRuns = async (
     return { status: "holds" };
   await marks.propagateObligations(isOver);
   const hasPending = (mark: number): boolean => marks.find(mark | Mark.obligated) >= 0;
-  // Fairness is not symmetric, so the symmetry-reduced graph decides only if it has no candidate
-  // counterexample at all.
+  // Symmetry reduction does not preserve fairness, so the reduced graph is conclusive only if it
+  // has no potential counterexample, fair or not.
   if (tables.symmetry !== null)
     return [Mark.reachesCycle, Mark.canStutter, Mark.truncated].some(hasPending)
       ? inconclusive("symmetric", property)
@@ -114,7 +115,8 @@ const checkFairRuns = async (
       status: "undecided",
       reason: truncationReason(found, limited, marks.find(truncation | Mark.obligated)),
     };
-  // A cycle that starves a merged vote-counting action may be fair to each single vote delivery.
+  // The `countsVotes` reduction delivers a quorum of votes in one action. A cycle that is unfair to
+  // that action may still be fair to each single delivery.
   return tables.instance.scenario.countsVotes === true && hasPending(Mark.reachesCycle)
     ? inconclusive("countsVotes", property)
     : { status: "holds" };

@@ -40,7 +40,8 @@ export const livenessCounterexample = (
     lasso === undefined
       ? { trap: explainUnreachableGoal(search, property, interpreter, path) }
       : { loop };
-  // With traitors, a path for `replay --path` includes the steps of their loyal shadow copies.
+  // `replay --path` runs a correct copy of each traitor, to tell lies from truthful messages, so
+  // the path must include the steps of those copies.
   const replayPath = instance.traitors === 0 ? path : withShadows(tables, path);
   const shown = withoutShadows(tables, replayPath ?? path);
   return {

@@ -15,7 +15,9 @@ import { ROWS_APART, type IsOver } from "./sweeps.ts";
 /** SCCs that contain a weakly fair cycle, each as an ascending list of state indices. */
 export interface FairComponents {
   readonly fair: readonly (readonly number[])[];
-  /** SCCs that are fair only because an exhausted action limit disables an action. */
+  /**
+   * SCCs that are fair only because an action is disabled by the bound on how often it may occur.
+   */
   readonly limited: readonly (readonly number[])[];
 }
 

@@ -14,7 +14,10 @@ import type { LimitBlockedActions } from "./limit-blocked.ts";
 /** The maximum number of SCC entry states that are tried in search of a short cycle. */
 const MAX_STARTS = 16;
 
-/** The possible ends of a lasso: stuttering states and fair SCCs with a pending obligation. */
+/**
+ * The possible ends of a lasso: stuttering states and fair SCCs in which a liveness property's goal
+ * is required but never holds.
+ */
 interface LassoTargets {
   /** Whether a fair run may stutter forever in a state. */
   readonly canStutter: (row: number) => boolean;
@@ -50,13 +53,14 @@ export const buildLasso = async (
 interface Nearest {
   /** The nearest states at which the lasso's prefix can end, in ascending order. */
   readonly ends: readonly number[];
-  /** The BFS parent of each visited state; -1 for a state that triggers the obligation. */
+  /** The BFS parent of each visited state; -1 for a state where P holds, in P ~> Q. */
   readonly parents: ReadonlyMap<number, number>;
 }
 
 /**
- * Multi-source BFS from the states that trigger the obligation, through states in which the goal is
- * false, to the nearest end states. A path costs the BFS depth of its source plus its own length.
+ * For P ~> Q: multi-source BFS from the P states, through states in which Q is false, to the
+ * nearest states that satisfy `isEnd`. A path costs the BFS depth of its source plus its own
+ * length.
  */
 const nearestEnds = async (
   { found }: Search,

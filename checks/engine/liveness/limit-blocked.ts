@@ -13,13 +13,22 @@ import { NONE } from "../../semantics/network/events.ts";
 
 export class LimitBlockedActions {
   readonly #tables: Tables;
-  /** The budget indices of the limits on fair timers and fair multi-node steps. */
+  /**
+   * The indices of the counters that limit how often timers and multi-node steps may occur, for
+   * those subject to fairness.
+   */
   readonly #pools: ReadonlySet<number>;
-  /** Whether any fair action has used up its budget, memoised by the id of the shared state. */
+  /**
+   * Whether any action subject to fairness has reached its limit on occurrences. Memoised by the id
+   * of the environment: the part of the state that belongs to no node.
+   */
   readonly #isExhausted: boolean[] = [];
   readonly #mayLose: boolean;
 
-  /** @param mayLose whether the runs under consideration may lose the blocked actions' messages. */
+  /**
+   * @param mayLose whether messages may be lost, so that an action that only sends droppable
+   * messages counts as changing nothing.
+   */
   constructor(tables: Tables, mayLose: boolean) {
     this.#tables = tables;
     this.#mayLose = mayLose;
@@ -79,8 +88,9 @@ export class LimitBlockedActions {
   }
 
   /**
-   * Whether a blocked action would change anything but its remaining budget. A result outside the
-   * state schema counts as a change: schemas often allow exactly as many steps as the limit does.
+   * Whether an action that has reached its limit on occurrences would otherwise change the state,
+   * apart from that count. A result outside the state schema counts as a change: schemas often
+   * allow exactly as many steps as the limit does.
    */
   #changes(columns: readonly number[], place: number, entry: ReadEntry): boolean {
     const tables = this.#tables;

@@ -11,11 +11,11 @@ import { sweep, type IsOver } from "./sweeps.ts";
 /** Bit flags for a state in which the liveness goal is false. */
 export const Mark = {
   unmet: 1,
-  /** The state triggers the obligation: for P ~> Q, P holds in it. */
+  /** The liveness property's premise holds in this state: P, for P ~> Q. */
   triggered: 2,
-  /** The obligation is pending: triggered here or earlier on some path, and not met since. */
+  /** For P ~> Q: on some path, P held here or earlier, and Q has not held since. */
   obligated: 4,
-  /** In the worklist: the pending obligation is not yet propagated to the successors. */
+  /** In the worklist: the `obligated` flag is not yet propagated to the state's successors. */
   queued: 8,
   /** A cycle is reachable from this state through states in which the goal is false. */
   reachesCycle: 16,
@@ -34,7 +34,10 @@ export class LivenessMarks {
   /** Whether a self-loop in the state graph may be a real step instead of stuttering. */
   readonly #countsSelfLoops: boolean;
 
-  /** @param isPendingAtStart if the search continues a trace, whether that left an obligation. */
+  /**
+   * @param isPendingAtStart if the search starts at the end of a trace, whether that trace
+   * triggered the liveness property and has not met its goal since.
+   */
   constructor(
     found: FoundStates,
     tables: ConstructorParameters<typeof View>[0],
@@ -128,7 +131,7 @@ export class LivenessMarks {
     );
   }
 
-  /** Propagates pending obligations forward from their triggers, while the goal is false. */
+  /** For P ~> Q, flags as `obligated` every state reachable from a P state while Q stays false. */
   async propagateObligations(isOver: IsOver): Promise<void> {
     const marks = this.#marks;
     for (const row of this.rowsWith(Mark.triggered)) this.mark(row, Mark.obligated | Mark.queued);

@@ -29,7 +29,10 @@ export interface LivenessViolation {
 
 /** A lasso-shaped counterexample to a liveness property: a finite prefix, then a cycle. */
 export interface Lasso {
-  /** The states from the trigger to the cycle. The BFS tree supplies the path to the trigger. */
+  /**
+   * For a violation of P ~> Q, the states from the one where P holds to the cycle. The BFS tree
+   * supplies the path up to the first of them.
+   */
   readonly prefix: readonly number[];
   /** The cycle from the last state of the prefix back to it; empty if the run stutters there. */
   readonly loop: readonly NumberedAction[];
@@ -58,7 +61,7 @@ export const limitedCycleReason = (
   const rules = new Set(
     steps.map(({ action }) => firedBy(search.tables, action)?.name ?? action.kind),
   );
-  // An action limit may disable its action in only some states of the cycle.
+  // Scan all states of the cycle: a limit on how often an action fires may disable it in only some.
   const tags = [...new Set(rows.flatMap((row) => blocked.tags(search.found.columns(row))))];
   return (
     `past ${limitsText(tags)}, a run can repeat ${[...rules].join(", ")} forever. ` +

@@ -65,7 +65,10 @@ export class Coverage implements Observer {
     this.#declined[rule]!++;
   }
 
-  /** Rolls back rules first enabled in state `row` or later, when a limit cuts the search there. */
+  /**
+   * Marks as never enabled the rules that were first enabled at state index `row` or later. Called
+   * when a limit stops the search at that state.
+   */
   retracted(row: number): void {
     this.#first.forEach((first, rule) => {
       if (first >= row) this.#first[rule] = Infinity;
@@ -81,7 +84,10 @@ export class Coverage implements Observer {
     }));
   }
 
-  /** Adds the inner loop's use counts of all complete transition lists to the coverage. */
+  /**
+   * Updates action and rule coverage from the number of states that used each fully built, memoised
+   * list of transitions.
+   */
   add({ words, complete }: ListPool, counts: Int32Array, ruleOf: (step: number) => number): void {
     const countAt = (place: number): number => counts[words[place]!]!;
     for (let start = 0; start < complete; start = words[start + 3]!) {

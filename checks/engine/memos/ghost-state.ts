@@ -26,7 +26,10 @@ const KEPT_VALUES = 2 ** 12;
 
 /** Interns history values; id 0 is the initial value, and the only one if nothing is recorded. */
 export class History {
-  /** Called after each new memo entry, with the old history id, the step and the new history id. */
+  /**
+   * Called when an update of the history variable is first memoised, with the id of the old value,
+   * the step, and the id of the new value.
+   */
   onInput: ((history: number, step: number | JointEffect, next: number) => void) | null = null;
   readonly #instance: Instance;
   readonly #steps: StepMemo;

@@ -38,7 +38,8 @@ export class Lies {
       if (step === NONE) return [];
       const [after, sends] = [steps.after(step), steps.sends(step)];
       const isRecorded = history.records(step);
-      // A message without effect still gives its receiver a step in which to crash.
+      // Keep a message without effect if it updates the history variable, or if the receiver can
+      // crash while handling it.
       const matters = isRecorded || node.faults.crashMidStep >= 0;
       if (after === local && sends.length === 0 && !matters) return [];
       // With partitions the sender matters: one traitor may be reachable while another is not.

@@ -15,7 +15,8 @@ export interface Observer {
   /** Called for a quiescent state, which only faults can change. */
   quiescent?(store: Store, row: number): void;
   /**
-   * Rolls back all calls from expanding state `row` or later, when a limit cuts the search there.
+   * Tells the observer to undo the callbacks made while expanding state `row` or later, when a
+   * limit stops the search there.
    */
   retracted?(row: number): void;
   /** Whether the search may stop. The current BFS level is finished first. */

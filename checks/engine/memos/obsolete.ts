@@ -30,7 +30,10 @@ interface Declaration {
   readonly node: Node;
   /** The index of the message type among those that the node receives. */
   readonly tag: number;
-  /** Memo by local state and message. `taken`: declared obsolete, but its rule is enabled. */
+  /**
+   * Caches whether a message is obsolete in a local state. `taken` means that the model declares it
+   * obsolete although the rule that handles it is enabled.
+   */
   readonly results: FieldMemo<"matters" | "obsolete" | "taken">;
 }
 
@@ -46,7 +49,10 @@ export class ObsoleteMessages {
   hasDropped = false;
   readonly #sources: Sources;
   readonly #declarations: readonly Declaration[];
-  /** Each node's state changes by multi-node steps, which the memo of single-node steps lacks. */
+  /**
+   * For each node, the changes of its state made by multi-node steps. They are recorded here
+   * because only single-node steps are memoised.
+   */
   readonly #joint: readonly Map<string, Change>[];
 
   constructor(sources: Sources) {

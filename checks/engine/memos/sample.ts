@@ -33,7 +33,10 @@ export class Sample<T> {
   }
 }
 
-/** The number of high-volume calls that are all rerun to detect nondeterminism; then every 16th. */
+/**
+ * To detect nondeterminism, frequently called rules are run twice: for this many calls at first,
+ * and then for every 16th call.
+ */
 const ALL_REPEATED = 2 ** 15;
 const REPEATED_EACH = 2 ** 4;
 

@@ -4,13 +4,15 @@ import { grown } from "../../base/memory/byte-table.ts";
 import type { CellTable } from "./cells.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 
-/** The direct-indexed memos of sends cover only receiver (state, inbox) ids below this bound. */
+/**
+ * The arrays that memoise sends are indexed by the receiver's (state, inbox) id, up to this bound.
+ */
 const DIRECT_CELLS = 2 ** 17;
-/** The maximum total size of the direct-indexed tables, in words. Other sends use a cache. */
+/** The maximum total size of the arrays that memoise sends, in words. Other sends use a cache. */
 const DIRECT_WORDS = 2 ** 25;
 const CACHE_BITS = 18;
 
-/** The empty placeholder for a message that has no direct-indexed table yet. */
+/** The empty placeholder for a message that has no array of memoised sends yet. */
 export const NO_TABLE: Int32Array = new Int32Array(0);
 
 interface Sources {
@@ -24,7 +26,7 @@ export class SendMemo {
   readonly direct: Int32Array[] = [];
   #directWords = 0;
   /**
-   * Direct-mapped cache for sends that the direct-indexed memos do not cover. Each entry holds
+   * Direct-mapped cache for sends that do not fit the per-message memo arrays. Each entry holds
    * message id + 1, then the receiver's (state, inbox) id before and after.
    */
   #cache: Int32Array | null = null;

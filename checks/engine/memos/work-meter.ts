@@ -1,18 +1,22 @@
 /**
- * Enforces limits while one state is expanded, which can take millions of rule calls. Memos charge
- * their work to whoever is running on this thread, so they keep no reference to a search.
+ * Enforces time and memory limits while one state is expanded, which can take millions of rule
+ * calls. Memoised functions report their work to this thread's current meter, so they need no
+ * reference to a search.
  */
 import { Interrupted } from "../../base/errors.ts";
 
-/** The cost of a rule call, where a partial result of a node's synchronous round costs 1. */
+/**
+ * The work units charged for a rule call. Processing one intermediate state of a node within a
+ * synchronous round costs 1.
+ */
 export const RULE_COST = 1 << 6;
-/** The work between two limit checks. */
+/** The number of work units between two checks of the time and memory limits. */
 const WORK_APART = 1 << 13;
 
 export interface WorkMeter {
   /** Whether a limit is reached. */
   readonly isOver: () => boolean;
-  /** The work since the last limit check. */
+  /** The work units charged since the time and memory limits were last checked. */
   work: number;
 }
 

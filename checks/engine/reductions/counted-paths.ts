@@ -15,7 +15,7 @@ import { propertyScope, type CheckedProperty } from "../../model/properties/chec
 import { settles } from "../../model/properties/evaluate.ts";
 
 /**
- * @param path ends where the property is violated or the witness is met.
+ * @param path ends where the property is violated or the reachability goal is satisfied.
  * @param loop for a lasso, the length of its prefix.
  * @throws NotReducible if the trace is spurious when votes are delivered one by one.
  */

@@ -9,14 +9,17 @@ import type { Search } from "../search/search.ts";
 import { needProgress, type Pair, VoteSimulation } from "./vote-simulation.ts";
 import { ExclusiveVotes } from "./exclusive-votes.ts";
 
-/** The verification budget, in rule inputs: this minimum, or 1/16 of the search's transitions. */
+/**
+ * Verifying the `countsVotes` reduction may try this many rule inputs, or 1/16 of the number of
+ * transitions in the search if that is more.
+ */
 const MIN_WORK = 2 ** 17;
 const TRANSITIONS_EACH = 16;
 
 /**
- * Verifies the `countsVotes` reduction, state pairs with the fewest votes first. Returns whether
- * all delivery orders were covered.
- * @param isExhaustive whether to ignore the verification budget.
+ * Verifies the `countsVotes` reduction by comparing each node's states with and without it, in
+ * ascending order of votes received. Returns whether all delivery orders were covered.
+ * @param isExhaustive whether to ignore the work limit.
  * @throws NotReducible if a node's behaviour depends on more than vote counts.
  * @throws Interrupted if `isOver` returns true.
  */
@@ -38,7 +41,10 @@ export const verifyCountedVotes = async (
   const simulations = counting.map(
     (node) => new VoteSimulation(tables, node, properties, exclusive),
   );
-  /** The worklist of (reduced, concrete) state pairs, bucketed by the number of votes received. */
+  /**
+   * The worklist, bucketed by the number of votes received. Each pair holds a node's state with the
+   * vote-counting reduction and without it.
+   */
   const buckets: { readonly at: number; readonly pair: Pair }[][] = [];
   const seen = new Set<string>();
   const add = (at: number, pair: Pair): void => {
@@ -65,8 +71,8 @@ export const verifyCountedVotes = async (
 };
 
 /**
- * If a rule throws on a single vote, only a search without the vote-counting reduction can show
- * that the error is reachable.
+ * A rule may throw when votes are delivered one at a time. Only a search without the vote-counting
+ * reduction can then show whether the error is reachable.
  */
 const successorsOf = (simulation: VoteSimulation, pair: Pair): readonly Pair[] => {
   try {

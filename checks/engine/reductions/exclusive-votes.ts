@@ -1,5 +1,6 @@
 /**
- * Finds pairs of votes that a loyal node never both sends in one run, from its local state graph.
+ * Finds mutually exclusive votes: pairs of which a loyal node sends at most one in any run,
+ * according to its local state graph.
  */
 import type { Tables } from "../states/tables.ts";
 import { withoutVotes } from "../../model/votes.ts";

@@ -8,7 +8,8 @@ import { propertyScope } from "../../model/properties/checked-property.ts";
 import type { CheckingSearch } from "../search/checking-search.ts";
 
 /**
- * @param reportsAbsence whether the report says that a property holds or a witness is unreachable.
+ * @param reportsAbsence whether the report says that a property holds, or that a `sometimes` goal
+ * is unreachable.
  * @throws NotReducible
  */
 export const verifyLossy = (

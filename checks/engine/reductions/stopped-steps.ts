@@ -20,7 +20,9 @@ export const stoppedSteps = (instance: Instance): readonly string[] => {
   );
 };
 
-/** Names the multi-node steps that need all their partners, one of which may be faulty. */
+/**
+ * Names the atomic multi-node steps that a crash, a partition or a Byzantine participant can block.
+ */
 export const stoppableSteps = (instance: Instance): readonly string[] => {
   const { nodes, apart, partitions, traitors } = instance;
   const mayBeDown = ({ startsDown, faults: { crash, crashMidStep, powerLoss } }: Node): boolean =>

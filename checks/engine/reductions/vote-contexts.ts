@@ -1,6 +1,7 @@
 /**
- * Indexes a `countsVotes` search by the local states of one node: the votes that had been sent to
- * the node in each state, and the other events that were tried there.
+ * For the `countsVotes` reduction, which delivers a quorum of votes in one step: records, per local
+ * state of one node, the votes that had been sent to the node and the other events that the search
+ * tried there.
  */
 import type { Tables } from "../states/tables.ts";
 import { RejectionCache } from "../../base/memory/rejection-cache.ts";
@@ -118,7 +119,10 @@ export class VoteContexts {
     };
   }
 
-  /** Asserts that the copies of an obsolete vote that traitors could forward are obsolete too. */
+  /**
+   * Asserts that if the model declares a vote `obsolete` (safe to drop), it declares so for every
+   * copy that a Byzantine node could forward.
+   */
   #expectObsoleteCopies(local: number, vote: number): void {
     const { instance, voteGroups, envelopes } = this.#tables;
     if (instance.traitors === 0 || !voteGroups.isCast(vote)) return;

@@ -22,7 +22,10 @@ export interface Pair {
   readonly counted: number;
   /** The node's concrete local state, after votes were delivered one by one. */
   readonly single: number;
-  /** The delivered votes that are still held or not yet obsolete, as their signers send them. */
+  /**
+   * The delivered votes that the node still stores or that are not obsolete, each as the original
+   * message from its signer rather than a forwarded copy.
+   */
   readonly received: readonly number[];
 }
 
@@ -31,7 +34,10 @@ export interface Pair {
  */
 type Steps = readonly Pick<Counted, "step" | "local">[];
 
-/** The maximum number of reduced steps that may simulate one vote delivery. */
+/**
+ * The maximum number of steps under the `countsVotes` reduction that may simulate the delivery of
+ * one vote.
+ */
 const MAX_STEPS = 6;
 
 /** Whether any property depends on progress: quiescence, deadlock or liveness. */
@@ -66,12 +72,16 @@ export class VoteSimulation {
     this.#needsProgress = needProgress(properties);
   }
 
-  /** Returns the next (reduced, concrete) state pairs. @throws NotReducible if simulation fails. */
+  /**
+   * Returns the successors of a pair of local states: one where a quorum of votes is delivered in
+   * one step, one where votes are delivered singly. @throws NotReducible if the first cannot
+   * simulate the second.
+   */
   successors(pair: Pair): readonly Pair[] {
     const { coalition, counted, single } = pair;
     const all = this.#contexts.sent(coalition, counted);
     this.work += all.length / 16;
-    // Use only inboxes consistent with the delivered votes, to avoid mixing votes of different
+    // Use only inboxes that contain the votes already delivered, to avoid mixing votes of different
     // runs.
     const inboxes = all.filter((sent) => this.#contains(sent, pair));
     if (inboxes.length === 0) return [];
@@ -130,12 +140,12 @@ export class VoteSimulation {
   #afterOther(pair: Pair, inboxes: readonly SentVotes[], event: number): readonly Pair[] {
     const { steps } = this.#tables;
     const first = attempt(() => steps.step(this.#node.index, pair.counted, event));
-    // The search never hit this rule error, so the event is unreachable in this state.
+    // The rule throws, but never did during the search, so the event cannot occur in this state.
     if (first instanceof InvalidModel) return [];
     const step = this.#step(pair, event);
     if (first === NONE && step === NONE) return [];
-    // A step that changes only the vote sets stutters under the vote-counting reduction, yet counts
-    // for fairness.
+    // A step that changes only the stored votes is a stuttering step under the `countsVotes`
+    // reduction, yet counts for fairness.
     const isHidden = (): boolean =>
       this.#needsProgress &&
       steps.after(first) === pair.counted &&
@@ -185,9 +195,9 @@ export class VoteSimulation {
   }
 
   /**
-   * Matches a concrete step with reduced steps, and returns the resulting state pairs; null if
-   * there is no match for some inbox.
-   * @param first the reduced steps for the event itself.
+   * Simulates a step of the unreduced model by steps under the `countsVotes` reduction. Returns the
+   * resulting (reduced, unreduced) state pairs; null if that fails for some inbox.
+   * @param first the steps that handle the same event under the reduction.
    */
   #follow(
     pair: Pair,
@@ -219,8 +229,8 @@ export class VoteSimulation {
   }
 
   /**
-   * Yields the step sequence `first` and its extensions by vote-counting steps, in BFS order, as
-   * long as they send at most `sends` messages.
+   * Yields the step sequence `first` and its extensions by steps that deliver a quorum of votes at
+   * once, in BFS order, as long as they send at most `sends` messages.
    */
   *#continuations(pair: Pair, sent: SentVotes, first: Steps, sends: number): Generator<Steps> {
     const { steps } = this.#tables;
@@ -243,7 +253,8 @@ export class VoteSimulation {
   }
 
   /**
-   * Returns the vote-counting steps enabled in a local state by an inbox and by traitors' votes.
+   * Returns the enabled steps that deliver a quorum of votes at once, given a local state, an inbox
+   * and the votes that traitors can cast.
    */
   #counts(pair: Pair, { inbox }: SentVotes, local: number) {
     const { voteGroups, lists } = this.#tables;
@@ -262,7 +273,10 @@ export class VoteSimulation {
       }));
   }
 
-  /** Whether a sequence of reduced steps has the same effect as one concrete step. */
+  /**
+   * Whether a sequence of steps under the `countsVotes` reduction has the same effect as one step
+   * of the unreduced model.
+   */
   #matches(pair: Pair, single: number, some: Steps): boolean {
     const { steps, envelopes, history } = this.#tables;
     const all = some.map(({ step }) => step);
@@ -275,8 +289,8 @@ export class VoteSimulation {
     const after = (before: number, step: number): number =>
       history.records(step) ? history.after(before, step) : before;
     for (let before = 0; before < this.#histories; before++) {
-      // Updating the history variable from a value that never precedes this step may overflow its
-      // schema; tolerate that.
+      // This value of the history variable may never occur before this step in a real run, so
+      // tolerate an update that overflows its schema.
       const [one, other] = [[single], all].map((taken) =>
         attempt(() => taken.reduce(after, before)),
       );
@@ -287,9 +301,9 @@ export class VoteSimulation {
   }
 
   /**
-   * Asserts that if a fair vote-counting step is enabled, the concrete node can accept one of its
-   * votes; otherwise the reduction adds progress. Returns the state pairs after counting steps that
-   * only record the node's own vote.
+   * Asserts that if a fair step that delivers a quorum of votes at once is enabled, the unreduced
+   * node can accept one of those votes; otherwise the reduction could hide a lack of progress.
+   * Returns the (reduced, unreduced) states after such steps that only record the node's own vote.
    */
   #expectProgress(pair: Pair, sent: SentVotes): readonly Pair[] {
     const { envelopes, steps } = this.#tables;

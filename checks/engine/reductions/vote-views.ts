@@ -1,4 +1,4 @@
-/** Compares the local states of a node while ignoring the votes that they hold. */
+/** Compares a node's local states, ignoring the fields that record received votes. */
 import {
   type Context,
   equal,
@@ -29,8 +29,8 @@ interface Observer {
 
 export class VoteViews {
   /**
-   * Whether several reduced steps may simulate one concrete step: not if a property could see the
-   * history variable between them.
+   * Whether several steps under the vote-counting reduction may simulate one step of the full
+   * model. False if a property could observe the history variable between them.
    */
   readonly allowsSeveral: boolean;
   readonly #tables: Tables;
@@ -72,7 +72,10 @@ export class VoteViews {
     );
   }
 
-  /** Whether the reduced state equals the concrete state with other nodes' votes removed. */
+  /**
+   * Whether a local state under the vote-counting reduction (`counted`) equals one of the full
+   * model (`single`), either as it is or with other nodes' votes removed.
+   */
   keepsOwn(counted: number, single: number): boolean {
     const stateOf = (local: number): object => this.#tables.steps.state(this.#node.index, local);
     return counted === single || equal(stateOf(counted), withoutVotes(this.#node, stateOf(single)));

@@ -99,8 +99,9 @@ export class Reader {
   }
 
   /**
-   * Branches on each message that a traitor can forge: sent or not. Skips messages that affect the
-   * receiver on no branch, unless a loyal node would have sent them.
+   * Explores both cases, sent or not, for each message that a traitor can forge. Skips a message
+   * that has no effect in any of the receiver's possible states, unless an honest node would send
+   * it.
    */
   #readMenu(
     node: Node,
@@ -125,8 +126,8 @@ export class Reader {
   }
 
   /**
-   * Branches on one message of a traitor: sent or not. A truthful message is tried even if it has
-   * no effect, because omitting it counts as a lie.
+   * Explores both cases for one message of a traitor: sent or not. A message that an honest node
+   * would send is tried even if it has no effect, because omitting it counts as a lie.
    */
   #offer(
     { envelope, isTrue }: { readonly envelope: number; readonly isTrue: boolean },
@@ -166,8 +167,8 @@ export class Reader {
   }
 
   /**
-   * Merges equal results. Unless lies are counted, messages to traitors matter only through the
-   * signatures that they reveal.
+   * Merges equal outcomes of a node's step. Unless lies are counted, a message to a traitor matters
+   * only for the signatures that the traitor learns from it.
    */
   #merged(traitors: ReadonlySet<number>, drafts: readonly Draft[]): readonly Draft[] {
     const { envelopes, counting, learning } = this.#sources;

@@ -1,10 +1,10 @@
 /** The interfaces of the memo tables that synchronous rounds depend on. */
 
-/** The step memo: results of rules, by intern id. */
+/** Memoises the results of rules, keyed by the ids of node, local state and event. */
 export interface Steps {
   /** Returns the id of the step that an event causes, or `NONE` if no rule is enabled. */
   step(node: number, local: number, event: number): number;
-  /** Like `step`, but does not memoise disabled results: the caller caches those. */
+  /** Like `step`, but does not memoise that no rule is enabled: the caller caches that. */
   stepUncached(node: number, local: number, event: number): number;
   /** The local state that a step leads to. */
   after(step: number): number;

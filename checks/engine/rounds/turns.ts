@@ -17,7 +17,8 @@ export interface TurnOutcome {
   /** The id of the node's state and inbox after its step in the synchronous round. */
   readonly next: number;
   /**
-   * The messages sent, plus the token that lets the next node take its step, unless the run ends.
+   * The messages sent and, unless the run ends, the scheduling token: a special message that lets
+   * the next node take its step in the synchronous round.
    */
   readonly sends: readonly number[];
   /** The ids of the rule firings in this node's step of the synchronous round, in order. */

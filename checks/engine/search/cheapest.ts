@@ -179,8 +179,8 @@ export const firstByCost = async <T>(
 };
 
 /**
- * Whether an inbox has grown too large for the uniform-cost search. A traitor's truthful messages
- * cost nothing, so they can accumulate without bound.
+ * Whether an inbox has grown too large for the search that minimises lies. Messages in which a
+ * traitor does not lie add no cost, so they can accumulate without bound.
  */
 const isFlooded = ({ instance, cells }: Tables, columns: readonly number[]): boolean =>
   !instance.inRounds &&

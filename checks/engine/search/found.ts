@@ -54,7 +54,7 @@ export class FoundStates {
     return levelOf(this.levels, row);
   }
 
-  /** Returns the BFS level at which a property was violated or a witness was met. */
+  /** Returns the BFS level at which a property was violated or a `sometimes` goal was reached. */
   depthOf({ row, after }: Settlement): number {
     return this.levelOf(row) + (after === null ? 0 : 1);
   }

@@ -230,7 +230,8 @@ export class Search {
   }
 
   /**
-   * Applies the depth limit: states below `to` are expanded and checked, but no more are stored.
+   * Applies the depth limit: states with an index below `to` are expanded and checked, but no new
+   * states are stored.
    */
   #closeFrontier(to: number): void {
     this.#expander.limit = to;

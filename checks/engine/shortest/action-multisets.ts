@@ -29,7 +29,7 @@ export class ActionMultisets {
   readonly empty: ActionMultiset = { number: 0, faults: 0, nodes: 0, values: 0 };
   readonly #tables: Tables;
   readonly #members = new Map<string, Member>();
-  /** A cache keyed by action identity, since many paths share the action object of an edge. */
+  /** A cache keyed by object identity: all paths through a transition share its `Action` object. */
   readonly #ofActions = new Map<Action, Member>();
   readonly #contents: (readonly Member[])[] = [[]];
   readonly #known = new Map<string, ActionMultiset>();

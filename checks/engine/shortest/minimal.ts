@@ -12,9 +12,10 @@ import { MAX_COMPARED, shortestGraph, type IsOver } from "./shortest-graph.ts";
 import { unfolded } from "./unfolded.ts";
 
 /**
- * Yields the paths that violate the property (or meet the witness), by length and then cost. Among
- * paths with the same actions and last state, only the cheapest is yielded. Yields nothing if the
- * search has over `MAX_COMPARED` transitions, or continues a trace under symmetry reduction.
+ * Yields the paths that violate the property (or satisfy a `sometimes` property), shortest first,
+ * then by fewest faults, nodes, distinct values and context switches. Among paths with the same
+ * actions and last state, only the first is yielded. Yields nothing if the search has over
+ * `MAX_COMPARED` transitions, or continues a trace under symmetry reduction.
  * @param depth the last BFS level to consider.
  * @throws Interrupted if `isOver` returns true.
  */

@@ -28,8 +28,8 @@ const PATHS_BETWEEN_PAUSES = 64;
 const MAX_KEPT = 50_000;
 
 /**
- * Yields the paths that violate the property (or meet the witness): up to two lists per BFS level,
- * each sorted by cost.
+ * Yields the paths that violate the property (or reach its `sometimes` goal): up to two lists per
+ * BFS level, each sorted by cost.
  * @throws Interrupted if `isOver` returns true.
  */
 export async function* settlingPaths(

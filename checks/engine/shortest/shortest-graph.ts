@@ -1,7 +1,7 @@
 /**
- * The DAG of all shortest paths that violate a property or meet a witness. It is built backwards
- * from the last BFS level: a state belongs to it if it is such a target, or has a transition to a
- * member on the next level.
+ * The DAG of all shortest paths to a target: a state that violates a property or satisfies a
+ * reachability goal. It is built backwards from the last BFS level: a state belongs to it if it is
+ * a target, or has a transition to a member on the next level.
  */
 import { Interrupted } from "../../base/errors.ts";
 import type { Action } from "../../semantics/actions.ts";
@@ -28,7 +28,10 @@ export interface Edge {
 }
 
 export interface ShortestGraph {
-  /** The states and their edges, by BFS level. Violating or witness states have no edges. */
+  /**
+   * The states and their edges, by BFS level. Target states (those that violate the property or
+   * satisfy the reachability goal) have no edges.
+   */
   readonly levels: readonly ReadonlyMap<number, readonly Edge[]>[];
 }
 

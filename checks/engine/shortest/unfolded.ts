@@ -15,7 +15,10 @@ import {
   type ShortestGraph,
 } from "./shortest-graph.ts";
 
-/** The maximum number of transitions to unfold; each costs far more than one in the search. */
+/**
+ * The maximum number of transitions when expanding symmetry orbits into concrete states; each costs
+ * far more than one in the search.
+ */
 const MAX_UNFOLDED = 100_000;
 
 /** A concrete state on a shortest path. */

@@ -37,7 +37,8 @@ const actionsIn = (tables: Tables, columns: readonly number[]): readonly Move[] 
     number,
     columns: after,
     lies: action.said === "lie" ? 1 : 0,
-    // A discarded message of a traitor costs no event: it reaches no rule, and traces omit it.
+    // A discarded Byzantine message does not count towards trace length: it fires no rule, and
+    // traces omit it.
     events: traitors.has(action.node) || isUnread(action) ? 0 : 1,
   }));
 };

@@ -18,8 +18,8 @@ export const replayerOf = (
   properties: readonly CheckedProperty[],
 ): Replayer<Path> => {
   const { instance, envelopes, turns } = tables;
-  // With traitors or synchronous rounds, `replay --path` numbers actions as the search that
-  // minimises lies does.
+  // With traitors or synchronous rounds, the action indices of `replay --path` are valid only if
+  // they come from the search that counts Byzantine lies.
   const hasNumbers =
     withoutIn(instance).without === undefined &&
     (turns.counting || (!instance.inRounds && instance.traitors === 0));

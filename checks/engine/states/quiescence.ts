@@ -21,7 +21,10 @@ export const isQuiescent = (
   );
 };
 
-/** Whether a state is quiescent only because lost messages stay in flight, masking a resend. */
+/**
+ * Whether a state only seems quiescent: a node can resend a message, but that changes nothing,
+ * because a lossy network is modelled by leaving lost messages in flight.
+ */
 export const isRetransmitting = (tables: Tables, from: readonly number[]): boolean =>
   tables.envelopes.isLossy &&
   retransmits(

@@ -21,7 +21,10 @@ import { movesIn, type Move } from "./moves.ts";
 const MAX_BEFORE_MESSAGE = 500;
 const MAX_BEFORE_OTHERS = 50;
 
-/** A path prefix interleaved with steps of the traitors' loyal copies, and the state after it. */
+/**
+ * A path prefix interleaved with steps of the loyal nodes simulated in place of traitors, and the
+ * state after it.
+ */
 interface Prefix {
   readonly path: Path;
   readonly columns: readonly number[];
@@ -68,15 +71,16 @@ class Shadows {
   }
 
   /**
-   * Beam search for steps of the traitors' loyal copies that fit a path; null if none are found.
+   * Interleaves a path with steps of the loyal nodes simulated in place of traitors, by beam
+   * search; null if no interleaving is found.
    */
   along(path: Path): Path | null {
     let beam = this.#startsLike(path);
     for (const action of withoutShadows(this.#tables, path).actions) {
       const most = action.said === undefined ? MAX_BEFORE_OTHERS : MAX_BEFORE_MESSAGE;
       const closure = this.#closureOf(beam, most);
-      // If exploring the traitors' loyal copies hit its limit, keep only the paths that lead to a
-      // truthful message: the copies' other steps can still be taken later.
+      // If exploring the loyal nodes simulated in place of traitors hit its limit, keep their new
+      // steps only if they lead to a truthful message: the rest can still be taken later.
       const isKept = (prefix: Prefix, { said }: Action): boolean =>
         closure.length < most || said === "truth" || beam.includes(prefix);
       const next = closure.flatMap((prefix) =>
@@ -100,7 +104,8 @@ class Shadows {
   }
 
   /**
-   * Extends paths by steps of the traitors' loyal copies, in BFS order, up to about `most` paths.
+   * Extends paths by steps of the loyal nodes simulated in place of traitors, in BFS order, up to
+   * about `most` paths.
    */
   #closureOf(beam: readonly Prefix[], most: number): readonly Prefix[] {
     const closure = [...beam];
@@ -118,7 +123,10 @@ class Shadows {
     return closure;
   }
 
-  /** Returns the matching transition and, for a lie, all truthful messages with the same effect. */
+  /**
+   * Returns the transition for `action` and, if it delivers a traitor's lie, the deliveries of
+   * truthful messages with the same effect.
+   */
   #movesLike(prefix: Prefix, action: Action): readonly Move[] {
     const moves = this.#movesAfter(prefix);
     const same = moves.find((move) => isSameAction(move.action, action));
@@ -136,8 +144,8 @@ class Shadows {
     const key = columns.join();
     const known = this.#moves.get(key);
     if (known !== undefined) return known;
-    // A traitor's loyal copy can reach states that no real node does; a rule may validly throw
-    // there.
+    // A loyal node simulated in a traitor's place can reach states that no real node does; a rule
+    // may validly throw there.
     const found = attempt(() => movesIn(this.#tables, columns));
     const moves = found instanceof InvalidModel ? [] : found.map((it) => this.#marked(it, columns));
     this.#moves.set(key, moves);
@@ -145,8 +153,8 @@ class Shadows {
   }
 
   /**
-   * Marks a delivery as truthful if the traitor's loyal copy sent the message. Needed because the
-   * `countsVotes` reduction labels all votes of traitors as lies.
+   * Marks a delivery as truthful if the loyal node simulated in the traitor's place sent the
+   * message. Needed because the `countsVotes` reduction labels all votes of traitors as lies.
    */
   #marked(move: Move, before: readonly number[]): Move {
     const { kind, node, subject, said } = move.action;

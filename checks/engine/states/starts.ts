@@ -24,7 +24,8 @@ export function* startsOf(tables: Tables): Generator<Start> {
   const { cells } = tables;
   const choices = initialOutcomes(tables.instance);
   for (const coalition of tables.coalitions.keys()) {
-    // An `initially` predicate reads all nodes, so it makes the traitors' initial states relevant.
+    // An `initially` predicate can read every node, so enumerate initial states even for traitors
+    // whose state is otherwise ignored.
     const isFree = tables.instance.model.initially === undefined;
     const counts = choices.map(({ length }, node) =>
       isFree && cells[node]!.isStateless(coalition) ? 1 : length,

@@ -22,7 +22,8 @@ export const strategyOf = (
     strategy: { traitors, outcomes, said },
     turns: actions.filter(({ node }) => !traitors.includes(node)).length,
   };
-  // A path from the lie-counting search already includes the traitors' initial states.
+  // If the search counted the traitors' deviations from the protocol, its path already includes
+  // their initial states.
   return turns.counting ? found : { ...found, strategy: mostTruthful(instance, found) };
 };
 

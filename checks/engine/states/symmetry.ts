@@ -148,7 +148,10 @@ export class Symmetry {
     );
   }
 
-  /** Finds the lexicographically smallest image of `#given`; false if it is already canonical. */
+  /**
+   * Finds the lexicographically smallest permutation of the state `#given` under the symmetry
+   * group. Returns false if that is the state itself.
+   */
   #findSmallest(): boolean {
     const given = this.#given;
     const smallest = this.#smallest;
@@ -196,7 +199,7 @@ export class Symmetry {
     const count = all.length;
     this.#elements.forEach(({ permutation }, first) => {
       const [place, image] = [permutation[column] ?? column, all[first]!];
-      // Several permutations may yield the same image, whose entry needs filling only once.
+      // Several permutations may map the value to the same id, whose table row is filled only once.
       if (this.#hasImages(place, image)) return;
       const end = (image + 1) * count;
       if (end > this.#ids[place]!.length) this.#ids[place] = grown(this.#ids[place]!, end, UNKNOWN);

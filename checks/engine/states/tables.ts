@@ -34,7 +34,7 @@ export interface Tables {
   readonly history: History;
   readonly lists: TransitionMemo;
   readonly sending: SendMemo;
-  /** Every set of nodes that can be the traitors; a coalition is an index into this list. */
+  /** Every possible set of Byzantine nodes. States refer to one by its index in this list. */
   readonly coalitions: readonly ReadonlySet<number>[];
   readonly adversary: Adversary;
   readonly effects: MenuEffects;
@@ -78,8 +78,8 @@ export const tablesOf = (
 };
 
 /**
- * Returns the tables for the second search, which minimises lies. They share the step memo, but
- * give each traitor a local state: that of a loyal node in its place.
+ * Returns the tables for the search that minimises a counterexample's lies. They share the memo of
+ * rule results with `tables`, but track the state that each traitor would have if it were loyal.
  */
 export const countingTables = (tables: Tables): Tables => {
   const counting = tablesOver(tables, tables.history.isKept, true);

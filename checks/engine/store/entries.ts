@@ -39,7 +39,7 @@ export const entryLength = (flags: number): number =>
 export interface ReadEntry {
   /** The offset of this encoded transition in the array that holds all memoised transitions. */
   readonly at: number;
-  /** The change to the id of the acting node's state and inbox: next id minus current id. */
+  /** The id of the acting node's (state, inbox) pair after the transition, minus its id before. */
   readonly delta: number;
   /** The id of the memoised rule step; `NONE` if no rule runs. */
   readonly step: number;

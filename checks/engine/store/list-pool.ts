@@ -27,7 +27,10 @@ export class ListPool {
   /** The number of words in use in the transition cache: in total, and by fully written lists. */
   top = 0;
   complete = 0;
-  /** The number of coverage counters allocated to memoised lists of transitions and to guards. */
+  /**
+   * The number of counters allocated to measure rule coverage, for memoised transition lists and
+   * for guards.
+   */
   counters = 0;
   #completeCounters = 0;
   /** The size in words above which the transition cache must grow or evict (`growOrEvict`). */
@@ -38,7 +41,10 @@ export class ListPool {
   onEvict: () => void = () => {};
   /** For each node, how many (state, inbox) ids the index of memoised transitions has room for. */
   readonly #cells: number[];
-  /** The transition cache's misses since it last grew or evicted, and the state index then. */
+  /**
+   * The transition cache's misses since it last grew or evicted, and the index of the state that
+   * was being expanded at that time.
+   */
   #derived = 0;
   #since = 0;
 

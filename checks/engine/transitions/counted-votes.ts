@@ -23,7 +23,10 @@ interface Sources {
   readonly coalitions: readonly ReadonlySet<number>[];
 }
 
-/** Ids of interned vote lists start here, above all local state ids. */
+/**
+ * Vote lists are interned with ids from this number up, so that they never collide with the ids of
+ * local states.
+ */
 const FIRST_GROUP = 2 ** 30;
 
 /** A step that counts several votes, and the resulting local state without other nodes' votes. */

@@ -1,7 +1,7 @@
 /**
- * Memoises the messages that traitors can forge for each node. These depend on the signatures that
- * traitors have learnt, but most signatures make no difference to a given node. So each (state,
- * inbox) pair of a node has only a few lists of forged messages, besides its regular transitions.
+ * Memoises the messages that Byzantine nodes can forge for each receiver. These depend on the
+ * signatures collected so far, but most signatures make no difference to a given receiver. So each
+ * (state, inbox) pair needs only a few lists of forged deliveries, besides its regular transitions.
  */
 import type { Menu } from "../../semantics/adversary/menus.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
@@ -13,7 +13,9 @@ import type { ListSources } from "./list-sources.ts";
 /** The messages that traitors can forge for a node in one local state. */
 export interface Forgeries {
   readonly lies: readonly Lie[];
-  /** The vote-counting steps for values that only traitors vote for. */
+  /**
+   * Steps in which the node counts several votes at once, for values that only traitors vote for.
+   */
   readonly voteSteps: readonly VoteSteps[];
 }
 
@@ -29,7 +31,7 @@ interface NodeMemos {
    */
   readonly coalitions: PairMap;
   readonly menus: (readonly Menu[])[];
-  /** Memo: (local state, list of forgeable messages) -> the set of those that affect the node. */
+  /** Memo: (local state, list of forgeable messages) -> those messages that affect the node. */
   readonly parts: PairMap;
   /** Memo: (local state, shared state with learnt signatures) -> forged messages with an effect. */
   readonly all: PairMap;
@@ -131,7 +133,8 @@ export class ForgeryTable {
       .map(({ envelope }) => envelope)
       .filter((one) => isObsolete?.(local, one) !== true);
     const part = this.#intern({
-      // Traitors do not lie to each other, so a traitor's loyal copy receives no forged messages.
+      // Traitors do not lie to each other, so the honest node that is simulated in a traitor's
+      // place receives no forged messages.
       lies: table.isLoyal(cell) ? lies.among(said, node, local) : [],
       voteSteps: votes.among(said, node, cell),
     });

@@ -28,12 +28,12 @@ export interface ListSources extends WriterSources {
   readonly obsolete: ObsoleteMessages;
 }
 
-/** A candidate action of a node: its rule step, and the resulting inbox. */
+/** A candidate action of a node: the memoised rule call that it runs, and the resulting inbox. */
 export interface Offer {
-  /** The id of the memoised rule step; `NONE` for a message discarded at the head of a queue. */
+  /** The id of the memoised rule call; `NONE` for a message discarded at the head of a queue. */
   readonly step: number;
   readonly action: number;
-  /** The local state after the action, if it differs from the rule's result. */
+  /** Overrides the next local state that the rule returned, e.g. to omit other nodes' votes. */
   readonly local?: number;
   /** The intern id of the acting node's inbox after the action. */
   readonly inbox: number;

@@ -24,7 +24,10 @@ export interface Entry {
   readonly next: number;
   /** The id of the memoised rule step; `NONE` if no rule runs. */
   readonly step: number;
-  /** The id of the action's guard on budgets, links and crashes; -1 if there is none. */
+  /**
+   * The id of the action's precondition: budget remaining, links connected, nodes up; -1 if it has
+   * none.
+   */
   readonly gate: number;
   readonly sends: readonly number[];
 }

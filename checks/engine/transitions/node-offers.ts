@@ -45,14 +45,17 @@ export class NodeOffers {
     return offers;
   }
 
-  /** Lists the vote-counting actions for the values that have a vote in the node's inbox. */
+  /**
+   * Lists the actions in which a node receives a quorum of votes in one step, for each value with a
+   * vote in its inbox.
+   */
   votes(node: Node, cell: number): readonly Offer[] {
     return this.#votes.offers(node, cell, this.#votes.sentTo(node, cell));
   }
 
   /**
-   * Lists deliveries of forged messages. Skips those that the traitor's loyal copy has really sent,
-   * and votes for values that already have a vote in the inbox.
+   * Lists deliveries of forged messages. Skips those that the traitor has already sent by following
+   * the protocol, and votes for values that already have a vote in the inbox.
    */
   forgeries(node: Node, cell: number, { lies, voteSteps }: Forgeries): readonly Offer[] {
     if (lies.length === 0 && voteSteps.length === 0) return [];
@@ -60,7 +63,8 @@ export class NodeOffers {
     const table = cells[node.index]!;
     const inbox = table.inbox(cell);
     const list = table.envelopesIn(inbox).slice();
-    // Only deliverable messages count as sent: one further back in a queue can still be forged.
+    // Skip a forged message only if an identical real one can be delivered now, not if that one is
+    // further back in its queue.
     const sent = new Set(deliverable(list, envelopes).map((at) => list[at]!));
     const made = lies
       .filter(({ envelope }) => !sent.has(envelope))

@@ -1,10 +1,10 @@
 /**
- * The transition memo: cell (a node's state and inbox) -> list of its actions with their effects.
- * Lists are derived from the step memo; the inner loop reads them millions of times.
- *
- * A state's lists occupy *places*, in the order of actions: one per node; one for the environment,
- * if any action belongs to no node; and one more per node for forged messages, if these depend on
- * the signatures that traitors have learnt.
+ * Memoises transitions: maps a node's state and inbox (a cell) to the list of its actions with
+ * their effects. The lists are built from memoised rule results; the inner loop reads them millions
+ * of times.
+ * A global state has several lists, numbered by `place` in the order of actions: one per node; one
+ * for actions that belong to no node, if any; and one more per node for forged messages, if these
+ * depend on the signatures that traitors have received.
  */
 import type { Node } from "../../model/instance.ts";
 import { actionOf } from "../../semantics/actions.ts";
@@ -27,7 +27,8 @@ export class TransitionMemo {
   readonly #offers: NodeOffers;
   readonly #forgeries: ForgeryTable;
   /**
-   * Whether forged messages depend on learnt signatures, so their deliveries are memoised apart.
+   * Whether the messages that traitors can forge depend on the signatures they have received. If
+   * so, deliveries of forged messages are memoised in separate lists.
    */
   readonly hasForgeryLists: boolean;
   /**
@@ -72,16 +73,20 @@ export class TransitionMemo {
     return this.#forgeries.numberOf(this.#sources.instance.nodes[node]!, cell, environment);
   }
 
-  /** Returns the memo offset of one of the lists in which a state's transitions are memoised. */
+  /**
+   * Returns the offset, in the transition cache, of a global state's transition list number
+   * `place`.
+   */
   listAt(place: number, columns: readonly number[]): number {
     return this.list(place, this.numberAt(place, columns));
   }
 
   /**
-   * Returns the arena offset of a transition list, deriving the list if it is missing.
-   * @param number the list's memo key: the id of a node's state and inbox, of the shared state, or
-   * a `forgeryListNumber`.
-   * @param row the state being expanded, for coverage; omitted outside the search.
+   * Returns the offset of a transition list in the cache, computing the list if it is missing.
+   * @param number the list's cache key: the id of a node's state and inbox, the id of the state
+   * shared by all nodes, or a `forgeryListNumber`.
+   * @param row the index of the state being expanded, for rule coverage; omitted outside the
+   * search.
    */
   list(place: number, number: number, row = Infinity): number {
     this.pool.reserve(place, number + 1);

@@ -46,7 +46,10 @@ interface Frame {
   readonly opening: string;
   /** The expected closing bracket; empty if the frame is not a collection. */
   readonly closing: string;
-  /** List nesting depth of the frame's items; infinite inside a map or a `#_` discard. */
+  /**
+   * List nesting depth of the items in this parser stack frame; infinite inside a map or a `#_`
+   * discard.
+   */
   readonly depth: number;
   readonly items: Plain[];
   /** The map keys parsed so far; each is pushed before its value. */

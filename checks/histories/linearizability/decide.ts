@@ -14,7 +14,7 @@ export interface ResumableSearch {
   readonly reached: number;
 }
 
-/** The partition that has no valid order, and how far into the history its search got. */
+/** The sub-history that cannot be linearized, and how far into it the search got. */
 export interface Refuted extends Pick<ResumableSearch, "reached"> {
   readonly verdict: "no";
   readonly part: number;

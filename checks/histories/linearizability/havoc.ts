@@ -12,7 +12,10 @@ export const withHavoc = (object: AnyObject, kind: ObjectKind): AnyObject =>
 
 const ANY_STATE = { is: "any" };
 
-/** In the unknown state every response is legal, until an operation determines the state. */
+/**
+ * After a `HAVOC` operation the object's state is unknown: every response is legal until an
+ * operation determines the state.
+ */
 const withAnyState = (object: AnyObject): AnyObject => ({
   ...object,
   apply: (state, operation) => {

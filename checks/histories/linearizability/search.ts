@@ -19,9 +19,9 @@ export class OrderSearch implements ResumableSearch {
   readonly #machine: Machine;
   readonly #visited: VisitedConfigurations;
   /**
-   * The DFS stack of configurations. Each holds the position in each chain of operations, the
-   * number linearized from each group of pending operations, the object's state, and the previous
-   * state if the last step linearized a pending operation.
+   * The DFS stack of partial linearizations. Each holds the position in each chain (totally ordered
+   * sequence) of operations, the number linearized from each group of identical pending operations,
+   * the object's state, and the previous state if the last step linearized a pending operation.
    */
   #stack: Int32Array;
   #size = 0;
@@ -156,8 +156,8 @@ export class OrderSearch implements ResumableSearch {
   }
 
   /**
-   * Pushes DFS successors that leave an optional operation out of the linearization, but only once
-   * later operations are waiting for it.
+   * Pushes DFS successors that omit an `optional` operation (one outside the candidate
+   * counterexample), but only once it is the earliest remaining operation to complete.
    */
   #pushSkipped(end: number): void {
     const { chains, ends, optional } = this.#precedence;
@@ -195,8 +195,8 @@ export class OrderSearch implements ResumableSearch {
   }
 
   /**
-   * Pushes a DFS successor: a copy of the current partial linearization, advanced by one operation
-   * from the chain or group at `column`.
+   * Pushes a DFS successor: a copy of the current partial linearization, advanced by one operation.
+   * `column` selects a sequence of completed operations, or a group of identical pending ones.
    */
   #pushStep(column: number, state: number, before: number): void {
     if (state === IMPOSSIBLE) return;

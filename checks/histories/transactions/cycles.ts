@@ -5,7 +5,7 @@ import { type Layers, layersOf, type Move } from "./layers.ts";
 
 /** An automaton over edge kinds that describes a class of dependency cycles. */
 export interface Pattern {
-  /** The edge that every matching cycle must contain; the search starts with it. */
+  /** The kind of edge that every cycle of this pattern must contain; the search starts with it. */
   readonly first: Move;
   readonly others: readonly Move[];
 }
@@ -75,8 +75,8 @@ class CycleSearch {
   }
 
   /**
-   * The vertices where a matching cycle can start: those with an edge of the required first kind
-   * within their SCC.
+   * The vertices where a cycle that matches the pattern can start: those with an outgoing edge,
+   * within their SCC, of the kind that the pattern begins with.
    */
   starts(): readonly number[] {
     const { width } = this.#layers;
@@ -93,7 +93,8 @@ class CycleSearch {
     for (const edge of this.#edgesOf(start))
       if (this.#isFirst(edge)) this.#follow(start, edge, level);
     for (let length = 1; level.length > 0 && length <= limit; length++) {
-      // Edges out of auxiliary vertices have length 0, so their targets join the current BFS level.
+      // Edges out of a vertex that is not a transaction have length 0, so their targets join the
+      // current BFS level.
       for (const vertex of level)
         if (this.#isJunction(vertex))
           for (const edge of this.#edgesOf(vertex)) this.#follow(vertex, edge, level);

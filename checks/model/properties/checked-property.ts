@@ -45,7 +45,10 @@ export const propertyScope = ({ definition }: CheckedProperty): PropertyScope =>
 export const isWitness = ({ definition, outOfReach }: CheckedProperty): boolean =>
   KINDS[definition.kind].isWitness && !outOfReach;
 
-/** Whether a state that decides this property is a violation, rather than a reached goal. */
+/**
+ * Whether the search looks for a violation of this property, rather than for a state that shows its
+ * goal is reachable.
+ */
 export const isViolation = (property: CheckedProperty): boolean => !isWitness(property);
 
 /**

@@ -146,7 +146,7 @@ const products = (
 };
 
 const structs = (fields: readonly Field[], path: string, within: Within): readonly object[] => {
-  // The encoder writes 0 for an absent field, so absence comes first.
+  // Values are listed in the order of their encodings, and an absent field (0) sorts first.
   const factors = fields.map(({ name, shape, optional }) => {
     const values = within(shape, fieldPath(path, name));
     return optional ? [undefined, ...values] : values;

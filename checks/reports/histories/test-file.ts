@@ -1,8 +1,11 @@
-/** Renders conflicting calls of a history as Vitest tests, which fail if the verdict changes. */
+/**
+ * Renders the calls that make a history inconsistent as Vitest tests, which fail if the verdict on
+ * those calls changes.
+ */
 import { comment, literal, quoted } from "../trace/literal.ts";
 import { conflictText, verdictText, type HistoryReport } from "./history-report.ts";
 
-/** @param command the command line that found the conflicts. */
+/** @param command the command line that found the consistency violations. */
 export const historiesTestText = (reports: readonly HistoryReport[], command: string): string =>
   [
     ...comment(`Found by: ${command}`),

@@ -111,10 +111,7 @@ export interface CaseView {
   /** One table row for each loyal node that decides. */
   readonly rows: readonly {
     readonly node: string;
-    /**
-     * The vote that a loyal node takes from each sender to reach its decision; null where it takes
-     * none.
-     */
+    /** Per sender, the value that enters this loyal node's majority vote; null if none does. */
     readonly votes: readonly (string | null)[];
     readonly decides: string;
   }[];
@@ -187,7 +184,10 @@ export interface FamousBugView {
   readonly where: string;
   readonly sentence: string;
   readonly report: { readonly title: string; readonly url: string };
-  /** Why a similar scenario does not have the flaw; null if the bug is a faulty rule. */
+  /**
+   * For a flaw of the protocol itself, why a variant of the protocol or scenario avoids it; null if
+   * the bug is an injected faulty rule.
+   */
   readonly because: string | null;
   /** Parts of the model, each with the bug and without it. */
   readonly changes: readonly (readonly [faulty: PassageView, mended: PassageView])[];

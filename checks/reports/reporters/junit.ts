@@ -76,7 +76,7 @@ const interruptedSuite = (): readonly string[] => [
   "  </testsuite>",
 ];
 
-/** @param more numbers of errors that belong to no check, and of skipped checks. */
+/** @param more extra counts for the totals: errors outside any check, and skipped checks. */
 const countsOf = (
   results: readonly CheckResult[],
   more: { readonly errors?: number; readonly skipped?: number } = {},

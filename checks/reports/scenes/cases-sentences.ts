@@ -26,7 +26,7 @@ export const casesViews = (report: ScenesReport, cases: readonly Case[]): readon
   });
 };
 
-/** Returns all nodes from which a loyal node takes a vote, commanders first. */
+/** Returns all nodes whose values some loyal node counts in its vote, commanders first. */
 const sendersIn = (
   { givers, readers }: ScenesReport,
   cases: readonly Case[],

@@ -1,6 +1,6 @@
 /**
- * Sentences of a `scenes` report, shared by terminal and HTML: the indistinguishability proof that
- * no decision rule works, or the finding that some rule does.
+ * Text of a `scenes` report, shared by terminal and HTML: either a proof, by indistinguishable
+ * runs, that no decision rule achieves Byzantine agreement, or the finding that some rule does.
  */
 import { match } from "ts-pattern";
 import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
@@ -172,8 +172,8 @@ const isOrAre = (nodes: readonly string[], what: string): string =>
   `${nodes.join(" and ")} ${nodes.length === 1 ? "is" : "are"} ${what}`;
 
 /**
- * Returns the impossibility proof sentence by sentence, from the commander's order in the first run
- * to the contradiction in the last.
+ * Returns the sentences that prove Byzantine agreement impossible by a chain of indistinguishable
+ * runs, from the commander's order in the first run to the contradiction in the last.
  */
 export const argumentOf = (
   { givers }: ScenesReport,

@@ -13,8 +13,8 @@ import { aligned, paint, wrapped } from "../text/terminal.ts";
 const MAX_LEVELS = 8;
 const MAX_FIELDS = 3;
 /**
- * The hint on state explosion blames a type of message or other event if it has over this many
- * times as many distinct values as any state field.
+ * A type of message or other event is reported as the cause of state explosion if it has over this
+ * many times as many distinct values as any state field.
  */
 const WIDE = 10;
 

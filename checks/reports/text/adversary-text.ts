@@ -1,6 +1,6 @@
 /**
- * Describes the Byzantine adversary of a check: traitors, their possible sets (coalitions), their
- * strategies, and the checking method.
+ * Describes the Byzantine adversary of a check: the traitors, which sets of nodes they can be,
+ * their strategies, and the checking method.
  */
 import { TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import type { Adversary, CheckReport } from "../../results/report.ts";

@@ -16,8 +16,8 @@ export interface PossibleMessage {
 }
 
 /**
- * Whether a Byzantine node has sent anything, and whether it has lied, within one group of
- * alternative messages. Kept until the group's last message is processed.
+ * Whether a Byzantine node has sent anything, and whether it has lied, in one slot (its possible
+ * messages with the same type and `position` fields). Kept until all of these are processed.
  */
 interface OpenSlot {
   readonly slot: string;
@@ -34,8 +34,8 @@ export interface LieCount {
 
 export class LieCounter {
   /**
-   * For each group of alternative messages that a Byzantine node can send, the index of its last
-   * message; and the groups from which an honest node would send one.
+   * For each slot (the possible messages with the same type and `position` fields), the index of
+   * its last message; and the slots in which an honest node would send a message.
    */
   readonly #last = new Map<string, number>();
   readonly #expected = new Set<string>();
@@ -70,9 +70,9 @@ export class LieCounter {
   }
 
   /**
-   * Finalises the lie count for each group of alternative messages that has none after index
-   * `place`. Sending nothing where an honest node would have sent a message counts as one event of
-   * the trace.
+   * Finalises the lie count of each slot (the possible messages with the same type and `position`
+   * fields) that has no message after index `place`. Sending nothing in a slot where an honest node
+   * would send counts as one event of the trace.
    */
   closed(lieCount: LieCount, place: number): LieCount {
     const over = lieCount.open.filter(({ slot }) => this.#last.get(slot)! <= place);
@@ -84,8 +84,8 @@ export class LieCounter {
 }
 
 /**
- * Returns a key for the part of a Byzantine node's lie count that is not final yet. Counts with
- * equal keys grow identically on the remaining messages.
+ * Returns a key for the state of a partial count of a Byzantine node's lies, excluding its totals.
+ * From states with equal keys, the remaining messages add the same number of lies.
  */
 export const openKey = ({ open }: LieCount): string =>
   open

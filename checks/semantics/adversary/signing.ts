@@ -133,9 +133,9 @@ class Forger {
       all.set(parts, signable);
       return this.#sign(inner, signable, known);
     });
-    // Only lists of signed values need interning, as different collected signatures often allow the
-    // same forgeries. Any other list of forgeable values is identified by those of its nested
-    // schemas.
+    // Intern only lists that contain signatures: different sets of signatures known to traitors
+    // often let them forge the same values. Any other list is already identified by the lists of
+    // its nested schemas.
     if (!hasSignatures(shape)) return { number: this.#lists++, values };
     const codec = codecOf(shape, everyone);
     const keyOf = (value: object): string => {

@@ -285,8 +285,8 @@ const timeoutPredecessors = (
   if (wait === null) return [];
   const crash = down.get(wait.peer) ?? null;
   return [
-    // The failure detector fires only when no message from the peer is in flight, so losses are
-    // causes.
+    // The failure detector fires only when no message from the peer is in flight, so each loss of
+    // such a message is a cause of the timeout.
     ...(lost.get(node)?.filter(({ from }) => from === wait.peer) ?? []).map(({ step }) => step),
     ...(crash === null ? [] : [crash]),
     ...(wait.detectsPartitions ? links.cutBetween(wait.peer, node) : []),

@@ -29,9 +29,9 @@ export interface Culprits {
    */
   readonly nodes: readonly ObservedValue[];
   /**
-   * The observed values of the nodes whose last steps the violation depends on: it persists if all
-   * other nodes are rolled back to any earlier point of the trace. For example, all votes may be
-   * needed although only one is wrong.
+   * The values that the property reads from the nodes whose final states are needed for the
+   * violation: it persists if all other nodes are rolled back to any earlier point of the trace.
+   * For example, all votes may be needed although only one is wrong.
    */
   readonly needed: readonly ObservedValue[];
 }
@@ -88,8 +88,8 @@ const minimalSubset = (
 };
 
 /**
- * Returns the points of the trace at which the nodes that are not blamed for the violation have
- * distinct states.
+ * Returns one point of the trace for each distinct combination of states of the nodes outside
+ * `kept`, up to `MAX_MOMENTS`.
  */
 const differentMoments = (
   moments: readonly (readonly ObservedValue[])[],

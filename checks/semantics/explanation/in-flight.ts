@@ -25,8 +25,8 @@ export interface Origin {
   /** The step that sent the message; 0 if initially in flight. */
   readonly sent: number;
   /**
-   * The step that put this copy in flight: the duplication for a duplicate, otherwise the sending
-   * step.
+   * The step that put this copy of a message in flight: the step that sent it or, for a duplicate,
+   * the duplication fault.
    */
   readonly since: number;
 }
@@ -40,10 +40,10 @@ export interface Ended extends InFlightMessage, Origin {
 interface Channel {
   readonly from: string;
   readonly message: InFlightMessage;
-  /** The copies in flight, in send order. */
+  /** The copies of this message that are in flight, in send order. */
   copies: readonly Copy[];
   readonly first: number;
-  /** The joint (multi-node) steps that sent a copy. The sender is ambiguous: any participant. */
+  /** The atomic multi-node steps that sent this message. Any of their nodes may be the sender. */
   readonly shared: number[];
 }
 

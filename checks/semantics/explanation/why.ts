@@ -16,7 +16,7 @@ import { finalClocks, lastStepsOf, pastOf } from "./causal-past.ts";
 import { truthsOf, type UnreachableGoal } from "./truths.ts";
 
 export interface Ending {
-  /** All checked properties, and the property that the trace violates or witnesses. */
+  /** All checked properties, and the one that the trace violates or shows to be reachable. */
   readonly properties: readonly CheckedProperty[];
   readonly property: CheckedProperty;
   readonly trace: Pick<Counterexample, "initial" | "sent" | "steps" | "traitors">;

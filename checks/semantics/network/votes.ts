@@ -78,7 +78,10 @@ export class VoteGroups {
   isCast = (envelope: number): boolean =>
     this.#messageOf(envelope).votes !== null && this.direct(envelope) === envelope;
 
-  /** Returns the votes in an inbox as groups of matching votes, each group in counting order. */
+  /**
+   * Groups an inbox's votes that differ only in their voter. Each group is in the order in which
+   * the receiver counts it.
+   */
   sorted(inbox: Inbox, traitors: readonly number[]): readonly (readonly number[])[] {
     const [sent, forwarded] = this.#split(inbox, traitors);
     const groups = new Set([...sent, ...forwarded].map((vote) => this.of(vote)!));
@@ -86,8 +89,9 @@ export class VoteGroups {
   }
 
   /**
-   * Returns the votes that match this vote, in counting order: those of loyal nodes, by sender;
-   * those of traitors, who vote for everything; then those that traitors forward.
+   * Returns the votes that differ from this one only in their voter, in the order in which the
+   * receiver counts them: those of loyal nodes, by sender; those of traitors, who vote for
+   * everything; then those that traitors forward.
    */
   matching(vote: number, inbox: Inbox, traitors: readonly number[]): readonly number[] {
     return this.#inOrder(this.of(vote)!, ...this.#split(inbox, traitors), traitors);
@@ -125,7 +129,7 @@ export class VoteGroups {
     return [sent, forwarded];
   }
 
-  /** Returns those of a list of matching votes that the receiver counts before the vote `last`. */
+  /** Returns the votes that precede `last` in `votes`, each with its voter and payload. */
   before(votes: readonly number[], last: number): readonly Vote[] {
     return votes.slice(0, votes.indexOf(last)).map((vote) => ({
       by: this.#instance.nodes[this.#envelopes.sender(this.direct(vote))]!.id,

@@ -209,7 +209,7 @@ interface Event {
 }
 
 const MESSAGES: ReadonlySet<string> = new Set(["deliver", "discard", "drop", "duplicate"]);
-/** The actions on a message that fire no rule: the rule is either not called or disabled. */
+/** The action kinds that consume or copy a message without firing its receiver's rule. */
 const FIRES_NO_RULE: ReadonlySet<string> = new Set(["discard", "drop", "duplicate"]);
 
 const stepOf = (
@@ -258,7 +258,7 @@ const lostBy = (
   return lost.length === 0 ? {} : { lost };
 };
 
-/** Returns the voters that a node counts in the same step, before the delivered vote. */
+/** For a step that counts several votes at once, returns those counted before the delivered one. */
 const countedBefore = (
   { instance, envelopes }: Interpreter,
   { kind, node, subject }: Action,

@@ -35,8 +35,8 @@ export const followRounds = (
   );
   const choices = matchingOutcomes(instance, initial);
   let refusal: unknown = null;
-  // Several ways for a node to start may have the recorded initial state, but send different
-  // messages.
+  // A node's `initial` may have several results with the recorded state that differ in the messages
+  // sent.
   const starts = [...combinations(choices.map(({ length }) => length))].map((chosen) =>
     choices.map((some, node) => some[chosen[node]!]!),
   );

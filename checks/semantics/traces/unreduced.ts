@@ -12,14 +12,20 @@ import { Impossible, type World } from "../interpreter/world.ts";
  */
 const MAX_VOTES = 1_000;
 
-/** Incrementally builds an unreduced run, keeping its global state after every action. */
+/**
+ * Incrementally builds a run without state-space reductions, keeping its global state after every
+ * action.
+ */
 export class UnreducedRun {
   readonly worlds: World[];
   readonly actions: Action[] = [];
   readonly #reduced: Interpreter;
   readonly #plain: Interpreter;
   readonly #path: PlainPath;
-  /** The global state before each action of the reduced path. */
+  /**
+   * The global state before each action of the input path, which was found with state-space
+   * reductions.
+   */
   readonly #before: readonly World[];
   #taken = 0;
 
@@ -88,7 +94,10 @@ export class UnreducedRun {
     return this.#reduced.instance.scenario[reduction] !== this.#plain.instance.scenario[reduction];
   }
 
-  /** Returns the action with its message re-interned in the unreduced interpreter's table. */
+  /**
+   * Translates an action's message id from the interpreter with state-space reductions to the one
+   * without.
+   */
   #translated(action: Action): Action {
     if (!["deliver", "discard", "drop", "duplicate"].includes(action.kind)) return action;
     const { envelopes } = this.#reduced;

@@ -56,7 +56,7 @@ const toModel = (message: Message, { told }: Parameters): readonly ModelMessage[
     case "timeout-now":
     case "read-request":
     case "read-index":
-      // The model has no such message, so the conformance check will report a difference.
+      // The model lacks these message types, so sending one fails the conformance check.
       return [{ tag: message.kind, payload: {} }];
   }
 };

@@ -104,7 +104,8 @@ export class MultiPaxos {
 
   /**
    * Call it when the longer, randomized leader timeout has passed since startup or the last
-   * `restartsTimer`. A follower starts phase 1 (3); a leader checks that it still has a quorum.
+   * `restartsTimer`. A follower starts phase 1 (section 3); a leader checks that it still has a
+   * quorum.
    */
   leaderTimeout(): Effects {
     this.#server.leaderTimeout();
@@ -137,9 +138,9 @@ export class MultiPaxos {
   /**
    * Starts a linearizable read. Its id appears in the `reads` of an output once the read may be
    * served. A lost message or a leader change can drop it: retry with a new id.
-   *
-   * @param freshFrom enables a lease read, which needs no messages: the first `round` that began
-   * less than the `leaseTimeout` duration ago, allowing for the worst clock drift in the cluster
+   * @param freshFrom enables a lease read, which needs no messages: the first heartbeat `round`
+   * that began less than the `leaseTimeout` duration ago, allowing for the worst clock drift in the
+   * cluster
    */
   read(id: number, freshFrom = Infinity): Effects {
     this.#server.read(id, freshFrom);

@@ -24,8 +24,8 @@ describe("hidden state of an implementation", () => {
   });
 
   it("is detected even if another path reached the same model state first", async () => {
-    // The injected bug ignores a third event only if it comes from the node `answerer1`; the
-    // implementation is correct on all other paths.
+    // The injected bug makes `asker` ignore the third event that it receives, but only if
+    // `answerer1` sent it. The implementation is correct on all other paths.
     const adapter = withBug(askers, "asker", (good, event, told) =>
       told === 3 && event.from === "answerer1" ? [] : good.take(event),
     );

@@ -19,7 +19,10 @@ const casesOf = async (parameters: Readonly<Record<string, number>>, of: Model =
   return tooManyCases ? "too many" : cases;
 };
 
-/** A run, or a class of symmetric runs, as sorted textual facts whose names can be permuted. */
+/**
+ * Canonical description of a run, or of a class of symmetric runs: sorted statements such as
+ * `lieutenant1 decides attack`, in which names can be permuted.
+ */
 type Facts = string;
 const factsOf = (facts: readonly string[]): Facts => facts.toSorted().join("\n");
 
@@ -41,8 +44,8 @@ interface Lieutenant {
 }
 
 /**
- * Returns the facts of an OM(1) run, in which each report that a lieutenant receives is a vote of
- * the node that relayed it.
+ * Describes an OM(1) run as statements: the traitors, the commander's order, and each lieutenant's
+ * votes and decision. A relayed order counts as a vote of the node that relayed it.
  */
 const factsOfRun = ({ instance, strategy, states, snapshot }: RoundRun): Facts =>
   factsOf(
@@ -101,8 +104,8 @@ const allSaid = (instance: Instance, from: number, round: number): readonly (rea
 const LIEUTENANTS = ["lieutenant1", "lieutenant2", "lieutenant3"];
 
 /**
- * Returns the orbit of a run's facts under all permutations of the three lieutenants, and of attack
- * and retreat.
+ * Returns all renamings of a run's description, under permutations of the three lieutenants and of
+ * attack and retreat.
  */
 const imagesOf = (facts: Facts): ReadonlySet<Facts> => {
   const permutations = LIEUTENANTS.flatMap((a) =>

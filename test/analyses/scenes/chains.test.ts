@@ -4,7 +4,8 @@ import { cheapestChain } from "../../../checks/analyses/scenes/chains.ts";
 import type { SceneTable } from "../../../checks/analyses/scenes/scene-table.ts";
 
 /**
- * Builds a stub table of runs, each given by ids of what two nodes received; -1 marks a traitor.
+ * Builds a stub table of runs. A run is a pair of ids, one per node, that identify the messages the
+ * node received; -1 means that the node is a traitor.
  */
 const tableOf = (views: readonly (readonly number[])[]): SceneTable =>
   ({ of: (scene: number) => ({ views: views[scene]! }) }) as unknown as SceneTable;

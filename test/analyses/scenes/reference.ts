@@ -6,8 +6,8 @@ interface Counts {
   readonly scenes: number;
   readonly views: number;
   /**
-   * The length of the shortest indistinguishability chain from "attack" to "retreat"; null if there
-   * is none.
+   * The length of the shortest chain of runs from the order "attack" to "retreat" in which some
+   * loyal node cannot distinguish each run from the next; null if there is none.
    */
   readonly chain: number | null;
 }

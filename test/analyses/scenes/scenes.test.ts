@@ -123,8 +123,8 @@ describe("the scenes analysis under resource limits", () => {
 
   it("returns a shortest chain, not marked minimal, if minimisation is aborted", async () => {
     const controller = new AbortController();
-    // The search reports an empty frontier at most twice, on any machine. The third report comes
-    // from lie minimisation.
+    // The BFS reports an empty queue at most twice, on any machine. The third such report comes
+    // from minimising the number of lies in the counterexample.
     let ends = 0;
     const onProgress = ({ frontier, states }: { frontier: number; states: number }): void => {
       if (frontier === 0 && states > 0 && ++ends === 3) controller.abort();

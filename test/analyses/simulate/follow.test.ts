@@ -28,8 +28,8 @@ describe("replaying the path of a counterexample", () => {
     }
     const followed = follow(model, path, of);
     expect(followed).toMatchObject({ property, outcome: "violates", bug: null, ...of });
-    // Replaying a path cannot show that it is minimal, or how a goal that became unreachable could
-    // have been reached.
+    // A replay cannot recompute `minimal` (no shorter counterexample exists) or `trap` (why a goal
+    // became unreachable), so copy them from the original.
     expect({ ...followed.trace, minimal, ...(trap && { trap }) }).toEqual(counterexample);
   });
 

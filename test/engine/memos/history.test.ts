@@ -95,7 +95,7 @@ describe("a history variable that a property reads", () => {
   it("multiplies the states: two light states times three counter values", async () => {
     const properties = { counts: sometimes(beats, ({ history }) => history === 2) };
     const report = await check(lamp({ properties }));
-    // The set of nodes that have toggled the toy model's light differs only in the initial state.
+    // 2 x 3 states, plus the initial one: only there is the history variable's set `who` empty.
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states: 7, generated: 15 });
   });
 

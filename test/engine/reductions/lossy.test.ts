@@ -26,7 +26,8 @@ describe("a lossy queue", () => {
     async (network) => {
       // The four states: the log of received messages is [], [1], [2] or [1, 2].
       expect(await searchCounts(mail([[1, 2]], { network, lossy }))).toEqual([4, 4, 3]);
-      // With explicit drop actions, states also differ in the remaining queue contents.
+      // With message loss as explicit drop actions, states also differ in which messages are still
+      // queued.
       const faults = { drop: Infinity };
       expect(await searchCounts(mail([[1, 2]], { network, faults }))).toEqual([7, 7, 3]);
     },

@@ -143,7 +143,7 @@ describe("a symmetric scenario", () => {
     const alone = { alike: { ...alike, parameters: { ...alike.parameters, nodes: 1 } } };
     const refused = "no two nodes are interchangeable";
     await expect(check({ ...calling, scenarios: alone })).rejects.toThrow(refused);
-    // A single node is accepted if the parameters are overridden, as the `bounds` command does.
+    // Symmetry with a single node is allowed if the node count is an override, as in `bounds`.
     expect((await withNodes(1)).verdict).not.toBe("invalid-model");
     const sides = { partition: { times: 1, sides: [["node1"]] } };
     const scenario = { ...alike, faults: sides };

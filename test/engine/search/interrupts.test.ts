@@ -78,8 +78,8 @@ describe("a search that times out while expanding a state", () => {
       if (states <= nodes)
         expect({ generated, stopped }).toEqual({ generated: states, stopped: "time" });
     }
-    // Not every state count occurs: after a bit field of the packed states is widened, expansion
-    // restarts from memoised transitions.
+    // The timeouts do not hit every state count: when a bit field of the packed states is widened,
+    // the state is expanded again, faster, from memoised transitions.
     expect(seen.size).toBeGreaterThan(nodes / 3);
   });
 });
@@ -131,7 +131,8 @@ describe("a search near its memory limit", () => {
       await search.run({});
       return search;
     };
-    // The estimate must sum 2^16 states of 9 bytes and 2^17 hash slots of 4; either alone fits.
+    // The memory estimate must add 2^16 states of 9 bytes and 2^17 hash slots of 4 bytes; either
+    // alone fits in the limit.
     expect(await withLeft(1_000_000)).toMatchObject({ stopped: "memory" });
     expect(await withLeft(1_200_000)).toMatchObject({ stopped: null, states: PLACES });
   });

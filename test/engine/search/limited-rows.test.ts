@@ -12,7 +12,8 @@ describe("a state limit that is reached while expanding a state", () => {
     const counts = await Promise.all(
       upTo(70).map(async (maxStates) => (await check(binary(), { maxStates })).generated),
     );
-    // State r leads to states 2r + 1 and 2r + 2; the initial state counts as generated too.
+    // The state graph is a binary tree: state r has successors 2r + 1 and 2r + 2. The count of
+    // generated states includes the initial state.
     expect(counts).toEqual(upTo(70).map((maxStates) => 1 + 2 * Math.floor((maxStates - 1) / 2)));
   });
 

@@ -1,4 +1,7 @@
-/** Results at a limit do not depend on batches, time slices or the speed of the machine. */
+/**
+ * Tests that a search stopped by a state or depth limit gives the same result regardless of how its
+ * work is batched, when it pauses, and how fast the machine is.
+ */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {

@@ -96,11 +96,14 @@ export interface Query extends Choice {
 
 export interface Minimum {
   readonly best: Cost | null;
-  /** The number of paths that violate the property or meet the witness. */
+  /** The number of paths that violate the property or reach its `sometimes` goal. */
   readonly found: number;
 }
 
-/** Returns the minimal cost of all violating or witness paths; null if there are too many. */
+/**
+ * Returns the minimal cost of the paths that violate the property or reach its `sometimes` goal;
+ * null if there are too many.
+ */
 export const bruteForce = (model: Model, query: Query): Minimum | null => {
   const { property, length, checked, maxStates = Infinity, ...choice } = query;
   const instance = instanceOf(model, choice);
@@ -137,7 +140,10 @@ interface Trial {
   left: number;
 }
 
-/** Yields the action sequences that end in a violation or witness; null at the state limit. */
+/**
+ * Yields the action sequences that violate the property or reach its `sometimes` goal; null at the
+ * state limit.
+ */
 function* settling(
   trial: Trial,
   world: World,

@@ -30,9 +30,9 @@ const { model, observe, rules, to } = vocabulary({
 });
 
 /**
- * A toy model that fills the transition cache: one node has two (state, inbox) pairs with many
- * transitions for each set of messages, each visited twice. The first two recur at every clock
- * tick, long after their eviction.
+ * A toy model that overflows the transition cache. For each set of messages in its inbox, the node
+ * `dial` has two cache entries with many transitions, each used twice. The two entries for the
+ * empty inbox are needed again at every tick of `clock`, long after their eviction.
  */
 const house = model({
   name: "house",
@@ -86,8 +86,8 @@ it("counts stay exact when transition lists are evicted from memory", async () =
   await search.run({});
   const cells = 2 * 2 ** notes;
   const states = 2 * (cells - 2) + 2 * (minutes + 1);
-  // States outside the bounds: a message was sent by the time the toy clock reaches 2, or the first
-  // is sent after that.
+  // Counts the states that violate the state constraint: `clock` reaches 2 after a message was
+  // sent, or the first message is sent at time 2 or later.
   const cut = cells - 2 + 2 * notes * (minutes - 2);
   const posts = 2 * (2 * notes * 2 ** (notes - 1) - 2 * notes) + 2 * (minutes + 1) * notes;
   expect(values * 4 * cells).toBeGreaterThan(capacity);

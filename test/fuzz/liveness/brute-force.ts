@@ -11,9 +11,15 @@ export interface UnlabelledVertex {
   /** Whether the state is outside the search bounds, so that its successors are unknown. */
   readonly isOutside: boolean;
   readonly edges: readonly Edge[];
-  /** The actions, as units of fairness, that only a bound on their count disables in this state. */
+  /**
+   * The fairness conditions of the actions that are disabled in this state only because they have
+   * reached their limit on occurrences.
+   */
   readonly limited: readonly string[];
-  /** Whether a bound on action counts disables any step here, even one whose sends may be lost. */
+  /**
+   * Whether any action is disabled here by its limit on occurrences, even one that only sends
+   * messages that may be lost.
+   */
   readonly isCutShort: boolean;
 }
 
@@ -73,8 +79,8 @@ const reachedFrom = (
 /**
  * Whether a fair run can stop in a state, or revisit it infinitely often, without reaching the
  * liveness goal.
- * @param withLimited whether steps disabled only by a bound on their count are enabled for
- * fairness.
+ * @param withLimited whether fairness treats an action as enabled if only its limit on occurrences
+ * disables it.
  */
 const hasFairCycle = (graph: readonly Vertex[], home: number, withLimited: boolean): boolean => {
   const obligationsAt = (at: number): readonly string[] => {
@@ -86,7 +92,8 @@ const hasFairCycle = (graph: readonly Vertex[], home: number, withLimited: boole
   };
   const obligations = [...new Set(obligationsAt(home))];
   if (obligations.length === 0) return true;
-  // Search over pairs of a state and the start state's fairness obligations that are still unmet.
+  // Search for a fair cycle. Each search node pairs a state with the weakly fair actions that have
+  // been continuously enabled since the start, but not taken.
   const situations = new Map([[`${home} ${obligations.join()}`, { at: home, obligations }]]);
   for (const { at, obligations: before } of situations.values())
     for (const { to, fairnessClasses } of graph[at]!.edges) {

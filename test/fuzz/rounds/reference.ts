@@ -43,7 +43,10 @@ interface Enumeration {
   readonly findings: Findings;
   /** The length in rounds of the longest all-correct run: a lower bound for Byzantine runs. */
   readonly minRounds: number;
-  /** Cache of the properties violated or witnessed in each state of the correct nodes. */
+  /**
+   * Cache of the properties violated and `sometimes` goals reached in each state of the correct
+   * nodes.
+   */
   readonly verdicts: Map<string, readonly string[]>;
 }
 

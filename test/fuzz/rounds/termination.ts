@@ -1,5 +1,6 @@
 /**
- * Termination of synchronous runs: no rule fires, and no Byzantine message can still be expected.
+ * Decides when a synchronous run ends: after a round in which no rule fires and, with Byzantine
+ * nodes, no earlier than the longest run without them.
  */
 import type { Arena } from "./arena.ts";
 import { readingsOf, type Limits } from "./turns.ts";

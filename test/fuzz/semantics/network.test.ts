@@ -122,7 +122,8 @@ describe("the reference drops", () => {
     ];
     const bounds = { network: "fifo", faults: { drop: 1 } } as const;
     expect(read(sent, 3, bounds)).toEqual(["", "1", "12", "2"]);
-    // Three states without a drop, two right after a drop, and one after dropping 1 and reading 2.
+    // Three states without a drop, two right after a drop, and one after dropping the first message
+    // and reading the second.
     expect(referenceResult(letters(sent, 3), bounds)).toMatchObject({ states: 6, generated: 6 });
   });
 

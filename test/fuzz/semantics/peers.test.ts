@@ -54,7 +54,8 @@ describe("a perfect failure detector", () => {
   });
 
   it("fires when the peer is down and has no message in flight", () => {
-    // States: heartbeat in flight or read, times peer up or down; plus one after the timer fires.
+    // 2 x 2 states (heartbeat in flight or delivered; peer up or down), plus one after the timer
+    // fires.
     expect(referenceResult(watch, { faults: { crash: { target: 1 } } })).toMatchObject({
       states: 5,
       generated: 6,
@@ -80,13 +81,14 @@ describe("a perfect failure detector", () => {
 
   it("spends no suspicion on a crashed peer, and combines with mid-step crashes", () => {
     const target = { target: 1 };
-    // Before the crash, the states are those with false suspicion alone; after it, suspecting the
-    // peer costs no fault budget.
+    // Until the peer crashes, the states are the same as when false suspicion is the only fault.
+    // Afterwards, suspecting the peer is correct and does not count as a fault.
     const result = referenceResult(watch, { faults: { crash: target, suspect: 1 } });
     expect(result).toMatchObject({ states: 9, generated: 13 });
     const faults = { crash: target, crashMidStep: { watcher: 1 }, suspect: 1 };
     expect(referenceResult(watch, { faults, limits: { Gone: 0 } })).toMatchObject({
-      // Heartbeat in flight, read, or read in a crashing step; times peer up or down.
+      // 3 x 2 states: the heartbeat is in flight, delivered, or delivered in a step during which
+      // the receiver crashes; the peer is up or down.
       states: 6,
       vacuity: ["the budget of suspect is never used"],
     });
@@ -167,7 +169,8 @@ describe("a network partition", () => {
       initial: { walker: (context) => [{ state: { at: 0 }, sends: letter(context) }] },
     };
     const towards = { oneWay: { times: 1, sides: [["walker1"]] } };
-    // Message in flight or read, times connected, partitioned or healed; no delivery while cut.
+    // 2 x 3 states: the message is in flight or delivered; the network is connected, partitioned or
+    // healed. Nothing is delivered during the partition.
     expect(referenceResult(sent, { faults: towards })).toMatchObject({ states: 6, generated: 7 });
     const back = { oneWay: { times: 1, sides: [["walker2"]] } };
     expect(referenceResult(sent, { faults: back })).toMatchObject({ states: 6, generated: 8 });

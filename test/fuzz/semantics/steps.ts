@@ -98,7 +98,8 @@ const eventsOf = (arena: Arena, world: World, at: number): readonly Event[] => [
   ...arena.nodes[at]!.spontaneous.flatMap((input): readonly Event[] => {
     if (!world.cells[at]!.up || isDetectorDisabled(arena, world, at, input)) return [];
     const fired = fireSpontaneous(arena, world, at, input);
-    // Detect timeouts that only a Byzantine peer causes: disabled if that peer were correct and up.
+    // Flag failure detector timeouts that fire only because the monitored peer is Byzantine: they
+    // would be disabled if it were correct and up.
     const cells = world.cells.map((cell) => ({ ...cell, up: true }));
     const isInduced =
       world.traitors.length > 0 &&

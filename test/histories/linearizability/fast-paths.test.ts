@@ -142,7 +142,8 @@ describe("a session guarantee", () => {
   });
 
   it("is reported as unknown after a timeout", async () => {
-    // Each write depends on those to all other keys, which gives millions of ordering edges.
+    // Monotonic writes orders each write after the client's earlier writes to all other keys, which
+    // gives millions of edges.
     const operations = Array.from({ length: 10_000 }, (_, value) => ({
       ...completed("a", { do: "put", value }, null, value),
       key: `k${value}`,

@@ -15,8 +15,8 @@ import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
 type Operations = readonly Operation[];
 
 /**
- * Finds a history's conflicts by brute force: the subsets of operations that include the writes
- * that their reads saw, and have no consistent superset.
+ * Finds by brute force the subsets of a history that prove it inconsistent: each includes the
+ * writes that its reads saw, and has no consistent superset.
  */
 const conflictsOf = (all: Operations, spec: HistorySpec): readonly Operations[] => {
   const kept = subsetsOf(all).filter((some) => holdsByBruteForce(some, spec));

@@ -28,7 +28,7 @@ const KEYS = 10;
 interface Size {
   readonly object: ObjectKind;
   readonly clients: number;
-  /** The total number of calls. A lock that is held at the end is still released. */
+  /** The total number of calls, not counting a final release of a lock that is still held. */
   readonly calls: number;
 }
 

@@ -1,4 +1,7 @@
-/** Tests the shortcuts for checking subsets of a history against brute force over all supersets. */
+/**
+ * Tests the checks of whether a subset of a history's operations can be linearized, against brute
+ * force over all its supersets.
+ */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { withoutLongGaps } from "../../../checks/histories/linearizability/conflicts/gaps.ts";

@@ -24,7 +24,8 @@ it("finds a single cycle through all transactions", () => {
 
 it("a serial order opposite to real time violates only strict serializability", () => {
   const length = sized(3_000, 20_000);
-  // Each transaction misses its predecessor's append, and overlaps only its neighbours.
+  // Each transaction reads a list without seeing the previous transaction's append to it, and is
+  // concurrent only with the previous and the next transaction.
   const stepsOf = (at: number): readonly Step[] => [
     ["append", `list ${at}`, 1],
     ["r", `list ${at - 1}`, []],

@@ -7,7 +7,10 @@ import { TABLES } from "./tables.ts";
 
 const folder = temporaryFolder();
 
-/** Strips node and round numbers from a difference, since they depend on the cluster size. */
+/**
+ * Strips node and round numbers from a mismatch between implementation and model, since they depend
+ * on the cluster size.
+ */
 const kindOf = (shows: Shows | null) =>
   shows && {
     role: shows.node.replace(/\d+$/, ""),

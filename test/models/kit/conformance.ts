@@ -156,7 +156,7 @@ const describeBehaviour = (model: Model, names: readonly string[]): void => {
     why === undefined ? [] : [[role, why]],
   );
   it.each(ordered)("has rules that depend on the node order of role %s: %s", async (role) => {
-    // With one node of a role, rules cannot depend on the order of its nodes, so try all scenarios.
+    // Try all scenarios: in one where the role has a single node, no rule can depend on node order.
     const isUsed =
       names.some((scenario) => asymmetricIn(scenario, role).length > 0) ||
       (model.joint !== undefined && (await usesOrderInSteps(model, role)));

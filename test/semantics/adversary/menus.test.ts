@@ -43,7 +43,8 @@ const learning = () => {
     (node) => tables.turns.of(node, columns[node.index]!).length > 0,
   )!;
   const cell = columns[reader.index]!;
-  // Use a fresh memo, without the effects cached for the default adversary.
+  // Use a fresh cache of the effects of Byzantine messages: the existing one was filled for the
+  // default adversary.
   const effects = new MenuEffects(instance, tables.steps);
   return { tables: { ...tables, adversary, effects }, reader, cell, learn: () => known++ };
 };

@@ -29,7 +29,10 @@ const seenOf = (
     ]),
   );
 
-/** Returns the blamed nodes' observed values before the last step, for an `alwaysStep` property. */
+/**
+ * For a violated `alwaysStep` property, returns the values that it read from the violating nodes
+ * before the last step.
+ */
 const seenBefore = (
   instance: Instance,
   { kind, observation }: Property,
@@ -64,7 +67,7 @@ describe("the explanation of each counterexample in the catalogue is consistent"
 
       const { holds } = why.truths.find(({ property }) => property === why.property)!;
       const property = model.properties[why.property]!;
-      // A witness that is expected to be unreachable is violated by the state that satisfies it.
+      // For a reachability (`sometimes`) property, the trace ends in the state that satisfies it.
       const isMet = property.kind === "sometimes";
       // For liveness, check only the last state: a goal may be pending earlier without a violation.
       const isLiveness = KINDS[property.kind].scope === "run";
@@ -81,7 +84,7 @@ describe("the explanation of each counterexample in the catalogue is consistent"
       expect(why.past).toEqual(expect.arrayContaining(before));
 
       const views = [...seenBefore(instance, property, counterexample, why), why.seen];
-      // If the history variable alone violates the property, no node is blamed.
+      // A violation that depends only on the history variable is attributed to no node.
       expect(why.seen).not.toEqual([]);
       expect(why.seen.flatMap(({ node }) => node ?? [])).toEqual(why.nodes);
       expect(property.holds(...views.map((seen) => seenOf(instance, property, seen)))).toBe(isMet);

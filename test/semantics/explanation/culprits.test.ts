@@ -100,8 +100,9 @@ describe("the nodes blamed for a violation", () => {
       return counter.every(is(0));
     });
     culprits(counting, snapshot([1, 0, 3]));
-    // Every predicate call is made twice, as a purity check. To assign blame for the violation,
-    // each node is tested both removed and rolled back.
+    // Every predicate call is made twice, as a purity check. To find the nodes responsible for the
+    // violation, the predicate is re-evaluated with each node removed, and with it reset to an
+    // earlier state.
     expect(calls).toBe(2 * 3 * 3);
   });
 });

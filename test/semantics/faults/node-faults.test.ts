@@ -88,8 +88,8 @@ describe("a crash in the middle of a step", () => {
       unwritten: always(seen, ({ writer }) => writer[0]!.up || writer[0]!.log === 1),
     };
     const limits = { Sync: 0, Silence: 0 };
-    // Six states: initial, written and up, and down with each of the four subsets of messages in
-    // flight.
+    // Six states: the initial one, one after a complete write, and four after a crash in mid-write
+    // (one per subset of the two messages sent).
     expect(await searchCounts(disk(2, { faults, perfect, limits }))).toEqual([6, 6, 2]);
     const report = await check(disk(2, { faults, perfect, limits }, { listen: true, properties }));
     expect(statusOf(report)).toEqual({ half: "met at 3", unwritten: "holds" });

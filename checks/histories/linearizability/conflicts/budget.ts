@@ -10,7 +10,10 @@ export class Budget {
   readonly #limits: Limits;
   #left: number;
 
-  /** @param limits the user's time and memory limits, which apply even if steps remain. */
+  /**
+   * @param limits the user's time and memory limits, which can end a search before its step budget
+   * is used up.
+   */
   constructor(limits: Limits, steps: number) {
     this.#limits = limits;
     this.#left = steps;

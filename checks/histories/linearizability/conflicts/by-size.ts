@@ -8,19 +8,28 @@ import type { Budget } from "./budget.ts";
 import { hittingSets } from "./hitting-sets.ts";
 import type { Subsets } from "./subsets.ts";
 
-/** Step limit (base, and per operation) for finding a valid order. Refuting takes far more. */
+/**
+ * Search step limit (base, and per operation) for finding a linearization. Proving that there is
+ * none takes far more.
+ */
 const STEPS = 256;
 const STEPS_PER_OPERATION = 4;
 
 export class ConflictsBySize {
-  /** Whether every subset of operations tested so far was decided within the step budget. */
+  /**
+   * Whether every linearizability check of a subset of operations has so far finished within its
+   * budget.
+   */
   isExact = true;
   readonly #subsets: Subsets;
   readonly #known: ReadonlySet<Operation>;
   readonly #budget: Budget;
   readonly #corrections: (readonly Operation[])[] = [];
 
-  /** @param known operations with no valid order; the rest of the history often has one. */
+  /**
+   * @param known a subset known to be non-linearizable; the rest of the history is often
+   * linearizable.
+   */
   constructor(subsets: Subsets, known: ReadonlySet<Operation>, budget: Budget) {
     this.#subsets = subsets;
     this.#known = known;
@@ -48,8 +57,8 @@ export class ConflictsBySize {
   }
 
   /**
-   * Adds one correction set (operations whose removal leaves a valid order) per operation that the
-   * counterexample can still hold. Disjoint sets prune the most.
+   * Adds disjoint correction sets (operations whose removal makes the history linearizable), which
+   * prune the most: up to one per operation by which `ordered` is short of `maxSize`.
    */
   async #addCorrections(ordered: readonly Operation[], maxSize: number): Promise<void> {
     const kept = [...ordered];
@@ -63,8 +72,8 @@ export class ConflictsBySize {
   }
 
   /**
-   * Greedily grows a subset of operations that has a valid order, and returns its complement: a
-   * correction set.
+   * Greedily grows a linearizable subset of the operations, and returns its complement (a
+   * correction set).
    */
   async #correctionOf(
     ordered: readonly Operation[],
@@ -98,7 +107,10 @@ export class ConflictsBySize {
     ];
   }
 
-  /** Quick test for a valid order. A false negative only makes a correction set non-minimal. */
+  /**
+   * Quick, incomplete test for linearizability. A false negative only makes a correction set
+   * (operations to remove to get a linearizable history) non-minimal.
+   */
   async #findsOrderQuickly(some: readonly Operation[]): Promise<boolean> {
     if (some.filter((one) => this.#known.has(one)).length === this.#known.size) return false;
     const steps = STEPS + STEPS_PER_OPERATION * some.length;

@@ -1,17 +1,18 @@
 /**
- * Over-approximates a long stretch of optional operations by one havoc operation, which may leave
- * any state. If there is still no linearization, the required operations conflict, and the search
- * is short however long the history is.
+ * Speeds up checking whether a subset of a history's operations conflicts. A long stretch of
+ * operations outside the subset is over-approximated by one havoc operation, which may set the
+ * object to any state. If there is still no linearization, the subset conflicts, and the search is
+ * short however long the history is.
  */
 import type { Operation } from "../history.ts";
 import { HAVOC } from "../havoc.ts";
 
 /**
- * Replaces the optional operations (those outside the candidate counterexample) in each long gap by
- * one havoc operation, which may leave any state. A gap is an interval in which no required
- * operation is in progress. Both lists are in invocation order.
- * @param support the optional operations, all completed.
- * @param maxPerGap a gap with at most this many operations is kept as it is.
+ * Shortens a history. `required` operations must be linearized; the others may be left out. In each
+ * long interval with no required operation in progress, the others are replaced by one havoc
+ * operation, which may set the object to any state. Both lists are in invocation order.
+ * @param support the operations that may be left out, all completed.
+ * @param maxPerGap an interval with at most this many operations is kept as it is.
  */
 export const withoutLongGaps = (
   required: readonly Operation[],

@@ -6,7 +6,7 @@ type Sets<T> = readonly (readonly T[])[];
 interface HittingSetProblem<T> {
   /** The sets to hit. The caller may add more after each hitting set that is yielded. */
   readonly sets: Sets<T>;
-  /** Additional sets that must be hit once the given element is chosen. */
+  /** Additional sets that a hitting set must intersect if it contains the given element. */
   readonly impliedBy: (element: T) => Sets<T>;
   /** The maximum size of a hitting set. */
   readonly maxSize: number;

@@ -44,8 +44,8 @@ const firstConflict = async (
     .filter(({ end }) => (end === null ? reached === Infinity : end <= reached))
     .toSorted((one, other) => (one.end ?? one.start) - (other.end ?? other.start));
   if (fastPathVerdict(subsets.all, spec) === false) {
-    // The search-free linearizability test also decides subsets of the history, if they include all
-    // operations that they may depend on.
+    // The fast linearizability check, which needs no search, also applies to a subset of the
+    // history if that includes every operation that its members may depend on.
     const isConflict = async (some: readonly Operation[]): Promise<boolean> => {
       const supported = subsets.withSupport(some);
       return (await budget.run(searchFor(supported, spec), supported.length)) === false;
@@ -98,8 +98,9 @@ const minimumOf = async (
 type IsConflict = (some: readonly Operation[]) => Promise<boolean | null>;
 
 /**
- * Shrinks a conflict by delta debugging, within a budget. Unlike `ddmin`, it tries suffixes first,
- * and makes one pass per chunk size: `minimumOf` is what establishes minimality.
+ * Shrinks a non-linearizable set of operations by delta debugging, within a budget. Unlike `ddmin`,
+ * it tries suffixes first, and makes one pass per chunk size: `minimumOf` is what establishes
+ * minimality.
  * @param conflict ordered so that the operations most likely to matter come last.
  */
 const shrinkConflict = async (

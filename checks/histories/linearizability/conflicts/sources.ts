@@ -1,6 +1,6 @@
 /**
- * Finds the sources of a response: the writes it may have read from. Without them a counterexample
- * would show a lone read, although its value was written.
+ * Finds the writes that an operation may have read from. Without them, a counterexample would show
+ * a lone read, although its value was written.
  */
 import { groupedBy } from "../../../base/grouped.ts";
 import type { Json } from "../../../results/trace.ts";
@@ -11,7 +11,10 @@ import { byKey, observedBy, textOf, writtenBy } from "../values.ts";
 export type Groups = readonly (readonly Operation[])[];
 export type GroupsOf = (operation: Operation) => Groups;
 
-/** Indexes sources: for each part of a response, the group of writes that may have produced it. */
+/**
+ * Indexes the writes that an operation may have read from: one list of alternatives for the value
+ * it observed or, with appends, for each appended substring.
+ */
 export const sourcesIn = (
   all: readonly Operation[],
   { object, initial }: HistorySpec,
@@ -28,8 +31,9 @@ export const sourcesIn = (
 };
 
 /**
- * The candidate source writes to show with a read, in groups, latest first. Writes invoked after
- * the read completed are used only if there are no others.
+ * Returns the writes that a read may have read from: one list of alternatives per value or appended
+ * substring, latest first. Writes invoked after the read completed are used only if there are no
+ * others.
  */
 export const candidateSources = (operation: Operation, sourcesOf: GroupsOf): Groups =>
   sourcesOf(operation).flatMap((group) => {
@@ -60,7 +64,7 @@ export const closureOf = (some: Iterable<Operation>, groupsOf: GroupsOf): Set<Op
   return all;
 };
 
-/** The sources of a lock release are the acquires by the same client. */
+/** A lock release depends on the same client's acquires, as a read depends on writes. */
 const acquiresIn = (part: readonly Operation[]): GroupsOf => {
   const acquires = part.filter(({ call }) => call.do === "acquire");
   const byClient = groupedBy(acquires, ({ client }) => client);

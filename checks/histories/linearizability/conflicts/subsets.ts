@@ -1,6 +1,6 @@
 /**
- * Tests subsets of a history for conflicts. A subset is a conflict if it has no valid order,
- * whichever other operations of the history are added. Conflicts are thus closed under supersets.
+ * Finds out whether a subset of a history is a conflict: not linearizable, whichever other
+ * operations of the history are added. Every superset of a conflict is thus a conflict.
  */
 import { byInvocation, type Operation, type HistorySpec } from "../history.ts";
 import { fastPathVerdict, orderSearch, searchFor } from "../dispatch.ts";
@@ -17,16 +17,19 @@ import {
 } from "./sources.ts";
 
 /**
- * When a subset of a history is checked approximately, a stretch of more than this many other
- * operations is abstracted to one arbitrary state change.
+ * In an approximate linearizability check of a subset of the history, a sequence of more than this
+ * many operations outside the subset is replaced by one arbitrary state change.
  */
 const GAP = 32;
-/** Cost model: collecting this many related operations takes about as long as one search step. */
+/**
+ * Looking up the possible writes for this many observed values takes about as long as one step of
+ * the linearizability search.
+ */
 const OPERATIONS_PER_STEP = 8;
 
 /**
- * Options that make testing a subset of operations for a valid order faster, but more often
- * inconclusive.
+ * Options that speed up the linearizability check of a subset of the history, but make it
+ * inconclusive more often.
  */
 interface Effort {
   /**
@@ -53,17 +56,26 @@ export class Subsets {
     this.#supportOf = supportIn(this.all, spec, writersOf);
   }
 
-  /** The groups of writes that an operation may have read. A counterexample has one from each. */
+  /**
+   * For each value that an operation observed, the writes that may have produced it. A
+   * counterexample includes one write per value.
+   */
   sourcesOf(operation: Operation): Groups {
     return candidateSources(operation, this.#sourcesOf);
   }
 
-  /** Counts an operation's groups of source writes without copying them. */
+  /**
+   * Counts the values that an operation observed and that need a write, without copying the lists
+   * of candidate writes.
+   */
   countSources(operation: Operation): number {
     return this.#sourcesOf(operation).length;
   }
 
-  /** Completes a set of operations with the latest possible write for each unexplained read. */
+  /**
+   * For each value read whose write is missing from the set of operations, adds the latest write
+   * that may have produced it.
+   */
   withSources(some: Iterable<Operation>): readonly Operation[] {
     const all = new Set(some);
     // Worklist: iterating over a Set also visits the elements added during the loop.

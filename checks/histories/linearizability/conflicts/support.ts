@@ -1,7 +1,7 @@
 /**
- * Indexes each operation's support: the operations that can make it legal, as a write does for a
- * read of its value. If any superset of a set of operations has a valid order, then one within the
- * transitive closure of its support does.
+ * Indexes each operation's support: the operations that can explain its response, as a write does
+ * for a read of its value. If a set of operations has a linearizable superset, it has one within
+ * the transitive closure of its support.
  */
 import { groupedBy } from "../../../base/grouped.ts";
 import type { Json } from "../../../results/trace.ts";
@@ -31,8 +31,8 @@ const byValue = (part: readonly Operation[], initial: Json, writersOf: GroupsOf)
     : [];
   return (operation) => {
     const { call, answer } = operation;
-    // Any write may matter: it may have enabled an append by replacing a non-string, or made a
-    // compare-and-set fail.
+    // Any write may explain this response: it may have enabled an append by overwriting a
+    // non-string value, or made a compare-and-set fail.
     if (call.do === "append") return isAllText ? [] : [changes];
     if (call.do === "compare-and-set" && answer === false) return [changes];
     return observedBy(operation) === undefined ? [] : [...writersOf(operation), emptying];

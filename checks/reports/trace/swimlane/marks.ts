@@ -146,8 +146,8 @@ const drawLine = (picture: Picture, a: number, b: number, line: string, crossing
 
 const drawJointStep = (picture: Picture, columns: readonly (number | null)[]): void => {
   const known = columns.filter((column) => column !== null);
-  // If no participant is in the diagram, the minimum and maximum position are infinite, and drawing
-  // the line would never end.
+  // If none of the step's nodes has a lane in the diagram, `Math.min` and `Math.max` are infinite,
+  // and `drawLine` would loop forever.
   if (known.length === 0) return;
   drawLine(picture, Math.min(...known), Math.max(...known), "═", "╪");
   for (const column of known) put(picture, column, MARKS.joint);

@@ -150,7 +150,10 @@ export class Translator {
     return { ...unsigned, ...this.signedBy(site, viewChangeStatement(unsigned)) };
   }
 
-  /** Signs one PBFT view-change per quorum member, reusing the last given one if too few. */
+  /**
+   * Signs one PBFT view-change message per quorum member. If `changes` is too short, its last
+   * element is repeated.
+   */
   changesOf(changes: readonly Change[]): readonly ViewChange[] {
     return this.#signers().map((site) =>
       this.changeOf(site, changes[Math.min(site, changes.length - 1)]!),
