@@ -43,7 +43,10 @@ interface Entry extends Pool {
   readonly key: string;
 }
 
-/** @throws UsageError if a budget is not a non-negative integer or refers to an unknown name. */
+/**
+ * @throws UsageError if a fault budget or action limit is not a non-negative integer, or names an
+ * unknown role or message.
+ */
 export const budgetsOf = (model: Model, scenario: Scenario): Budgets => {
   const { faults = {}, limits = {} } = scenario;
   expectRecord("limits", limits);

@@ -26,7 +26,10 @@ export interface Composition {
    * decisions that were examined.
    */
   readonly states: number;
-  /** The number of initial configurations: each order, with a loyal and a traitorous commander. */
+  /**
+   * The number of initial configurations: each command (attack, retreat), with a loyal and a
+   * traitorous commander.
+   */
   readonly initial: number;
   /** The number of synchronous rounds in which nodes receive messages. */
   readonly depth: number;
@@ -103,7 +106,10 @@ export const compose = async (
   };
 };
 
-/** Lists the top-level calls of OM(m): each order, with a loyal and a traitorous commander. */
+/**
+ * Lists the top-level calls of OM(m): each command (attack, retreat), with a loyal and a traitorous
+ * commander.
+ */
 const partsOf = ({ lieutenants, traitors, relays }: Roles, starts: Starts): readonly Part[] => {
   const orders = numbers(starts.outcomes.length).filter((order) => starts.outcomes[order] !== null);
   return orders.flatMap((order) => {

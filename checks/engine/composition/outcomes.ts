@@ -25,7 +25,7 @@ export interface ReachableOutcome {
   /** The decisions ("attack", "retreat") of the loyal receivers, as sorted indices. */
   readonly outcome: readonly number[];
   readonly lies: number;
-  /** The orders that the commander sends to the loyal receivers. */
+  /** The command, such as "attack", that the commander sends to each loyal receiver. */
   readonly sent: readonly number[];
   /** The receivers' votes after all relays; null if they decide without any relay. */
   readonly tally: Tally | null;
@@ -33,11 +33,11 @@ export interface ReachableOutcome {
 export type ReachableOutcomes = ReadonlyMap<string, ReachableOutcome>;
 
 /**
- * The voting states of the loyal receivers after some receivers have relayed their order. Loyal
+ * The vote tallies of OM(m)'s loyal receivers after some have relayed the commander's order. Loyal
  * receivers relay first, sorted by initial state; the traitors follow.
  */
 export interface Tally {
-  /** Sorted, so that receivers that have not relayed their order yet come first. */
+  /** Sorted, so that receivers that have not yet relayed the commander's order come first. */
   readonly receiverStates: readonly number[];
   readonly lies: number;
   readonly before: Tally | null;
@@ -143,7 +143,10 @@ export class Outcomes {
     return best;
   }
 
-  /** Computes the reachable decisions given the commander's messages, not counting its lies. */
+  /**
+   * Computes the decisions that loyal generals can reach in OM(m) for given messages of the
+   * commander. Their costs count only the false messages of other traitors.
+   */
   *#reachAfter(sent: readonly number[], part: Part): Steps<readonly ReachableOutcome[]> {
     const { loyal, traitors, relays, order } = part;
     if (relays === 0 || loyal === 0 || loyal + traitors === 1)
@@ -162,7 +165,7 @@ export class Outcomes {
     return reached;
   }
 
-  /** Computes all possible vote tallies after every receiver has relayed its order. */
+  /** Computes all possible vote tallies after every receiver has relayed the commander's order. */
   *#tallies(sent: readonly number[], part: Part): Steps<readonly Tally[]> {
     const receiverStates = this.receiverStatesAmong(part.loyal + part.traitors);
     const first = sent.map((own) => receiverStates.first(own)).toSorted(ascending);
@@ -227,7 +230,10 @@ export const smallerOfTraitor = ({
 const keyOfPart = ({ commander, loyal, traitors, relays, order }: Part): string =>
   `${commander}:${loyal}:${traitors}:${relays}:${order}`;
 
-/** The distinct vote tallies after one more relay, each with its minimal number of lies. */
+/**
+ * The distinct vote tallies after one more general has relayed, each with the fewest false messages
+ * that reach it.
+ */
 class BestTallies {
   /** The number of vote tallies added since the caller last reset this counter. */
   uncounted = 0;
@@ -286,7 +292,10 @@ class BestTallies {
   }
 }
 
-/** Returns the receivers' states after each got its order in `said`; -1 marks the sender. */
+/**
+ * Returns the receivers' vote tallies after each got the command (attack, retreat) given in `said`;
+ * -1 marks the sender.
+ */
 export const receiverStatesAfter = (
   receiverStates: ReceiverStates,
   before: readonly number[],

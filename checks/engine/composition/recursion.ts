@@ -71,7 +71,7 @@ const validateNames = ({ model }: Instance, recursion: Recursion): void => {
 const isCount = (value: unknown): value is number => Number.isInteger(value) && Number(value) >= 0;
 
 /**
- * Wraps the model's `vote` function to work on order indices.
+ * Wraps the model's `vote` function to take the commander's orders, such as "attack", as indices.
  * @throws InvalidModel unless a node that receives no other votes keeps its own order.
  */
 export const votingOf = ({ orders, vote }: Recursion): Voting => {

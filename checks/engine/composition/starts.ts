@@ -15,7 +15,10 @@ import { callRecursion, placeOf, type Roles } from "./recursion.ts";
  * represent that order when properties are evaluated.
  */
 export interface Starts {
-  /** The commander's initial state and sends for each order; null if it never has that order. */
+  /**
+   * The commander's initial state and sends for each command (attack, retreat); null for one that
+   * it never gives.
+   */
   readonly outcomes: readonly (Outcome<object> | null)[];
   readonly commander: readonly object[];
   readonly lieutenant: readonly object[];

@@ -8,14 +8,17 @@
 export interface Voting {
   /** The number of distinct orders that a commander can give. */
   readonly orders: number;
-  /** Returns the order that wins the vote. `said` holds the number of votes for each order. */
+  /**
+   * Returns the command (attack, retreat) that wins the vote. `said` holds the number of votes for
+   * each.
+   */
   readonly vote: (own: number, said: readonly number[]) => number;
 }
 
 export class VoteAutomaton {
   /** The automaton's initial state, for each order that the commander may have sent. */
   readonly first: readonly number[];
-  /** Transition table: the next state by state and received order. Empty for final states. */
+  /** Transition table: the next state by state and received vote. Empty for final states. */
   readonly next: (readonly number[])[] = [];
   /** The decision (such as attack) in each final state of the automaton; -1 in all other states. */
   readonly outcome: number[] = [];
@@ -24,7 +27,7 @@ export class VoteAutomaton {
   readonly #byVotes = new Map<string, number>();
   readonly #byContent = new Map<string, number>();
 
-  /** @param others the number of other receivers, each of which relays one order. */
+  /** @param others the number of other receivers, each of which contributes one vote. */
   constructor(voting: Voting, others: number) {
     this.#voting = voting;
     this.first = numbers(voting.orders).map((own) =>

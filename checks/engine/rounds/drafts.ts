@@ -1,4 +1,7 @@
-/** Partial results of one node's step in a synchronous round, deduplicated by effect. */
+/**
+ * The (state, sends) pairs that a node can reach part-way through its inbox in a synchronous round,
+ * without duplicates.
+ */
 import { isCheaper, openKey, type LieCount } from "../../semantics/adversary/lie-counter.ts";
 
 /**
