@@ -13,7 +13,7 @@ import { fromJson } from "../../../checks/model/schema/json.ts";
 import { toJson, toJsonRecord } from "../../../checks/model/schema/to-json.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { cachedCheck } from "../../support/cached-check.ts";
-import { IS_QUICK, isInThisRun, sized } from "../../support/tiers.ts";
+import { IS_QUICK, isInThisRun, isNightly, sized } from "../../support/tiers.ts";
 import { sampleOf } from "./sample.ts";
 import { asymmetricRules, usesOrderInSteps } from "./symmetry.ts";
 
@@ -40,7 +40,9 @@ export const describeModel = (subject: Subject): void => {
     // searches.
     if (!IS_QUICK || names.length === searched.length) describeRules(subject, searched, checked);
     describeBugs(model, checked);
-    describeBehaviour(model, searched);
+    // These tests only sample states, so the quick tier includes large scenarios too.
+    const daily = names.filter((scenario) => !isNightly(model, { scenario }));
+    describeBehaviour(model, sized(daily, names));
     describeText(subject);
   });
 };
