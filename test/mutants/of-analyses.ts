@@ -152,7 +152,7 @@ export const ANALYSES: readonly Mutant[] = [
     file: "checks/analyses/scenes/chains.ts",
     find: "for (const scene of from) steps[scene] = 0;",
     replace: "for (const scene of from) steps[scene] = 1;",
-    tests: ["test/analyses/scenes/scenes.test.ts"],
+    tests: ["test/analyses/scenes/scenes.full.test.ts"],
   },
   {
     name: "orders-are-assumed-symmetric",

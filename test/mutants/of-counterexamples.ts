@@ -30,7 +30,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     file: "checks/engine/shortest/partial-paths.ts",
     find: "const isSwitch = from.edge !== null && node !== from.node;",
     replace: "const isSwitch = false;",
-    tests: ["test/models/chang-roberts.test.ts", ...MINIMAL],
+    tests: ["test/models/chang-roberts.full.test.ts", ...MINIMAL],
   },
   {
     name: "partial-path-ignores-its-last-node",

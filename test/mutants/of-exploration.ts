@@ -208,7 +208,7 @@ export const EXPLORATION: readonly Mutant[] = [
     file: "checks/engine/expand/expander.ts",
     find: "this.#batch.endBefore(place);",
     replace: "",
-    tests: ["test/engine/search/limits.test.ts"],
+    tests: ["test/engine/search/limits.full.test.ts"],
   },
   {
     name: "columns-are-not-widened-for-shared-tables",
@@ -240,7 +240,7 @@ export const EXPLORATION: readonly Mutant[] = [
     file: "checks/engine/expand/expander.ts",
     find: "for (const observer of this.#observers) observer.retracted?.(this.#row);",
     replace: "",
-    tests: ["test/engine/search/limits.test.ts"],
+    tests: ["test/engine/search/limits.full.test.ts"],
   },
   {
     name: "level-boundary-is-off-by-one",
@@ -256,7 +256,7 @@ export const EXPLORATION: readonly Mutant[] = [
     file: "checks/engine/search/search.ts",
     find: "this.found.levels.length >= this.#limits.maxDepth",
     replace: "this.found.levels.length > this.#limits.maxDepth",
-    tests: ["test/engine/search/limits.test.ts"],
+    tests: ["test/engine/search/limits.full.test.ts"],
   },
   {
     name: "path-reconstruction-loses-the-history-variable",

@@ -48,7 +48,7 @@ export const LIMITS: readonly Mutant[] = [
     file: "checks/engine/expand/expander.ts",
     find: "finish(): void {\n    this.#flush(this.#row);",
     replace: "finish(): void {\n",
-    tests: ["test/engine/search/interrupts.test.ts"],
+    tests: ["test/engine/search/interrupts.full.test.ts"],
   },
   {
     name: "interrupted-search-omits-its-last-level",
@@ -56,7 +56,7 @@ export const LIMITS: readonly Mutant[] = [
     file: "checks/engine/search/search.ts",
     find: "if (this.found.size > to) this.found.levels.push(to);",
     replace: "if (this.found.size > to && this.stopped === null) this.found.levels.push(to);",
-    tests: ["test/engine/search/interrupts.test.ts"],
+    tests: ["test/engine/search/interrupts.full.test.ts"],
   },
   {
     name: "wide-row-expansion-ignores-interrupts",
@@ -64,7 +64,7 @@ export const LIMITS: readonly Mutant[] = [
     file: "checks/engine/expand/walk-any.ts",
     find: "if (at === OVERFLOW || pace.isInterrupted()) return place;",
     replace: "if (at === OVERFLOW) return place;",
-    tests: ["test/engine/search/interrupts.test.ts"],
+    tests: ["test/engine/search/interrupts.full.test.ts"],
   },
   {
     name: "two-word-row-expansion-ignores-interrupts",
@@ -72,7 +72,7 @@ export const LIMITS: readonly Mutant[] = [
     file: "checks/engine/expand/walk-two.ts",
     find: "if (at === OVERFLOW || pace.isInterrupted()) return stepper.abandon(row, node);",
     replace: "if (at === OVERFLOW) return stepper.abandon(row, node);",
-    tests: ["test/engine/search/interrupts.test.ts"],
+    tests: ["test/engine/search/interrupts.full.test.ts"],
   },
   {
     name: "memory-limit-ignores-upcoming-growth",
@@ -80,7 +80,7 @@ export const LIMITS: readonly Mutant[] = [
     file: "checks/base/pacer.ts",
     find: "this.host.memory() + (ahead?.() ?? 0) > maxMemory;",
     replace: "this.host.memory() > maxMemory;",
-    tests: ["test/engine/search/interrupts.test.ts"],
+    tests: ["test/engine/search/interrupts.full.test.ts"],
   },
   {
     name: "memory-estimate-omits-the-visited-set",
@@ -120,6 +120,6 @@ export const LIMITS: readonly Mutant[] = [
     file: "checks/engine/search/search.ts",
     find: 'if (error instanceof OutOfMemory) this.stopped = "memory";',
     replace: "if (error instanceof OutOfMemory) throw error;",
-    tests: ["test/engine/search/interrupts.test.ts"],
+    tests: ["test/engine/search/interrupts.full.test.ts"],
   },
 ];

@@ -1,7 +1,7 @@
 /** Mutants in liveness checking. Most are known bugs of other model checkers. */
 import type { Mutant } from "./mutant.ts";
 
-const tests = ["test/engine/liveness/results.test.ts", "test/engine/liveness/random.test.ts"];
+const tests = ["test/engine/liveness/results.test.ts", "test/engine/liveness/random.full.test.ts"];
 
 export const LIVENESS: readonly Mutant[] = [
   {

@@ -6,8 +6,8 @@ import type { Mutant } from "./mutant.ts";
 
 const reductions = ["test/laws/reductions.full.test.ts"];
 const runs = ["test/laws/runs.full.test.ts"];
-const language = ["test/laws/language.test.ts"];
-const commands = ["test/laws/commands.test.ts"];
+const language = ["test/laws/language.full.test.ts"];
+const commands = ["test/laws/commands.full.test.ts"];
 
 export const SOUNDNESS: readonly Mutant[] = [
   {

@@ -27,7 +27,7 @@ const EVERYTHING = [
   "test/semantics/",
   "test/engine/",
   "test/analyses/check/",
-  "test/analyses/scenes/scenes.test.ts",
+  "test/analyses/scenes/scenes.full.test.ts",
   "test/models/",
   "test/fuzz/",
 ];

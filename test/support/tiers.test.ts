@@ -12,7 +12,7 @@ const model = {
   scenarios: {
     short: { parameters: {} },
     long: { parameters: {}, nightly: true as const },
-    large: { parameters: {}, expect: { verdict: "holds-within-bounds" as const, states: 50_001 } },
+    large: { parameters: {}, expect: { verdict: "holds-within-bounds" as const, states: 2_001 } },
   },
   bugs: { quick: bug, slow: { ...bug, in: "short", nightly: true as const } },
 };

@@ -10,7 +10,7 @@ const TIER = process.env["STRATEGOS_TIER"] ?? "quick";
 export const IS_QUICK = TIER === "quick";
 
 /** Scenarios that expect more states than this are left out of `npm test`, with their bugs. */
-const MAX_QUICK_STATES = 50_000;
+const MAX_QUICK_STATES = 2_000;
 
 /** Returns the second size in the nightly test run, and the first otherwise. */
 export const sized = <Size>(byDefault: Size, inNightly: Size): Size =>
