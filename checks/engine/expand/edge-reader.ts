@@ -22,7 +22,6 @@ export const AHEAD = 1 << 8;
 
 export class EdgeReader {
   readonly #store: Store;
-  readonly #symmetry: Tables["symmetry"];
   readonly #widen: () => void;
   readonly #walker: RowWalker;
   /**
@@ -40,9 +39,14 @@ export class EdgeReader {
     end: 0,
   };
   #size = 0;
+  /** Whether the edges read so far must be read again, in a wider layout or from moved lists. */
+  #mustRetry = false;
   readonly #pace = {
     quiescent: (): void => {},
-    flush: (): boolean => this.#lookUp(),
+    flush: (): boolean => {
+      this.#mustRetry = !this.#lookUp() || !this.#walker.canResume();
+      return !this.#mustRetry;
+    },
     isInterrupted: (): boolean => false,
     shouldPause: false,
   };
@@ -50,7 +54,6 @@ export class EdgeReader {
   /** @param widen repacks the stored states when a state component's ids outgrow its bit width. */
   constructor(tables: Tables, store: Store, widen: () => void) {
     this.#store = store;
-    this.#symmetry = tables.symmetry;
     this.#widen = widen;
     this.#walker = new RowWalker(tables, store, this.#pace);
     this.#walker.batch.isFiltering = false;
@@ -89,17 +92,23 @@ export class EdgeReader {
       [this.#first, this.#last] = [first, first];
       this.#begun = 0;
       this.#size = 0;
+      this.#mustRetry = false;
       this.#last = this.#walker.rows(first, end);
-    } while (stepper.hasOverflowed);
-    this.#lookUp();
+    } while (stepper.hasOverflowed || this.#mustRetry || !this.#lookUp());
     this.#begins.fill(this.#size, this.#begun, this.#last - first + 1);
   }
 
   /**
    * Looks up the batch of successors in the visited set, and appends their indices to the edges.
+   * Returns false if the stored states have to be repacked first.
    */
   #lookUp(): boolean {
-    const { batch } = this.#walker;
+    const { batch, rewriter } = this.#walker;
+    if (rewriter !== null) {
+      rewriter.rewrite(batch);
+      if (this.#walker.needsWiderRows) return false;
+      rewriter.pack(batch);
+    }
     const { pending } = batch;
     const size = this.#size + pending;
     if (size > this.#edges.to.length) {
@@ -107,7 +116,6 @@ export class EdgeReader {
       this.#edges.flags = grown(this.#edges.flags, size);
     }
     this.#edges.flags.set(batch.flags.subarray(0, pending), this.#size);
-    this.#symmetry?.canonicalise(batch, this.#store.layout);
     this.#store.find(batch, this.#edges.to, this.#size);
     for (let at = 0; at < pending; at++) {
       const place = batch.origin(at) - this.#first;

@@ -53,11 +53,17 @@ export class Expander {
   /** The index of the state that is being expanded. */
   #row = 0;
   #stop: Stop = null;
+  /** Whether a flush made the inner loop abandon the state that it was expanding. */
+  #mustRetry = false;
   readonly #pace = {
     quiescent: (row: number): void => {
       for (const observer of this.#observers) observer.quiescent?.(this.store, row);
     },
-    flush: (row: number): boolean => this.#flush(row),
+    flush: (row: number): boolean => {
+      if (!this.#flush(row)) return false;
+      this.#mustRetry = !this.#walker.canResume();
+      return !this.#mustRetry;
+    },
     isInterrupted: (): boolean => this.#isInterrupted(),
     shouldPause: false,
   };
@@ -72,6 +78,8 @@ export class Expander {
     this.#walker = new RowWalker(tables, this.store, this.#pace);
     this.#batch = this.#walker.batch;
     this.#batch.isFiltering = observers.every(({ stepping }) => !stepping);
+    // Urgent steps may depend on the parent, so equal successors of two states are no duplicates.
+    if (tables.urgent !== null) this.#batch.isFiltering = false;
     this.#stepper = this.#walker.stepper;
     tables.lists.pool.onEvict = () => this.addToCoverage();
   }
@@ -108,7 +116,7 @@ export class Expander {
       const stretch = Math.min(to, (this.#row | (ROWS_APART - 1)) + 1);
       const row = this.#walker.rows(this.#row, stretch);
       if (this.#stop !== "limit") this.#row = row;
-      if (this.#stepper.hasOverflowed && this.#stop === null) this.#retryAfterOverflow();
+      if ((this.#stepper.hasOverflowed || this.#mustRetry) && this.#stop === null) this.#retry();
       else if (this.#row < to) this.#isInterrupted();
     }
     // A half-expanded state's transitions count as generated, but not towards rule coverage.
@@ -129,11 +137,11 @@ export class Expander {
   }
 
   /**
-   * Handles an id that outgrows its bit field while a state is expanded: drops the state's
-   * successors from the batch and the duplicate filter, flushes those of earlier states, and
-   * repacks all states. The expansion is then retried.
+   * Prepares to expand an abandoned state again: drops its successors from the batch. If an id has
+   * outgrown its bit field, flushes those of earlier states, and repacks all states.
    */
-  #retryAfterOverflow(): void {
+  #retry(): void {
+    this.#mustRetry = false;
     this.#batch.rollBackRow();
     this.widen();
   }
@@ -145,7 +153,12 @@ export class Expander {
   #flush(walked: number): boolean {
     const first = this.store.size;
     for (const observer of this.#observers) observer.stepping?.(this.store, this.#batch);
-    this.#symmetry?.canonicalise(this.#batch, this.store.layout);
+    const { rewriter } = this.#walker;
+    if (rewriter !== null) {
+      rewriter.rewrite(this.#batch);
+      this.#repack();
+      rewriter.pack(this.#batch);
+    }
     const { pending } = this.#batch;
     const done = this.store.insert(this.#batch, this.limit);
     this.#bounds.found(this.store, first);
@@ -184,6 +197,11 @@ export class Expander {
     this.#symmetry?.closeAll();
     if (!this.#walker.needsWiderRows) return;
     if (this.#batch.pending > 0) this.#flush(this.#row);
+    this.#repack();
+  }
+
+  #repack(): void {
+    if (!this.#walker.needsWiderRows) return;
     this.store.repack(this.#columns.widerLayout(this.store.layout));
     this.#walker.adopt();
   }

@@ -5,6 +5,8 @@
 import { Batch } from "../store/batch.ts";
 import { Columns } from "../states/columns.ts";
 import type { Layout } from "../store/layout.ts";
+import type { ListPool } from "../store/list-pool.ts";
+import { Rewriter } from "./rewriter.ts";
 import { RowCounts } from "./row-counts.ts";
 import { RowStepper } from "./row-stepper.ts";
 import type { Store } from "../store/store.ts";
@@ -17,7 +19,12 @@ export class RowWalker implements Walk {
   readonly batch = new Batch();
   readonly counts: RowCounts;
   readonly stepper: RowStepper;
+  /** Null if successors are stored as they are generated. */
+  readonly rewriter: Rewriter | null;
   readonly #columns: Columns;
+  readonly #pool: ListPool;
+  /** What the inner loop read when it began, and keeps in local variables. */
+  #cached: readonly object[] = [];
   readonly #store: Store;
   readonly #two: Walk;
   readonly #any: Walk;
@@ -28,6 +35,9 @@ export class RowWalker implements Walk {
     const { batch } = this;
     this.#columns = new Columns(tables);
     this.#store = store;
+    this.#pool = tables.lists.pool;
+    const isRewritten = tables.urgent !== null || tables.symmetry !== null;
+    this.rewriter = isRewritten ? new Rewriter(tables, store) : null;
     this.#hasForgeryLists = tables.lists.hasForgeryLists;
     this.counts = new RowCounts(tables);
     this.stepper = new RowStepper(tables, this.#columns, { store, batch, counts: this.counts });
@@ -46,7 +56,23 @@ export class RowWalker implements Walk {
 
   rows(from: number, to: number): number {
     const walk = this.#store.layout.words === 2 && !this.#hasForgeryLists ? this.#two : this.#any;
+    this.counts.reserve();
+    this.#cached = this.#cacheable();
     return walk.rows(from, to);
+  }
+
+  /**
+   * Whether the inner loop can continue after a flush. If the flush has repacked the states or
+   * moved the transition lists, the loop must abandon its state, which is then expanded again.
+   */
+  canResume(): boolean {
+    if (this.rewriter === null) return true;
+    this.counts.reserve();
+    return this.#cacheable().every((now, at) => now === this.#cached[at]);
+  }
+
+  #cacheable(): readonly object[] {
+    return [this.#store.layout, this.#pool.starts, this.#pool.words];
   }
 
   /** Whether a component of the packed states has too few bits for the ids interned so far. */
@@ -54,9 +80,7 @@ export class RowWalker implements Walk {
     return this.#columns.overflow(this.#store.layout);
   }
 
-  /**
-   * Switches to the current bit layout of packed states. Call it only with no successors buffered.
-   */
+  /** Switches to the current bit layout of packed states. Buffered successors are erased. */
   adopt(): void {
     if (this.#layout === this.#store.layout) return;
     this.#layout = this.#store.layout;

@@ -6,7 +6,7 @@
 import { EdgeReader, type Edges } from "../expand/edge-reader.ts";
 import type { Expander } from "../expand/expander.ts";
 import { pathFrom, type Path } from "../states/path.ts";
-import { takenUnderSymmetry, takenTo } from "../states/taken.ts";
+import { takenTo } from "../states/taken.ts";
 import type { Settlement } from "../evaluation/property-monitor.ts";
 import type { View } from "../evaluation/view.ts";
 import type { Start } from "../states/starts.ts";
@@ -143,12 +143,8 @@ export class FoundStates {
    */
   pathTo(row: number, after: readonly number[] | null = null): Path {
     const { store } = this.#expander;
-    const { symmetry } = this.#tables;
     const startOf = (initial: number): readonly number[] => this.starts[initial]!.columns;
-    const { initial, taken } =
-      symmetry === null
-        ? takenTo(store, this.#tables, row, after)
-        : takenUnderSymmetry(store, this.#tables, symmetry, row, after, startOf);
+    const { initial, taken } = takenTo(store, this.#tables, row, after, startOf);
     return pathFrom(this.starts[initial]!, initial, taken);
   }
 }

@@ -9,10 +9,7 @@ import {
   productsOf,
 } from "../../model/permutations.ts";
 import { grown } from "../../base/memory/byte-table.ts";
-import { hashRow } from "../../base/memory/hash.ts";
 import { Images, type ImageSources } from "./images.ts";
-import type { Layout } from "../store/layout.ts";
-import type { Arrivals } from "../store/store.ts";
 
 /** Sentinel for a permuted id that has not been computed yet. */
 const UNKNOWN = -1;
@@ -107,23 +104,17 @@ export class Symmetry {
     } while (!isClosed);
   }
 
-  /** Replaces each successor in the batch by its orbit representative, its smallest image. */
-  canonicalise({ items, pending }: Arrivals, layout: Layout): void {
+  /** Replaces a state by its orbit representative; returns whether that is another state. */
+  canonicalise(columns: Int32Array): boolean {
     // phase: symmetry
-    const { words, word, shift, mask } = layout;
-    const given = this.#given;
-    const count = given.length;
-    for (let at = 0; at < pending; at++) {
-      const base = at * (words + 2);
-      for (let column = 0; column < count; column++)
-        given[column] = (items[base + word[column]!]! >>> shift[column]!) & mask[column]!;
-      if (!this.#findSmallest()) continue;
-      const smallest = this.#smallest;
-      for (let w = 0; w < words; w++) items[base + w] = 0;
-      for (let column = 0; column < count; column++)
-        items[base + word[column]!]! |= smallest[column]! << shift[column]!;
-      items[base + words] = hashRow(items, base, words);
+    for (let column = 0; column < columns.length; column++) {
+      this.#given[column] = columns[column]!;
+      if (columns[column]! >= this.#closed[column]!) this.closeAll();
     }
+    if (!this.#findSmallest()) return false;
+    for (let column = 0; column < columns.length; column++)
+      columns[column] = this.#smallest[column]!;
+    return true;
   }
 
   /** Returns the canonical representative of a state's orbit. */

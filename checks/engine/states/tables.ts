@@ -48,6 +48,15 @@ export interface Tables {
   readonly fairness: Fairness;
   /** Whether an observation has depended on `inboxEmpty`, which some reductions do not preserve. */
   readonly observed: { dependsOnInbox: boolean };
+  /** Takes urgent steps in each successor before it is stored or looked up; null if none are. */
+  readonly urgent: {
+    /**
+     * Changes `columns` in place, and returns whether it did. It may intern ids, derive transition
+     * lists and throw, like a rule.
+     * @param parent the stored state that has this successor, and `row` its index.
+     */
+    settle(columns: Int32Array, parent: Int32Array, row: number): boolean;
+  } | null;
   /** The symmetry reduction; null if it is off. */
   readonly symmetry: Symmetry | null;
   /** Present if the memos verify that the rules are symmetric. */
@@ -141,6 +150,7 @@ const tablesOver = (
     sending,
     joint,
     observed: { dependsOnInbox: false },
+    urgent: null,
     symmetry: null,
   };
 };

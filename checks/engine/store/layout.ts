@@ -90,16 +90,27 @@ const layoutOf = (widths: readonly number[], placed: readonly number[], words: n
   };
 };
 
-/** Packs a state vector into the first words of an array. */
+/** Packs a state vector into the words from offset `base` on. */
 export const packInto = (
   rows: Int32Array,
-  columns: readonly number[],
+  columns: ArrayLike<number>,
   { words, word, shift }: Layout,
+  base = 0,
 ): void => {
-  rows.fill(0, 0, words);
-  columns.forEach((number, column) => {
-    rows[word[column]!]! |= number << shift[column]!;
-  });
+  for (let at = 0; at < words; at++) rows[base + at] = 0;
+  for (let column = 0; column < columns.length; column++)
+    rows[base + word[column]!]! |= columns[column]! << shift[column]!;
+};
+
+/** Unpacks the state vector at offset `base` without allocating. */
+export const unpackInto = (
+  columns: Int32Array,
+  rows: Int32Array,
+  base: number,
+  { word, shift, mask }: Layout,
+): void => {
+  for (let column = 0; column < columns.length; column++)
+    columns[column] = (rows[base + word[column]!]! >>> shift[column]!) & mask[column]!;
 };
 
 /** Unpacks the state vector at offset `base`. */
